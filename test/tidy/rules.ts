@@ -38,7 +38,8 @@ const MACHINES = ["session", "membership", "gossip", "antientropy"];
 
 /** Invariant 2: the four machines do not know one another, nor who composes them. */
 export function machinesApart(files: readonly Source[]): Findings {
-  const shared = "wire/messages|runtime|events|config|ids|assert|message|prng|hlc|session-state";
+  const shared =
+    "wire/messages|runtime|events|config|ids|assert|message|prng|hlc|session-state|session/digests";
   const allowed = new RegExp(`^packages/core/src/(${shared})\\.ts$`);
   return files.flatMap((file) => {
     const machine = /^packages\/core\/src\/(\w+)\//.exec(file.path)?.[1];

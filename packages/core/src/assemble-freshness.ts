@@ -9,7 +9,7 @@ import { isRemembered } from "./membership/remembered.js";
 import type { Parts } from "./parts.js";
 import type { Runtime } from "./runtime.js";
 import { Sharing } from "./sharing.js";
-import { beyond } from "./session/version-vector.js";
+import { beyond } from "./session/envelope.js";
 
 /** The waiting. */
 export function createFreshness(config: ReplicaConfig, runtime: Runtime, parts: Parts): Freshness {

@@ -6,7 +6,7 @@ import type { Hlc } from "./hlc.js";
 import type { Parts } from "./parts.js";
 import type { Runtime, StoredRecord } from "./runtime.js";
 import type { Item } from "./session-state.js";
-import type { ApplyVerdict } from "./session/held.js";
+import type { ApplyVerdict } from "./session/session.js";
 import { Persister } from "./storage/persister.js";
 import { Storage, type Stored } from "./storage/storage.js";
 import { decodeMembers, encodeMembers, MEMBERS_RECORD } from "./wire/members-record.js";

@@ -14,7 +14,7 @@ import type { FinishedRound } from "./antientropy/audit-round.js";
 import type { AuditQueue } from "./antientropy/audit-queue.js";
 import type { BulkJoin } from "./antientropy/bulk-join.js";
 import type { Freshness } from "./antientropy/freshness.js";
-import { PartitionSums } from "./antientropy/partition-sums.js";
+import { type PartitionSums, DIGEST_VERSION } from "./session/digests.js";
 import { Puller } from "./antientropy/puller.js";
 import type { RangeDonor } from "./antientropy/range-donor.js";
 import type { ReplicaConfig } from "./config.js";
@@ -40,7 +40,6 @@ import type { Item, WholeItem } from "./session-state.js";
 import { createPersister, createStorage } from "./assemble-storage.js";
 import type { Persister } from "./storage/persister.js";
 import type { Storage } from "./storage/storage.js";
-import { DIGEST_VERSION, SessionDigester } from "./session/fingerprint.js";
 import { SessionTable } from "./session/table.js";
 import { UnreadableCopies } from "./unreadable-copies.js";
 import { encodeMessage } from "./wire/codec.js";
@@ -56,7 +55,7 @@ export function assemble(config: ReplicaConfig, runtime: Runtime): Parts {
 class Assembly implements Parts {
   readonly table: SessionTable;
   readonly unreadable: UnreadableCopies;
-  readonly sums = new PartitionSums();
+  readonly sums: PartitionSums;
   readonly membership: Membership;
   readonly refusals: Refusals;
   readonly pusher: Pusher;
@@ -80,7 +79,6 @@ class Assembly implements Parts {
   readonly storage: Storage;
   readonly #config: ReplicaConfig;
   readonly #runtime: Runtime;
-  readonly #digester: SessionDigester;
   readonly #integrator: Integrator;
   readonly #peers: PeerChanges;
   readonly #clock: MeshClock;
@@ -94,7 +92,6 @@ class Assembly implements Parts {
     };
     this.#config = config;
     this.#runtime = runtime;
-    this.#digester = new SessionDigester(config.digestKey);
     this.refusals = new Refusals((event) => runtime.emit(event));
     this.#clock = new MeshClock({
       clockMarginMs: config.limits.clockMarginMs,
@@ -105,6 +102,7 @@ class Assembly implements Parts {
     this.#peers = new PeerChanges(config.node, this);
     this.persister = createPersister(config, runtime, this);
     this.table = this.#createTable();
+    this.sums = this.table.sums;
     this.unreadable = new UnreadableCopies({
       ...{ limits: config.limits, elapsedMs: () => runtime.elapsedMs(), send: this.#send },
       changed: (session) => {
@@ -172,16 +170,15 @@ class Assembly implements Parts {
 
   #createTable(): SessionTable {
     const runtime = this.#runtime;
-    return new SessionTable({
-      limits: this.#config.limits,
-      digester: this.#digester,
-      elapsedMs: () => runtime.elapsedMs(),
-      emit: (event) => runtime.emit(event),
-      digestChanged: (session, before, after) => {
-        this.sums.change(session, before, after);
-        this.persister.changed(session);
+    return new SessionTable(
+      {
+        limits: this.#config.limits,
+        elapsedMs: () => runtime.elapsedMs(),
+        emit: (event) => runtime.emit(event),
       },
-    });
+      this.#config.digestKey,
+      (session) => this.persister.changed(session),
+    );
   }
 
   #createMembership(): Membership {
@@ -235,7 +232,7 @@ class Assembly implements Parts {
     return new Integrator({
       limits: this.#config.limits,
       table: this.table,
-      digester: this.#digester,
+      digester: this.table.digester,
       wallMs: () => runtime.wallMs(),
       meshMs: () => this.#clock.meshMs(),
       emit: (event) => runtime.emit(event),

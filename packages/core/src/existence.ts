@@ -4,7 +4,7 @@
  */
 import type { Limits } from "./config.js";
 import type { Millis, NodeId, SessionId } from "./ids.js";
-import { type Lifetime, lifetimeAt } from "./session/expiry.js";
+import { type Lifetime, lifetimeAt } from "./session/envelope.js";
 import type { SessionTable } from "./session/table.js";
 
 /** `unknown`: a member that could not be asked may hold it. */

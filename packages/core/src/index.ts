@@ -29,7 +29,7 @@ export {
   type SessionId,
   type WriterId,
 } from "./ids.js";
-export type { InspectedCopy, Inspection } from "./inspection.js";
+export type { InspectedCopy, Inspection } from "./session/table.js";
 export type {
   Birth,
   CommitResult,
@@ -72,14 +72,14 @@ export {
   type Snapshot,
   UnsupportedValueError,
 } from "./session/document.js";
-export { DIGEST_VERSION } from "./session/fingerprint.js";
-export { EXACT_END, shownSince } from "./session/stand-in.js";
+export { DIGEST_VERSION } from "./session/digests.js";
+export { EXACT_END, shownSince } from "./session/envelope.js";
 export { compareEntries } from "./session/entry.js";
 export { sizeOfView } from "./session/equality.js";
 export { fieldKey } from "./session/keys.js";
 export type { Content } from "./session/content.js";
 export type { View } from "./session/view.js";
-export { beyond, dominates, joinVectors } from "./session/version-vector.js";
+export { beyond, dominates, joinVectors } from "./session/envelope.js";
 export type { Item, ShellFields, VersionVector } from "./session-state.js";
 export type { Unshared } from "./sharing.js";
 export type { Restored } from "./storage/storage.js";

@@ -17,17 +17,19 @@ import {
   SessionDocument,
   type Snapshot,
 } from "./session/document.js";
-import { createEnvelope } from "./session/envelope.js";
-import { expiresAtMs, type Lifetime, lifetimeAt } from "./session/expiry.js";
-import type { HeldSession } from "./session/held.js";
 import {
+  createEnvelope,
+  expiresAtMs,
+  type Lifetime,
+  lifetimeAt,
   authorIn,
   beginningOf,
   counterWriterIn,
   NO_STAMP,
   shownSince,
   writerIn,
-} from "./session/stand-in.js";
+} from "./session/envelope.js";
+import type { Session } from "./session/session.js";
 import type { SessionTable } from "./session/table.js";
 import type { View } from "./session/view.js";
 
@@ -267,7 +269,7 @@ export class LocalSessions {
   }
 
   /** Whether nothing that is held here of a session lives. */
-  #hasEnded(known: HeldSession | undefined, { hasEnded }: Birth): boolean {
+  #hasEnded(known: Session | undefined, { hasEnded }: Birth): boolean {
     if (!known || hasEnded === true) return true;
     return lifetimeAt(known.envelope, this.#port.meshMs()) !== "live";
   }
@@ -276,7 +278,7 @@ export class LocalSessions {
   #beginStandIn(
     { fields, idleMs }: LocalCommit,
     since: Hlc,
-    { known, held }: { known: HeldSession | undefined; held: HeldSession },
+    { known, held }: { known: Session | undefined; held: Session },
   ): ShellFields {
     const beginning = { since, nowMs: this.#port.meshMs(), idleMs: idleMs ?? held.envelope.idleMs };
     return new Map([...beginningOf(beginning, known?.envelope), ...(fields ?? [])]);
@@ -286,12 +288,12 @@ export class LocalSessions {
     return lifeMs(idleMs, this.#port.config.limits.idleMs);
   }
 
-  #isOver(held: HeldSession): boolean {
+  #isOver(held: Session): boolean {
     return lifetimeAt(held.envelope, this.#port.meshMs()) === "over";
   }
 
   #limitOn(
-    known: HeldSession | undefined,
+    known: Session | undefined,
     change: LocalCommit,
   ): ReturnType<SessionTable["limitReached"]> {
     if (change.isVital === true) return undefined;
@@ -301,7 +303,7 @@ export class LocalSessions {
     return isGrowth && limit === "sessionsBytesMax" ? limit : undefined;
   }
 
-  #create(session: SessionId, birth: Birth): HeldSession {
+  #create(session: SessionId, birth: Birth): Session {
     const { limits, writer } = this.#port.config;
     const hlc = hlcAfter(this.#port.wallMs(), this.#port.hlc());
     this.#port.sawClock(hlc);
@@ -323,7 +325,7 @@ function lifeMs(wantedMs: Millis | undefined, defaultMs: Millis): Millis {
   return Math.min(Math.max(isNumber ? wantedMs : defaultMs, 1), LIFE_MS_MAX);
 }
 
-function describe({ envelope, digest }: HeldSession, nowMs: Millis): SessionDescription {
+function describe({ envelope, digest }: Session, nowMs: Millis): SessionDescription {
   const { createdAtMs, absoluteExpiresAtMs, idleMs, revisions, unknown: fields } = envelope;
   const times = { createdAtMs, expiresAtMs: expiresAtMs(envelope), absoluteExpiresAtMs, idleMs };
   return { lifetime: lifetimeAt(envelope, nowMs), digest, ...times, revisions, fields };

@@ -7,7 +7,7 @@ import type { AuditQueue } from "./antientropy/audit-queue.js";
 import type { BulkJoin } from "./antientropy/bulk-join.js";
 import type { Freshness } from "./antientropy/freshness.js";
 import type { Auditor } from "./antientropy/auditor.js";
-import type { PartitionSums } from "./antientropy/partition-sums.js";
+import type { PartitionSums } from "./session/digests.js";
 import type { Puller } from "./antientropy/puller.js";
 import type { RangeDonor } from "./antientropy/range-donor.js";
 import type { CookieSecrets } from "./cookie-secrets.js";

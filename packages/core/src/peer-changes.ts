@@ -7,7 +7,7 @@ import type { Parts } from "./parts.js";
 import type { NodeId, WriterId } from "./ids.js";
 import type { PeerStanding } from "./gossip/stream.js";
 import type { Member } from "./membership/member.js";
-import { DIGEST_VERSION } from "./session/fingerprint.js";
+import { DIGEST_VERSION } from "./session/digests.js";
 import type { HelloMessage } from "./wire/messages.js";
 
 /** How many peers are audited when another one is lost. */

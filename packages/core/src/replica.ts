@@ -14,7 +14,7 @@ import type { ReplicaConfig } from "./config.js";
 import type { Existence } from "./existence.js";
 import type { WantedAcks } from "./gossip/acks.js";
 import type { LinkId, Millis, NodeId, SessionId } from "./ids.js";
-import { type Inspection, inspect } from "./inspection.js";
+import type { Inspection } from "./session/table.js";
 import type {
   CommitResult,
   LocalCommit,
@@ -279,7 +279,7 @@ export class Replica {
 
   /** What is kept incrementally, compared with what it is afresh. For simulations and tests. */
   inspect(): Inspection {
-    return inspect(this.#config, this.#parts);
+    return this.#parts.table.inspect();
   }
 
   #tick(): void {

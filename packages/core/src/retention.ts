@@ -8,9 +8,8 @@
 import { Equality, type Moment } from "./antientropy/equality.js";
 import type { Limits } from "./config.js";
 import { type Millis, type NodeId, partitionOf, type SessionId } from "./ids.js";
-import { lifetimeAt } from "./session/expiry.js";
-import type { Glance } from "./session/held-sessions.js";
-import type { SessionTable } from "./session/table.js";
+import { lifetimeAt } from "./session/envelope.js";
+import type { SessionSummary, SessionTable } from "./session/table.js";
 
 /** Of how many dead sessions one firing looks whether they are still held. */
 const SWEPT_MAX = 10_000;
@@ -86,13 +85,13 @@ export class Retention {
     }
   }
 
-  #isSettled(glance: Glance): boolean {
+  #isSettled(glance: SessionSummary): boolean {
     const members = this.#port.expectedMembers();
     return members?.every((member) => this.#canMissNothing(glance, member)) ?? false;
   }
 
   /** Whether `member` was seen to hold this copy or none when it had expired already. */
-  #canMissNothing(glance: Glance, member: NodeId): boolean {
+  #canMissNothing(glance: SessionSummary, member: NodeId): boolean {
     const moments = [
       this.#equality.seenAt(member, partitionOf(glance.session)),
       this.#found.get(glance.session)?.get(member),

@@ -3,8 +3,7 @@ import { expect, test } from "vitest";
 import type { Hlc } from "./hlc.js";
 import type { SessionId } from "./ids.js";
 import { type Item, itemBytes, type UnknownField } from "./session-state.js";
-import { createEnvelope } from "./session/envelope.js";
-import { NO_STAMP } from "./session/stand-in.js";
+import { createEnvelope, NO_STAMP } from "./session/envelope.js";
 import { encodeMessage } from "./wire/codec.js";
 
 const session = "s".repeat(22) as SessionId;

@@ -3,10 +3,9 @@ import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "./config.js";
 import type { Millis, NodeId, WriterId } from "./ids.js";
 import { silentForMsMax } from "./membership/silence.js";
-import { HeldSession } from "./session/held.js";
-import { createEnvelope } from "./session/envelope.js";
+import { Session } from "./session/session.js";
+import { createEnvelope, beginningOf, writerIn } from "./session/envelope.js";
 import { type Hlc, HLC_ZERO } from "./hlc.js";
-import { beginningOf, writerIn } from "./session/stand-in.js";
 import { sessionId } from "./session/model/table.suite.js";
 import { Sharing } from "./sharing.js";
 
@@ -38,7 +37,7 @@ function bench() {
   sharing.linked(c);
   const stamp = { hlc: HLC_ZERO, writer: OWN };
   const lives = { nowMs: 0, idleMs: 1_000, absoluteMs: 1_000 };
-  const held = new HeldSession(sessionId(1), createEnvelope({ ...lives, stamp }));
+  const held = new Session(sessionId(1), createEnvelope({ ...lives, stamp }));
   const unshared = (writer: WriterId) => sharing.unshared(held, [writer, 1]);
   return { world, writers, met, acked, trusted, sharing, held, unshared };
 }

@@ -14,8 +14,8 @@ import type { Limits } from "./config.js";
 import type { Millis, NodeId, WriterId } from "./ids.js";
 import type { VersionVector } from "./session-state.js";
 import { silentForMsMax } from "./membership/silence.js";
-import type { HeldSession } from "./session/held.js";
-import { authorIn, processOf } from "./session/stand-in.js";
+import type { Session } from "./session/session.js";
+import { authorIn, processOf } from "./session/envelope.js";
 
 /** What every node has made up for after this many of its own periodic audits. */
 const AUDITS_TO_SETTLE = 6;
@@ -84,7 +84,7 @@ export class Sharing {
   }
 
   /** Which of `revisions` some member may lack; all of them as long as no member is known. */
-  unshared(held: HeldSession | undefined, revisions: VersionVector): Unshared {
+  unshared(held: Session | undefined, revisions: VersionVector): Unshared {
     const writer = held ? authorIn(held.envelope, this.#port.writer) : this.#port.writer;
     const own = { writer, seq: held?.pushedSeq ?? 0 };
     if (!held) return { revisions: [], ...own, isCut: false };
@@ -113,7 +113,7 @@ export class Sharing {
     return this.#port.elapsedMs() - endedAtMs <= spreadingMs;
   }
 
-  #lackers(held: HeldSession, by: WriterId, members: readonly NodeId[]): readonly NodeId[] {
+  #lackers(held: Session, by: WriterId, members: readonly NodeId[]): readonly NodeId[] {
     const writer = processOf(held.envelope, by, (each) => this.#isProcess(each));
     if (writer === this.#port.writer) {
       return members.filter((member) => {

@@ -4,7 +4,7 @@ import { DEFAULT_LIMITS } from "./config.js";
 import type { LinkId, NodeId, WriterId } from "./ids.js";
 import { createPrng } from "./prng.js";
 import { Replica } from "./replica.js";
-import { DIGEST_VERSION } from "./session/fingerprint.js";
+import { DIGEST_VERSION } from "./session/digests.js";
 import { encodeMessage } from "./wire/codec.js";
 import { type Message, SIGNAL_LENGTH_MAX } from "./wire/messages.js";
 import { decodeFrame } from "./wire/validate.js";

@@ -6,7 +6,7 @@ import type { ReplicaConfig } from "./config.js";
 import type { MemberState } from "./events.js";
 import type { FillingStatus } from "./filling.js";
 import type { Bytes, Millis, NodeId, WriterId } from "./ids.js";
-import type { TableCounts } from "./session/table-terms.js";
+import type { TableCounts } from "./session/table.js";
 import type { PersisterStatus } from "./storage/persister.js";
 import type { Refusal } from "./membership/refusals.js";
 
@@ -67,11 +67,10 @@ export interface ReplicaStatus {
 
 /** Takes the picture. */
 export function statusOf(config: ReplicaConfig, parts: Parts): ReplicaStatus {
-  const { membership, pusher, acks, puller, freshness, table, sums } = parts;
+  const { membership, pusher, acks, puller, freshness, table } = parts;
   const { refusals, drain, persister, filling } = parts;
   const { node, writer, limits } = config;
   const clockOffsetMs = membership.clockOffsetMs();
-  const { a, b } = sums.root();
   const members = [...membership.members()].map(({ fact, link, adminUrl }): MemberStatus => ({
     node: fact.node,
     writer: fact.writer,
@@ -120,6 +119,6 @@ export function statusOf(config: ReplicaConfig, parts: Parts): ReplicaStatus {
     ackWaiterCount: acks.waiterCount,
     pullCount: puller.pullCount,
     tokenWaiterCount: freshness.waiterCount,
-    fingerprint: `${a.toString(16).padStart(8, "0")}${b.toString(16).padStart(8, "0")}`,
+    fingerprint: table.fingerprint(),
   };
 }

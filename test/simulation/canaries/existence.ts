@@ -63,7 +63,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: CUTS,
     edits: [
       {
-        file: `${CORE}/session/held.ts`,
+        file: `${CORE}/session/session.ts`,
         find: "return since === undefined ? this.document().root",
         replace: "return since === undefined || since > 0 ? this.document().root",
       },

@@ -176,7 +176,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/held.ts`,
+        file: `${CORE}/session/session.ts`,
         find: "const isGap = !isNext || !dominates(revisions, commit.seen);",
         replace: "const isGap = !isNext && !dominates(revisions, commit.seen);",
       },

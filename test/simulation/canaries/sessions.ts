@@ -12,7 +12,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     edits: [
       {
-        file: `${CORE}/session/expiry.ts`,
+        file: `${CORE}/session/envelope.ts`,
         find: "return absoluteExpiresAtMs + 2 * clockMarginMs;",
         replace: "return absoluteExpiresAtMs - 30 * 86_400_000 + 3_000 + 0 * clockMarginMs;",
       },
@@ -75,7 +75,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/fingerprint.ts`,
+        file: `${CORE}/session/digests.ts`,
         find: `    mixer.word(2).number(envelope.createdAtMs).number(envelope.absoluteExpiresAtMs);
     mixer.number(envelope.idleMs).number(envelope.idleStamp.hlc).number(envelope.idleStamp.writer);
     mixer.number(envelope.touchedAtMs);

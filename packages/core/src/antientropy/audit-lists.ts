@@ -6,7 +6,7 @@
  */
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
 import { CELL_BYTES, CELLS_MAX, type DigestEntry, type ListMessage } from "../wire/messages.js";
-import type { AuditElement } from "./audit-element.js";
+import type { AuditElement } from "../session/digests.js";
 import type { AuditRound } from "./audit-round.js";
 
 /** How many entries a list message carries. */

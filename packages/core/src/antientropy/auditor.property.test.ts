@@ -2,13 +2,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../config.js";
-import type { NodeId, SessionId } from "../ids.js";
-import { partitionOf } from "../ids.js";
+import { type NodeId, type SessionId, partitionOf } from "../ids.js";
 import type { WholeItem } from "../session-state.js";
 import type { Message } from "../wire/messages.js";
-import type { AuditElement } from "./audit-element.js";
+import { type AuditElement, PartitionSums } from "../session/digests.js";
 import { Auditor } from "./auditor.js";
-import { PartitionSums } from "./partition-sums.js";
 
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 

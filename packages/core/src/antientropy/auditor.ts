@@ -27,7 +27,7 @@ import {
   type Message,
   type PartitionsMessage,
 } from "../wire/messages.js";
-import type { AuditElement } from "./audit-element.js";
+import type { AuditElement, PartitionSums } from "../session/digests.js";
 import { cellsFor, listOf, type ListPort, listsOf } from "./audit-lists.js";
 import {
   type AuditOutcome,
@@ -37,7 +37,6 @@ import {
   type FinishedRound,
 } from "./audit-round.js";
 import { ListComparison } from "./list-comparison.js";
-import type { PartitionSums } from "./partition-sums.js";
 import { SyncSender } from "./sync-sender.js";
 
 /** Tell of two changed sessions nine times in ten. */

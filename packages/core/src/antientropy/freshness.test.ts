@@ -4,7 +4,7 @@ import { DEFAULT_LIMITS, type Limits } from "../config.js";
 import type { SessionId, WriterId } from "../ids.js";
 import type { FreshnessOutcome, Ticket } from "../runtime.js";
 import type { VersionVector } from "../session-state.js";
-import { versionOf } from "../session/version-vector.js";
+import { versionOf } from "../session/envelope.js";
 import { Freshness } from "./freshness.js";
 import type { PullEnd } from "./puller.js";
 

@@ -8,7 +8,7 @@
  */
 import type { NodeId, SessionId } from "../ids.js";
 import type { DigestEntry, ListMessage } from "../wire/messages.js";
-import type { AuditElement } from "./audit-element.js";
+import type { AuditElement } from "../session/digests.js";
 import type { ListPort } from "./audit-lists.js";
 
 /** What comparing needs. */

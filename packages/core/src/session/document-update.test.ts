@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WriterId } from "../ids.js";
 import { encodeDocument, type StoredEntry } from "./document-update.js";
-import { EMPTY_VECTOR, withVersion } from "./version-vector.js";
+import { EMPTY_VECTOR, withVersion } from "./envelope.js";
 import { inspectUpdate, rootName } from "./update.js";
 
 const payload = fc.oneof(

@@ -4,7 +4,6 @@
  * The laws on random runs are in the property tests beside this file.
  */
 import { describe, expect, test } from "vitest";
-import * as Y from "yjs";
 import type { Hlc } from "../hlc.js";
 import type { WriterId } from "../ids.js";
 import type { VersionVector } from "../session-state.js";
@@ -18,7 +17,8 @@ import {
   diff,
   resetCounter,
 } from "./document.js";
-import { EMPTY_VECTOR, withVersion } from "./version-vector.js";
+import { EMPTY_VECTOR, withVersion } from "./envelope.js";
+import * as Y from "yjs";
 
 const LIMITS = { bytesMax: 100_000 };
 

@@ -23,7 +23,7 @@ import type { Operation } from "./operation.js";
 import { Places } from "./places.js";
 import { type Snapshot, readSnapshot } from "./snapshot.js";
 import { type ParsedUpdate, type UpdateFormat, parseUpdate } from "./update.js";
-import { EMPTY_VECTOR, versionOf, withVersion } from "./version-vector.js";
+import { EMPTY_VECTOR, versionOf, withVersion } from "./envelope.js";
 import { viewOf } from "./resolution.js";
 import type { View } from "./view.js";
 import { writeEntries } from "./writing.js";

@@ -11,7 +11,7 @@ import type { WriterId } from "../ids.js";
 import type { VersionVector } from "../session-state.js";
 import { type Step, parseKey } from "./keys.js";
 import { type Leaf, leafOf } from "./payload.js";
-import { isCounterWriter } from "./stand-in.js";
+import { isCounterWriter } from "./envelope.js";
 
 /** Clocks above this are no clocks: some day a commit could not go above them. */
 export const HLC_LIMIT: Hlc = (Number.MAX_SAFE_INTEGER - 2 ** 20) as Hlc;

@@ -2,8 +2,13 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ENVELOPE } from "../wire/model/arbitraries.suite.js";
-import { joinEnvelopes, withTouch } from "./envelope.js";
-import { expiresAtMs, lifetimeAt, tombstoneForgottenAtMs } from "./expiry.js";
+import {
+  joinEnvelopes,
+  withTouch,
+  expiresAtMs,
+  lifetimeAt,
+  tombstoneForgottenAtMs,
+} from "./envelope.js";
 
 const DEATHS = { live: 0, "idle-expired": 1, over: 2 } as const;
 

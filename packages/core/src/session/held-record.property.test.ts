@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Hlc } from "../hlc.js";
 import type { WriterId } from "../ids.js";
 import type { UnknownField } from "../session-state.js";
-import { lifetimeAt } from "./expiry.js";
+import { lifetimeAt } from "./envelope.js";
 import {
   canRecord,
   changedAtIn,
@@ -14,10 +14,9 @@ import {
   NOT_RECORDED,
   readHeld,
   writeHeld,
-} from "./held-record.js";
-import { PackedDocument } from "./packed-document.js";
-import { RecordWriter } from "./record-bytes.js";
-import type { RecordView } from "./slab.js";
+  PackedDocument,
+} from "./session.js";
+import { RecordWriter, type RecordView } from "./records.js";
 
 const time = fc.oneof(fc.nat(), fc.constantFrom(1_800_000_000_000, 1_800_000_000_000.25, 0.1));
 const hlc = fc.maxSafeNat().map((value) => value as Hlc);

@@ -3,8 +3,14 @@ import { expect, test } from "vitest";
 import { hlcFromMillis } from "../hlc.js";
 import type { WriterId } from "../ids.js";
 import type { Envelope } from "../session-state.js";
-import { createEnvelope, joinEnvelopes, withChange, withTouch, withVagueUse } from "./envelope.js";
-import { expiresAtMs } from "./expiry.js";
+import {
+  createEnvelope,
+  joinEnvelopes,
+  withChange,
+  withTouch,
+  withVagueUse,
+  expiresAtMs,
+} from "./envelope.js";
 
 const START_MS = Date.UTC(2026, 0, 1) + 1;
 const DAY_MS = 86_400_000;

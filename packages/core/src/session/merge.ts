@@ -10,7 +10,7 @@ import type { Stamp } from "../hlc.js";
 import { type Entry, type PlacedEntry, compareEntries } from "./entry.js";
 import type { Leaf } from "./payload.js";
 import type { Meeting, Place } from "./places.js";
-import { versionOf } from "./version-vector.js";
+import { versionOf } from "./envelope.js";
 
 /** Two concurrent writes that met. */
 export interface Merge {

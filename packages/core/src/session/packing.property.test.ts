@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sessionId, TableNode } from "./model/table.suite.js";
-import { packUpdate, unpackUpdate } from "./packing.js";
+import { packUpdate, unpackUpdate } from "./session.js";
 
 /** Bytes as they stand in updates, and such as look like parts of entries. */
 const piece = fc.oneof(

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
 import { createPrng } from "../prng.js";
 import { sessionId } from "./model/table.suite.js";
-import { RecordMap, sessionOf } from "./record-map.js";
+import { RecordMap, sessionOf } from "./records.js";
 
 /** A record of that length that no other looks like. */
 function recordOf(length: number, salt: number): Uint8Array {

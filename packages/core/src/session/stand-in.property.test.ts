@@ -11,8 +11,13 @@ import {
   withChange,
   withFields,
   withTouch,
+  authorIn,
+  beginningOf,
+  EXACT_END,
+  processOf,
+  shownSince,
+  writerIn,
 } from "./envelope.js";
-import { authorIn, beginningOf, EXACT_END, processOf, shownSince, writerIn } from "./stand-in.js";
 
 const START_MS = Date.UTC(2026, 0, 1);
 const IDLE_MS = 1_000;

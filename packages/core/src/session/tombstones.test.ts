@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { partitionOf, type SessionId } from "../ids.js";
 import { sessionId } from "./model/table.suite.js";
-import { Tombstones } from "./tombstones.js";
+import { Tombstones } from "./records.js";
 
 const S = sessionId(1);
 const tombstone = fc.record({ absoluteExpiresAtMs: fc.nat(5), regeneratedAtMs: fc.nat(5) });

@@ -11,7 +11,7 @@
  */
 import * as Y from "yjs";
 import type { WriterId } from "../ids.js";
-import { RecordWriter } from "./record-bytes.js";
+import { RecordWriter } from "./records.js";
 
 /** Numbers from 0, of which several equal ones in a row are one and their count. */
 class Repeated {

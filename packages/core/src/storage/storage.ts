@@ -11,7 +11,7 @@ import type { Hlc } from "../hlc.js";
 import type { SessionId } from "../ids.js";
 import type { StoredOutcome, StoredRecord, Ticket } from "../runtime.js";
 import type { Item, StateItem, TombstoneItem } from "../session-state.js";
-import type { ApplyVerdict } from "../session/held.js";
+import type { ApplyVerdict } from "../session/session.js";
 import type { MemberFact } from "../wire/messages.js";
 import type { RecordProblem } from "../wire/record.js";
 import type { Persister } from "./persister.js";

@@ -19,7 +19,7 @@ import {
   diff,
   resetCounter,
 } from "../document.js";
-import { EMPTY_VECTOR, versionOf, withVersion } from "../version-vector.js";
+import { EMPTY_VECTOR, versionOf, withVersion } from "../envelope.js";
 import { type Fact, ModelView, type Tree } from "./laws.suite.js";
 import { ACTIONS, type ActionName, type Dice, type Live, type Request } from "./requests.suite.js";
 

@@ -3,7 +3,7 @@
  *
  * Not here: links and clocks; a test hands over items and moves the time itself.
  */
-import { PartitionSums } from "../../antientropy/partition-sums.js";
+import { PartitionSums, SessionDigester } from "../digests.js";
 import { DEFAULT_LIMITS, type Limits } from "../../config.js";
 import type { EventBody } from "../../events.js";
 import { HLC_ZERO, type Hlc, hlcAfter } from "../../hlc.js";
@@ -11,7 +11,6 @@ import { type Millis, PARTITION_COUNT, type SessionId, type WriterId } from "../
 import type { DeltaItem, Item, TombstoneItem } from "../../session-state.js";
 import { diff } from "../document.js";
 import { createEnvelope } from "../envelope.js";
-import { SessionDigester } from "../fingerprint.js";
 import { SessionTable } from "../table.js";
 
 /** When tests begin. */
@@ -29,7 +28,7 @@ export function sessionId(n: number): SessionId {
 export class TableNode {
   readonly writer: WriterId;
   readonly limits: Limits;
-  readonly sums = new PartitionSums();
+  readonly sums: PartitionSums;
   readonly digester = new SessionDigester([7, 9]);
   readonly events: EventBody[] = [];
   readonly table: SessionTable;
@@ -39,13 +38,16 @@ export class TableNode {
   constructor(writer: number, limits: Partial<Limits> = {}) {
     this.writer = writer as WriterId;
     this.limits = { ...DEFAULT_LIMITS, ...limits };
-    this.table = new SessionTable({
-      limits: this.limits,
-      digester: this.digester,
-      elapsedMs: () => this.nowMs - START_MS,
-      emit: (event) => this.events.push(event),
-      digestChanged: (session, before, after) => this.sums.change(session, before, after),
-    });
+    this.table = new SessionTable(
+      {
+        limits: this.limits,
+        elapsedMs: () => this.nowMs - START_MS,
+        emit: (event) => this.events.push(event),
+      },
+      [7, 9],
+      () => {},
+    );
+    this.sums = this.table.sums;
   }
 
   /** Changes a session as a request does, creating it if need be. */

@@ -3,16 +3,15 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
 import { SESSION } from "../wire/model/arbitraries.suite.js";
-import type { Lanes } from "./audit-element.js";
-import { PartitionSums } from "./partition-sums.js";
+import { type Digest, PartitionSums } from "./digests.js";
 
 const lane = fc.nat({ max: 0xffff_ffff });
-const lanes: fc.Arbitrary<Lanes> = fc.record({ a: lane, b: lane });
+const lanes: fc.Arbitrary<Digest> = fc.record({ a: lane, b: lane });
 const set = fc
   .array(fc.tuple(SESSION, lanes), { maxLength: 30 })
-  .map((entries) => new Map<SessionId, Lanes>(entries));
+  .map((entries) => new Map<SessionId, Digest>(entries));
 
-function sumsOf(entries: Iterable<readonly [SessionId, Lanes]>): PartitionSums {
+function sumsOf(entries: Iterable<readonly [SessionId, Digest]>): PartitionSums {
   const sums = new PartitionSums();
   for (const [session, digest] of entries) sums.change(session, undefined, digest);
   return sums;

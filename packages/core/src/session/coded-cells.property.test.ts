@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { sessionIdFrom, type SessionId, wordsOfSessionId } from "../ids.js";
 import { createPrng, type Prng } from "../prng.js";
 import { CELL_BYTES } from "../wire/messages.js";
-import { CodedCells } from "./coded-cells.js";
+import { CodedCells } from "./digests.js";
 
 const lanes = (random: Prng): { a: number; b: number } => ({ a: random.uint53() % 2 ** 32, b: 0 });
 
