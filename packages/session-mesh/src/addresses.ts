@@ -35,8 +35,9 @@ export type Scheme = "ws" | "wss";
  * Parses `host:port`, `ws://host:port[/path]`, `wss://host:port[/path]`, or `memory://name` of a
  * network within the process. Without a scheme it is of `scheme`.
  */
-export function parseAddress(text: unknown, scheme: Scheme = "ws"): ParsedAddress {
-  if (typeof text !== "string") return bad("is not a string");
+export function parseAddress(given: unknown, scheme: Scheme = "ws"): ParsedAddress {
+  if (typeof given !== "string") return bad("is not a string");
+  const text = given.trim();
   if (text.length > ADDRESS_LENGTH_MAX) return bad("is too long");
   if (MEMORY_ADDRESS.test(text)) return { ok: true, address: text };
   const hasScheme = /^[a-z+.-]+:\/\//i.test(text);
