@@ -8,6 +8,7 @@
  */
 import type { StorageBatch } from "@session-mesh/core";
 import type * as Lmdb from "lmdb";
+import type * as Fs from "node:fs";
 import type * as Threads from "node:worker_threads";
 
 /** How the store is opened, by readers and writer alike. */
@@ -19,6 +20,13 @@ export interface StorePath {
   /** A write that was committed and not flushed is no promise. */
   readonly overlappingSync: false;
   readonly maxDbs: number;
+}
+
+/** A store, and the device and inode that its file had when it was opened. */
+export interface OpenFile {
+  readonly store: StorePath;
+  readonly dev: number;
+  readonly ino: number;
 }
 
 /** A batch as it goes to the thread: the bytes of all records in one piece, which is handed over. */
@@ -63,8 +71,9 @@ export const TABLES = { sessions: "sessions", meta: "meta" } as const;
 export function writerProgram(lmdbPath: string): string {
   const names = JSON.stringify({ ...TABLES, manifest: MANIFEST_KEY });
   const lmdb = `require(${JSON.stringify(lmdbPath)})`;
+  const modules = `{ ...require("node:worker_threads"), statSync: require("node:fs").statSync }`;
   // Some compilers name functions by a helper, which the text of one does not bring along.
-  return `const __name = (f) => f; (${serve})(${lmdb}, require("node:worker_threads"), ${names});`;
+  return `const __name = (f) => f; (${serve})(${lmdb}, ${modules}, ${names});`;
 }
 
 /** Makes the text of a program that ends well if all of a store can be read. */
@@ -86,10 +95,11 @@ function readAll(lmdb: typeof Lmdb, path: StorePath, names: readonly string[]): 
 /** Refers to nothing outside itself: its text is the program. */
 function serve(
   lmdb: typeof Lmdb,
-  { parentPort, workerData }: typeof Threads,
+  { parentPort, workerData, statSync }: typeof Threads & Pick<typeof Fs, "statSync">,
   names: { readonly sessions: string; readonly meta: string; readonly manifest: string },
 ): void {
-  const root = lmdb.open(workerData as StorePath);
+  const { store, dev, ino } = workerData as OpenFile;
+  const root = lmdb.open(store);
   const sessions = root.openDB<Uint8Array, string>({ name: names.sessions, encoding: "binary" });
   const meta = root.openDB<Uint8Array, string>({ name: names.meta, encoding: "binary" });
   const write = (request: Request): void => {
@@ -105,6 +115,11 @@ function serve(
       }
       for (const session of removals) sessions.removeSync(session);
     });
+    // Writes to a deleted file succeed, but no restart would find them.
+    const file = statSync(store.path, { throwIfNoEntry: false });
+    if (file?.ino !== ino || file.dev !== dev) {
+      throw new Error("its file was deleted or unmounted; restart this node");
+    }
   };
   parentPort?.on("message", (request: Request) => {
     let problem: string | undefined;

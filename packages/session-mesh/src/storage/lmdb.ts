@@ -9,7 +9,7 @@
  * it is (manifest.ts).
  */
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { mkdir, realpath, stat } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -22,6 +22,7 @@ import { lockDirectory } from "./directory-lock.js";
 import {
   type Answer,
   MANIFEST_KEY,
+  type OpenFile,
   packBatch,
   readerProgram,
   type Request,
@@ -223,12 +224,13 @@ interface Asked {
 
 /** The thread that writes; started anew where it died. */
 class Writer {
-  readonly #path: StorePath;
+  readonly #file: OpenFile;
   #worker: Worker | undefined;
   #asked: Asked[] = [];
 
-  constructor(path: StorePath) {
-    this.#path = path;
+  constructor(store: StorePath) {
+    const { dev, ino } = statSync(store.path);
+    this.#file = { store, dev, ino };
   }
 
   /** Resolves when it is durable. */
@@ -255,7 +257,7 @@ class Writer {
 
   #start(): Worker {
     const lmdbPath = createRequire(import.meta.url).resolve("lmdb");
-    const worker = new Worker(writerProgram(lmdbPath), { eval: true, workerData: this.#path });
+    const worker = new Worker(writerProgram(lmdbPath), { eval: true, workerData: this.#file });
     worker.on("message", ({ problem }: Answer) => {
       const asked = this.#asked.shift();
       // Not while someone waits for its end.

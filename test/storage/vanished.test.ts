@@ -1,0 +1,30 @@
+/** A data directory that is deleted under a running node. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createMesh } from "session-mesh";
+import { createLmdbStorage } from "session-mesh/lmdb";
+import { expect, test, vi } from "vitest";
+import { whenOver } from "../express/cluster.js";
+
+test("P10: a write to a deleted directory is logged, does not count as stored, and a restart works", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-"));
+  whenOver(() => rmSync(dataDir, { recursive: true, force: true }));
+  const lines: string[] = [];
+  const start = () =>
+    createMesh({ storage: createLmdbStorage({ dataDir }), log: (line) => void lines.push(line) });
+  const mesh = await start();
+  await mesh.sessions.create().commit();
+  await vi.waitFor(() => expect(mesh.status().storage.waiting).toBe(0));
+
+  rmSync(dataDir, { recursive: true });
+  const session = mesh.sessions.create();
+  await session.commit();
+  expect(mesh.sessions.open(session.id).status).toBe("found");
+  await vi.waitFor(() => expect(lines.join("\n")).toMatch(/was deleted or unmounted; restart/));
+  expect(await mesh.close({ deadlineMs: 200 })).not.toMatchObject({ isStored: true });
+
+  const restarted = await start();
+  await restarted.sessions.create().commit();
+  expect(await restarted.close()).toMatchObject({ isStored: true });
+});
