@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { expressBench } from "./express.bench.js";
+import { growthBench } from "./growth.bench.js";
 import { joinBench } from "./join.bench.js";
 import { latencyBench } from "./latency.bench.js";
 import { memoryBench } from "./memory.bench.js";
@@ -15,41 +16,49 @@ import { tomcatBench } from "./tomcat.bench.js";
 import { visualizerBench } from "./visualizer.bench.js";
 import { webRtcBench } from "./webrtc.bench.js";
 
-const benches: Record<string, (redis: RedisServer | undefined) => Promise<Result[]>> = {
+const benches: Record<
+  string,
+  (redis: RedisServer | undefined, isBrief: boolean) => Promise<Result[]>
+> = {
   store: async (redis) => (redis ? storeBench(redis) : []),
+  growth: growthBench,
   express: expressBench,
   latency: latencyBench,
   join: joinBench,
   reconcile: reconcileBench,
   memory: memoryBench,
   storage: storageBench,
-  sidecar: sidecarBench,
-  tomcat: tomcatBench,
+  sidecar: (_, isBrief) => sidecarBench(isBrief),
+  tomcat: (_, isBrief) => tomcatBench(isBrief),
   visualizer: visualizerBench,
   webrtc: webRtcBench,
 };
 
-const HELP = `npm run bench -- [--only NAME]... [--report FILE]
+const BRIEF = ["store", "growth", "express", "memory", "sidecar", "tomcat"];
+
+const HELP = `npm run bench -- [--only NAME]... [--brief] [--report FILE]
 
   --only NAME    one part, or several; without it all, which takes half an hour
+  --brief        only the headline figures, which take about six minutes
   --report FILE  writes the figures as JSON
 
 Parts: ${Object.keys(benches).join(", ")}`;
 
 /** What was asked for; says what there is, and ends, where that cannot be read. */
-function readOptions(): { only: readonly string[]; report: string | undefined } {
+function readOptions(): { only: readonly string[]; brief: boolean; report: string | undefined } {
   try {
     const { values } = parseArgs({
       options: {
         report: { type: "string" },
         only: { type: "string", multiple: true },
+        brief: { type: "boolean" },
         help: { type: "boolean" },
       },
     });
-    const { only = Object.keys(benches), report } = values;
+    const { brief = false, only = brief ? BRIEF : Object.keys(benches), report } = values;
     const unknown = only.find((name) => !(name in benches));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
-    if (!values.help) return { only, report };
+    if (!values.help) return { only, brief, report };
     console.log(HELP);
     process.exit(0);
   } catch (error) {
@@ -58,7 +67,7 @@ function readOptions(): { only: readonly string[]; report: string | undefined } 
   }
 }
 
-const { only, report } = readOptions();
+const { only, brief, report } = readOptions();
 const isRedisWanted = only.includes("store") || only.includes("memory");
 const redis = isRedisWanted ? await startRedis() : undefined;
 if (isRedisWanted && !redis)
@@ -68,7 +77,7 @@ const results: Result[] = [];
 for (const [name, bench] of Object.entries(benches)) {
   if (!only.includes(name)) continue;
   console.warn(`measuring ${name} …`);
-  results.push(...(await bench(redis)));
+  results.push(...(await bench(redis, brief)));
 }
 await redis?.stop();
 printResults(results);

@@ -7,7 +7,8 @@ import type { MemoryReport } from "./memory.bench.js";
 import { sampleSession } from "./workload.js";
 
 const AT_ONCE = 500;
-const SETTLED_MS = 500;
+/** How long the node is idle before it is measured. */
+const IDLE_MS = 20_000;
 
 const [port, wanted, seed] = process.argv.slice(2) as [string, string, string | undefined];
 const count = Number(wanted);
@@ -21,7 +22,7 @@ while (!isLinked()) await pause(5);
 const before = memory();
 if (seed !== undefined) await create();
 while (mesh.status().sessions.hot + mesh.status().sessions.cold < count) await pause(20);
-await pause(SETTLED_MS);
+await pause(IDLE_MS);
 const after = memory();
 const report: MemoryReport = {
   usedBytes: (after.usedBytes - before.usedBytes) / count,

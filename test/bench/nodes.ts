@@ -9,6 +9,8 @@ import { freePort } from "./redis.js";
 export interface Nodes {
   readonly mesh: Mesh;
   readonly peers: readonly ChildProcess[];
+  /** Of all nodes, this process included. */
+  readonly pids: readonly number[];
   stop(): Promise<void>;
 }
 
@@ -29,6 +31,7 @@ export async function startNodes(count: number): Promise<Nodes> {
   return {
     mesh,
     peers,
+    pids: [process.pid, ...peers.map(({ pid }) => pid as number)],
     stop: async () => {
       await mesh.close({ drain: false });
       for (const peer of peers) {

@@ -7,8 +7,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AppProcess, scratchDirectory, startApp } from "../interop/app-process.js";
 import { aimedAt, recipeBlocks } from "../interop/recipe.js";
-import { atLeast, informative, median, type Result } from "./result.js";
-import { interleave, rate } from "./workload.js";
+import { compareLoads, type Load, type Result } from "./result.js";
+import { interleave, load } from "./workload.js";
 
 const ROUNDS = 5;
 const DURATION_MS = 2_000;
@@ -20,33 +20,27 @@ session_write_close();
 echo $_SESSION['views'];
 `;
 
-/** Where the sessions are that ours are compared with, and how near ours should come, if they should. */
-interface PhpPeer {
+/** A server of Redis' protocol, and the processes that it consists of. */
+export interface Store {
   readonly port: number;
-  readonly name: string;
-  readonly target?: number;
+  readonly pids: readonly number[];
 }
 
-/** Requests a second on both; empty where PHP or phpredis is not installed. */
-export async function phpBench(
-  sidecarPort: number,
-  { port: peerPort, name: peerName, target }: PhpPeer,
-): Promise<Result[]> {
+/** Requests a second on both, and the stores' processor time. Empty without PHP or phpredis. */
+export async function phpBench(store: Store, redis: Store, target?: number): Promise<Result[]> {
   if (spawnSync("php", ["-r", "exit(extension_loaded('redis') ? 0 : 1);"]).status !== 0) return [];
   const scratch = scratchDirectory();
   const [ours, theirs] = await Promise.all(
-    [sidecarPort, peerPort].map((port) => startSite(scratch.path, port)),
+    [store, redis].map(({ port }) => startSite(scratch.path, port)),
   );
   try {
-    const rates = await interleave(
+    const loads = await interleave(
       ROUNDS,
-      () => rateOf(ours as AppProcess),
-      () => rateOf(theirs as AppProcess),
+      () => loadOf(ours as AppProcess, store),
+      () => loadOf(theirs as AppProcess, redis),
     );
-    const peer = { name: `PHP on ${peerName}`, value: median(rates.peer) };
     const name = "PHP requests that write their session";
-    const measured = { name, unit: "/s", ours: median(rates.ours), peer };
-    return [target === undefined ? informative(measured) : atLeast(target, measured)];
+    return [compareLoads(name, loads, { peerName: "PHP on redis-server", target })];
   } finally {
     await Promise.all([ours, theirs].map((site) => site?.stop()));
     scratch.remove();
@@ -68,12 +62,13 @@ function startSite(scratch: string, port: number): Promise<AppProcess> {
 }
 
 /** Users whose sessions are there already, a request of each at a time. */
-async function rateOf({ origin }: AppProcess): Promise<number> {
+async function loadOf({ origin }: AppProcess, { pids }: Store): Promise<Load> {
   const cookies = await Promise.all(Array.from({ length: USERS }, () => newSession(origin)));
-  return rate(USERS, DURATION_MS, async (index) => {
+  const request = async (index: number): Promise<void> => {
     const response = await fetch(origin, { headers: { cookie: cookies[index % USERS] ?? "" } });
     if (!/^\d+$/.test(await response.text())) throw new Error("no count of views");
-  });
+  };
+  return load(request, { inFlight: USERS, durationMs: DURATION_MS, pids });
 }
 
 async function newSession(origin: string): Promise<string> {

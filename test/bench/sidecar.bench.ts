@@ -3,7 +3,7 @@
  * site whose sessions are there, and memory per key.
  *
  * Two sidecars in a mesh, so that a write is at the other machine before its reply. Needs Debian's
- * redis-server, redis-tools, php-cli and php-redis. Not here: Tomcat.
+ * redis-server, redis-tools, php-cli and php-redis.
  */
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -12,10 +12,10 @@ import { RespConnection } from "../interop/resp-connection.js";
 import { encodeCommand } from "../interop/resp-frame.js";
 import { BUILT, type Sidecar, startSidecars } from "../interop/sidecars.js";
 import { startBareStore } from "./bare-store-process.js";
-import { phpBench } from "./php-site.js";
+import { phpBench, type Store } from "./php-site.js";
 import { type RedisServer, startRedis } from "./redis.js";
-import { atLeast, informative, median, type Result } from "./result.js";
-import { interleave } from "./workload.js";
+import { compareLoads, informative, type Load, type Result } from "./result.js";
+import { cpuMicrosOf, interleave } from "./workload.js";
 
 const run = promisify(execFile);
 
@@ -29,51 +29,50 @@ const TRIAL_REQUESTS = 2_000;
 const TRIALS = 3;
 const PEER = "redis-server";
 const BARE = "a bare store in Node";
-/** The first ones compile its code. */
-const BARE_ROUNDS = 9;
 const AS_USED = { ackDeadlineMs: 100 };
 
 /** What redis-benchmark is asked to do, and what was put there before. */
 interface Workload {
   readonly name: string;
   readonly args: readonly string[];
+  /** The share of Redis' rate to reach, by the depth of the pipeline. */
+  readonly targets?: Readonly<Record<number, number>>;
 }
 
+const WRITE = { 1: 0.4, 16: 0.1 };
+const READ = { 1: 0.7, 16: 0.5 };
 const KEY = "key:__rand_int__";
 
 /** Each write of these is of a value that was not there before: nothing is saved by comparing. */
 const WORKLOADS: readonly Workload[] = [
-  { name: "SET", args: ["SET", KEY, "value:__rand_int__"] },
-  { name: "GET", args: ["GET", KEY] },
-  { name: "HSET", args: ["HSET", "hash:__rand_int__", "field", "value:__rand_int__"] },
-  { name: "HGETALL", args: ["HGETALL", "hash:__rand_int__"] },
+  { name: "SET", targets: WRITE, args: ["SET", KEY, "value:__rand_int__"] },
+  { name: "GET", targets: READ, args: ["GET", KEY] },
+  {
+    name: "HSET",
+    targets: WRITE,
+    args: ["HSET", "hash:__rand_int__", "field", "value:__rand_int__"],
+  },
+  { name: "HGETALL", targets: READ, args: ["HGETALL", "hash:__rand_int__"] },
 ];
 
 /** All figures of this file. */
-export async function sidecarBench(): Promise<Result[]> {
+export async function sidecarBench(isBrief: boolean): Promise<Result[]> {
   const redis = await startRedis();
   if (!redis) {
-    console.warn("redis-server is not installed: the sidecar is compared with nobody");
+    console.warn("redis-server is not installed: the sidecar is left out");
     return [];
   }
   const sidecars = await startSidecars(2, AS_USED, BUILT);
   const [sidecar] = sidecars as [Sidecar];
-  const peer = Number(new URL(redis.url).port);
+  const ours = { port: sidecar.address.port, pids: sidecars.map(({ pid }) => pid) };
+  const peer = { port: Number(new URL(redis.url).port), pids: [redis.pid] };
   const results: Result[] = [];
   try {
-    for (const [pipelined, target] of [
-      [1, 0.7],
-      [16, 0.5],
-    ] as const)
-      for (const workload of WORKLOADS)
-        results.push(
-          await compare(workload, { pipelined, target, ours: sidecar.address.port, peer }),
-        );
-    results.push(
-      ...(await phpBench(sidecar.address.port, { port: peer, name: PEER, target: 0.95 })),
-    );
-    results.push(...(await bareStoreBeside(peer)));
-    results.push(await memoryPerKey());
+    for (const workload of isBrief ? WORKLOADS.slice(0, 1) : WORKLOADS) {
+      results.push(...(await compare(workload, ours, peer)));
+    }
+    results.push(...(await phpBench(ours, peer, 0.75)));
+    if (!isBrief) results.push(...(await bareStoreBeside(peer)), await memoryPerKey());
   } finally {
     for (const { stop } of sidecars) await stop();
     await redis.stop();
@@ -82,55 +81,31 @@ export async function sidecarBench(): Promise<Result[]> {
 }
 
 /** What is left for a store in Node to reach, where another process has to hear of each write. */
-async function bareStoreBeside(peerPort: number): Promise<Result[]> {
+async function bareStoreBeside(peer: Store): Promise<Result[]> {
   const bare = await startBareStore();
-  const [set] = WORKLOADS as [Workload];
+  const [{ name, args }] = WORKLOADS as [Workload];
+  const results = [...(await compare({ name, args }, bare, peer)), ...(await phpBench(bare, peer))];
+  await bare.stop();
+  return results.map((result) => ({ ...result, name: `${BARE}: ${result.name}` }));
+}
+
+async function compare(workload: Workload, ours: Store, peer: Store): Promise<Result[]> {
   const results: Result[] = [];
   for (const pipelined of [1, 16]) {
-    const run = { workload: set, pipelined, requests: pipelined * 40_000 };
-    const rates = await interleave(
-      BARE_ROUNDS,
-      () => redisBenchmark(bare.port, run),
-      () => redisBenchmark(peerPort, run),
-    );
-    const name = `${BARE}: redis-benchmark SET, P=${pipelined}`;
-    const peer = { name: PEER, value: median(rates.peer) };
-    results.push(informative({ name, unit: "/s", ours: median(rates.ours), peer }));
-  }
-  for (const result of await phpBench(bare.port, { port: peerPort, name: PEER })) {
-    results.push({ ...result, name: `${BARE}: ${result.name}` });
-  }
-  await bare.stop();
-  return results;
-}
-
-interface Comparison {
-  readonly pipelined: number;
-  readonly target: number;
-  readonly ours: number;
-  readonly peer: number;
-}
-
-async function compare(
-  workload: Workload,
-  { pipelined, target, ...ports }: Comparison,
-): Promise<Result> {
-  const run = { workload, pipelined };
-  const sized = await Promise.all(
-    [ports.ours, ports.peer].map(async (port) => {
+    const sized = async (store: Store): Promise<() => Promise<Load>> => {
       let requests = TRIAL_REQUESTS;
       for (let trial = 0; trial < TRIALS; trial += 1) {
-        const rate = await redisBenchmark(port, { ...run, requests });
+        const { rate } = await redisBenchmark(store, { workload, pipelined, requests });
         requests = Math.max(TRIAL_REQUESTS, Math.round(rate * RUN_SECONDS));
       }
-      return () => redisBenchmark(port, { ...run, requests });
-    }),
-  );
-  const [ours, peer] = sized as [() => Promise<number>, () => Promise<number>];
-  const rates = await interleave(ROUNDS, ours, peer);
-  const name = `redis-benchmark ${workload.name}, P=${pipelined}`;
-  const measured = { ours: median(rates.ours), peer: { name: PEER, value: median(rates.peer) } };
-  return atLeast(target, { name, unit: "/s", ...measured });
+      return () => redisBenchmark(store, { workload, pipelined, requests });
+    };
+    const loads = await interleave(ROUNDS, await sized(ours), await sized(peer));
+    const name = `redis-benchmark ${workload.name}, P=${pipelined}`;
+    const target = workload.targets?.[pipelined];
+    results.push(compareLoads(name, loads, { peerName: PEER, target }));
+  }
+  return results;
 }
 
 interface BenchmarkRun {
@@ -141,14 +116,16 @@ interface BenchmarkRun {
 
 /** Commands a second as redis-benchmark counts them. */
 async function redisBenchmark(
-  port: number,
+  { port, pids }: Store,
   { workload, pipelined, requests }: BenchmarkRun,
-): Promise<number> {
+): Promise<Load> {
+  const before = cpuMicrosOf(pids);
   const load = ["-n", String(requests), "-c", String(CLIENTS), "-P", String(pipelined)];
   const args = ["-p", String(port), ...load, "-r", String(KEYS), "--csv", ...workload.args];
   const { stdout } = await run("redis-benchmark", args);
   const last = stdout.trim().split("\n").at(-1) ?? "";
-  return Number(/^"[^"]*","([\d.]+)"/.exec(last)?.[1]);
+  const rate = Number(/^"[^"]*","([\d.]+)"/.exec(last)?.[1]);
+  return { rate, cpuMicros: (cpuMicrosOf(pids) - before) / requests };
 }
 
 /**

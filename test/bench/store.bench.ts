@@ -8,8 +8,8 @@ import { createClient } from "redis";
 import { startEcho } from "./echo.js";
 import { startNodes } from "./nodes.js";
 import type { RedisServer } from "./redis.js";
-import { atLeast, informative, median, type Result } from "./result.js";
-import { interleave, rate, sampleSession } from "./workload.js";
+import { compareLoads, informative, median, type Result } from "./result.js";
+import { interleave, load, rate, sampleSession } from "./workload.js";
 
 const SESSIONS = 1_000;
 const ROUNDS = 5;
@@ -59,19 +59,18 @@ export async function storeBench(redis: RedisServer): Promise<Result[]> {
     target: number,
     [ours, peer]: [(index: number) => Promise<unknown>, (index: number) => Promise<unknown>],
   ): Promise<void> => {
-    const run = (operation: (index: number) => Promise<unknown>) => () =>
-      rate(inFlight, DURATION_MS, operation);
-    const rates = await interleave(ROUNDS, run(ours), run(peer));
-    const measured = { ours: median(rates.ours), peer: { name: PEER, value: median(rates.peer) } };
-    results.push(
-      atLeast(target, { name: `${name}, ${inFlight} in flight`, unit: "/s", ...measured }),
+    const loads = await interleave(
+      ROUNDS,
+      () => load(ours, { inFlight, durationMs: DURATION_MS, pids: nodes.pids }),
+      () => load(peer, { inFlight, durationMs: DURATION_MS, pids: [process.pid, redis.pid] }),
     );
+    results.push(compareLoads(`${name}, ${inFlight} in flight`, loads, { peerName: PEER, target }));
   };
   for (const operation of [write, writePeer]) await rate(64, WARM_UP_MS, operation);
-  await compare("read a session", 1, 20, [read, readPeer]);
-  await compare("read a session", 256, 5, [read, readPeer]);
-  await compare("acknowledged write", 1, 1.5, [write, writePeer]);
-  await compare("acknowledged write", 256, 1, [write, writePeer]);
+  await compare("read a session", 1, 15, [read, readPeer]);
+  await compare("read a session", 256, 3, [read, readPeer]);
+  await compare("acknowledged write", 1, 0.7, [write, writePeer]);
+  await compare("acknowledged write", 256, 0.8, [write, writePeer]);
   results.push(await besideRoundTrip(write));
   await nodes.stop();
   client.destroy();

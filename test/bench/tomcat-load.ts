@@ -1,27 +1,18 @@
 /** Load on the first of two Tomcats that share their sessions, by wrk. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Browser } from "../tomcat/browser.js";
 import type { Tomcat } from "../tomcat/tomcats.js";
+import type { Load } from "./result.js";
+import { cpuMicrosOf } from "./workload.js";
 
 const CONNECTIONS = 8;
 const SESSIONS = 64;
 
-/** Of Linux, whatever its own clock does. */
-const MICROS_PER_TICK = 10_000;
-
-/** What came of one run. */
-export interface Load {
-  /** Requests a second. */
-  readonly rate: number;
-  /** What a request took of the processor, in all processes that had a part in it. */
-  readonly cpuMicros: number;
-}
-
-/** See the file's comment. The sessions are those of many users in turn. */
+/** Requests with the sessions of many users in turn. */
 export class TomcatLoad {
   readonly #tomcats: readonly Tomcat[];
   readonly #pids: readonly number[];
@@ -57,7 +48,7 @@ end
   /** Asks for so long; every answer has to be a good one. */
   async run(path: string, seconds: number): Promise<Load> {
     const [first] = this.#tomcats as [Tomcat];
-    const before = this.#cpuMicros();
+    const before = cpuMicrosOf(this.#pids);
     const how = ["-t1", `-c${CONNECTIONS}`, `-d${seconds}s`, "-s", "ids.lua"];
     const wrk = spawn("wrk", [...how, first.url + path], { cwd: this.#directory });
     let said = "";
@@ -66,7 +57,7 @@ end
     const rate = Number(/Requests\/sec:\s*([\d.]+)/.exec(said)?.[1]);
     if (!(rate > 0) || said.includes("Non-2xx")) throw new Error(`wrk says:\n${said}`);
     const requests = Number(/(\d+) requests in/.exec(said)?.[1]);
-    return { rate, cpuMicros: (this.#cpuMicros() - before) / requests };
+    return { rate, cpuMicros: (cpuMicrosOf(this.#pids) - before) / requests };
   }
 
   /** Ends it; what the first Tomcat wrote has to be at the other one. */
@@ -75,7 +66,7 @@ end
     await this.#checkSharing();
   }
 
-  /** Who shares nothing is fast, and no peer. */
+  /** Tomcats that share nothing would be fast, and no fair comparison. */
   async #checkSharing(): Promise<void> {
     for (const user of this.#users.slice(0, 5)) {
       const pages = await Promise.all(this.#tomcats.map((each) => user.get(each, "get?name=n")));
@@ -84,13 +75,5 @@ end
         throw new Error(`a session says ${here} on one Tomcat and ${there} on the other`);
       }
     }
-  }
-
-  #cpuMicros(): number {
-    const ticks = this.#pids.map((pid) => {
-      const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-      return Number(fields[11]) + Number(fields[12]);
-    });
-    return ticks.reduce((sum, each) => sum + each, 0) * MICROS_PER_TICK;
   }
 }

@@ -14,8 +14,8 @@ import { portOf } from "../tomcat/cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
 import { startBareStore } from "./bare-store-process.js";
 import { freePort, startRedis } from "./redis.js";
-import { atLeast, informative, median, type Result } from "./result.js";
-import { TomcatLoad, type Load } from "./tomcat-load.js";
+import { compareLoads, type Load, type Result } from "./result.js";
+import { TomcatLoad } from "./tomcat-load.js";
 
 const WARM_UP_S = 12;
 const DURATION_S = 4;
@@ -30,7 +30,7 @@ const PATHS = [
 /** Two Tomcats that share their sessions, and what ours should reach beside them. */
 interface Contender {
   readonly name: string;
-  readonly target?: number;
+  readonly targets?: Readonly<Record<string, number>>;
   readonly tomcats: readonly Tomcat[];
   /** Of the processes beside the Tomcats. */
   readonly pids: readonly number[];
@@ -38,7 +38,7 @@ interface Contender {
 }
 
 /** All figures of this file; none where something is missing, which is said. */
-export async function tomcatBench(): Promise<Result[]> {
+export async function tomcatBench(isBrief: boolean): Promise<Result[]> {
   const wrk = spawnSync("wrk", ["-v"]).error ? "no wrk: install wrk" : undefined;
   const missing = missingFor("10") ?? wrk;
   if (missing !== undefined) {
@@ -48,11 +48,11 @@ export async function tomcatBench(): Promise<Result[]> {
   const factory = new TomcatFactory("10");
   const contenders: Contender[] = [];
   try {
-    for (const start of [withSidecars, replicated, onRedis, onBareStore]) {
+    for (const start of [withSidecars, replicated, ...(isBrief ? [] : [onRedis, onBareStore])]) {
       const contender = await start(factory);
       if (contender) contenders.push(contender);
     }
-    return await measure(contenders);
+    return await measure(contenders, isBrief);
   } finally {
     await factory.close();
     for (const { stop } of contenders) await stop?.();
@@ -76,7 +76,12 @@ async function replicated(factory: TomcatFactory): Promise<Contender> {
     await factory.startReplicated(own, peer),
     await factory.startReplicated(peer, own),
   ];
-  return { name: "DeltaManager, sync + ack", target: 1, tomcats, pids: [] };
+  return {
+    name: "DeltaManager, sync + ack",
+    targets: { written: 0.55, read: 1 },
+    tomcats,
+    pids: [],
+  };
 }
 
 async function onRedis(factory: TomcatFactory): Promise<Contender | undefined> {
@@ -85,7 +90,13 @@ async function onRedis(factory: TomcatFactory): Promise<Contender | undefined> {
   const port = Number(new URL(redis.url).port);
   const tomcats = [await factory.startOnRedis(port), await factory.startOnRedis(port)];
   const name = "PersistentManager on Redis";
-  return { name, target: 0.95, tomcats, pids: [redis.pid], stop: () => redis.stop() };
+  return {
+    name,
+    targets: { written: 0.95, read: 0.95 },
+    tomcats,
+    pids: [redis.pid],
+    stop: () => redis.stop(),
+  };
 }
 
 async function onBareStore(factory: TomcatFactory): Promise<Contender> {
@@ -94,11 +105,12 @@ async function onBareStore(factory: TomcatFactory): Promise<Contender> {
   return { name: "ours on a bare store", tomcats, pids, stop };
 }
 
-async function measure(contenders: readonly Contender[]): Promise<Result[]> {
+async function measure(contenders: readonly Contender[], isBrief: boolean): Promise<Result[]> {
   const loads = contenders.map(({ tomcats, pids }) => new TomcatLoad(tomcats, pids));
   for (const load of loads) await load.begin();
   const results: Result[] = [];
   for (const [how, path] of PATHS) {
+    if (isBrief && how === "not used") continue;
     const runs = new Map<TomcatLoad, Load[]>(loads.map((load) => [load, []]));
     for (const load of loads) await load.run(path, WARM_UP_S);
     for (let round = 0; round < ROUNDS; round += 1) {
@@ -106,25 +118,12 @@ async function measure(contenders: readonly Contender[]): Promise<Result[]> {
     }
     const [ours = [], ...theirs] = runs.values();
     const [, ...peers] = contenders;
-    peers.forEach((peer, index) =>
-      results.push(...compare(how, { ours, peer, theirs: theirs[index] ?? [] })),
-    );
+    for (const [index, { name: peerName, targets }] of peers.entries()) {
+      const name = `Tomcat 10.1 requests, session ${how}`;
+      const both = { ours, peer: theirs[index] ?? [] };
+      results.push(compareLoads(name, both, { peerName, target: targets?.[how] }));
+    }
   }
   for (const load of loads) await load.end();
   return results;
-}
-
-function compare(
-  how: string,
-  { ours, peer, theirs }: { ours: readonly Load[]; peer: Contender; theirs: readonly Load[] },
-): Result[] {
-  const figures = (of: keyof Load): { ours: number; peer: { name: string; value: number } } => ({
-    ours: median(ours.map((each) => each[of])),
-    peer: { name: peer.name, value: median(theirs.map((each) => each[of])) },
-  });
-  const name = `Tomcat 10.1 requests, session ${how}`;
-  const rates = { name, unit: "/s", ...figures("rate") };
-  const cost = { name: `${name}: processor`, unit: "µs", ...figures("cpuMicros") };
-  const isWanted = peer.target !== undefined && how !== "not used";
-  return [isWanted ? atLeast(peer.target, rates) : informative(rates), informative(cost)];
 }

@@ -1,6 +1,11 @@
 /**
  * What the benchmarks store, and how they keep a number of operations in flight.
  */
+import { readFileSync } from "node:fs";
+import type { Load } from "./result.js";
+
+/** The unit of /proc/PID/stat. */
+const MICROS_PER_TICK = 10_000;
 
 /** About 290 bytes of JSON, as a shop's session has. */
 export function sampleSession(): Record<string, unknown> {
@@ -41,13 +46,35 @@ export async function rate(
   return (index * 1000) / (performance.now() - startedAtMs);
 }
 
-/** Measures two things in turn, several times, so that the machine's moods hit both. */
-export async function interleave(
+/** The processor time that these processes have used so far. NaN outside Linux. */
+export function cpuMicrosOf(pids: readonly number[]): number {
+  if (process.platform !== "linux") return Number.NaN;
+  let ticks = 0;
+  for (const pid of pids) {
+    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
+    ticks += Number(fields[11]) + Number(fields[12]);
+  }
+  return ticks * MICROS_PER_TICK;
+}
+
+/** Like {@link rate}, with the processor time that an operation takes in the processes `pids`. */
+export async function load(
+  operation: (index: number) => Promise<unknown>,
+  { inFlight, durationMs, pids }: { inFlight: number; durationMs: number; pids: readonly number[] },
+): Promise<Load> {
+  let count = 0;
+  const before = cpuMicrosOf(pids);
+  const perSecond = await rate(inFlight, durationMs, () => operation(++count));
+  return { rate: perSecond, cpuMicros: (cpuMicrosOf(pids) - before) / count };
+}
+
+/** Measures two things in turn, several times, so that noise hits both. */
+export async function interleave<T>(
   rounds: number,
-  ours: () => Promise<number>,
-  peer: () => Promise<number>,
-): Promise<{ ours: number[]; peer: number[] }> {
-  const values: { ours: number[]; peer: number[] } = { ours: [], peer: [] };
+  ours: () => Promise<T>,
+  peer: () => Promise<T>,
+): Promise<{ ours: T[]; peer: T[] }> {
+  const values: { ours: T[]; peer: T[] } = { ours: [], peer: [] };
   for (let round = 0; round < rounds; round++) {
     values.ours.push(await ours());
     values.peer.push(await peer());
