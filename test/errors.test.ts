@@ -1,5 +1,5 @@
 /** docs/ERRORS.md lists every error message of the code, and the code makes no other. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { CONFIG_ERRORS, LISTEN_ERRORS } from "../apps/sidecar/src/errors.js";
@@ -13,7 +13,7 @@ const SIDECAR = { ...CONFIG_ERRORS, ...LISTEN_ERRORS };
 const TEXTS = { ...MESH_ERRORS, ...CALL_ERRORS, ...VALUE_ERRORS, ...SIDECAR };
 
 /** The lines about an id, without their last cell where the code leaves the remedy to the page. */
-const listed = GUIDE.split("\n").filter((line) => /^\| `SM_/.test(line));
+const listed = GUIDE.split("\n").filter((line) => /^\| `SM_(?!TOMCAT_)/.test(line));
 
 test("every error is in ERRORS.md with its text and its remedy, and no other is", () => {
   const expected = Object.entries(TEXTS).map(
@@ -37,4 +37,11 @@ test("every text is used, and every error has one", () => {
       /new MeshError\(|Error\(\s*["'`]\[session-mesh\]/.test(text),
   );
   expect(bare.map(({ path }) => `${path}: an error without an id; see errors.ts`)).toEqual([]);
+});
+
+test("ERRORS.md lists exactly the ids of the Tomcat manager", () => {
+  const folder = join(ROOT, "packages/tomcat/java/sessionmesh/tomcat");
+  const java = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));
+  const idsIn = (text: string): Set<string> => new Set(text.match(/SM_TOMCAT_\w+/g));
+  expect(idsIn(GUIDE)).toEqual(idsIn(java.join()));
 });

@@ -64,7 +64,7 @@ final class AttributeCodec {
         return stream(value);
       } catch (ConcurrentModificationException error) {
         // Another request of this session was changing it at that moment.
-        if (tries == TRIES) throw new IOException("it is being changed all the time", error);
+        if (tries == TRIES) throw new IOException("another thread keeps changing it", error);
       }
     }
   }
@@ -87,7 +87,7 @@ final class AttributeCodec {
           return in.readObject();
         }
       default:
-        throw new IOException("written by a later version");
+        throw new IOException("it was written by a later version of session-mesh");
     }
   }
 

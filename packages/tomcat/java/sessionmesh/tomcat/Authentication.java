@@ -115,7 +115,9 @@ final class Authentication {
     try {
       return CODEC.encode(note);
     } catch (IOException error) {
-      LOG.warn("[session-mesh] the request that a login began with stays on this server: " + error);
+      LOG.warn(
+          "[session-mesh] Cannot replicate the request that started a login: " + error
+              + ". It stays on this server. (SM_TOMCAT_LOGIN_REQUEST)");
       return null;
     }
   }
@@ -124,7 +126,9 @@ final class Authentication {
     try {
       return field == null ? null : CODEC.decode(field);
     } catch (IOException | ClassNotFoundException | RuntimeException error) {
-      LOG.warn("[session-mesh] the request that a login began with cannot be read: " + error);
+      LOG.warn(
+          "[session-mesh] Cannot read the request that started a login: " + error
+              + ". Run the same Tomcat release on all servers. (SM_TOMCAT_LOGIN_REQUEST)");
       return null;
     }
   }

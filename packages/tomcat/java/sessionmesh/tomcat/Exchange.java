@@ -75,7 +75,7 @@ final class Exchange implements ActionHook {
       try {
         exchange = new Exchange(request, response);
       } catch (ReflectiveOperationException error) {
-        throw new IllegalStateException("[session-mesh] not made for this Tomcat", error);
+        throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
       }
       request.setNote(NOTE, exchange);
     }
@@ -219,7 +219,7 @@ final class Exchange implements ActionHook {
     save(isEnd && !request.isAsync());
     // The valve, or Tomcat itself, makes an error of it; that one shall leave.
     if (failure != null && !hadFailed && !response.isCommitted()) throw failure;
-    if (failure != null && !hadFailed) LOG.error("[session-mesh] a change is lost", failure);
+    if (failure != null && !hadFailed) LOG.error(MeshManager.CHANGE_LOST, failure);
     if (response.getCoyoteResponse().isCommitted()) return;
     withholdCookie();
     for (String each : cookies.values()) response.getCoyoteResponse().addHeader("Set-Cookie", each);

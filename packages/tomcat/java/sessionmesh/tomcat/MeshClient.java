@@ -244,7 +244,7 @@ final class MeshClient {
       return reply.get();
     } catch (ClassCastException | NullPointerException error) {
       throw new MeshUnavailableException(
-          "the sidecar answered in a way that this version does not know; are both of one release?",
+          "Cannot read the reply of the sidecar. Use the jar of the same release. (SM_TOMCAT_REPLY)",
           error);
     }
   }

@@ -29,6 +29,12 @@ import org.apache.juli.logging.LogFactory;
  */
 public final class MeshManager extends ManagerOptions {
   private static final Log LOG = LogFactory.getLog(MeshManager.class);
+
+  static final String UNSUPPORTED =
+      "[session-mesh] This Tomcat is not supported. Use Tomcat 9 or 10.1. (SM_TOMCAT_UNSUPPORTED)";
+  static final String CHANGE_LOST =
+      "[session-mesh] A session change was not saved, and it is too late to fail the request."
+          + " Fix the cause below. (SM_TOMCAT_CHANGE_LOST)";
   private static final int ID_LENGTH_MAX = 256;
 
   private final AtomicLong saves = new AtomicLong();
@@ -62,7 +68,7 @@ public final class MeshManager extends ManagerOptions {
     try {
       Exchange.hookField();
     } catch (ReflectiveOperationException error) {
-      throw new LifecycleException("[session-mesh] not made for this Tomcat", error);
+      throw new LifecycleException(UNSUPPORTED, error);
     }
     Context context = getContext();
     String path = context.getPath().isEmpty() ? "/" : context.getPath();
@@ -229,13 +235,14 @@ public final class MeshManager extends ManagerOptions {
     if (!(value instanceof Serializable)) {
       throw new AttributeException(
           "attribute \"" + name + "\": " + type + " is not Serializable; make it so, or set"
-              + " unserializable=\"skip\" to keep such attributes on this server",
+              + " unserializable=\"skip\" to keep such attributes on this server"
+              + " (SM_TOMCAT_ATTRIBUTE)",
           null);
     }
     if (codec.allows(value)) return;
     throw new AttributeException(
         "attribute \"" + name + "\": name " + type + ", or its package, in `allow` of the Manager"
-            + " in context.xml on all servers",
+            + " in context.xml on all servers (SM_TOMCAT_ATTRIBUTE)",
         null);
   }
 
@@ -253,7 +260,7 @@ public final class MeshManager extends ManagerOptions {
 
   void onLostChange(RuntimeException error) {
     lostChanges.incrementAndGet();
-    LOG.error("[session-mesh] a change of a session is lost", error);
+    LOG.error(CHANGE_LOST, error);
   }
 
   /** Saves that were acknowledged, since the start. */

@@ -159,7 +159,7 @@ final class RespConnection implements Closeable {
   private String line() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream(64);
     for (int next = next(); next != '\r'; next = next()) {
-      if (out.size() > LINE_BYTES_MAX) throw new IOException("a line without end");
+      if (out.size() > LINE_BYTES_MAX) throw new IOException("a reply line is too long");
       out.write(next);
     }
     at--;
@@ -168,7 +168,7 @@ final class RespConnection implements Closeable {
   }
 
   private void endOfLine() throws IOException {
-    if (next() != '\r' || next() != '\n') throw new IOException("a reply without its end");
+    if (next() != '\r' || next() != '\n') throw new IOException("a reply lacks its CRLF");
   }
 
   private int next() throws IOException {

@@ -171,11 +171,15 @@ final class RespPool {
     boolean isAnswer = error instanceof RespConnection.ErrorReply && !isNotReady(error);
     // It would say the same again, and serves all others.
     boolean isTooLarge = isAnswer && error.getMessage().startsWith(TOO_LARGE);
-    if (isTooLarge) return new AttributeException("the session is full: " + error.getMessage(), error);
+    if (isTooLarge) {
+      return new AttributeException(
+          "the session is full: " + error.getMessage() + " (SM_TOMCAT_SESSION_FULL)", error);
+    }
     if (!isAnswer) isDown = true;
     String said = isAnswer ? "said: " : "cannot be used (is `session-mesh serve` running there?): ";
     return new MeshUnavailableException(
-        "the sidecar at " + address + " " + said + error.getMessage(), error);
+        "the sidecar at " + address + " " + said + error.getMessage() + " (SM_TOMCAT_SIDECAR)",
+        error);
   }
 
   private static byte[] bytes(String text) {

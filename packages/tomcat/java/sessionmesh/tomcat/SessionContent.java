@@ -94,7 +94,9 @@ final class SessionContent {
       value = codec.decode(bytes);
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
       unreadable.add(name);
-      LOG.warn("[session-mesh] attribute \"" + name + "\" is kept but hidden: " + error);
+      LOG.warn(
+          "[session-mesh] Cannot read attribute \"" + name + "\": " + error
+              + ". Deploy its classes and name them in `allow`. (SM_TOMCAT_UNREADABLE)");
       return null;
     }
     if (value == null) return null;
@@ -257,7 +259,7 @@ final class SessionContent {
               + name
               + "\" of "
               + value.getClass().getName()
-              + " cannot be carried to other servers: "
+              + " cannot be replicated: "
               + error;
       if (!isSkipping) {
         boolean isBusy = error.getCause() instanceof ConcurrentModificationException;
@@ -266,7 +268,7 @@ final class SessionContent {
                 ? "; change a copy, and set that"
                 : "; make its classes Serializable and name them in `allow`, or set"
                     + " unserializable=\"skip\" to keep such attributes on this server";
-        throw new AttributeException(text + remedy, error);
+        throw new AttributeException(text + remedy + " (SM_TOMCAT_ATTRIBUTE)", error);
       }
       if (complained.add(name)) LOG.warn("[session-mesh] " + text + "; it stays on this server");
       return null;
