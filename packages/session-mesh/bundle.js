@@ -26,9 +26,19 @@ const HERE = "packages/session-mesh";
 
 /** What an app installs itself, or has in Node. */
 const EXTERNAL = [
-  ...["node:*", "ws", "cookie", "cookie-signature", "lmdb", "express", "express-session"],
-  ...["koa", "fastify"],
-  ...["prom-client", "simple-peer", "@noble/*", "msgpackr-extract"],
+  "node:*",
+  "ws",
+  "cookie",
+  "cookie-signature",
+  "lmdb",
+  "express",
+  "express-session",
+  "koa",
+  "fastify",
+  "prom-client",
+  "simple-peer",
+  "@noble/*",
+  "msgpackr-extract",
 ];
 
 /** yjs warns an app that loads two copies of it, since these cannot work together. This one never meets the app's. */
@@ -44,8 +54,7 @@ async function make() {
   const { exports } = JSON.parse(readFileSync(`${HERE}/package.json`, "utf8"));
   const sources = Object.values(exports).flatMap((each) => each["session-mesh-source"] ?? []);
   await bundleModules(sources);
-  // What the browser's part builds on are modules alone.
-  await bundleCommonJs(sources.filter((source) => !source.includes("/browser/")));
+  await bundleCommonJs(sources);
   for (const file of filesIn("dist", ".js")) replaceIn(file, ...YJS_MARK);
   declareTypes();
 }
@@ -55,14 +64,17 @@ async function bundleModules(sources) {
   await build({
     ...common(),
     entryPoints: sources.map((source) => join(HERE, source)),
-    ...{ outbase: `${HERE}/src`, outdir: "dist", format: "esm" },
-    ...{ splitting: true, chunkNames: "chunks/[name]-[hash]" },
+    outbase: `${HERE}/src`,
+    outdir: "dist",
+    format: "esm",
+    splitting: true,
+    chunkNames: "chunks/[name]-[hash]",
   });
 }
 
 /**
  * One file for all entries, since they share what they know of a mesh; an entry is evaluated when it is
- * asked for, so that nobody needs the packages of the others.
+ * asked for, so that an app needs only the packages of the entries that it uses.
  *
  * @param {string[]} sources
  */
@@ -71,11 +83,9 @@ async function bundleCommonJs(sources) {
   await build({
     ...common(),
     stdin: { contents: `module.exports = { ${entries.join(", ")} };`, resolveDir: HERE },
-    ...{
-      outfile: "dist/cjs/all.js",
-      format: "cjs",
-      define: { "import.meta.url": "importMetaUrl" },
-    },
+    outfile: "dist/cjs/all.js",
+    format: "cjs",
+    define: { "import.meta.url": "importMetaUrl" },
     banner: { js: 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;' },
   });
   for (const source of sources) {
@@ -90,10 +100,16 @@ async function bundleCommonJs(sources) {
 /** @returns {import("esbuild").BuildOptions} */
 function common() {
   return {
-    ...{ bundle: true, target: "node20", platform: "neutral", external: EXTERNAL },
-    ...{ mainFields: ["module", "main"], conditions: ["session-mesh-source", "browser"] },
-    ...{ alias: { "@session-mesh/core": "./packages/core/src/index.ts" } },
-    ...{ legalComments: "none", logLevel: "warning", plugins: [constantVersion()] },
+    bundle: true,
+    target: "node20",
+    platform: "neutral",
+    external: EXTERNAL,
+    mainFields: ["module", "main"],
+    conditions: ["session-mesh-source", "browser"],
+    alias: { "@session-mesh/core": "./packages/core/src/index.ts" },
+    legalComments: "none",
+    logLevel: "warning",
+    plugins: [constantVersion()],
   };
 }
 

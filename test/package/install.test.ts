@@ -1,6 +1,6 @@
 /**
  * The package as people install it: by each package manager, from a packed file and by git URL, into an
- * empty folder outside this checkout. The main job runs there, and nobody complains.
+ * empty folder outside this checkout. The main job runs there without a warning.
  */
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -15,9 +15,22 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const BESIDE = ["express@5", "yjs@13"];
 /** What apps install for one or the other entry. */
 const WANTED = [
-  ...["express@5", "express-session@1", "prom-client@15", "simple-peer@9", "lmdb@3", "publint@0.3"],
-  ...["@noble/ciphers@2", "@noble/curves@2", "@noble/hashes@2", "typescript@5.9", "@types/node@20"],
-  ...["@types/express@5", "@types/express-session@1", "koa@3", "@types/koa@3", "fastify@5"],
+  "express@5",
+  "express-session@1",
+  "prom-client@15",
+  "simple-peer@9",
+  "lmdb@3",
+  "publint@0.3",
+  "@noble/ciphers@2",
+  "@noble/curves@2",
+  "@noble/hashes@2",
+  "typescript@5.9",
+  "@types/node@20",
+  "@types/express@5",
+  "@types/express-session@1",
+  "koa@3",
+  "@types/koa@3",
+  "fastify@5",
   // The types of Koa do not fit those of a later one.
   "content-disposition@1.0.1",
 ];
@@ -110,9 +123,40 @@ test(
         await run("npx", ["tsc", ...options, "--skipLibCheck", "false", app], { cwd });
       }
     }
+    const bundled = ["--module", "preserve", "--moduleResolution", "bundler", "--target", "es2022"];
+    await run("npx", ["tsc", ...bundled, "--strict", "--noEmit", "app.mts"], { cwd });
     await run("npx", ["publint", "--strict", "--pack", "npm", "node_modules/session-mesh"], {
       cwd,
     });
+  },
+  10 * MINUTES,
+);
+
+test(
+  "works under Jest and esbuild, and satisfies arethetypeswrong",
+  async () => {
+    const tools = ["jest@30", "esbuild@0.28", "@arethetypeswrong/cli@0.18"];
+    const cwd = await installed("tools", ["npm", "install", file, ...tools]);
+    const job = `async () => {
+    const mesh = await require("session-mesh").createMesh();
+    const session = mesh.sessions.create();
+    session.value.cart = ["tea"];
+    await session.commit();
+    const { cart } = mesh.sessions.open(session.id).session.value;
+    await mesh.close();
+    return cart[0];
+  }`;
+    writeFileSync(
+      join(cwd, "job.test.cjs"),
+      `test("job", () => expect((${job})()).resolves.toBe("tea"));`,
+    );
+    await run("npx", ["jest"], { cwd });
+    writeFileSync(join(cwd, "job.cjs"), `(${job})().then(console.log);`);
+    await run("npx", ["esbuild", "job.cjs", "--bundle", "--platform=node", "--outfile=out.cjs"], {
+      cwd,
+    });
+    expect((await run("node", ["out.cjs"], { cwd })).stdout).toBe("tea\n");
+    await run("npx", ["attw", file], { cwd });
   },
   10 * MINUTES,
 );
