@@ -11,12 +11,12 @@ const mesh = await createMesh({
 });
 const app = express();
 app.get("/readyz", readiness(mesh));
-app.use(meshSession(mesh, { secret: "from the environment, in earnest" }));
+app.use(meshSession(mesh, { secret: "in production, read this from the environment" }));
 app.get("/", (req, res) => {
   req.session.counter("views").increment();
   (req.session.path ??= []).push(mesh.node);
   res.send(`view ${req.session.views}, answered by ${req.session.path.join(", then ")}\n`);
 });
 const server = app.listen(3000 + number, () => console.log(`http://localhost:${3000 + number}`));
-// Behind a balancer leave the delay out: it is the time that the balancer has to look elsewhere.
+// Behind a load balancer, keep the default delay: the balancer needs it to stop sending requests.
 drainOnSignal(mesh, server, { readinessDelayMs: 1_000 });

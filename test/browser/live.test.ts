@@ -14,7 +14,7 @@ async function startDemo(): Promise<string> {
   let printed = "";
   demo.stdout.setEncoding("utf8").on("data", (text: string) => (printed += text));
   const start = new Promise<void>((resolve) => {
-    demo.stdout.on("data", () => printed.includes("the stage is yours") && resolve());
+    demo.stdout.on("data", () => printed.includes("you are in control") && resolve());
   });
   await start;
   return /watch them: (\S+)/.exec(printed)?.[1] ?? "";

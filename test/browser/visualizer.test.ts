@@ -53,7 +53,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.getByRole("group", { name: "Change it on n1" }).getByText(/^Add/).click();
     await page.getByText("on the other side too").waitFor();
     await page.getByRole("group", { name: "Change it on n2" }).getByText(/^Add/).click();
-    await page.getByText("Two truths").waitFor();
+    await page.getByText("The copies differ").waitFor();
     await page.locator(".verdict", { hasText: "diverged" }).waitFor();
     await page.getByRole("button", { name: "Heal" }).click();
     await page.locator(".verdict", { hasText: "same everywhere" }).waitFor();

@@ -148,9 +148,9 @@ test("where programs are missing, one line says which packages have them", async
 test.each([
   [
     ["--manager", "redis"],
-    "--manager is one of mesh, delta, delta-sync, filestore, all, not redis",
+    "--manager must be one of mesh, delta, delta-sync, filestore, all, not redis",
   ],
-  [["--users", "0"], "--users is a whole number from 1 to 500, not 0"],
+  [["--users", "0"], "--users must be a whole number from 1 to 500, not 0"],
 ])("a wrong command line %j ends in 2 and says what is right", async (args, said) => {
   const { code, printed } = await run(args);
   expect(code).toBe(2);

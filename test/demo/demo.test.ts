@@ -145,10 +145,10 @@ describe.concurrent("the demo", () => {
   );
 
   test.each([
-    [["--nodes", "1"], "--nodes is a whole number from 2 to 9, not 1"],
+    [["--nodes", "1"], "--nodes must be a whole number from 2 to 9, not 1"],
     [
       ["--sabotage", "sleep"],
-      "--sabotage is one of no-tombstone, early-ack, no-audit, no-token, not sleep",
+      "--sabotage must be one of no-tombstone, early-ack, no-audit, no-token, not sleep",
     ],
     [["--nodse", "3"], "--nodse"],
   ])("a wrong command line %j ends in 2 and says what is right", async (args, said) => {

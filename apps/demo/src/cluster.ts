@@ -180,7 +180,7 @@ export class Cluster {
 
   async #until(what: string, isSo: () => boolean): Promise<void> {
     for (let waitedMs = 0; !isSo(); waitedMs += READY_POLL_MS) {
-      if (waitedMs > READY_DEADLINE_MS) throw new Error(`waited in vain until ${what}`);
+      if (waitedMs > READY_DEADLINE_MS) throw new Error(`timed out waiting until ${what}`);
       await sleep(READY_POLL_MS);
     }
   }

@@ -29,8 +29,8 @@ export interface DemoOptions {
 export const USAGE: string = `npm run demo -- [options]
   --nodes N        app servers, at least 2            (3)
   --users N        concurrent users                   (100)
-  --seconds N      how long users go on, at least     (30)
-  --report FILE    write what was counted as JSON
+  --seconds N      minimum duration of the load       (30)
+  --report FILE    write the results as JSON
   --headless       print lines only
   --keep           stay up afterwards; prints URLs
   --play           no storyline: cut, kill and deploy by yourself, in the visualizer
@@ -53,7 +53,7 @@ export function readOptions(args: readonly string[]): DemoOptions | undefined {
   if (values.help === true) return undefined;
   const { sabotage } = values;
   if (sabotage !== undefined && !isSabotage(sabotage)) {
-    throw new UsageError(`--sabotage is one of ${SABOTAGES.join(", ")}, not ${sabotage}`);
+    throw new UsageError(`--sabotage must be one of ${SABOTAGES.join(", ")}, not ${sabotage}`);
   }
   return {
     nodes: wholeNumber("nodes", values.nodes, { min: 2, max: NODES_MAX }),
@@ -99,5 +99,5 @@ export function wholeNumber(
 ): number {
   const value = Number(text);
   if (text.trim() !== "" && Number.isInteger(value) && value >= min && value <= max) return value;
-  throw new UsageError(`--${name} is a whole number from ${min} to ${max}, not ${text}`);
+  throw new UsageError(`--${name} must be a whole number from ${min} to ${max}, not ${text}`);
 }

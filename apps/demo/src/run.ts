@@ -24,8 +24,7 @@ import { readBack } from "./users/read-back.js";
 import type { Storefront } from "./users/storefront.js";
 
 const BALANCER_PORT = 8080;
-const JUDGED =
-  "the demo plays its own story and is judged by it; start it with --play to have the stage";
+const JUDGED = "the demo is playing its own story; start it with --play to control it yourself";
 const STOREFRONT: Storefront = {
   sessionCookie: SESSION_COOKIE,
   doesWriteUnknown: true,
@@ -120,7 +119,7 @@ function print(
 
 /** Never over: Ctrl-C ends it. */
 function playedByVisitor(say: (line: string) => void): Promise<never> {
-  say("the stage is yours: cut, kill, pause and deploy in the visualizer; press Ctrl-C to end");
+  say("you are in control: cut, kill, pause and deploy in the visualizer; press Ctrl-C to end");
   return new Promise(() => {});
 }
 

@@ -41,7 +41,10 @@ if (room) {
 } else if (cluster) theatre.watch(cluster);
 else if (isMade) theatre.simulate(plan, atMs, { madeWith: build });
 else if (suiteRun) {
-  render(<p class="wait">Seed {suiteRun.seed} runs again. This takes some seconds.</p>, root);
+  render(
+    <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
+    root,
+  );
   void theatre.rerun(suiteRun);
 } else if (story) theatre.tell(story);
 else theatre.visit(plan, atMs);

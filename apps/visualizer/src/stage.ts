@@ -123,7 +123,7 @@ export class Stage {
     return this.#deeds.findLast(done)?.deed as Extract<Deed, { do: Name }> | undefined;
   }
 
-  /** What led to the shown moment, oldest first. */
+  /** Events before this moment, oldest first. */
   trail(count: number, isWanted: (fact: Fact) => boolean): readonly Fact[] {
     return this.#history.trail(count, isWanted);
   }

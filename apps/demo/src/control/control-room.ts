@@ -81,7 +81,8 @@ export class ControlRoom {
       const isThere = this.#page.answer(path.slice(PAGE.length), request, response);
       return isThere ? undefined : answer(response, 404, "there is no such file");
     }
-    if (!this.#isKey(headers.authorization)) return answer(response, 401, "another run's key");
+    if (!this.#isKey(headers.authorization))
+      return answer(response, 401, "the key belongs to another run");
     if (path === "/happenings" && method === "GET") return this.#open(response);
     if (path === "/deeds" && method === "POST") return void this.#do(request, response);
     answer(response, 404, "there is nothing here");
@@ -115,7 +116,7 @@ export class ControlRoom {
     try {
       const deed = JSON.parse(await textOf(request)) as Deed;
       if (this.refusal !== undefined || !this.#cluster) {
-        return answer(response, 409, this.refusal ?? "the app servers start");
+        return answer(response, 409, this.refusal ?? "the app servers are still starting");
       }
       await doDeed(this.#cluster, deed);
       response.writeHead(204).end();
@@ -130,7 +131,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
   let text = "";
   for await (const chunk of request.setEncoding("utf8")) {
     text += chunk;
-    if (text.length > DEED_BYTES_MAX) throw new DeedRefused("that is too long for a deed");
+    if (text.length > DEED_BYTES_MAX) throw new DeedRefused("the request is too large");
   }
   return text;
 }

@@ -45,7 +45,7 @@ export async function doDeed(cluster: Cluster, deed: Deed): Promise<void> {
     case "deploy":
       return doToOne(cluster, slotOf(cluster, deed.node), deed.do);
     default:
-      return refuse("there is no such deed");
+      return refuse("unknown action");
   }
 }
 

@@ -69,7 +69,7 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
     {
       promise: "P5 Read your writes, on any process",
       isKept: report.staleReads === 0,
-      counted: `${report.staleReads} reads behind what their user had seen, ${report.staleDeclared} declared so`,
+      counted: `${report.staleReads} stale reads, ${report.staleDeclared} marked as stale`,
     },
     {
       promise: "P6 No coordinator: any process may go",
@@ -114,7 +114,7 @@ function deployVerdict(report: Report, tally: Tally): Verdict {
 function volumeVerdict(tally: Tally, size: Size): Verdict {
   const { writes, logouts, logoutsInFlight } = leastOf(size);
   return {
-    promise: "Enough was done to tell",
+    promise: "The load was large enough",
     isKept: isEnoughDone(tally, size),
     counted: `at least ${writes} writes, ${logouts} logouts, ${logoutsInFlight} of them with a request in flight`,
   };

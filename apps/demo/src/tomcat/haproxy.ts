@@ -81,7 +81,8 @@ export class Haproxy {
     await this.#setState(machine, "drain");
     const startedAtMs = performance.now();
     while ((await this.#inFlightCount(machine)) > 0) {
-      if (performance.now() - startedAtMs > IDLE_DEADLINE_MS) throw new Error("drained in vain");
+      if (performance.now() - startedAtMs > IDLE_DEADLINE_MS)
+        throw new Error("the drain timed out");
       await sleep(POLL_MS);
     }
   }

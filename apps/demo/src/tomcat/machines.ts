@@ -143,7 +143,7 @@ async function openLoopback(): Promise<Machines> {
   };
   return {
     all,
-    kind: "no root here: two machines on ports of the loopback",
+    kind: "not running as root: two machines on loopback ports",
     hub: undefined,
     areCutWhole: false,
     cut: () => letThrough(new Set(["peer"])),

@@ -24,11 +24,11 @@ export interface TomcatDemoOptions {
 
 /** What is printed for `--help` and beneath a wrong option. */
 export const USAGE: string = `npm run demo:tomcat -- [options]
-  --manager NAME   who keeps the sessions: ${MANAGERS.join(", ")}, or all (mesh)
+  --manager NAME   session manager: ${MANAGERS.join(", ")}, or all (mesh)
   --same-classes   the new version of the shop has no new classes
   --users N        concurrent users                   (40)
-  --seconds N      how long users go on, at least     (30)
-  --report FILE    write what was counted as JSON
+  --seconds N      minimum duration of the load       (30)
+  --report FILE    write the results as JSON
   --headless       print lines only
 `;
 
@@ -73,5 +73,5 @@ function managersOf(name: string): readonly ManagerName[] {
   if (name === "all") return MANAGERS;
   const found = MANAGERS.find((manager) => manager === name);
   if (found) return [found];
-  throw new UsageError(`--manager is one of ${MANAGERS.join(", ")}, all, not ${name}`);
+  throw new UsageError(`--manager must be one of ${MANAGERS.join(", ")}, all, not ${name}`);
 }

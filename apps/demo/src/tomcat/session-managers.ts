@@ -23,7 +23,7 @@ export interface ManagerXml {
 /** For people: who keeps the sessions. */
 export const MANAGER_TITLES: Readonly<Record<ManagerName, string>> = {
   mesh: "session-mesh: a valve in Tomcat, a sidecar on each machine",
-  delta: "Tomcat's DeltaManager, as it is set by default (asynchronous)",
+  delta: "Tomcat's DeltaManager, with its default settings (asynchronous)",
   "delta-sync": "Tomcat's DeltaManager, synchronous with acknowledgement",
   filestore: "Tomcat's PersistentManager with a FileStore in a directory that both share",
 };

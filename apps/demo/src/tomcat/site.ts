@@ -67,7 +67,7 @@ export class Site {
     const { folder, reaper, say } = options;
     await mkdir(folder, { recursive: true });
     const machines = await openMachines(reaper);
-    say(`${machines.kind}; the shop's two versions are compiled`);
+    say(`${machines.kind}; compiling both versions of the shop`);
     const built = await buildWebapps(join(folder, "webapps"));
     const webapps = options.hasSameClasses ? { ...built, v2: built.v1 } : built;
     const jars = options.manager === "mesh" ? [await tomcatJar(join(folder, "jars"))] : [];
@@ -119,7 +119,7 @@ export class Site {
       const ended = daemons.find(({ hasEnded }) => hasEnded);
       if (ended) throw new Error(`${ended.name} ended instead of serving:\n${ended.logTail()}`);
       if (performance.now() - startedAtMs > READY_DEADLINE_MS) {
-        throw new Error(`waited in vain for ${tomcat.name}:\n${tomcat.daemon?.logTail()}`);
+        throw new Error(`timed out waiting for ${tomcat.name}:\n${tomcat.daemon?.logTail()}`);
       }
       await sleep(READY_POLL_MS);
     }
@@ -136,7 +136,7 @@ export class Site {
       if (counts.every((count) => count === sidecars.length - 1)) return;
       await sleep(READY_POLL_MS);
     }
-    throw new Error("the sidecars do not find one another after the heal");
+    throw new Error("the sidecars did not reconnect after the network cut");
   }
 
   /** Resident memory of Tomcat and sidecar, on average of both machines. */

@@ -34,7 +34,7 @@ export async function playStoryline(options: StorylineOptions): Promise<void> {
   const { site, say } = options;
   say("warm-up: users log in, shop in two tabs at once, log out");
   await sleep(WARM_UP_MS);
-  say("rolling deploy: of each Tomcat in turn, to the shop's new version with changed classes");
+  say("rolling deploy: each Tomcat in turn gets a new version of the shop, with changed classes");
   for (const place of site.places) {
     await deploy(options, place);
     await sleep(PAUSE_MS);
@@ -49,7 +49,7 @@ export async function playStoryline(options: StorylineOptions): Promise<void> {
 async function deploy({ site, tally, say }: StorylineOptions, place: Place): Promise<void> {
   const { tomcat, machine } = place;
   await site.haproxy.drain(machine);
-  say(`  ${tomcat.name} is drained: it has no requests any more, and gets none`);
+  say(`  ${tomcat.name} finished its requests and receives no new ones`);
   place.isOut = true;
   const exit = await tomcat.daemon?.end("SIGTERM");
   if (exit?.code !== TERMINATED_CODE && exit?.code !== 0) {
@@ -60,7 +60,7 @@ async function deploy({ site, tally, say }: StorylineOptions, place: Place): Pro
   await site.startTomcat(place);
   await site.haproxy.restore(machine);
   tally.deploys += 1;
-  say(`  ${tomcat.name} is a new process, ${tomcat.daemon?.pid}, with the new version`);
+  say(`  ${tomcat.name} runs the new version as process ${tomcat.daemon?.pid}`);
 }
 
 async function killTomcat(options: StorylineOptions, place: Place): Promise<void> {
@@ -82,7 +82,7 @@ async function killSidecar(options: StorylineOptions, place: Place): Promise<voi
   const { tomcat, sidecar } = place;
   const daemon = sidecar?.daemon;
   if (!sidecar || !daemon) return;
-  say(`kill -9 ${daemon.pid}: ${sidecar.name}, under ${tomcat.name}, which goes on`);
+  say(`kill -9 ${daemon.pid}: ${sidecar.name}; ${tomcat.name} keeps running`);
   place.isOut = true;
   await streets.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
   tally.kills += 1;
@@ -98,9 +98,9 @@ async function partAndHeal(options: StorylineOptions): Promise<void> {
   const { site, streets, tally, say, isEnoughApart } = options;
   const { machines } = site;
   if (!machines.areCutWhole && !site.places.some(({ sidecar }) => sidecar)) {
-    return say("no cut: without root, only what sidecars say to one another can be cut");
+    return say("network cut skipped: without root, only links between sidecars can be cut");
   }
-  say("a cut between the machines: each has its own door, and users go to one of the two");
+  say("network cut: the machines cannot reach each other, and each serves some of the users");
   await streets.part();
   const startedAtMs = performance.now();
   const elapsedMs = (): number => performance.now() - startedAtMs;
@@ -110,6 +110,6 @@ async function partAndHeal(options: StorylineOptions): Promise<void> {
   await site.untilMet();
   await streets.meet();
   tally.partitions += 1;
-  say(`  healed; ${tally.writtenOnBothSides} sessions were written on both sides`);
+  say(`  reconnected; ${tally.writtenOnBothSides} sessions were changed on both sides`);
   await sleep(PAUSE_MS);
 }

@@ -238,7 +238,9 @@ export class User {
     if (!thief.expect(answer, [200], "a look with an old cookie")) return;
     if ((answer.body as Shown).user === null || ledger.isResurrected) return;
     ledger.isResurrected = true;
-    tally.note(`${ledger.user} logged out at ${server}, and ${answer.server} still knows him`);
+    tally.note(
+      `${ledger.user} logged out at ${server}, and ${answer.server} still has the session`,
+    );
   }
 
   #nextItem(): string {

@@ -34,7 +34,7 @@ export class Marks {
       case "node-crashed":
         return this.#add({
           ...{ atMs, kind: "fault" },
-          text: `${fact.node} ${fact.silent ? "loses its power" : "is killed"}`,
+          text: `${fact.node} ${fact.silent ? "loses power" : "is killed"}`,
         });
       case "node-draining":
         return this.#add({ atMs, kind: "deploy", text: `${fact.node} drains` });
@@ -71,7 +71,9 @@ export class Marks {
   #mended(from: string | undefined, to: string | undefined): string {
     const sides = this.#sides();
     if (sides.length > 1) return `parted: ${sidesText(sides)}`;
-    return from === undefined || to === undefined ? "the network heals" : `mended: ${from} – ${to}`;
+    return from === undefined || to === undefined
+      ? "the network heals"
+      : `reconnected: ${from} – ${to}`;
   }
 }
 

@@ -128,7 +128,7 @@ export class Witness {
       const [a, b] = [copies[0]?.node, copies[other]?.node];
       simulator.fail(
         "P8",
-        `on ${b}: ${session} still differs from what ${a} has, a minute after all is well`,
+        `on ${b}: ${session} still differs from what ${a} has, a minute after the last fault`,
       );
     }
     const [copy] = copies;

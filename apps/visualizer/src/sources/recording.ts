@@ -52,7 +52,7 @@ export async function readRecording(file: Blob, pageBuild: string = BUILD): Prom
     const { done, value = "" } = await reader.read();
     rest += value;
     if (!header && !OPENING.startsWith(rest.slice(0, OPENING.length))) {
-      throw new RecordingError("This is no recording of session-mesh.");
+      throw new RecordingError("This file is not a session-mesh recording.");
     }
     const lines = rest.split("\n");
     // The last line is whole only at the end; a run that was killed may leave half of one.

@@ -20,12 +20,12 @@ export const CART: Story = {
     {
       atMs: 2_500,
       deed: { do: "write", node: "n1", session: "ada", patch: { user: "ada", cart: ["bread"] } },
-      says: "Ada logs in at n1. A moment later every server has her session: one colour, one truth.",
+      says: "Ada logs in at n1. A moment later every server has her session: the same colour means the same data.",
     },
     {
       atMs: 8_000,
       deed: IN_TWO,
-      says: "The network breaks in two. Both halves go on serving with what they have.",
+      says: "The network splits in two. Both halves keep serving requests.",
     },
     {
       atMs: 12_500,
@@ -35,7 +35,7 @@ export const CART: Story = {
     {
       atMs: 16_500,
       deed: { do: "push", node: "n3", session: "ada", list: "cart", item: "honey" },
-      says: "Her other tab landed on the other side. There she adds honey: now there are two truths.",
+      says: "Her other tab landed on the other side. There she adds honey: now the two copies differ.",
     },
     {
       atMs: 22_000,
@@ -44,7 +44,7 @@ export const CART: Story = {
     },
     {
       atMs: 27_000,
-      says: "One cart again, with tea and honey. No side had to win, and nobody was asked.",
+      says: "One cart again, with tea and honey. The changes of both sides were merged.",
     },
   ],
   endsAtMs: 32_000,
@@ -62,21 +62,21 @@ export const LOGOUT: Story = {
       deed: { do: "write", node: "n2", session: "grace", patch: { user: "grace", role: "admin" } },
       says: "Grace is logged in, as an administrator. All four servers know her.",
     },
-    { atMs: 7_500, deed: IN_TWO, says: "The network breaks in two." },
+    { atMs: 7_500, deed: IN_TWO, says: "The network splits in two." },
     {
       atMs: 11_000,
       deed: { do: "log-out", node: "n1", session: "grace" },
-      says: "Grace logs out. The other half cannot hear of it.",
+      says: "Grace logs out. The logout cannot reach the other half.",
     },
     {
       atMs: 15_500,
       deed: { do: "write", node: "n4", session: "grace", patch: { theme: "dark" } },
-      says: "Over there a forgotten tab still writes to her session, later than the logout.",
+      says: "After the logout, a forgotten tab writes to her session on the other side.",
     },
     {
       atMs: 21_000,
       deed: { do: "heal" },
-      says: "The network heals. Which of the two counts, the logout or the later write?",
+      says: "The network heals. Which wins, the logout or the later write?",
     },
     {
       atMs: 25_000,
@@ -96,13 +96,13 @@ export const KINDS: Story = {
     {
       atMs: 2_500,
       deed: { do: "write", node: "n1", session: "edsger", patch: { user: "edsger" } },
-      says: "Edsger is about to say where his order shall go.",
+      says: "Edsger is about to choose how his order is delivered.",
     },
-    { atMs: 6_500, deed: IN_TWO, says: "Just then the network breaks in two." },
+    { atMs: 6_500, deed: IN_TWO, says: "Just then the network splits in two." },
     {
       atMs: 10_000,
       deed: { do: "write", node: "n1", session: "edsger", patch: { delivery: "pick up" } },
-      says: "On one side “delivery” becomes a text.",
+      says: "On one side “delivery” becomes a string.",
     },
     {
       atMs: 14_000,
@@ -112,12 +112,12 @@ export const KINDS: Story = {
         session: "edsger",
         patch: { delivery: { city: "Nuenen", street: "Plantaanstraat 5" } },
       },
-      says: "On the other, a little later, an address: an object with two fields. It cannot be both.",
+      says: "A little later the other side makes it an object with two fields. It cannot be both.",
     },
     { atMs: 20_000, deed: { do: "heal" }, says: "The network heals." },
     {
       atMs: 24_000,
-      says: "The kind that was written last shows, whole and on every server. Nothing is half a text.",
+      says: "Every server shows the kind that was written last: the complete object.",
     },
   ],
   endsAtMs: 29_000,

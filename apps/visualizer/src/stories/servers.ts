@@ -18,19 +18,19 @@ export const DEPLOY: Story = {
     {
       atMs: 9_000,
       deed: deploy("n1"),
-      says: "A new version is out. n1 takes no more requests, makes sure that others have all it holds, and ends.",
+      says: "A new version is out. n1 takes no more requests, hands its sessions over, and exits.",
     },
     {
       atMs: 15_000,
       deed: deploy("n2"),
-      says: "The new n1 started with nothing, and was given every session. Now n2.",
+      says: "The new n1 started empty and received every session. n2 is next.",
     },
-    { atMs: 21_000, deed: deploy("n3"), says: "Then n3. The people go on shopping." },
+    { atMs: 21_000, deed: deploy("n3"), says: "Then n3. The users keep shopping." },
     { atMs: 27_000, deed: deploy("n4"), says: "And n4." },
     {
       atMs: 33_000,
       deed: { do: "users", count: 0 },
-      says: "No server that runs now ran at the beginning. Nobody was logged out, and no cart lost a thing.",
+      says: "Every server has been replaced. No user was logged out, and no cart lost an item.",
     },
   ],
   endsAtMs: 39_000,
@@ -52,7 +52,7 @@ export const DEATH: Story = {
     {
       atMs: 6_000,
       deed: { do: "cut", a: "n1", b: "n4" },
-      says: "A bad moment: n1 reaches only n2.",
+      says: "The network fails in part: n1 reaches only n2.",
     },
     {
       atMs: 9_500,
@@ -65,16 +65,16 @@ export const DEATH: Story = {
     {
       atMs: 14_200,
       deed: { do: "kill", node: "n1" },
-      says: "“Thank you for your order.” And n1 is dead, with everything it held.",
+      says: "“Thank you for your order.” Then n1 crashes and loses its memory.",
     },
-    { atMs: 19_000, says: "n2 has the order, and sees to it that the others get it." },
+    { atMs: 19_000, says: "n2 has the order and passes it on to the others." },
     {
       atMs: 28_000,
       deed: { do: "heal" },
-      says: "n1 is started again, empty. The others give it what it lacks.",
+      says: "n1 restarts empty. The others send it their sessions.",
     },
     { atMs: 28_000, deed: { do: "start", node: "n1" } },
-    { atMs: 33_000, says: "What was answered stays true, even when who answered is gone." },
+    { atMs: 33_000, says: "An acknowledged write survives the server that acknowledged it." },
   ],
   endsAtMs: 38_000,
 };
@@ -89,7 +89,7 @@ export const CLOCKS: Story = {
     {
       atMs: 2_500,
       deed: { do: "clock", node: "n2", aheadMs: 40_000 },
-      says: "The clock of n2 is wrong: 40 seconds ahead. Nobody has noticed.",
+      says: "The clock of n2 is 40 seconds ahead.",
     },
     {
       atMs: 7_000,
@@ -99,7 +99,7 @@ export const CLOCKS: Story = {
         session: "leslie",
         patch: { user: "leslie", theme: "dark" },
       },
-      says: "Leslie chooses the dark theme at n2, which notes a time that has not come yet.",
+      says: "Leslie chooses the dark theme at n2, which gives the write a timestamp in the future.",
     },
     {
       atMs: 12_500,
@@ -108,7 +108,7 @@ export const CLOCKS: Story = {
     },
     {
       atMs: 18_000,
-      says: "It counts all the same: who overwrites what he has seen is later, whatever clocks say.",
+      says: "It still wins: a write always supersedes the values it has read, regardless of clocks.",
     },
   ],
   endsAtMs: 23_000,

@@ -30,7 +30,7 @@ export function factText(fact: Fact, naming: Naming): string {
         ? "the network heals"
         : `${fact.from} reaches ${fact.to} again`;
     case "node-crashed":
-      return `${fact.node} ${fact.silent ? "loses its power" : "is killed"}`;
+      return `${fact.node} ${fact.silent ? "loses power" : "is killed"}`;
     default:
       return [("node" in fact && fact.node) || "", fact.type.replace("node-", "")].join(" ").trim();
   }
@@ -44,17 +44,21 @@ function eventText(event: EventBody, { machineOf, nameOf }: Naming): string {
     case "session-committed":
       return `writes to ${session} at ${clockOf(event.stamp)}`;
     case "session-integrated":
-      return `hears of ${session} from ${machineOf(event.origin)}`;
+      return `receives ${session} from ${machineOf(event.origin)}`;
     case "session-destroyed":
-      return `holds ${session} for logged out`;
+      return `marks ${session} as logged out`;
     case "session-collected":
       return `forgets ${session}`;
     case "merged":
       return `merges two writes of ${session} by ${event.law}: ${clockOf(event.winner)} over ${clockOf(event.loser)}`;
     case "pull-finished": {
-      const asked = event.asked === 0 ? "asks nobody" : `asks ${event.asked} others`;
-      const found = { found: "gets it", absent: "calls it absent", unknown: "cannot tell" };
-      return `misses ${session}, ${asked}, and ${found[event.outcome]}`;
+      const asked = event.asked === 0 ? "asks no other node" : `asks ${event.asked} others`;
+      const found = {
+        found: "gets it",
+        absent: "finds that it does not exist",
+        unknown: "cannot tell",
+      };
+      return `lacks ${session}, ${asked}, and ${found[event.outcome]}`;
     }
     default:
       return `${event.type.replaceAll("-", " ")} ${session}`.trim();

@@ -63,8 +63,8 @@ export function Stories(properties: {
     <>
       {isOfAnotherBuild(stage.madeWith) && (
         <p class="quiet note" role="note">
-          This run was made by build {stage.madeWith}. This page is build {BUILD}: here it may go
-          another way.
+          This run was made by build {stage.madeWith}. This page is build {BUILD}: the replay may
+          differ.
         </p>
       )}
       {stage.source.kind === "simulated" && (
@@ -115,17 +115,17 @@ function wordsFor(chapter: Chapter, nodes: readonly string[]): string {
     case "whole":
       return `Cut ${first} off from the others: click its links, or draw a line through them.`;
     case "leaky":
-      return "They still hear each other by way of others. Cut those links too.";
+      return "They are still connected through other nodes. Cut those links too.";
     case "parted":
       return `${first} and ${second} are cut off from each other. Change the session on both.`;
     case "one-sided":
-      return "One side went on alone. Change the session on the other side too.";
+      return "One side has changed. Change the session on the other side too.";
     case "diverged":
-      return "Two truths: each side works on without the other. Now heal the network.";
+      return "The copies differ: each side keeps working alone. Now heal the network.";
     case "healing":
-      return "They hear each other again, and send what the other lacks.";
+      return "The nodes have reconnected and exchange their changes.";
     case "one":
-      return "One truth again: what either side wrote is there, on every node.";
+      return "The copies are equal again: every node has the changes of both sides.";
   }
 }
 
@@ -133,7 +133,7 @@ function wordsFor(chapter: Chapter, nodes: readonly string[]): string {
 function stateOf(stage: Stage): string {
   const { nodes, divergedCount } = stage.picture;
   if (violationOf(stage)) {
-    return "This run breaks a promise. Step through it, and see what leads there.";
+    return "This run breaks a promise. Step through it to see why.";
   }
   const down = [...nodes.values()].filter(({ state }) => state === "down").map(({ name }) => name);
   const who = down.length === 0 ? `All ${nodes.size} nodes run` : `Down: ${down.join(", ")}`;

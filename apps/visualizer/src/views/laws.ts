@@ -4,16 +4,16 @@ import type { Law } from "@session-mesh/core";
 /** See the file's comment. */
 export const LAWS: Readonly<Record<Law, string>> = {
   M1: "Two different keys: both stay.",
-  M2: "The same key: the later write stands.",
-  M3: "Set and deleted: the later one stands.",
+  M2: "The same key: the later write wins.",
+  M3: "Set and deleted: the later one wins.",
   M4: "An object deleted, a new field set in it: the new field stays.",
   M5: "Both added to one list: all items stay, in one order.",
   M6: "An item removed and edited: it is removed.",
   M7: "Two fields of one item: both stay.",
-  M8: "Both counted: the sum.",
+  M8: "Both incremented a counter: the increments add up.",
   M9: "Logged out and written: logged out. A logout is final.",
   M10: "Both sides saw the user: the later visit counts.",
   M11: "The same write came twice: no difference.",
-  M12: "Two kinds at one place: the kind written last shows.",
+  M12: "Two kinds at one path: the kind written last wins.",
   M13: "Got a new id on both sides: the old id ends, each new session lives.",
 };

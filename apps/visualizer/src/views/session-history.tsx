@@ -45,7 +45,7 @@ export function SessionHistory({
       </div>
       <div>
         <h3>Merged</h3>
-        {session.merges.length === 0 && <p class="quiet">No two writes have met yet.</p>}
+        {session.merges.length === 0 && <p class="quiet">No concurrent writes so far.</p>}
         <ol>
           {meetingsOf(session)
             .slice(-SHOWN_MAX)

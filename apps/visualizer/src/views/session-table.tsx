@@ -23,7 +23,7 @@ export function SessionTable({ stage, onlyDiverged, open }: Properties): preact.
         <thead>
           <tr>
             <th scope="col">Session</th>
-            <th scope="col">Who holds the same</th>
+            <th scope="col">Nodes with equal copies</th>
           </tr>
         </thead>
         <tbody>

@@ -26,7 +26,7 @@ export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
     window.history.replaceState(null, "", url);
     // Where the clipboard is refused, the address bar has it.
     await navigator.clipboard?.writeText(url).catch(() => undefined);
-    say("The link leads here.");
+    say("The link opens this moment.");
     setTimeout(() => say(""), 3000);
   };
   const open = async (input: HTMLInputElement): Promise<void> => {

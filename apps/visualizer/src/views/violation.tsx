@@ -52,7 +52,7 @@ export function Violation({ stage }: { readonly stage: Stage }): preact.JSX.Elem
   );
 }
 
-/** What led to the shown moment. */
+/** Events before this moment. */
 function Trail(properties: {
   readonly stage: Stage;
   readonly session: string | undefined;
@@ -65,7 +65,7 @@ function Trail(properties: {
     nameOf: (id: string) => stage.nameOf(id),
   };
   return (
-    <ol aria-label="What led to the shown moment">
+    <ol aria-label="Events before this moment">
       {gathered(facts)
         .slice(-TRAIL_SHOWN)
         .map(({ first, more }, index) => (
