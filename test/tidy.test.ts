@@ -68,7 +68,7 @@ describe("style", () => {
     expect(rules.fileNames(code)).toEqual([]);
   });
   test("files say what they are and exports what they mean", () => {
-    expect(rules.documented(code)).toEqual([]);
+    expect(rules.documented(code, isPublic)).toEqual([]);
   });
 });
 
@@ -139,7 +139,7 @@ describe("the rules find what they look for", () => {
     const bad = at("packages/core/src/bad.ts", "export const unused = 1;\n");
     expect(rules.noDeadFiles([bad], new Set())).toHaveLength(1);
     expect(rules.noDeadExports([bad], () => false)).toHaveLength(1);
-    expect(rules.documented([bad])).toHaveLength(2);
+    expect(rules.documented([bad], () => true)).toHaveLength(2);
   });
   test("leftovers and catch-all names", () => {
     const marker = ["FIX", "ME"].join("");

@@ -27,6 +27,12 @@ export type Wish =
       readonly override: Override<SwarmOptions> | undefined;
     }
   | { readonly kind: "scenario"; readonly name: string; readonly record: string | undefined }
+  | {
+      readonly kind: "compare";
+      readonly commit: string;
+      readonly from: number;
+      readonly seeds: number;
+    }
   | { readonly kind: "canaries" }
   | {
       readonly kind: "mutants";
@@ -55,6 +61,7 @@ export const USAGE = `npm run sim -- [what]
   --canary all        hunts all of them, and prints the table
   --mutants N         draws N small mistakes in the core, and hunts each with --seeds (300) --from S (1)
   --mutants FILE:LINE hunts all mistakes that this line could hold
+  --compare COMMIT    gives that core and this one the same inputs, with --seeds (20) --from S (1)
   --membership N,N    measures membership alone, in clusters of so many nodes
 
   --nodes N           clusters of N nodes, in place of what a seed draws
@@ -77,6 +84,15 @@ export function wishOf(words: readonly string[]): Wish {
   if (values.membership !== undefined) {
     refuse(values, "membership", []);
     return { kind: "membership", sizes: values.membership.split(",").map(sizeOf) };
+  }
+  if (values.compare !== undefined) {
+    refuse(values, "compare", ["seeds", "from"]);
+    return {
+      kind: "compare",
+      commit: values.compare,
+      from: integer("from", from ?? "1"),
+      seeds: integer("seeds", seeds ?? "20"),
+    };
   }
   if (values.mutants !== undefined) {
     refuse(values, "mutants", ["seeds", "from"]);
@@ -120,6 +136,7 @@ const OPTIONS = {
   seed: { type: "string" },
   scenario: { type: "string" },
   canary: { type: "string" },
+  compare: { type: "string" },
   mutants: { type: "string" },
   membership: { type: "string" },
   nodes: { type: "string" },

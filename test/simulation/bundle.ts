@@ -24,6 +24,7 @@ export interface Bundle extends Disposable {
 export interface BundleOptions {
   /** A defect to build in. */
   readonly canary?: Defect | undefined;
+  readonly plugin?: Plugin;
   /** What it holds, from the root of the repository. @default entry.ts beside this file */
   readonly entry?: string;
   /** For a browser: a script that sets `globalThis.simulation`. */
@@ -47,7 +48,7 @@ export async function bundleSimulation(options: BundleOptions = {}): Promise<Bun
     sourcemap: isForBrowser ? false : "inline",
     sourcesContent: false,
     logLevel: "silent",
-    plugins: patches ? [patches.plugin] : [],
+    plugins: [patches?.plugin, options.plugin].filter((plugin) => plugin !== undefined),
     ...(isForBrowser
       ? { platform: "browser", format: "iife", globalName: "simulation" }
       : { platform: "node", format: "esm" }),

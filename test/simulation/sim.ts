@@ -5,6 +5,7 @@
  * Not here: the words it takes (arguments.ts), and each of those jobs (run-*.ts).
  */
 import { UsageError, USAGE, type Wish, wishOf } from "./arguments.js";
+import { compareBuilds } from "./comparison/compare.js";
 import { huntAll } from "./run-canaries.js";
 import { measureMembership } from "./run-membership.js";
 import { huntMutants } from "./run-mutants.js";
@@ -20,6 +21,11 @@ async function grant(wish: Wish): Promise<boolean> {
       return replay(wish);
     case "scenario":
       return playScenario(wish);
+    case "compare": {
+      const problem = await compareBuilds(wish);
+      console.info(problem ?? `${wish.seeds} seeds: no difference from ${wish.commit}`);
+      return problem === undefined;
+    }
     case "canaries":
       return huntAll();
     case "mutants":

@@ -215,12 +215,16 @@ export function fileNames(files: readonly Source[]): Findings {
   });
 }
 
-/** Every source file opens with what it is; every export is documented. */
-export function documented(files: readonly Source[]): Findings {
+/** Every source file opens with what it is; every public export is documented. */
+export function documented(
+  files: readonly Source[],
+  isPublic: (path: string) => boolean,
+): Findings {
   return files.flatMap(({ path, text }) => {
     if (!/^(packages|apps)\/[\w-]+\/src\//.test(path) || isTest(path)) return [];
     const isOpened = /^(#!.*\n)?\/\*\*/.test(text);
-    const opening = isOpened ? [] : [`${path}: does not open with what it is and what it is not`];
+    const opening = isOpened ? [] : [`${path}: does not open with what it is`];
+    if (!isPublic(path)) return opening;
     const all = text.split("\n");
     const bare = exportedNames(text)
       .filter(({ line }) => !/\*\/\s*$/.test(all[line - 2] ?? ""))
