@@ -1,4 +1,4 @@
-/** An Express app with sessions: `express-app mesh|memory PORT [MESH_PORT SEED…]`. */
+/** An Express app with sessions: `express-app mesh|sealed|memory PORT [MESH_PORT SEED…]`. */
 import express from "express";
 import session from "express-session";
 import { createMesh } from "session-mesh";
@@ -7,10 +7,11 @@ import { meshSession } from "session-mesh/express";
 const [kind, port, meshPort, ...seeds] = process.argv.slice(2);
 const app = express();
 const secret = "sixteen characters or more";
-if (kind === "mesh") {
+if (kind !== "memory") {
   const mesh = await createMesh({
     listen: { port: Number(meshPort) },
     seeds,
+    ...(kind === "sealed" && { secret }),
     node: `n-${meshPort}`,
   });
   app.use(meshSession(mesh, { secret }));
@@ -31,6 +32,6 @@ app.get("/write", (req, res) => {
   data.views = (data.views ?? 0) + 1;
   res.send(String(data.views));
 });
-process.on("message", () => process.send?.(process.cpuUsage()));
+process.on("message", (message) => message === "cpu" && process.send?.(process.cpuUsage()));
 process.on("disconnect", () => process.exit(0));
 app.listen(Number(port), "127.0.0.1", () => process.send?.("ready"));

@@ -31,11 +31,7 @@ interface App {
 export async function expressBench(): Promise<Result[]> {
   const apps: App[] = [];
   const start = async (kind: string, ...args: readonly string[]): Promise<App> => {
-    const port = await freePort();
-    const script = fileURLToPath(new URL("./express-app.ts", import.meta.url));
-    const process = fork(script, [kind, String(port), ...args]);
-    await once(process, "message");
-    const app = { process, port };
+    const app = await startApp("express-app", kind, ...args);
     apps.push(app);
     return app;
   };
@@ -51,12 +47,29 @@ export async function expressBench(): Promise<Result[]> {
     ["write", 0.9],
   ] as const)
     results.push(...(await measure(ours, memory, { path, target })));
+  await stopApps(apps);
+  return results;
+}
+
+/** Starts a script of this folder as an app server. */
+export async function startApp(
+  script: string,
+  kind: string,
+  ...args: readonly string[]
+): Promise<App> {
+  const port = await freePort();
+  const path = fileURLToPath(new URL(`./${script}.ts`, import.meta.url));
+  const process = fork(path, [kind, String(port), ...args]);
+  await once(process, "message");
+  return { process, port };
+}
+
+export async function stopApps(apps: readonly App[]): Promise<void> {
   for (const { process } of apps) {
     const exit = once(process, "exit");
     process.disconnect();
     await exit;
   }
-  return results;
 }
 
 async function measure(
@@ -106,7 +119,7 @@ async function load({ process, port }: App, path: string): Promise<Load> {
           },
           onResponse: (_status, body, _context, headers) => {
             keep(cookies, headers);
-            // Who is not known any more costs less, or more, than who is.
+            // A request that lost its session would measure something else.
             if (path === "read" ? body !== "ada" : Number(body) !== ++views) strangers += 1;
           },
         },
@@ -120,7 +133,7 @@ async function load({ process, port }: App, path: string): Promise<Load> {
   return { rate: requests.average, cpuMicros: usedMicros / requests.total };
 }
 
-function nameAndPair(header: string): [string, string] {
+export function nameAndPair(header: string): [string, string] {
   const pair = header.split(";", 1)[0] as string;
   return [pair.slice(0, pair.indexOf("=")), pair];
 }

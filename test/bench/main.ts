@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { expressBench } from "./express.bench.js";
+import { filesBench } from "./files.bench.js";
 import { growthBench } from "./growth.bench.js";
 import { joinBench } from "./join.bench.js";
 import { latencyBench } from "./latency.bench.js";
@@ -23,6 +24,7 @@ const benches: Record<
   store: async (redis) => (redis ? storeBench(redis) : []),
   growth: growthBench,
   express: expressBench,
+  files: filesBench,
   latency: latencyBench,
   join: joinBench,
   reconcile: reconcileBench,
@@ -34,7 +36,7 @@ const benches: Record<
   webrtc: webRtcBench,
 };
 
-const BRIEF = ["store", "growth", "express", "memory", "sidecar", "tomcat"];
+const BRIEF = ["store", "growth", "express", "files", "memory", "sidecar", "tomcat"];
 
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--report FILE]
 
