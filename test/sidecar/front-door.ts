@@ -1,11 +1,7 @@
-/**
- * A Redis front door over a node of its own, in this process.
- *
- * Not here: the process `session-mesh serve` (serving.ts).
- */
+/** A Redis server over a node of its own, in this process. */
 import { vi } from "vitest";
 import { createMesh, createMemoryNetwork, type Mesh } from "session-mesh";
-import { Keyspace } from "../../apps/sidecar/src/keyspace/keyspace.js";
+import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
 import { createCommandTable } from "../../apps/sidecar/src/redis-door.js";
 import type { ClientContext } from "../../apps/sidecar/src/resp/client-context.js";
 import { type Command, CommandTable } from "../../apps/sidecar/src/resp/command.js";
@@ -32,7 +28,7 @@ export async function openDoor(
   extra: readonly Command<ClientContext>[] = [],
 ): Promise<FrontDoor> {
   const mesh = await createMesh({ transport: createMemoryNetwork().transport("a"), node: "a" });
-  return openDoorOf(mesh, settings, extra);
+  return openDoorOf(mesh, { settings, extra });
 }
 
 /** Opens the doors of two nodes that are linked; a busy machine is no reason to answer too early. */
@@ -50,15 +46,21 @@ export async function openTwoDoors(): Promise<[FrontDoor, FrontDoor]> {
   return [first, second];
 }
 
-async function openDoorOf(
+interface DoorOptions {
+  readonly settings?: Partial<RedisSettings>;
+  readonly extra?: readonly Command<ClientContext>[];
+  readonly keys?: KeyspaceOptions;
+}
+
+/** Opens a door on a node; closing the door closes the node. */
+export async function openDoorOf(
   mesh: Mesh,
-  settings: Partial<RedisSettings> = {},
-  extra: readonly Command<ClientContext>[] = [],
+  { settings, extra = [], keys }: DoorOptions = {},
 ): Promise<FrontDoor> {
   const failures: unknown[] = [];
   const all = createCommandTable();
   const others = all.names.flatMap((name) => all.find(name) ?? []);
-  const keyspace = new Keyspace(mesh);
+  const keyspace = new Keyspace(mesh, keys);
   const server = new RedisServer({
     settings: { ...DEFAULT_REDIS_SETTINGS, ...settings },
     table: new CommandTable(others, extra),
@@ -68,7 +70,11 @@ async function openDoorOf(
   });
   const port = await server.listen({ host: "127.0.0.1", port: 0 });
   return {
-    ...{ port, server, mesh, keyspace, failures },
+    port,
+    server,
+    mesh,
+    keyspace,
+    failures,
     close: async () => {
       await server.close(0);
       await mesh.close({ drain: false });
