@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { CONFIG_ERRORS, LISTEN_ERRORS } from "../apps/sidecar/src/errors.js";
-import { VALUE_ERRORS } from "../packages/core/src/session/value-errors.js";
+import { VALUE_ERRORS } from "../packages/core/src/session/values.js";
 import { CALL_ERRORS, MESH_ERRORS } from "../packages/session-mesh/src/errors.js";
 import { ROOT, sources } from "./tidy/sources.js";
 

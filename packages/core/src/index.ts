@@ -74,10 +74,10 @@ export {
 } from "./session/document.js";
 export { DIGEST_VERSION } from "./session/digests.js";
 export { EXACT_END, shownSince } from "./session/envelope.js";
-export { compareEntries } from "./session/entry.js";
-export { sizeOfView } from "./session/equality.js";
+export { compareEntries } from "./session/view.js";
+export { sizeOfView } from "./session/view.js";
 export { fieldKey } from "./session/keys.js";
-export type { Content } from "./session/content.js";
+export type { Content } from "./session/values.js";
 export type { View } from "./session/view.js";
 export { beyond, dominates, joinVectors } from "./session/envelope.js";
 export type { Item, ShellFields, VersionVector } from "./session-state.js";

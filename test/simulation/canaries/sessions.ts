@@ -118,7 +118,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/session/entry.ts`,
+        file: `${CORE}/session/view.ts`,
         find: "return a.hlc - b.hlc || a.writer - b.writer || a.clock - b.clock;",
         replace: "return a.writer - b.writer || a.clock - b.clock;",
       },
@@ -132,19 +132,19 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/document.ts`,
-        find: "        if (clock + i < known) return;\n",
+        find: "        if (entry.clock < known) continue;\n",
         replace:
-          '        if (clock + i < known && !String((raw as unknown[])[0]).includes("+")) return;\n',
+          '        if (entry.clock < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',
       },
       {
-        file: `${CORE}/session/places.ts`,
-        find: "        const cells = (place.cells ??= new Map<WriterId, Entry>());\n",
-        replace: `        const cells = (place.cells ??= new Map<WriterId, Entry>());
+        file: `${CORE}/session/entries.ts`,
+        find: "        const cells = (counter.cells ??= new Map<WriterId, Entry>());\n",
+        replace: `        const cells = (counter.cells ??= new Map<WriterId, Entry>());
         const again = cells.get(last.writer);
         if (again?.clock === entry.clock) {
           const leaf = { ...entry.leaf, plus: (again.leaf as never)["plus"] + (entry.leaf as never)["plus"] };
-          cells.set(last.writer, { ...entry, leaf: leaf as never });
-          return { place, other: undefined, isWinner: true };
+          cells.set(last.writer, { ...entry, raw: entry.raw, leaf: leaf as never });
+          return true;
         }
 `,
       },
@@ -224,10 +224,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/places.ts`,
-        find: "      if (!isRemoval) return this.#lose(place, entry, place.own);\n",
-        replace:
-          "      if (!isRemoval && compareEntries(entry, place.own) < 0) return this.#lose(place, entry, place.own);\n",
+        file: `${CORE}/session/entries.ts`,
+        find: "      if (!isRemoval) return false;\n",
+        replace: "      if (!isRemoval && compareEntries(entry, place.own) < 0) return false;\n",
       },
     ],
   },

@@ -1,7 +1,4 @@
-/**
- * A reader who goes on with the value he has committed: his later commits say what he did since, and
- * nothing else.
- */
+/** A request that keeps its value after a commit writes only its new changes next time. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc } from "../hlc.js";
@@ -17,7 +14,7 @@ import {
 
 const LIMITS = { bytesMax: 1_000_000 };
 
-/** One document, and readers who each keep one value and commit it again and again. */
+/** One document, and requests that each commit one value repeatedly. */
 class Desk {
   readonly document: SessionDocument = SessionDocument.create();
   #revision = 0;
@@ -63,8 +60,8 @@ interface Shown {
 
 const live = (reader: Snapshot): Shown => reader.value as unknown as Shown;
 
-describe("a reader who commits twice", () => {
-  test("writes nothing the second time when he changed nothing, whatever others did", () => {
+describe("a request that commits twice", () => {
+  test("writes nothing the second time if it changed nothing, despite concurrent writes", () => {
     const desk = new Desk({ a: { x: 1, y: 1 }, list: [{ n: 1 }, "s"], gone: { z: 1 }, c: 1 });
     let reader = desk.document.read();
     const other = desk.document.read();
@@ -85,7 +82,7 @@ describe("a reader who commits twice", () => {
     expect(desk.value).toEqual(after);
   });
 
-  test("M7: edits the very element that he added or read before", () => {
+  test("M7: edits the same element that it added or read before", () => {
     const desk = new Desk({ list: [{ id: "a" }, { id: "b" }] });
     let reader = desk.document.read();
     const { list } = live(reader);
@@ -104,7 +101,7 @@ describe("a reader who commits twice", () => {
     });
   });
 
-  test("M8: adds to a counter what he added since", () => {
+  test("M8: adds only its new increments to a counter", () => {
     const desk = new Desk({});
     let [one, two] = [desk.document.read(), desk.document.read()];
     for (const by of [1, 2]) {
@@ -118,7 +115,7 @@ describe("a reader who commits twice", () => {
     expect(desk.value).toEqual({ n: 6 });
   });
 
-  test("M6, M4: writes that meet a removal die with it, and do not come back", () => {
+  test("M6, M4: does not restore what a concurrent request removed", () => {
     const desk = new Desk({ list: [{ id: "a" }], object: { a: 1 } });
     let reader = desk.document.read();
     const other = desk.document.read();
@@ -161,7 +158,7 @@ const act: fc.Arbitrary<Act> = fc.record({
   dice: fc.nat(30),
 });
 
-/** What the readers together have made, by what they did and nothing else. */
+/** The expected result of all requests. */
 class Ledger {
   readonly added = new Set<string>();
   readonly removed = new Set<string>();
@@ -191,7 +188,7 @@ function perform({ who, what, dice }: Act, reader: Snapshot, made: Ledger, uid: 
   }
 }
 
-test("no run of readers who commit and go on doubles, loses or revives anything", () => {
+test("repeated commits never duplicate, lose or restore a value", () => {
   const property = fc.property(fc.array(act, { minLength: 20, maxLength: 80 }), (acts) => {
     const desk = new Desk({ own: {}, list: [], tags: [] });
     const made = new Ledger();

@@ -1,11 +1,7 @@
-/**
- * M1–M4 on random runs of three replicas against the model: attributes, at any depth.
- *
- * Not here: lists, counters, and kinds of values that replace one another.
- */
+/** M1–M4 on random runs against the model: attributes at any depth. */
 import { expect, test } from "vitest";
 import { checkLaw } from "./model/mesh.suite.js";
-import { Places } from "./places.js";
+import { Entries } from "./entries.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 
@@ -16,12 +12,12 @@ test("M1: concurrent writes of different keys all stay, at any depth", () => {
   expect(counts.overlaps).toBeGreaterThan(0);
 });
 
-test("M2: of concurrent writes of one key the later stays, by clock and then by writer", () => {
+test("M2: the later of two concurrent writes wins, by clock and then by writer", () => {
   const counts = checkLaw({ actions: ["set"], runs, replicas: 5 });
   expect(counts.merges).toBeGreaterThan(0);
 });
 
-test("M3: of a concurrent write and deletion of one key the later stays", () => {
+test("M3: the later of a write and a concurrent deletion wins", () => {
   const counts = checkLaw({ actions: ["set", "delete", "delete"], runs });
   expect(counts.merges).toBeGreaterThan(0);
 });
@@ -32,15 +28,15 @@ test("M4: deleting an object leaves what the deleter had not seen in it", () => 
 });
 
 test("canary: a merge in which the last arrival wins is caught", () => {
-  const { add } = Places.prototype;
+  const { add } = Entries.prototype;
   let arrivals = 0;
-  Places.prototype.add = function addAsLast(placed) {
-    const hlc = (placed.entry.hlc + ++arrivals * 1000) as typeof placed.entry.hlc;
-    return add.call(this, { ...placed, entry: { ...placed.entry, hlc } });
+  Entries.prototype.add = function addAsLast(stored, context) {
+    const [key, hlc, ...payload] = stored.raw as [string, number, unknown];
+    return add.call(this, { ...stored, raw: [key, hlc + ++arrivals * 1000, ...payload] }, context);
   };
   try {
     expect(() => checkLaw({ actions: ["set"], runs })).toThrow(/Property failed/);
   } finally {
-    Places.prototype.add = add;
+    Entries.prototype.add = add;
   }
 });

@@ -11,7 +11,7 @@ import { checkLaw } from "./model/mesh.suite.js";
 import { ACTIONS, type ActionName, type Live } from "./model/requests.suite.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
-/** Not moves, which the model does not see; nor equal elements, of which it cannot tell which went. */
+/** The model cannot follow moves, or tell equal elements apart. */
 const ALL = (Object.keys(ACTIONS) as ActionName[]).filter(
   (name) => name !== "move" && name !== "pushEqual",
 );
@@ -29,7 +29,7 @@ interface Write {
   readonly dice: readonly [number, number, number];
 }
 
-/** Three writers who hear nothing of one another; their updates, each in its writer's order. */
+/** The updates of three isolated writers, each in its writer's order. */
 function isolatedUpdates(writes: readonly Write[]): Uint8Array[][] {
   let uid = 0;
   return [0, 1, 2].map((who) => {

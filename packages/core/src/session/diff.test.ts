@@ -1,6 +1,4 @@
-/**
- * What values a session takes and gives back, and what is no change.
- */
+/** Which values a session accepts, and which changes it detects. */
 import { describe, expect, test } from "vitest";
 import type { Hlc } from "../hlc.js";
 import type { WriterId } from "../ids.js";
@@ -44,7 +42,7 @@ const roundTrip = (value: object): unknown => new Session().write(value);
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe("values", () => {
-  test("come back as JSON would have them", () => {
+  test("read back as they would from JSON", () => {
     const value = {
       text: "€ \u0000 \ud83d\ude00",
       numbers: [0, -0, 1.5, -1e300, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY],
@@ -81,7 +79,7 @@ describe("values", () => {
     expect(roundTrip(value)).toEqual({ ...value, "": { "\ud801": "\ud802" } });
   });
 
-  test("are data whatever their names", () => {
+  test("may have any attribute name", () => {
     const value = JSON.parse('{"__proto__":{"a":1},"constructor":1,"toString":[{"__proto__":2}]}');
     const whole = JSON.parse('{"__proto__":[{"__proto__":1}]}');
     const read = roundTrip({ ...value, whole: atomic(whole), ["__proto__"]: value["__proto__"] });
@@ -163,7 +161,7 @@ describe("values", () => {
   });
 });
 
-describe("what is no change", () => {
+describe("unchanged values", () => {
   test("an unchanged session makes no operation, whether the same object or an equal one", () => {
     const session = new Session();
     const list = [{ id: 1 }, "a", [1, [2]], { id: 1 }, new Uint8Array([1])];
@@ -177,7 +175,7 @@ describe("what is no change", () => {
     );
   });
 
-  test("the value that was read, written again, is no write", () => {
+  test("writing back the value that was read makes no operation", () => {
     const session = new Session();
     session.write({ at: new Date(5), n: 1 });
     expect(session.operations((live) => void (live["at"] = new Date(5)))).toEqual([]);
@@ -198,8 +196,8 @@ describe("what is no change", () => {
   });
 });
 
-describe("wholes and counters", () => {
-  test("what was one leaf stays one, however it is changed, in lists too", () => {
+describe("atomic values and counters", () => {
+  test("an atomic value stays atomic when it is changed, in lists too", () => {
     const session = new Session();
     session.write({ w: atomic({ a: 1 }), l: [atomic({ a: 1 }), 2] });
     const operations = session.operations((live) => {

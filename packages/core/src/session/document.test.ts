@@ -66,7 +66,7 @@ interface Sent {
   readonly context: { writer: WriterId; rev: number; seen: VersionVector };
 }
 
-/** Lets two nodes that agree on `start` change it at the same time; what both then show, and what met. */
+/** Changes `start` concurrently on two nodes. Returns the result and the reported merges. */
 function meet(
   start: Live,
   change: (live: Live, snapshot: Snapshot) => void,
@@ -82,7 +82,7 @@ function meet(
 }
 
 describe("merge laws by example", () => {
-  test("M1: two keys, even where both create the parent", () => {
+  test("M1: keeps two keys when both writers create the parent", () => {
     const { value } = meet(
       {},
       (live) => void (live["cart"] = { a: 1 }),
@@ -91,7 +91,7 @@ describe("merge laws by example", () => {
     expect(value).toEqual({ cart: { a: 1, b: { c: 2 } } });
   });
 
-  test("M2: the later write of one key, though its writer's id is lower; and it is reported", () => {
+  test("M2: keeps and reports the later write, even from the lower writer id", () => {
     const { value, merges } = meet(
       { a: 0 },
       (live) => void (live["a"] = 1),
@@ -105,7 +105,7 @@ describe("merge laws by example", () => {
     expect(merges).toEqual([{ law: "M2", key: "/a", winner, loser }]);
   });
 
-  test("M2: a whole is one leaf", () => {
+  test("M2: replaces an atomic value as a whole", () => {
     const { value } = meet(
       { w: atomic({ a: 0, b: [1] }) },
       (live) => void (live["w"].a = 1),
@@ -114,7 +114,7 @@ describe("merge laws by example", () => {
     expect(value).toEqual({ w: { a: 0, b: [1, 2] } });
   });
 
-  test("M3: the later of a write and a deletion", () => {
+  test("M3: keeps the later of a write and a deletion", () => {
     const { value, merges } = meet(
       { a: 0 },
       (live) => void (live["a"] = 1),
@@ -143,7 +143,7 @@ describe("merge laws by example", () => {
     expect(value).toEqual({ o: {} });
   });
 
-  test("M5: equal elements too, where both create the list", () => {
+  test("M5: keeps equal elements when both writers create the list", () => {
     const { value, merges } = meet(
       {},
       (live) => void (live["l"] = ["x", "y"]),
@@ -166,7 +166,7 @@ describe("merge laws by example", () => {
     expect(merges.map(({ law }) => law)).toContain("M6");
   });
 
-  test("M7: two fields of one element", () => {
+  test("M7: keeps edits of two fields of one element", () => {
     const { value, merges } = meet(
       { l: [{ id: 1 }] },
       (live) => void (live["l"][0].a = 1),
@@ -236,7 +236,7 @@ describe("updates from peers", () => {
   const first = a.do((live) => (live["a"] = 1)).update as Uint8Array;
   const second = a.do((live) => (live["b"] = new Uint8Array([1, 2]))).update as Uint8Array;
 
-  test("M11: a gap changes nothing until it is filled, and what is known is known", () => {
+  test("M11: ignores an update after a gap, and a repeated one", () => {
     expect(b.document.apply(second, 1)).toEqual({ verdict: "gap", merges: [] });
     expect([b.value, b.document.stateVector.length, b.document.hlcMax]).toEqual([{}, 0, 0]);
     expect(b.document.apply(first, 1).verdict).toBe("applied");
@@ -246,7 +246,7 @@ describe("updates from peers", () => {
     expect(b.value).toEqual(a.value);
   });
 
-  test("P12: bytes cut short, changed or random change nothing, or what an author could have", () => {
+  test("P12: truncated or corrupted updates never leave a document inconsistent", () => {
     for (const [update, format] of [[second, 1] as const, [a.document.encode(), 2] as const]) {
       for (let i = 0; i < update.length; i++) {
         const document = SessionDocument.hydrate(a.document.encode());
@@ -265,7 +265,7 @@ describe("updates from peers", () => {
     }
   });
 
-  test("P12: what is not laid out as a session is rejected, whatever Yjs would make of it", () => {
+  test("P12: rejects a valid Yjs update with another layout", () => {
     const foreign = (make: (doc: Y.Doc) => void): Uint8Array => {
       const doc = new Y.Doc({ guid: "x" });
       doc.clientID = 99;
@@ -287,7 +287,7 @@ describe("updates from peers", () => {
     expect(b.value).toEqual(a.value);
   });
 
-  test("P12: a delete set of a peer's deletes nothing here", () => {
+  test("P12: ignores a peer's delete set", () => {
     const peer = new Y.Doc({ guid: "s" });
     Y.applyUpdateV2(peer, a.document.encode());
     peer.getArray("b").delete(0, 2);
@@ -377,7 +377,7 @@ describe("bounds", () => {
     expect(first.document.encode().length).toBeLessThan(3 * freshBytes);
   });
 
-  test("what lies beneath a removed element leaves the document with it", () => {
+  test("drops the entries beneath a removed element", () => {
     const node = new Node(1);
     node.do((live) => (live["l"] = []));
     const before = node.document.encode().length;
@@ -389,7 +389,7 @@ describe("bounds", () => {
       });
       node.do((live) => live["l"].pop());
     }
-    // Of each element its removal stays, and of everything else one run of nothing.
+    // Only the removal of each element stays.
     expect(node.document.encode().length - before).toBeLessThan(50 * 50);
   });
 

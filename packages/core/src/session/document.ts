@@ -1,134 +1,130 @@
 /**
- * One session's document, which satisfies the merge laws M1–M8, M11 and M12.
+ * One session's document: it commits local operations and applies updates from peers.
  *
- * Every writer has a root array to which it appends entries, `[key, hlc]` or `[key, hlc, payload]`
- * (entry.ts). Which of them count is decided here and only from what they say. Dominated entries are
- * forgotten, which bounds the document, but that is each replica's own business: it is never sent in
- * deltas, never taken over from others, and no part of what makes two replicas equal. Equal state
- * vectors are.
- *
- * Of Yjs it is the encoding that is used: no `Y.Doc` is ever made.
- *
- * Not here: clocks and revisions, which are handed in; the envelope; which sessions are hydrated.
+ * Every writer appends entries, `[key, hlc]` or `[key, hlc, payload]`, to an array of its own. Each
+ * node drops superseded entries by itself, so deltas carry no deletions, and two documents with
+ * equal state vectors show the same value.
  */
 import { assert } from "../assert.js";
 import { type Hlc, HLC_ZERO, type Stamp } from "../hlc.js";
 import type { Bytes, WriterId } from "../ids.js";
 import type { VersionVector } from "../session-state.js";
-import { encodeDocument, encodeParts, type StoredEntry } from "./document-update.js";
-import { encodeAppended } from "./entry-update.js";
-import { type Entry, type UpdateContext, placeEntry, rawClock } from "./entry.js";
-import { type Merge, mergeOf } from "./merge.js";
-import type { Operation } from "./operation.js";
-import { Places } from "./places.js";
-import { type Snapshot, readSnapshot } from "./snapshot.js";
-import { type ParsedUpdate, type UpdateFormat, parseUpdate } from "./update.js";
+import type { Operation } from "./diff.js";
+import { Entries, type Merge } from "./entries.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "./envelope.js";
-import { viewOf } from "./resolution.js";
-import type { View } from "./view.js";
-import { writeEntries } from "./writing.js";
+import {
+  cellKey,
+  fieldKey,
+  floorKey,
+  positionBetween,
+  slotIdOf,
+  slotKey,
+  startKey,
+} from "./keys.js";
+import {
+  type DocumentPart,
+  type StoredEntry,
+  type UpdateFormat,
+  encodeAppended,
+  encodeDocument,
+  encodeParts,
+  parseUpdate,
+  rawClock,
+} from "./update.js";
+import { type Content, contentPayload, leafPayload, slotPayload, totalsPayload } from "./values.js";
+import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
 
-export { advance, keepBase } from "./advance.js";
-export { declareCounter, resetCounter } from "./counter.js";
-export { diff } from "./diff.js";
-export type { UpdateContext } from "./entry.js";
-export type { Merge } from "./merge.js";
-export type { Operation } from "./operation.js";
-export { type Base, readSnapshot, type Snapshot } from "./snapshot.js";
-export type { JsonObject, JsonValue } from "./content.js";
-export { type DiffLimits, UnsupportedValueError, atomic } from "./values.js";
+export { advance, declareCounter, diff, keepBase, type Operation, resetCounter } from "./diff.js";
+export type { Merge } from "./entries.js";
+export {
+  atomic,
+  type DiffLimits,
+  type JsonObject,
+  type JsonValue,
+  UnsupportedValueError,
+} from "./values.js";
+export { type Base, readSnapshot, type Snapshot, type UpdateContext } from "./view.js";
 
-/** What became of an update. `gap`: what it follows is missing here; only `applied` changed anything. */
+/** Only `applied` changes the document. `gap` means that an earlier update is missing. */
 export type ApplyVerdict = "applied" | "known" | "gap" | "rejected";
 
-/** What an update did. */
 interface ApplyResult {
   readonly verdict: ApplyVerdict;
-  /** The concurrent writes that met, as far as they are known; at most 16. */
+  /** The concurrent writes that the update is known to have met. */
   readonly merges: readonly Merge[];
 }
 
-/** How many meetings one update reports. */
+/** How many merges one update reports. */
 const MERGES_MAX = 16;
 
-/** What a live document takes, and each of its entries. */
+/** Measured heap use of a document that has been read, without its values. */
 const DOCUMENT_BYTES = 1_800;
 const ENTRY_BYTES = 950;
 
-/** One session's document. */
+/** A document in memory. */
 export class SessionDocument {
-  readonly #places: Places = new Places(() => {
-    this.#removedCount += 1;
-  });
-  /** Entries that this version cannot place; they stay for ever. */
-  readonly #unplaced: StoredEntry[] = [];
-  #clocks: VersionVector = EMPTY_VECTOR;
-  #addedCount = 0;
+  readonly #entries = new Entries();
+  #stateVector: VersionVector = EMPTY_VECTOR;
   #hlcMax: Hlc = HLC_ZERO;
-  #removedCount = 0;
-  /** The whole document, if nothing changed since. */
+  /** The results of `encode` and `rootSince`, until the next change. */
   #encoded: Uint8Array | undefined;
-  /** What showed last of the entries since some clock, if nothing changed since. */
   #recent: { readonly since: Hlc; readonly root: View | undefined } | undefined;
 
   private constructor() {}
 
-  /** A document that holds nothing. */
+  /** An empty document. */
   static create(): SessionDocument {
     return new SessionDocument();
   }
 
-  /** The document that `bytes`, of `encode`, and later commits make; what is malformed is left out. */
+  /** Loads the result of `encode` and the deltas that followed. Malformed updates are skipped. */
   static hydrate(bytes: Uint8Array, deltas: readonly Uint8Array[] = []): SessionDocument {
     const document = new SessionDocument();
     document.apply(bytes, 2);
-    if (document.#removedCount === 0) document.#encoded = bytes;
+    if (document.#entries.droppedCount === 0) document.#encoded = bytes;
     for (const delta of deltas) document.apply(delta, 1);
     return document;
   }
 
-  /** How many entries of each writer the document holds. */
+  /** How many entries of each writer have arrived, including superseded ones. */
   get stateVector(): VersionVector {
-    return this.#clocks;
+    return this.#stateVector;
   }
 
-  /** About how much memory the document takes beside its values, once it was read. Measured. */
+  /** An estimate of the document's memory, without its values. */
   get overheadBytes(): Bytes {
-    return DOCUMENT_BYTES + (this.#addedCount - this.#removedCount) * ENTRY_BYTES;
+    return DOCUMENT_BYTES + this.#entries.size * ENTRY_BYTES;
   }
 
-  /** The highest clock that the document holds, or has held since it was hydrated. */
+  /** The highest clock of any entry since the document was loaded. */
   get hlcMax(): Hlc {
     return this.#hlcMax;
   }
 
-  /** What shows, by reference; undefined when nothing does. */
+  /** What the session shows, or undefined if it is empty. */
   get root(): View | undefined {
-    return viewOf(this.#places.root);
+    return this.#entries.view();
   }
 
-  /** The session as plain data, and what `diff` needs to tell what is done to it. */
+  /** The session as plain data, and the base for a later `diff`. */
   read(): Snapshot {
     return readSnapshot(this.root);
   }
 
-  /** What would show if nothing had been written before `since`. */
+  /** What the session would show if nothing had been written before `since`. */
   rootSince(since: Hlc): View | undefined {
-    if (this.#recent?.since === since) return this.#recent.root;
-    const places = new Places(() => {});
-    for (const { raw, ...origin } of this.#places.entries()) {
-      const placed = origin.hlc >= since ? placeEntry(raw, origin) : undefined;
-      if (placed) places.add(placed);
+    if (this.#recent?.since !== since) {
+      const recent = new Entries();
+      for (const entry of this.#entries.list()) if (rawClock(entry.raw) >= since) recent.add(entry);
+      this.#recent = { since, root: recent.view() };
     }
-    const root = viewOf(places.root);
-    this.#recent = { since, root };
-    return root;
+    return this.#recent.root;
   }
 
   /**
-   * Writes `operations` as the `rev`-th commit of `stamp`'s writer; the update to send, in format 1,
-   * or undefined if there was nothing left to write. The stamp must be above every clock in here.
-   * Increments are added to those of `counterWriter`.
+   * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
+   * in format 1, or undefined if there was nothing to write. The stamp must be later than every
+   * entry. Increments go to the cells of `counterWriter`.
    */
   commit(
     operations: readonly Operation[],
@@ -138,77 +134,154 @@ export class SessionDocument {
   ): Uint8Array | undefined {
     assert(stamp.hlc > this.#hlcMax, "a commit is not above the clocks that it saw", stamp.hlc);
     const { writer } = stamp;
-    const clock = versionOf(this.#clocks, writer);
-    const entries = writeEntries(operations, this.#places, { stamp, clock, counterWriter });
+    const clock = versionOf(this.#stateVector, writer);
+    const builder = new CommitBuilder(this.#entries, stamp, clock, counterWriter);
+    for (const operation of operations) builder.write(operation);
+    const { entries } = builder;
     if (entries.length === 0) return undefined;
     const context = { writer, rev, seen: EMPTY_VECTOR };
-    entries.forEach((entry, i) => this.#add(entry, { writer, clock: clock + i, context }));
-    this.#clocks = withVersion(this.#clocks, writer, clock + entries.length);
-    this.#encoded = undefined;
+    for (let i = 0; i < entries.length; i++) {
+      this.#add({ writer, clock: clock + i, raw: entries[i] }, context);
+    }
+    this.#advance(writer, clock + entries.length);
     return encodeAppended({ writer, clock, entries });
   }
 
-  /**
-   * Merges an update of a peer. `context` says which commit it is, and makes merges known. Whatever
-   * the bytes, nothing is thrown, and unless the verdict is `applied` nothing has changed.
-   */
+  /** Merges an untrusted update and never throws. Merges are reported only with a `context`. */
   apply(update: Uint8Array, format: UpdateFormat, context?: UpdateContext): ApplyResult {
     const parsed = parseUpdate(update, format, context?.hlc);
-    if (!parsed) return { verdict: "rejected", merges: [] };
+    const merges: Merge[] = [];
+    if (!parsed) return { verdict: "rejected", merges };
     let isNews = false;
-    for (const [writer, { fromInclusive, toExclusive }] of parsed.ranges) {
-      const known = versionOf(this.#clocks, writer);
-      if (fromInclusive > known) return { verdict: "gap", merges: [] };
+    for (const { writer, fromInclusive, toExclusive } of parsed) {
+      const known = versionOf(this.#stateVector, writer);
+      if (fromInclusive > known) return { verdict: "gap", merges };
       if (toExclusive > known) isNews = true;
     }
-    if (!isNews) return { verdict: "known", merges: [] };
-    this.#encoded = undefined;
-    return { verdict: "applied", merges: this.#integrate(parsed, context) };
+    if (!isNews) return { verdict: "known", merges };
+    for (const { writer, toExclusive, entries } of parsed) {
+      const known = versionOf(this.#stateVector, writer);
+      for (const entry of entries) {
+        if (entry.clock < known) continue;
+        const merge = this.#add(entry, context?.writer === writer ? context : undefined);
+        if (merge && merges.length < MERGES_MAX) merges.push(merge);
+      }
+      this.#advance(writer, toExclusive);
+    }
+    return { verdict: "applied", merges };
   }
 
   /** The whole document, in format 2. */
   encode(): Uint8Array {
-    return (this.#encoded ??= encodeDocument(
-      this.#unplaced.length > 0
-        ? [...this.#places.entries(), ...this.#unplaced]
-        : this.#places.entries(),
-      this.#clocks,
-    ));
+    return (this.#encoded ??= encodeDocument(this.#entries.list(), this.#stateVector));
   }
 
-  /** The whole document in several updates, and which writers are complete with each. */
-  encodeParts(bytesMax: Bytes): ReturnType<typeof encodeParts> {
-    const entries = [...this.#places.entries(), ...this.#unplaced];
-    return encodeParts(entries, this.#clocks, bytesMax);
+  /** The whole document as updates of about `bytesMax` each. */
+  encodeParts(bytesMax: Bytes): DocumentPart[] {
+    return encodeParts(this.#entries.list(), this.#stateVector, bytesMax);
   }
 
-  #integrate({ runs, ranges }: ParsedUpdate, context: UpdateContext | undefined): Merge[] {
-    const merges: Merge[] = [];
-    for (const { writer, clock, entries } of runs) {
-      const known = versionOf(this.#clocks, writer);
-      const own = context?.writer === writer ? context : undefined;
-      entries?.forEach((raw, i) => {
-        if (clock + i < known) return;
-        const merge = this.#add(raw, { writer, clock: clock + i, context: own });
-        if (merge && merges.length < MERGES_MAX) merges.push(merge);
-      });
-    }
-    for (const [writer, { toExclusive }] of ranges) {
-      this.#clocks = withVersion(this.#clocks, writer, toExclusive);
-    }
-    return merges;
-  }
-
-  #add(raw: unknown, origin: Pick<Entry, "writer" | "clock" | "context">): Merge | undefined {
-    this.#addedCount += 1;
-    this.#recent = undefined;
-    const hlc = rawClock(raw);
+  #add(entry: StoredEntry, context: UpdateContext | undefined): Merge | undefined {
+    const hlc = rawClock(entry.raw);
     if (hlc > this.#hlcMax) this.#hlcMax = hlc;
-    const placed = placeEntry(raw, origin);
-    if (!placed) {
-      this.#unplaced.push({ writer: origin.writer, clock: origin.clock, raw });
-      return undefined;
+    return this.#entries.add(entry, context);
+  }
+
+  #advance(writer: WriterId, count: number): void {
+    this.#stateVector = withVersion(this.#stateVector, writer, count);
+    this.#encoded = this.#recent = undefined;
+  }
+}
+
+/**
+ * Turns operations into the entries of one commit, assigning element ids and counter totals.
+ *
+ * An edit of an element that has since been removed is still written: a node that has not heard of
+ * the removal must show the edit to the user that made it (P5).
+ */
+class CommitBuilder {
+  readonly entries: unknown[] = [];
+  readonly #existing: Entries;
+  readonly #stamp: Stamp;
+  /** The index of the first new entry in its writer's array. */
+  readonly #clock: number;
+  readonly #counterWriter: WriterId;
+
+  constructor(existing: Entries, stamp: Stamp, clock: number, counterWriter: WriterId) {
+    this.#existing = existing;
+    this.#stamp = stamp;
+    this.#clock = clock;
+    this.#counterWriter = counterWriter;
+  }
+
+  write(operation: Operation): void {
+    const { key } = operation;
+    switch (operation.kind) {
+      case "set":
+        return this.#content(key, operation.content);
+      case "clear":
+        return this.#push(key);
+      case "insert":
+        return this.#insert(key, operation.position, operation.content);
+      case "move":
+        return this.#push(key, slotPayload(operation.position, leafPayload(operation.content)));
+      case "start":
+        return this.#push(startKey(key), operation.value);
+      case "increment":
+        // The totals were dropped with the element. Smaller ones must not replace them on a peer.
+        if (this.#existing.cell(key, this.#counterWriter) === "removed") return;
+        return this.#increment(key, operation.by);
+      case "floor":
+        return this.#push(
+          floorKey(key, operation.writer),
+          totalsPayload(operation.plus, operation.minus),
+        );
     }
-    return mergeOf(placed, this.#places.add(placed));
+  }
+
+  #push(key: string, payload?: unknown): void {
+    const { hlc } = this.#stamp;
+    this.entries.push(payload === undefined ? [key, hlc] : [key, hlc, payload]);
+  }
+
+  /** Writes a value at the attribute `key`. */
+  #content(key: string, content: Content): void {
+    if (content.kind === "counter") {
+      const start = content.resetTo ?? 0;
+      this.#push(startKey(key), start);
+      this.#increment(key, content.total - start);
+      return;
+    }
+    this.#push(key, contentPayload(content));
+    this.#parts(key, content);
+  }
+
+  #parts(key: string, content: Content): void {
+    if (content.kind === "object") {
+      for (const [name, field] of content.fields) {
+        this.#content(fieldKey(key, name), field);
+      }
+    } else if (content.kind === "list") {
+      const position = positionBetween(undefined, undefined);
+      for (const item of content.items) this.#insert(key, position, item);
+    }
+  }
+
+  #insert(list: string, position: string, content: Content): void {
+    const id = slotIdOf(this.#stamp.writer, this.#clock + this.entries.length);
+    const key = slotKey(list, id);
+    this.#push(key, slotPayload(position, contentPayload(content)));
+    this.#parts(key, content);
+  }
+
+  #increment(key: string, by: number): void {
+    if (by === 0) return;
+    const writer = this.#counterWriter;
+    const leaf = this.#existing.cell(key, writer);
+    const { plus, minus } =
+      leaf !== "removed" && leaf?.kind === "totals" ? leaf : { plus: 0, minus: 0 };
+    const add = (total: number, more: number): number =>
+      Math.min(total + Math.max(more, 0), Number.MAX_VALUE);
+    this.#push(cellKey(key, writer), totalsPayload(add(plus, by), add(minus, -by)));
   }
 }

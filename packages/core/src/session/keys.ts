@@ -1,27 +1,25 @@
 /**
- * The keys of a document's entries: paths as text.
+ * Where a value is: the key of its path and, in a list, its position.
  *
  *   /cart/items            the attribute `items` in the attribute `cart`
  *   /cart/items~@<slot>    one element of that list; `/name` may follow
  *   /views~=               the start value of a counter
- *   /views~+<writer>       what that writer added to the counter and took from it
- *   /views~-<writer>       how much of that a reset has seen
+ *   /views~+<writer>       a cell: what that writer added to the counter and subtracted from it
+ *   /views~-<writer>       a floor: how much of that cell a reset has seen
  *
- * In a name `~` is written `~0`, `/` is `~1` and half a surrogate pair, which UTF-8 cannot carry, is
- * `~s` and its four hexadecimal digits, so that `~` and a sign are never part of a name. Every path
- * has one spelling: a key that spells it otherwise is no key.
- *
- * Not here: what an entry says of its path (payload.ts), and which entry counts (places.ts).
+ * In a name, `~` is written `~0` and `/` is `~1`. A lone surrogate, which UTF-8 cannot carry, is
+ * `~s` and four hexadecimal digits. Every path has one spelling, and any other is invalid.
  */
+import { assert } from "../assert.js";
 import { type WriterId, isWriterId } from "../ids.js";
 
 /** The key of the session itself; no entry has it. */
 export const ROOT_KEY = "";
 
-/** A key with more steps is never shown: reading recurses once a step. */
+/** A longer path is never shown. This bounds recursion when reading. */
 export const STEPS_MAX = 128;
 
-/** One step of a path, from what contains it. */
+/** One step of a path. */
 export type Step =
   | { readonly kind: "field"; readonly name: string }
   | { readonly kind: "slot"; readonly id: string }
@@ -29,13 +27,15 @@ export type Step =
   | { readonly kind: "cell" | "floor"; readonly writer: WriterId };
 
 const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
+/** V8 answers this for a Latin-1 string without reading it. */
+const SURROGATE = /[\ud800-\udfff]/;
 const NEEDS_ESCAPE = /[~/\ud800-\udfff]/;
 const ESCAPED = /~(?:0|1|s([0-9a-f]{4}))/g;
 const SLOT_ID = /^[0-9A-Za-z]{1,32}$/;
 
 /** Whether UTF-8 cannot carry `text`: it holds half of a surrogate pair. */
 export function hasLoneSurrogate(text: string): boolean {
-  return text.search(LONE_SURROGATE) >= 0;
+  return SURROGATE.test(text) && text.search(LONE_SURROGATE) >= 0;
 }
 
 function escapeName(name: string): string {
@@ -70,12 +70,12 @@ export function startKey(parent: string): string {
   return `${parent}~=`;
 }
 
-/** The key of what `writer` did to the counter at `parent`. */
+/** The key of `writer`'s cell in the counter at `parent`. */
 export function cellKey(parent: string, writer: WriterId): string {
   return `${parent}~+${writer.toString(36)}`;
 }
 
-/** The key of how much of `writer`'s doing a reset of the counter at `parent` has seen. */
+/** The key of the floor of `writer`'s cell in the counter at `parent`. */
 export function floorKey(parent: string, writer: WriterId): string {
   return `${parent}~-${writer.toString(36)}`;
 }
@@ -115,20 +115,29 @@ function parseStep(sign: string, text: string): Step | undefined {
   }
 }
 
-/** Short keys that were parsed: an app's sessions have the same attributes. */
-const parsed = new Map<string, readonly Step[]>();
-const PARSED_MAX = 512;
-const PARSED_LENGTH_MAX = 64;
+/** A valid key and its steps. The first step is an attribute. */
+export interface Path {
+  readonly key: string;
+  readonly steps: readonly Step[];
+}
 
-/** The steps of `key`, the first of which is an attribute; undefined where it is not a key of ours. */
-export function parseKey(key: string): readonly Step[] | undefined {
-  const known = parsed.get(key);
-  if (known) return known;
+/** An app's sessions have the same attributes, so they share parsed paths and their strings. */
+const cachedPaths = new Map<string, Path>();
+const CACHED_PATHS_MAX = 4_096;
+const CACHED_KEY_LENGTH_MAX = 96;
+
+/** Parses a key. Returns undefined if this version does not understand it. */
+export function parseKey(key: string): Path | undefined {
+  const cached = cachedPaths.get(key);
+  if (cached) return cached;
   const steps = parseSteps(key);
-  if (!steps || key.length > PARSED_LENGTH_MAX) return steps;
-  if (parsed.size === PARSED_MAX) parsed.clear();
-  parsed.set(key, steps);
-  return steps;
+  if (!steps) return undefined;
+  const path = { key, steps };
+  // The key of a list element rarely occurs in a second session.
+  if (key.length > CACHED_KEY_LENGTH_MAX || key.includes("~@")) return path;
+  if (cachedPaths.size === CACHED_PATHS_MAX) cachedPaths.clear();
+  cachedPaths.set(key, path);
+  return path;
 }
 
 function parseSteps(key: string): readonly Step[] | undefined {
@@ -146,4 +155,139 @@ function parseSteps(key: string): readonly Step[] | undefined {
     at = end;
   }
   return steps;
+}
+
+// Positions in a list
+//
+// Elements are sorted by rank: their position, a `!` and their slot id, compared as text. There is
+// always room for a position between two ranks. The elements that one commit inserts at one place
+// share a position and have ascending ids, so concurrent insertions never interleave.
+//
+// A position starts with an integer whose first letter gives its length, so n pushes or unshifts
+// cost log n characters. Six insertions at the same inner place add one character. The integers
+// follow https://observablehq.com/@dgreensp/implementing-fractional-indexing.
+
+/** The digits, ascending as text. `!`, which is before them all, separates position and id. */
+const DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+const RADIX = DIGITS.length;
+const SEPARATOR = "!";
+const WRITER_DIGITS = 9;
+const POSITION = /^[0-9A-Za-z!]{1,4096}$/;
+
+/** Whether a value from a peer is a valid position. */
+export function isPosition(value: unknown): value is string {
+  return typeof value === "string" && POSITION.test(value);
+}
+
+/** The sort key of a list element. */
+export function rankOf(position: string, slotId: string): string {
+  return position + SEPARATOR + slotId;
+}
+
+/** The unique id of the element that `writer` inserts with its entry number `clock`. */
+export function slotIdOf(writer: WriterId, clock: number): string {
+  let text = "";
+  let rest: number = writer;
+  for (let i = 0; i < WRITER_DIGITS; i++) {
+    text = DIGITS[rest % RADIX] + text;
+    rest = Math.floor(rest / RADIX);
+  }
+  return text + integerText(clock);
+}
+
+/** An integer as sortable text: `a0` … `az`, `b00` …, and downwards from `Zz` if negative. */
+function integerText(value: number): string {
+  let low = 0;
+  let length = 1;
+  if (value >= 0) {
+    for (let count = RADIX; value >= low + count; count *= RADIX, length++) low += count;
+    return String.fromCharCode(96 + length) + digits(value - low, length);
+  }
+  const below = -1 - value;
+  for (let count = RADIX; below >= low + count; count *= RADIX, length++) low += count;
+  return String.fromCharCode(91 - length) + digits(RADIX ** length - 1 - (below - low), length);
+}
+
+function digits(value: number, length: number): string {
+  let text = "";
+  for (let i = 0, rest = value; i < length; i++, rest = Math.floor(rest / RADIX)) {
+    text = DIGITS[rest % RADIX] + text;
+  }
+  return text;
+}
+
+/** The integer at the start of a rank, or undefined if a peer chose another kind of position. */
+function integerOf(rank: string): number | undefined {
+  const head = rank.charCodeAt(0);
+  const isNegative = head >= 65 && head <= 90;
+  const length = isNegative ? 91 - head : head - 96;
+  if (length < 1 || length > 7 || rank.length <= length) return undefined;
+  let value = 0;
+  for (let i = 1; i <= length; i++) {
+    const digit = DIGITS.indexOf(rank[i] as string);
+    if (digit < 0) return undefined;
+    value = value * RADIX + digit;
+  }
+  let low = 0;
+  for (let i = 1, count = RADIX; i < length; i++, count *= RADIX) low += count;
+  return isNegative ? -1 - (low + (RADIX ** length - 1 - value)) : low + value;
+}
+
+/** The digit at an index. The separator and the end of the text count as 0. */
+const digitAt = (text: string, at: number): number => DIGITS.indexOf(text[at] ?? SEPARATOR) + 1;
+
+/** A text that sorts between `low` and `high`, whatever is appended to it. */
+function midpoint(low: string, high: string | undefined): string {
+  let text = "";
+  let isOpen = high === undefined;
+  for (let at = 0; ; at++) {
+    const from = digitAt(low, at);
+    const to = isOpen ? RADIX + 1 : digitAt(high as string, at);
+    if (to - from >= 2) return text + DIGITS[Math.floor((from + to) / 2) - 1];
+    text += from === 0 ? SEPARATOR : DIGITS[from - 1];
+    if (to > from) isOpen = true;
+    assert(to >= from, "there is no room between two positions", low);
+  }
+}
+
+/** A position between two ranks. An undefined rank stands for that end of the list. */
+export function positionBetween(low: string | undefined, high: string | undefined): string {
+  if (low === undefined && high === undefined) return integerText(0);
+  if (low !== undefined && high !== undefined) return midpoint(low, high);
+  const neighbour = integerOf((low ?? high) as string);
+  if (neighbour === undefined) return midpoint(low ?? "", high);
+  return integerText(low === undefined ? neighbour - 1 : neighbour + 1);
+}
+
+/** `count` ascending positions of similar length between two ranks. */
+export function positionsBetween(
+  low: string | undefined,
+  high: string | undefined,
+  count: number,
+): string[] {
+  if (count === 0) return [];
+  if (low === undefined || high === undefined) return positionsOutside(low, high, count);
+  const middle = positionBetween(low, high);
+  const before = count >> 1;
+  return [
+    ...positionsBetween(low, middle, before),
+    middle,
+    ...positionsBetween(middle, high, count - before - 1),
+  ];
+}
+
+function positionsOutside(
+  low: string | undefined,
+  high: string | undefined,
+  count: number,
+): string[] {
+  const positions: string[] = [];
+  let [from, to] = [low, high];
+  for (let i = 0; i < count; i++) {
+    const position = positionBetween(from, to);
+    positions.push(position);
+    if (high === undefined) from = position;
+    else to = position;
+  }
+  return high === undefined ? positions : positions.reverse();
 }

@@ -30,7 +30,7 @@ function documentOf(writes: readonly (readonly [number, number, string])[]): Ses
   return document;
 }
 
-test("its parts, taken in order, make the same document, and each fits", () => {
+test("the parts of a document fit the limit and add up to the same document", () => {
   const property = fc.property(WRITES, (writes) => {
     const document = documentOf(writes);
     const parts = document.encodeParts(BYTES_MAX);

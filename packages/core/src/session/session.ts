@@ -287,7 +287,7 @@ export class Session {
     const inspected = inspectUpdate(update, 2, hlcMax);
     if (!inspected) return "rejected";
     let vector = EMPTY_VECTOR;
-    for (const [writer, { fromInclusive, toExclusive }] of inspected.ranges) {
+    for (const { writer, fromInclusive, toExclusive } of inspected.ranges) {
       if (fromInclusive > 0) return "gap";
       vector = withVersion(vector, writer, toExclusive);
     }
@@ -303,7 +303,7 @@ export class Session {
     const inspected = inspectUpdate(update, 1, commit.hlc);
     if (!inspected) return "rejected";
     let vector = this.stateVector;
-    for (const [writer, { fromInclusive, toExclusive }] of inspected.ranges) {
+    for (const { writer, fromInclusive, toExclusive } of inspected.ranges) {
       if (fromInclusive > versionOf(vector, writer)) return "gap";
       vector = withVersion(vector, writer, toExclusive);
     }

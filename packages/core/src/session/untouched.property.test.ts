@@ -1,7 +1,4 @@
-/**
- * What a request left untouched is passed over, and nothing else is: the operations are those of a
- * look at every attribute.
- */
+/** The diff skips untouched attributes and no others. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Hlc, HLC_ZERO } from "../hlc.js";
@@ -41,7 +38,7 @@ function reading(value: Record<string, unknown>): Snapshot {
   return document.read();
 }
 
-/** The operations of a value that cannot be told untouched, since it is made when it is looked at. */
+/** Forces a full comparison by hiding the value behind `toJSON`. */
 function withALookAtAll({ base, value }: Snapshot): unknown {
   return diff(base, { toJSON: () => value }, LIMITS);
 }
@@ -52,7 +49,7 @@ const intent = fc.constantFrom(
   (read: Snapshot) => resetCounter(read, ["a"]),
 );
 
-test("the operations are those of a look at every attribute", () => {
+test("skipping untouched attributes gives the same operations as a full comparison", () => {
   const edits = fc.array(fc.tuple(name, fc.option(attribute)), { maxLength: 4 });
   fc.assert(
     fc.property(session, edits, intent, (before, changes, intended) => {
@@ -71,7 +68,7 @@ test("the operations are those of a look at every attribute", () => {
   );
 });
 
-test("an attribute that only seems to be there is gone", () => {
+test("an inherited or non-enumerable attribute counts as deleted", () => {
   const read = reading(JSON.parse('{ "__proto__": {}, "kept": 1 }') as JsonObject);
   Reflect.deleteProperty(read.value, "__proto__");
   expect(diff(read.base, read.value, LIMITS)).toEqual([{ kind: "clear", key: "/__proto__" }]);
@@ -80,7 +77,7 @@ test("an attribute that only seems to be there is gone", () => {
   expect(diff(hidden.base, hidden.value, LIMITS)).toHaveLength(1);
 });
 
-test("P14: what was not touched counts for the size too", () => {
+test("P14: untouched attributes count towards the size limit", () => {
   const read = reading({ large: "x".repeat(9_000), small: 1 });
   Object.assign(read.value, { small: "y".repeat(2_000) });
   expect(() => diff(read.base, read.value, LIMITS)).toThrow("would grow to");

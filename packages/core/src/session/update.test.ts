@@ -1,10 +1,202 @@
-/** P12: reading updates from peers ends soon and never throws, whatever the bytes. */
+/** The codec against Yjs itself, and against malformed input (P12). */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import type { Hlc } from "../hlc.js";
+import type { WriterId } from "../ids.js";
 import { SessionDocument } from "./document.js";
-import { inspectUpdate } from "./update.js";
+import { EMPTY_VECTOR, withVersion } from "./envelope.js";
+import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
+import { ACTIONS, type ActionName } from "./model/requests.suite.js";
+import {
+  type Appended,
+  type StoredEntry,
+  encodeAppended,
+  encodeDocument,
+  inspectUpdate,
+  parseUpdate,
+  rootName,
+  utf8Bytes,
+} from "./update.js";
+
+const payload = fc.oneof(
+  fc.constant(undefined),
+  fc.constant(null),
+  fc.boolean(),
+  fc.double({ noNaN: true, noDefaultInfinity: true }),
+  fc.maxSafeInteger(),
+  fc.float(),
+  fc.constantFrom(
+    -0,
+    2 ** 31 - 1,
+    2 ** 31,
+    -(2 ** 31),
+    "\ufeffx",
+    "\ud800",
+    "é".repeat(70) + "\udc00",
+  ),
+  fc.string({ unit: "binary", minLength: 30, maxLength: 200 }),
+  fc.string({ minLength: 60, maxLength: 300 }),
+  fc.dictionary(fc.constantFrom("a", "b"), fc.integer(), { noNullPrototype: true }),
+  fc.string({ unit: "grapheme" }),
+  fc.uint8Array({ maxLength: 40 }),
+  fc.array(fc.oneof(fc.integer(), fc.string()), { maxLength: 4 }),
+);
+const entry = fc
+  .tuple(fc.string(), fc.nat(2 ** 52), payload)
+  .map(([key, hlc, value]) => (value === undefined ? [key, hlc] : [key, hlc, value]));
+const commits = fc.array(fc.array(entry, { minLength: 1, maxLength: 5 }), {
+  minLength: 1,
+  maxLength: 6,
+});
+const writer = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) as fc.Arbitrary<WriterId>;
+
+/** The update that Yjs emits for each commit. */
+function sentByYjs(author: WriterId, entries: readonly unknown[][]): Uint8Array[] {
+  const doc = new Y.Doc({ guid: "s" });
+  const sent: Uint8Array[] = [];
+  doc.clientID = author;
+  doc.on("update", (update: Uint8Array) => sent.push(update));
+  for (const commit of entries) doc.getArray(rootName(author)).push(commit);
+  return sent;
+}
+
+function appendedBy(author: WriterId, entries: readonly unknown[][]): Appended[] {
+  let clock = 0;
+  return entries.map((commit) => {
+    const appended = { writer: author, clock, entries: commit };
+    clock += commit.length;
+    return appended;
+  });
+}
+
+test("encodes a commit to the same bytes as Yjs", () => {
+  fc.assert(
+    fc.property(writer, commits, (author, entries) => {
+      const ours = appendedBy(author, entries).map(encodeAppended);
+      expect(ours).toEqual(sentByYjs(author, entries));
+    }),
+  );
+});
+
+/** Each writer's entries, and whether they are dropped. */
+const written = fc.uniqueArray(
+  fc.tuple(
+    fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) as fc.Arbitrary<WriterId>,
+    fc.array(fc.tuple(entry, fc.boolean()), { minLength: 1, maxLength: 12 }),
+  ),
+  { selector: ([writer]) => writer, maxLength: 4 },
+);
+
+test("encodes a whole document to the same bytes as Yjs", () => {
+  fc.assert(
+    fc.property(written, (all) => {
+      const left: StoredEntry[] = [];
+      let clocks = EMPTY_VECTOR;
+      const made = new Y.Doc({ guid: "s" });
+      for (const [writer, entries] of all) {
+        made.clientID = writer;
+        const root = made.getArray(rootName(writer));
+        root.push(entries.map(([each]) => each));
+        clocks = withVersion(clocks, writer, entries.length);
+        for (let clock = entries.length - 1; clock >= 0; clock--) {
+          const [raw, isRemoved] = entries[clock] as (typeof entries)[number];
+          if (isRemoved) root.delete(clock);
+          else left.push({ writer, clock, raw });
+        }
+      }
+      const encoded = encodeDocument(left, clocks);
+      const read = new Y.Doc({ guid: "s" });
+      Y.applyUpdateV2(read, encoded);
+      expect(read.store.pendingStructs).toBe(null);
+      expect(Y.encodeStateAsUpdateV2(read)).toEqual(Y.encodeStateAsUpdateV2(made));
+      const reencoded = Y.convertUpdateFormatV1ToV2(Y.convertUpdateFormatV2ToV1(encoded));
+      expect(encoded).toEqual(reencoded);
+      expect(inspectUpdate(encoded, 2)?.bytes).toEqual(encoded);
+    }),
+  );
+});
+
+test("stores only the count of consecutive dropped entries", () => {
+  const writer = 99 as WriterId;
+  const last = { writer, clock: 89_999, raw: ["/views", 1, 1] };
+  expect(encodeDocument([last], [writer, 90_000]).length).toBeLessThan(80);
+});
+
+test("measures and encodes text that is longer than the codec's buffers", () => {
+  for (const text of ["x".repeat(200_000), "x" + "😀".repeat(50_000), "é€".repeat(40_000)]) {
+    const appended = { writer: 7 as WriterId, clock: 0, entries: [["/a", 1, text]] };
+    expect(utf8Bytes(text)).toBe(new TextEncoder().encode(text).length);
+    const [expected] = sentByYjs(appended.writer, [appended.entries]);
+    expect(encodeAppended(appended).join()).toBe(expected?.join());
+  }
+});
+
+test("every commit, whole document and part of a random run applies to a Y.Doc", () => {
+  const actions = (Object.keys(ACTIONS) as ActionName[]).filter((name) => name !== "pushEqual");
+  const property = fc.property(
+    stepsArbitrary(
+      actions.filter((name) => name !== "move"),
+      60,
+    ),
+    (steps) => {
+      const mesh = new Mesh(3);
+      for (const step of steps) mesh.step(step);
+      for (const { document, has } of mesh.replicas) {
+        const [ofCommits, ofWhole, ofParts] = [new Y.Doc(), new Y.Doc(), new Y.Doc()];
+        for (const { update } of has) Y.applyUpdate(ofCommits, update);
+        Y.applyUpdateV2(ofWhole, document.encode());
+        for (const { update } of document.encodeParts(100)) Y.applyUpdateV2(ofParts, update);
+        for (const doc of [ofCommits, ofWhole, ofParts]) {
+          expect(doc.store.pendingStructs).toBe(null);
+          const copy = SessionDocument.hydrate(Y.encodeStateAsUpdateV2(doc));
+          expect(copy.stateVector).toEqual(document.stateVector);
+          expect(copy.read().value).toEqual(document.read().value);
+        }
+      }
+    },
+  );
+  fc.assert(property);
+});
+
+describe("reading a value", () => {
+  /** Wraps the bytes of one value in an update, and reads it with both readers and with Yjs. */
+  function expectSameAsYjs(bytes: Uint8Array): void {
+    const cursor = { arr: new Uint8Array(bytes), pos: 0 };
+    let expected: unknown[] | undefined;
+    try {
+      expected = [new Y.UpdateDecoderV1(cursor).readAny()];
+    } catch {
+      cursor.pos = bytes.length;
+    }
+    if (cursor.pos > bytes.length) expected = undefined;
+    const update = Uint8Array.of(1, 1, 9, 1, 0x88, 9, 0, 1, ...bytes.subarray(0, cursor.pos), 0);
+    const hlcMax = Number.POSITIVE_INFINITY as Hlc;
+    expect(parseUpdate(update, 1, hlcMax)?.[0]?.entries.map(({ raw }) => raw)).toEqual(expected);
+    for (const limit of [hlcMax, 1_000 as Hlc]) {
+      expect(!inspectUpdate(update, 1, limit)).toBe(!parseUpdate(update, 1, limit));
+    }
+  }
+
+  test("agrees with Yjs on valid, truncated and corrupted values", () => {
+    const value = fc.oneof(entry, fc.anything({ key: fc.constantFrom("a", "é", "") }));
+    const property = fc.property(value, fc.nat(), fc.nat(255), (each, at, byte) => {
+      const encoder = new Y.UpdateEncoderV1();
+      encoder.writeAny(each);
+      const bytes = encoder.toUint8Array();
+      expectSameAsYjs(bytes);
+      expectSameAsYjs(bytes.subarray(0, at % bytes.length));
+      expectSameAsYjs(bytes.with(at % bytes.length, byte));
+    });
+    fc.assert(property, { numRuns: 2_000 });
+  });
+
+  test("agrees with Yjs on random bytes", () => {
+    const byte = fc.oneof(fc.integer({ min: 112, max: 128 }), fc.nat(255), fc.nat(9));
+    const bytes = fc.array(byte, { maxLength: 40 }).map((each) => Uint8Array.from(each));
+    fc.assert(fc.property(bytes, expectSameAsYjs), { numRuns: 5_000 });
+  });
+});
 
 /** A Yjs update of one writer's root array with `entries`. */
 function updateOf(entries: unknown[], format: 1 | 2 = 1): Uint8Array {
@@ -15,22 +207,20 @@ function updateOf(entries: unknown[], format: 1 | 2 = 1): Uint8Array {
 }
 
 describe("inspectUpdate", () => {
-  test("says which entries of whom an update holds, in both formats", () => {
-    const range = { fromInclusive: 0, toExclusive: 2 };
+  test("reports each writer's range, in both formats", () => {
+    const range = { writer: 99, fromInclusive: 0, toExclusive: 2 };
     const entries = [
       ["/a", 1, 1],
       ["/b", 2],
     ];
     for (const format of [1, 2] as const) {
-      expect(inspectUpdate(updateOf(entries, format), format)?.ranges).toEqual(
-        new Map([[99, range]]),
-      );
+      expect(inspectUpdate(updateOf(entries, format), format)?.ranges).toMatchObject([range]);
       expect(inspectUpdate(updateOf(entries, format), format, 1 as Hlc)).toBeUndefined();
       expect(inspectUpdate(updateOf(entries, format), format, 2 as Hlc)).toBeDefined();
     }
   });
 
-  test("random bytes are malformed or harmless", () => {
+  test("never throws on random bytes", () => {
     const property = fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       for (const format of [1, 2] as const) {
         inspectUpdate(bytes, format);
@@ -43,7 +233,7 @@ describe("inspectUpdate", () => {
     fc.assert(property, { numRuns: 2000 });
   });
 
-  test("bytes changed in a few places are malformed, or what an author could have sent", () => {
+  test("rejects a corrupted update, or applies it consistently", () => {
     const flips = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })), {
       minLength: 1,
       maxLength: 4,
@@ -65,7 +255,7 @@ describe("inspectUpdate", () => {
     fc.assert(property, { numRuns: 2000 });
   });
 
-  test("few bytes that claim many structs, entries or levels are malformed", () => {
+  test("rejects a short update that claims many items, entries or levels", () => {
     const level = [117, 1];
     const nested = [1, 1, 99, 0, 8, 1, 2, 50, 114, 1, ...Array(200_000).fill(level).flat(), 127, 0];
     const many = [1, 0xff, 0xff, 0xff, 0xff, 0x7f, 99, 0, 8, 1, 2, 50, 114, 1, 127, 0];
@@ -75,10 +265,10 @@ describe("inspectUpdate", () => {
       expect(inspectUpdate(Uint8Array.from(bytes), 2)).toBeUndefined();
     }
     const deleted = updateOf([], 1);
-    expect(inspectUpdate(deleted, 1)?.ranges).toEqual(new Map());
+    expect(inspectUpdate(deleted, 1)?.ranges).toEqual([]);
   });
 
-  test("a text that claims to go on behind the update does not read the memory there", () => {
+  test("does not read beyond the end of an update", () => {
     const memory = new Uint8Array(200).fill(65);
     const update = updateOf([["/a", 1, "short"]]);
     memory.set(update);
@@ -88,7 +278,7 @@ describe("inspectUpdate", () => {
     expect(inspectUpdate(slice, 1)).toBeUndefined();
   });
 
-  test("an entry that follows another writer's is not ours", () => {
+  test("rejects an entry that follows another writer's", () => {
     const doc = new Y.Doc({ guid: "x" });
     for (const writer of [99, 98, 99]) {
       doc.clientID = writer;
@@ -98,7 +288,7 @@ describe("inspectUpdate", () => {
     expect(inspectUpdate(only99, 1)).toBeUndefined();
   });
 
-  test("what was applied does not change with the buffer it came in", () => {
+  test("keeps no reference to the buffer of an update", () => {
     const update = updateOf([
       ["/a", 1, new Uint8Array([1, 2, 3])],
       ["/b", 1, "text"],

@@ -1,229 +1,662 @@
 /**
- * Reads Yjs updates from peers, and lets only those through that have the layout of a session.
+ * The one place that converts entries to and from Yjs updates.
  *
- * In that layout every writer has one root array, named after it, and only ever appends to it. So an
- * update holds, for each of some writers, a run of entries or of nothing (where they were deleted),
- * each of which follows the one before; an item that depends on anything else, or has any other
- * content, is not ours. What passes here, and begins where the document ends, cannot fail in Yjs.
+ * A session is a Yjs document in which every writer appends to one root array, named after it. An
+ * update therefore holds, per writer, consecutive items that contain either entries or the number
+ * of entries that were dropped. Any other layout is rejected. The delete set is ignored, because
+ * every node drops superseded entries by itself.
  *
- * The delete set is dropped: only dominated entries are ever deleted, and every replica deletes them
- * in its own time.
- *
- * Not here: what the entries say (entry.ts).
+ * The bytes are the ones that Yjs writes. Its own codec allocates buffers and views per update and
+ * per value, which costs more than the rest of a write, so it only reads the columns of format 2,
+ * small numbers and constants, and handles the kinds of value that this version never writes.
  */
 import * as Y from "yjs";
-import type { Hlc } from "../hlc.js";
-import { type WriterId, isWriterId } from "../ids.js";
-import { HLC_LIMIT, rawClock } from "./entry.js";
-import { readVarUint, skipEntry, type ValueSource } from "./value-scan.js";
+import { type Hlc, HLC_ZERO, isHlc } from "../hlc.js";
+import { type Bytes, type WriterId, isWriterId } from "../ids.js";
+import type { VersionVector } from "../session-state.js";
+import { hasLoneSurrogate } from "./keys.js";
 
-/** Format 1 for single commits, 2 for whole documents. */
+/** Yjs format 1 carries single commits, and format 2 whole documents. */
 export type UpdateFormat = 1 | 2;
 
-/** Which of a writer's entries an update holds. */
-interface ClockRange {
-  readonly fromInclusive: number;
-  readonly toExclusive: number;
-}
-
-/** Some of a writer's entries in a row; `entries` is undefined where they were deleted. */
-interface EntryRun {
+/** An entry as it was written, and its index in its writer's array. */
+export interface StoredEntry {
   readonly writer: WriterId;
   readonly clock: number;
-  readonly length: number;
-  readonly entries: readonly unknown[] | undefined;
+  readonly raw: unknown;
 }
 
-/** An update that has the layout of a session. */
-export interface ParsedUpdate {
-  readonly runs: readonly EntryRun[];
-  readonly ranges: ReadonlyMap<WriterId, ClockRange>;
+/** The part of one writer's array that an update covers. */
+export interface WriterRange {
+  readonly writer: WriterId;
+  readonly fromInclusive: number;
+  readonly toExclusive: number;
+  /** The entries in the range that have not been dropped, in order. */
+  readonly entries: readonly StoredEntry[];
 }
 
-/** What an update says without its entries being read. */
-export interface InspectedUpdate {
-  readonly ranges: ReadonlyMap<WriterId, ClockRange>;
-  /** The same update without its delete set. */
-  readonly bytes: Uint8Array;
+/** The highest valid clock. It leaves room for later commits. */
+export const HLC_LIMIT: Hlc = (Number.MAX_SAFE_INTEGER - 2 ** 20) as Hlc;
+
+/** The clock of a stored entry, whether or not this version understands the rest of it. */
+export function rawClock(raw: unknown): Hlc {
+  const hlc: unknown = Array.isArray(raw) ? raw[1] : undefined;
+  return isHlc(hlc) ? hlc : HLC_ZERO;
 }
 
-/** How Yjs marks an item of which only the length is left. */
-export const CONTENT_DELETED = 1;
-/** How Yjs marks an item that holds plain values. */
-export const CONTENT_ANY = 8;
-/** How Yjs marks an item that follows another. */
-export const HAS_ORIGIN = 0x80;
-
-/** The root array of a writer. */
+/** The name of a writer's root array. */
 export function rootName(writer: WriterId): string {
   return writer.toString(36);
 }
 
+// The info byte of a Yjs item.
+const CONTENT_DELETED = 1;
+const CONTENT_ANY = 8;
+const HAS_ORIGIN = 0x80;
+
+// The first byte of a value, as in `writeAny` of lib0.
+const BYTES = 116;
+const ARRAY = 117;
+const TEXT = 119;
+const TRUE = 120;
+const FALSE = 121;
+const FLOAT64 = 123;
+const FLOAT32 = 124;
+const INTEGER = 125;
+const NULL = 126;
+
+// Node and browsers both have these, but core is compiled without the types of either.
+declare const TextEncoder: new () => {
+  encodeInto(text: string, into: Uint8Array): { read: number; written: number };
+};
+declare const TextDecoder: new (
+  encoding: string,
+  options: { fatal: boolean; ignoreBOM: boolean },
+) => { decode(bytes: Uint8Array): string };
+
+const textEncoder = new TextEncoder();
+const textDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+/** Up to this length, a loop over a text is faster than a call into native code. */
+const SHORT_TEXT_MAX = 64;
+/** Up to this length, V8 concatenates into a flat string. */
+const FLAT_TEXT_MAX = 12;
+const float = new DataView(new ArrayBuffer(8));
+
+// Writing values
+
+const BUFFER_BYTES_MIN: Bytes = 1_024;
+/** A buffer that grew beyond this is released before its next use. */
+const BUFFER_BYTES_MAX: Bytes = 4 * 1_024 * 1_024;
+
+/** A reusable buffer that writes the encodings of lib0. */
+class ByteWriter {
+  bytes = new Uint8Array(BUFFER_BYTES_MIN);
+  length = 0;
+
+  reset(): this {
+    if (this.bytes.length > BUFFER_BYTES_MAX) this.bytes = new Uint8Array(BUFFER_BYTES_MIN);
+    this.length = 0;
+    return this;
+  }
+
+  byte(value: number): this {
+    this.#reserve(1);
+    this.bytes[this.length++] = value;
+    return this;
+  }
+
+  uint(value: number): this {
+    this.#reserve(8);
+    let rest = value;
+    for (; rest >= 0x80; rest = Math.floor(rest / 128)) this.bytes[this.length++] = rest | 0x80;
+    this.bytes[this.length++] = rest;
+    return this;
+  }
+
+  /** The sign is separate because zero can have either. */
+  int(magnitude: number, isNegative: boolean): this {
+    const rest = Math.floor(magnitude / 64);
+    this.byte((rest > 0 ? 0x80 : 0) | (isNegative ? 0x40 : 0) | (magnitude & 0x3f));
+    return rest > 0 ? this.uint(rest) : this;
+  }
+
+  text(text: string): this {
+    const length = utf8Bytes(text);
+    if (length === text.length && length <= SHORT_TEXT_MAX) {
+      this.uint(length).#reserve(length);
+      for (let i = 0; i < length; i++) this.bytes[this.length++] = text.charCodeAt(i);
+      return this;
+    }
+    // A lone surrogate becomes a replacement character, which takes one byte more.
+    const exact = hasLoneSurrogate(text) ? encodedBytes(text) : length;
+    this.uint(exact).#reserve(exact);
+    this.length += textEncoder.encodeInto(text, this.bytes.subarray(this.length)).written;
+    return this;
+  }
+
+  value(value: unknown): this {
+    if (typeof value === "string") return this.byte(TEXT).text(value);
+    if (typeof value === "number") return this.#number(value);
+    if (typeof value === "boolean") return this.byte(value ? TRUE : FALSE);
+    if (value === null) return this.byte(NULL);
+    if (Array.isArray(value)) {
+      this.byte(ARRAY).uint(value.length);
+      for (const part of value) this.value(part);
+      return this;
+    }
+    if (value instanceof Uint8Array) return this.byte(BYTES).uint(value.length).#raw(value);
+    const encoder = new Y.UpdateEncoderV1();
+    encoder.writeAny(value);
+    return this.#raw(encoder.toUint8Array());
+  }
+
+  /** Appends the length and the content of another buffer. */
+  column({ bytes, length }: ByteWriter): this {
+    this.uint(length).#reserve(length);
+    for (let i = 0; i < length; i++) this.bytes[this.length++] = bytes[i] as number;
+    return this;
+  }
+
+  #number(value: number): this {
+    if (Number.isInteger(value) && Math.abs(value) <= 0x7fff_ffff) {
+      return this.byte(INTEGER).int(Math.abs(value), value < 0 || Object.is(value, -0));
+    }
+    const size = Math.fround(value) === value ? 4 : 8;
+    if (size === 4) float.setFloat32(0, value);
+    else float.setFloat64(0, value);
+    this.byte(size === 4 ? FLOAT32 : FLOAT64).#reserve(size);
+    for (let i = 0; i < size; i++) this.bytes[this.length++] = float.getUint8(i);
+    return this;
+  }
+
+  #raw(bytes: Uint8Array): this {
+    this.#reserve(bytes.length);
+    this.bytes.set(bytes, this.length);
+    this.length += bytes.length;
+    return this;
+  }
+
+  #reserve(count: number): void {
+    if (this.length + count <= this.bytes.length) return;
+    const bytes = new Uint8Array(2 * (this.length + count));
+    bytes.set(this.bytes);
+    this.bytes = bytes;
+  }
+}
+
+const output = new ByteWriter();
+const measuringBuffer = new Uint8Array(65_536);
+
+/** The length of `text` in UTF-8. A lone surrogate counts as two bytes. */
+export function utf8Bytes(text: string): Bytes {
+  if (text.length > SHORT_TEXT_MAX && !hasLoneSurrogate(text)) return encodedBytes(text);
+  let size = text.length;
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit >= 0x80) size += unit >= 0x800 && (unit < 0xd800 || unit > 0xdfff) ? 2 : 1;
+  }
+  return size;
+}
+
+/** A write measures its text three times: for the limit, for the update and for the new view. */
+const lastMeasured = { text: "", size: 0 };
+
+function encodedBytes(text: string): Bytes {
+  if (text === lastMeasured.text) return lastMeasured.size;
+  let size = 0;
+  for (let at = 0; at < text.length;) {
+    const { read, written } = textEncoder.encodeInto(text.slice(at), measuringBuffer);
+    at += read;
+    size += written;
+  }
+  lastMeasured.text = text;
+  lastMeasured.size = size;
+  return size;
+}
+
+// Writing a commit
+
+/** The entries of one commit. The first has the index `clock` in its writer's array. */
+export interface Appended {
+  readonly writer: WriterId;
+  readonly clock: number;
+  readonly entries: readonly unknown[];
+}
+
+/** Encodes a commit in format 1. The result may share memory, so copy it to keep it for long. */
+export function encodeAppended({ writer, clock, entries }: Appended): Uint8Array {
+  // One writer with one item.
+  const out = output.reset().uint(1).uint(1).uint(writer).uint(clock);
+  if (clock === 0) {
+    out.byte(CONTENT_ANY).uint(1).text(rootName(writer));
+  } else {
+    out.byte(CONTENT_ANY | HAS_ORIGIN);
+    out.uint(writer).uint(clock - 1);
+  }
+  out.uint(entries.length);
+  for (const entry of entries) out.value(entry);
+  // An empty delete set.
+  return pooledCopy(out.uint(0));
+}
+
+const POOL_BYTES: Bytes = 16_384;
+const POOLED_BYTES_MAX: Bytes = 2_048;
+const pool = { buffer: new ArrayBuffer(POOL_BYTES), usedBytes: 0 };
+
+/** Small commits share a buffer, because allocating one costs more than filling it. */
+function pooledCopy({ bytes, length }: ByteWriter): Uint8Array {
+  if (length > POOLED_BYTES_MAX) return bytes.slice(0, length);
+  if (pool.usedBytes + length > POOL_BYTES) {
+    pool.buffer = new ArrayBuffer(POOL_BYTES);
+    pool.usedBytes = 0;
+  }
+  const copy = new Uint8Array(pool.buffer, pool.usedBytes, length);
+  copy.set(bytes.subarray(0, length));
+  pool.usedBytes += length;
+  return copy;
+}
+
+// Writing a whole document
+
+/** Encodes a document in format 2. Indexes below `stateVector` that have no entry were dropped. */
+export function encodeDocument(
+  entries: readonly StoredEntry[],
+  stateVector: VersionVector,
+): Uint8Array {
+  return encodeRanges(rangesOf(entries, stateVector));
+}
+
+/** One of several updates that make up a document. */
+export interface DocumentPart {
+  readonly update: Uint8Array;
+  /** The writers whose arrays end in this part. */
+  readonly whole: readonly WriterId[];
+}
+
+/** Encodes a document as updates of about `bytesMax` each, to be applied in order. */
+export function encodeParts(
+  all: readonly StoredEntry[],
+  stateVector: VersionVector,
+  bytesMax: Bytes,
+): DocumentPart[] {
+  const parts: DocumentPart[] = [];
+  let ranges: WriterRange[] = [];
+  let whole: WriterId[] = [];
+  let bytes = 0;
+  const endPart = (): void => {
+    if (ranges.length > 0) parts.push({ update: encodeRanges(ranges), whole });
+    [ranges, whole, bytes] = [[], [], 0];
+  };
+  for (const range of rangesOf(all, stateVector)) {
+    const { writer, toExclusive } = range;
+    let fromInclusive = 0;
+    let entries: StoredEntry[] = [];
+    for (const entry of range.entries) {
+      const entryBytes = bytesMaxOf(entry.raw);
+      if (bytes > 0 && bytes + entryBytes > bytesMax) {
+        const isBegun = entry.clock > fromInclusive;
+        if (isBegun) ranges.push({ writer, fromInclusive, toExclusive: entry.clock, entries });
+        endPart();
+        [fromInclusive, entries] = [entry.clock, []];
+      }
+      entries.push(entry);
+      bytes += entryBytes;
+    }
+    ranges.push({ writer, fromInclusive, toExclusive, entries });
+    whole.push(writer);
+  }
+  endPart();
+  return parts;
+}
+
+/** An upper bound on the encoded size of a value. */
+function bytesMaxOf(raw: unknown): Bytes {
+  if (typeof raw === "string") return 5 + raw.length * 3;
+  if (raw instanceof Uint8Array) return 5 + raw.length;
+  if (typeof raw !== "object" || raw === null) return 9;
+  let bytes = 5;
+  for (const [name, value] of Object.entries(raw)) bytes += name.length * 3 + bytesMaxOf(value);
+  return bytes;
+}
+
+function rangesOf(entries: readonly StoredEntry[], stateVector: VersionVector): WriterRange[] {
+  const sorted = entries.toSorted((a, b) => a.writer - b.writer || a.clock - b.clock);
+  const ranges: WriterRange[] = [];
+  let at = 0;
+  for (let i = 0; i < stateVector.length; i += 2) {
+    const writer = stateVector[i] as WriterId;
+    const from = at;
+    while (sorted[at]?.writer === writer) at += 1;
+    const toExclusive = stateVector[i + 1] as number;
+    ranges.push({ writer, fromInclusive: 0, toExclusive, entries: sorted.slice(from, at) });
+  }
+  return ranges;
+}
+
+/** A Yjs item: consecutive entries that are all kept or all dropped. */
+interface Item {
+  readonly clock: number;
+  readonly isKept: boolean;
+  length: number;
+}
+
+function itemsOf({ fromInclusive, toExclusive, entries }: WriterRange): Item[] {
+  const items: Item[] = [];
+  let next = fromInclusive;
+  let kept: Item | undefined;
+  for (const { clock } of entries) {
+    if (clock > next) items.push({ clock: next, isKept: false, length: clock - next });
+    if (clock > next || !kept) items.push((kept = { clock, isKept: true, length: 0 }));
+    kept.length += 1;
+    next = clock + 1;
+  }
+  if (toExclusive > next) items.push({ clock: next, isKept: false, length: toExclusive - next });
+  return items;
+}
+
+const columnOutput = new ByteWriter();
+
+/** Format 2 has one run-length coded column for each field of the items, and then the values. */
+function encodeRanges(ranges: readonly WriterRange[]): Uint8Array {
+  const items = ranges.map(itemsOf);
+  const out = output.reset();
+  writeColumns(out, ranges, items);
+  out.uint(ranges.length);
+  ranges.forEach(({ fromInclusive, entries }, i) => {
+    out.uint((items[i] as Item[]).length).uint(fromInclusive);
+    for (const entry of entries) out.value(entry.raw);
+  });
+  // The delete set is empty, since the items already say what was dropped.
+  out.uint(0);
+  return out.bytes.slice(0, out.length);
+}
+
+function writeColumns(out: ByteWriter, ranges: readonly WriterRange[], items: Item[][]): void {
+  const clients: number[] = [];
+  const originSteps: number[] = [];
+  const infos: number[] = [];
+  const names: string[] = [];
+  const lengths: number[] = [];
+  let origin = 0;
+  ranges.forEach(({ writer }, i) => {
+    clients.push(writer);
+    for (const { clock, isKept, length } of items[i] as Item[]) {
+      infos.push((isKept ? CONTENT_ANY : CONTENT_DELETED) | (clock > 0 ? HAS_ORIGIN : 0));
+      lengths.push(length);
+      if (clock === 0) {
+        names.push(rootName(writer));
+      } else {
+        clients.push(writer);
+        originSteps.push(clock - 1 - origin);
+        origin = clock - 1;
+      }
+    }
+  });
+  const nameLengths = names.map((name) => name.length);
+  const parentInfos = names.map(() => 1);
+  out.uint(0); // feature flags
+  out.uint(0); // key clocks
+  out.column(writeRuns(columnOutput.reset(), clients, "uint"));
+  out.column(writeRuns(columnOutput.reset(), originSteps, "step"));
+  out.uint(0); // right origins
+  out.column(writeRuns(columnOutput.reset(), infos, "byte"));
+  out.column(writeRuns(columnOutput.reset().text(names.join("")), nameLengths, "uint"));
+  out.column(writeRuns(columnOutput.reset(), parentInfos, "byte"));
+  out.uint(0); // type references
+  out.column(writeRuns(columnOutput.reset(), lengths, "uint"));
+}
+
+/** The codings of lib0's `UintOptRleEncoder`, `IntDiffOptRleEncoder` and `RleEncoder`. */
+function writeRuns(
+  out: ByteWriter,
+  values: readonly number[],
+  coding: "uint" | "step" | "byte",
+): ByteWriter {
+  for (let at = 0; at < values.length;) {
+    const value = values[at] as number;
+    let count = 1;
+    while (++at < values.length && values[at] === value) count += 1;
+    if (coding === "byte") {
+      out.byte(value);
+      if (at < values.length) out.uint(count - 1);
+      continue;
+    }
+    if (coding === "uint") out.int(value, count > 1);
+    else out.int(Math.abs(value * 2 + (count > 1 ? 1 : 0)), value < 0);
+    if (count > 1) out.uint(count - 2);
+  }
+  return out;
+}
+
+// Reading
+
 /**
- * Which entries of whom an update holds; undefined when it is malformed, or has a clock above `hlcMax`.
- * Neither throws, nor makes values, nor takes longer than the update is long, whatever the bytes.
+ * Reads an untrusted update. Returns undefined if it is malformed, has another layout, or contains
+ * a clock above `hlcMax`. Never throws, and takes time in proportion to the update's length.
  */
+export function parseUpdate(
+  update: Uint8Array,
+  format: UpdateFormat,
+  hlcMax: Hlc = HLC_LIMIT,
+): readonly WriterRange[] | undefined {
+  return new UpdateReader(update, hlcMax, false).read(format);
+}
+
+/** An update that was validated without building its entries. */
+export interface InspectedUpdate {
+  readonly ranges: readonly Omit<WriterRange, "entries">[];
+  /** The update without its delete set. This is the input itself if that had none. */
+  readonly bytes: Uint8Array;
+}
+
+/** Accepts the same updates as `parseUpdate`, for a session that only stores the bytes. */
 export function inspectUpdate(
   update: Uint8Array,
   format: UpdateFormat,
   hlcMax: Hlc = HLC_LIMIT,
 ): InspectedUpdate | undefined {
-  return attempt(() => {
-    const reader = new UpdateReader(update, format, { hlcMax, isScan: true });
-    const parsed = reader.read();
-    return parsed && { ranges: parsed.ranges, bytes: reader.withoutDeletes() };
-  });
+  const reader = new UpdateReader(update, hlcMax, true);
+  const ranges = reader.read(format);
+  if (!ranges) return undefined;
+  const { deleteSetAt } = reader;
+  if (deleteSetAt === update.length - 1) return { ranges, bytes: update };
+  const bytes = new Uint8Array(deleteSetAt + 1);
+  bytes.set(update.subarray(0, deleteSetAt));
+  return { ranges, bytes };
 }
 
-/** Reads an update; undefined when it is malformed, not laid out as a session, or above `hlcMax`. */
-export function parseUpdate(
-  update: Uint8Array,
-  format: UpdateFormat,
-  hlcMax: Hlc = HLC_LIMIT,
-): ParsedUpdate | undefined {
-  return attempt(() => new UpdateReader(update, format, { hlcMax, isScan: false }).read());
-}
+/** Arrays nested deeper are malformed. The deepest value that can be shown has 131 levels. */
+const NESTING_MAX = 1_000;
 
-/** Yjs' decoders throw on bytes that end early or carry unknown tags. */
-function attempt<T>(read: () => T | undefined): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
-const NO_ENTRIES: readonly unknown[] = [];
-
-/** Where small updates are read, one after another. */
-const WORK_BYTES = new Uint8Array(4_096);
-
-/** A copy to read from: Yjs' decoders would read on in whatever memory lies behind a slice. */
-function workCopy(update: Uint8Array): Uint8Array<ArrayBuffer> {
-  if (update.length > WORK_BYTES.length) return new Uint8Array(update);
-  WORK_BYTES.set(update);
-  return WORK_BYTES.subarray(0, update.length);
-}
-
-/** A value as documents may keep it, with its bytes in memory of their own. */
-function keepable(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Uint8Array) return value.slice();
-  // An array that was filled one by one has room for sixteen more.
-  if (Array.isArray(value)) return value.map(keepable);
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, keepable(each)]));
+function check(isValid: boolean): asserts isValid {
+  if (!isValid) throw new RangeError("malformed update");
 }
 
 class UpdateReader {
-  readonly #bytes: Uint8Array<ArrayBuffer>;
-  readonly #rest: { arr: Uint8Array<ArrayBuffer>; pos: number };
-  readonly #decoder: Y.UpdateDecoderV1 | Y.UpdateDecoderV2;
-  readonly #values: ValueSource;
+  /** With these two names, the reader is also the cursor of a Yjs decoder. */
+  readonly arr: Uint8Array<ArrayBuffer>;
+  pos = 0;
+  deleteSetAt = 0;
   readonly #hlcMax: Hlc;
-  /** Whether entries are passed over: their runs are empty then. */
+  /** Whether entries are only validated. */
   readonly #isScan: boolean;
-  #deletesAt = 0;
-  /** Run-length coding lets few bytes claim many structs; honest ones take more than a byte each. */
-  #structsLeft: number;
+  /** Format 2 has the fields of items in columns. Format 1 has them in line. */
+  #columns: Y.UpdateDecoderV2 | undefined;
+  /** Run-length coding lets a few bytes claim many items, so their number is bounded. */
+  #itemsLeft: number;
 
-  constructor(
-    update: Uint8Array,
-    format: UpdateFormat,
-    { hlcMax, isScan }: { readonly hlcMax: Hlc; readonly isScan: boolean },
-  ) {
-    this.#bytes = workCopy(update);
-    this.#rest = { arr: this.#bytes, pos: 0 };
-    const decoder =
-      format === 1 ? new Y.UpdateDecoderV1(this.#rest) : new Y.UpdateDecoderV2(this.#rest);
-    this.#decoder = decoder;
-    this.#values = { rest: this.#rest, readAny: () => decoder.readAny() };
+  constructor(update: Uint8Array, hlcMax: Hlc, isScan: boolean) {
+    this.arr = update as Uint8Array<ArrayBuffer>;
     this.#hlcMax = hlcMax;
     this.#isScan = isScan;
-    this.#structsLeft = 2 * update.length + 16;
+    this.#itemsLeft = 2 * update.length + 16;
   }
 
-  read(): ParsedUpdate | undefined {
-    const runs: EntryRun[] = [];
-    const ranges = new Map<WriterId, ClockRange>();
-    const writerCount = this.#varUint();
-    for (let i = 0; i < writerCount; i++) {
-      const structCount = this.#varUint();
-      const writer: unknown = this.#decoder.readClient();
-      const fromInclusive = this.#varUint();
-      if (!isWriterId(writer) || ranges.has(writer) || structCount < 1) return undefined;
-      let clock = fromInclusive;
-      for (let s = 0; s < structCount; s++) {
-        const run = this.#run(writer, clock);
-        if (!run) return undefined;
-        runs.push(run);
-        clock += run.length;
-      }
-      if (!Number.isSafeInteger(clock)) return undefined;
-      ranges.set(writer, { fromInclusive, toExclusive: clock });
+  read(format: UpdateFormat): WriterRange[] | undefined {
+    try {
+      if (format === 2) this.#columns = new Y.UpdateDecoderV2(this);
+      const ranges: WriterRange[] = [];
+      for (let count = this.#uint(); count > 0; count--) ranges.push(this.#range());
+      check(
+        ranges.length < 2 || new Set(ranges.map(({ writer }) => writer)).size === ranges.length,
+      );
+      this.#skipDeleteSet();
+      check(this.pos === this.arr.length);
+      return ranges;
+    } catch {
+      return undefined;
     }
-    this.#deletesAt = this.#rest.pos;
-    return this.#endsWithDeleteSet() ? { runs, ranges } : undefined;
   }
 
-  /** What was read, with an empty delete set. */
-  withoutDeletes(): Uint8Array {
-    const bytes = this.#bytes.slice(0, this.#deletesAt + 1);
-    bytes[this.#deletesAt] = 0;
-    return bytes;
-  }
-
-  #run(writer: WriterId, clock: number): EntryRun | undefined {
-    const info = this.#decoder.readInfo();
-    const isFirst = clock === 0;
-    const content = isFirst ? info : info ^ HAS_ORIGIN;
-    if (this.#structsLeft-- === 0) return undefined;
-    if (content !== CONTENT_ANY && content !== CONTENT_DELETED) return undefined;
-    if (isFirst) {
-      if (!this.#decoder.readParentInfo()) return undefined;
-      if (this.#decoder.readString() !== rootName(writer)) return undefined;
-    } else {
-      const origin = this.#decoder.readLeftID();
-      if (origin.client !== writer || origin.clock !== clock - 1) return undefined;
-    }
-    const length: number = this.#decoder.readLen();
-    if (!Number.isSafeInteger(length) || length < 1) return undefined;
-    if (content === CONTENT_DELETED) return { writer, clock, length, entries: undefined };
-    const entries = this.#isScan ? this.#scan(length) : this.#entries(length);
-    return entries && { writer, clock, length, entries };
-  }
-
-  #scan(length: number): readonly unknown[] | undefined {
-    for (let i = 0; i < length; i++) {
-      if (skipEntry(this.#values) > this.#hlcMax) return undefined;
-      if (this.#rest.pos > this.#bytes.length) return undefined;
-    }
-    return NO_ENTRIES;
-  }
-
-  #entries(length: number): readonly unknown[] | undefined {
-    const entries: unknown[] = [];
-    for (let i = 0; i < length; i++) {
-      const entry: unknown = this.#decoder.readAny();
-      if (rawClock(entry) > this.#hlcMax || this.#rest.pos > this.#bytes.length) return undefined;
-      entries.push(keepable(entry));
-    }
-    return entries;
-  }
-
-  #endsWithDeleteSet(): boolean {
-    const writerCount = this.#varUint();
-    for (let i = 0; i < writerCount; i++) {
-      this.#varUint();
-      const rangeCount = this.#varUint();
-      for (let r = 0; r < rangeCount; r++) {
-        this.#varUint();
-        this.#varUint();
+  #range(): WriterRange {
+    const columns = this.#columns;
+    const itemCount = this.#uint();
+    const writer: unknown = columns ? columns.readClient() : this.#uint();
+    const fromInclusive = this.#uint();
+    this.#itemsLeft -= itemCount;
+    check(isWriterId(writer) && itemCount > 0 && this.#itemsLeft >= 0);
+    const entries: StoredEntry[] = [];
+    let clock = fromInclusive;
+    for (let item = 0; item < itemCount; item++) {
+      const content = this.#itemHead(writer, clock);
+      const end = clock + (columns ? columns.readLen() : this.#uint());
+      check(Number.isSafeInteger(end) && end > clock);
+      if (content === CONTENT_DELETED) clock = end;
+      else check(content === CONTENT_ANY);
+      for (; clock < end; clock++) {
+        if (this.#isScan) {
+          check(this.#skipEntry() <= this.#hlcMax);
+        } else {
+          const raw = this.#value(0);
+          check(rawClock(raw) <= this.#hlcMax);
+          entries.push({ writer, clock, raw });
+        }
       }
     }
-    return this.#rest.pos === this.#bytes.length;
+    return { writer, fromInclusive, toExclusive: clock, entries };
   }
 
-  #varUint(): number {
-    return readVarUint(this.#rest);
+  /** Checks that an item starts or continues its writer's array. Returns its kind of content. */
+  #itemHead(writer: WriterId, clock: number): number {
+    const columns = this.#columns;
+    const info = columns ? columns.readInfo() : this.#byte();
+    if (clock === 0) {
+      check(columns ? columns.readParentInfo() : this.#uint() === 1);
+      check((columns ? columns.readString() : this.#text()) === rootName(writer));
+      return info;
+    }
+    const origin = columns ? columns.readLeftID() : { client: this.#uint(), clock: this.#uint() };
+    check(origin.client === writer && origin.clock === clock - 1);
+    return info ^ HAS_ORIGIN;
   }
+
+  #skipDeleteSet(): void {
+    this.deleteSetAt = this.pos;
+    for (let writers = this.#uint(); writers > 0; writers--) {
+      this.#uint();
+      for (let numbers = 2 * this.#uint(); numbers > 0; numbers--) this.#uint();
+    }
+  }
+
+  /** Reads a value that shares no memory with the update. */
+  #value(depth: number): unknown {
+    switch (this.#byte()) {
+      case TEXT:
+        return this.#text();
+      case BYTES:
+        return new Uint8Array(this.arr.subarray(this.#skip(this.#uint()), this.pos));
+      case FLOAT64:
+        for (let i = 0; i < 8; i++) float.setUint8(i, this.#byte());
+        return float.getFloat64(0);
+      case ARRAY: {
+        const length = this.#uint();
+        check(depth < NESTING_MAX);
+        const inner = depth + 1;
+        // Most arrays are entries. A literal, unlike a pushed array, has no spare capacity.
+        if (length === 3) return [this.#value(inner), this.#value(inner), this.#value(inner)];
+        const parts: unknown[] = [];
+        for (let i = 0; i < length; i++) parts.push(this.#value(inner));
+        return parts.slice();
+      }
+      default:
+        this.pos -= 1;
+        return detached(new Y.UpdateDecoderV1(this).readAny());
+    }
+  }
+
+  /** Skips an entry and returns its `rawClock`. */
+  #skipEntry(): Hlc {
+    if (this.arr[this.pos] !== ARRAY) return rawClock(this.#value(0));
+    this.pos += 1;
+    let hlc: unknown;
+    for (let i = 0, length = this.#uint(); i < length; i++) {
+      if (i === 1) hlc = this.#value(1);
+      else this.#skipValue(1);
+    }
+    return isHlc(hlc) ? hlc : HLC_ZERO;
+  }
+
+  #skipValue(depth: number): void {
+    const start = this.pos;
+    const tag = this.#byte();
+    if (tag === ARRAY) {
+      check(depth < NESTING_MAX);
+      for (let length = this.#uint(); length > 0; length--) this.#skipValue(depth + 1);
+      return;
+    }
+    if (tag === TEXT || tag === BYTES) {
+      const from = this.#skip(this.#uint());
+      if (tag === BYTES || this.#isAsciiSince(from, 4 * SHORT_TEXT_MAX)) return;
+    }
+    this.pos = start;
+    this.#value(depth);
+  }
+
+  #text(): string {
+    const from = this.#skip(this.#uint());
+    if (!this.#isAsciiSince(from, FLAT_TEXT_MAX)) {
+      return textDecoder.decode(this.arr.subarray(from, this.pos));
+    }
+    let text = "";
+    for (let i = from; i < this.pos; i++) text += String.fromCharCode(this.arr[i] as number);
+    return text;
+  }
+
+  /** Whether the bytes just skipped are at most `lengthMax` ASCII characters. */
+  #isAsciiSince(from: number, lengthMax: number): boolean {
+    const { arr, pos } = this;
+    if (pos - from > lengthMax) return false;
+    for (let i = from; i < pos; i++) if ((arr[i] as number) >= 0x80) return false;
+    return true;
+  }
+
+  #uint(): number {
+    let value = 0;
+    for (let factor = 1; ; factor *= 128) {
+      const byte = this.#byte();
+      value += (byte & 0x7f) * factor;
+      check(value <= Number.MAX_SAFE_INTEGER);
+      if (byte < 0x80) return value;
+    }
+  }
+
+  #byte(): number {
+    return this.arr[this.#skip(1)] as number;
+  }
+
+  /** Moves past `count` bytes and returns where they start. */
+  #skip(count: number): number {
+    const from = this.pos;
+    check(count <= this.arr.length - from);
+    this.pos = from + count;
+    return from;
+  }
+}
+
+/** Copies a value from a Yjs decoder, whose byte arrays are views of the update. */
+function detached(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) return value.slice();
+  if (Array.isArray(value)) return value.map(detached);
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, detached(part)]));
 }

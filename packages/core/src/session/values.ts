@@ -1,18 +1,84 @@
 /**
- * What a session may hold: plain values as JSON knows them, and binary ones.
+ * The values that a session can hold, in the order in which a write meets them: plain data from the
+ * application, its validated copy (`Content`), and the payload of an entry.
  *
- * `contentOf` turns what an application left behind into {@link Content}, a checked copy. As in JSON:
- * `toJSON` is honoured (so dates become text), a property that is undefined is absent, undefined in
- * a list is null, and so are numbers without a value. Unlike in JSON: what JSON would silently turn
- * into `{}` is refused, and bytes stay bytes.
- *
- * Not here: how values are stored (payload.ts) and compared with what was read (diff.ts).
+ * As in JSON, `toJSON` is honoured, an undefined property is absent, and undefined list elements
+ * and non-finite numbers become null. Unlike in JSON, bytes stay bytes, and a value that would
+ * silently become `{}` is refused.
  */
 import type { Bytes } from "../ids.js";
-import type { Content, Scalar } from "./content.js";
-import type { CounterIntents } from "./snapshot.js";
-import { valueErrorText } from "./value-errors.js";
-import { wholeOfContent } from "./payload.js";
+import { type MessageValues, messageOf } from "../message.js";
+import { type Step, STEPS_MAX, hasLoneSurrogate, isPosition } from "./keys.js";
+import { utf8Bytes } from "./update.js";
+
+/** A value without parts. */
+export type Scalar = string | number | boolean | null | Uint8Array;
+
+/** A value that a session can hold. */
+export type JsonValue = Scalar | JsonObject | readonly JsonValue[];
+
+/** A session's attributes, or an object in them. */
+export interface JsonObject {
+  readonly [name: string]: JsonValue;
+}
+
+/** A validated value. `source` is the original, whose identity tells list elements apart. */
+export type Content =
+  | { readonly kind: "scalar"; readonly value: Scalar }
+  | { readonly kind: "atomic"; readonly whole: unknown }
+  | {
+      readonly kind: "object";
+      readonly fields: ReadonlyMap<string, Content>;
+      readonly source: object;
+    }
+  | { readonly kind: "list"; readonly items: readonly Content[]; readonly source: object }
+  | { readonly kind: "counter"; readonly total: number; readonly resetTo: number | undefined };
+
+/** The counters that a request declared or reset at and beneath a path. */
+export interface CounterIntents {
+  declared?: boolean;
+  /** The number that the counter was set to before the increments that follow. */
+  resetTo?: number | undefined;
+  parts?: Map<string, CounterIntents>;
+}
+
+// Validation
+
+/** The messages of `UnsupportedValueError`. Each follows the value's path. */
+export const VALUE_ERRORS = {
+  SM_VALUE_TYPE: {
+    problem: "Cannot store a {type}.",
+    remedy: "Convert it to a plain object, a list or text, or remove it.",
+  },
+  SM_VALUE_CYCLE: {
+    problem: "The value contains itself.",
+    remedy: "Store an id instead of the object.",
+  },
+  SM_VALUE_TOO_DEEP: {
+    problem: "The value is nested more than {depth} levels deep.",
+    remedy: "Store it flatter, or as text.",
+  },
+  SM_VALUE_COUNTER: {
+    problem: "A list cannot contain a counter.",
+    remedy: "Make the counter a property of an object.",
+  },
+  SM_SESSION_NOT_OBJECT: {
+    problem: "The session must be an object.",
+    remedy: "Put the value in an attribute.",
+  },
+  SM_SESSION_TOO_LARGE: {
+    problem: "The session would grow to {size} bytes, and the limit is {limit}.",
+    remedy: "Store less in this attribute, or raise `limits.sessionBytesMax`.",
+  },
+} as const;
+
+/** Formats one of these messages. */
+export function valueErrorText<Id extends keyof typeof VALUE_ERRORS>(
+  id: Id,
+  values: MessageValues<(typeof VALUE_ERRORS)[Id]>,
+): string {
+  return messageOf(id, VALUE_ERRORS[id], values);
+}
 
 /** How deep and how large a session may become by local writes. Merging is never refused. */
 export interface DiffLimits {
@@ -25,14 +91,12 @@ export interface DiffLimits {
 /** The deepest nesting that documents can store. */
 export const DEPTH_MAX = 100;
 
-/**
- * A value that a session cannot hold. Nothing was changed: neither the document nor the value.
- */
+/** A value that a session cannot hold. Neither the session nor the value was changed. */
 export class UnsupportedValueError extends Error {
   override readonly name = "UnsupportedValueError";
-  /** Where the value lies, as one would write it: `cart.items[3].when`. Empty for the session itself. */
+  /** The value's path, such as `cart.items[3].when`. Empty for the session itself. */
   readonly path: string;
-  /** Of a session that would be too large: how large it would be. */
+  /** The size that the session would have had, if it was refused as too large. */
   readonly sizeBytes: Bytes | undefined;
 
   constructor(path: readonly (string | number)[], problem: string, sizeBytes?: Bytes) {
@@ -62,15 +126,15 @@ class Atomic {
 }
 
 /**
- * Makes `value` one leaf: of two concurrent writes the later one wins as a whole (M2), where objects
- * and lists would otherwise merge. What is read back is the plain value, and assigning to what was
- * read, or within it, keeps it whole.
+ * Stores `value` as one unit: the later of two concurrent writes replaces all of it (M2), where
+ * objects and lists would otherwise merge. It reads back as a plain value, and stays one unit when
+ * it is changed or reassigned.
  */
 export function atomic<T>(value: T): T {
   return new Atomic(value) as T;
 }
 
-/** A fresh copy of the bytes of a Uint8Array, a Buffer or an ArrayBuffer; undefined for anything else. */
+/** Copies a Uint8Array, Buffer or ArrayBuffer. Returns undefined for anything else. */
 function bytesOf(value: object): Uint8Array | undefined {
   if (value instanceof Uint8Array) return new Uint8Array(value);
   if (value instanceof ArrayBuffer) return new Uint8Array(value.slice(0));
@@ -81,28 +145,40 @@ function bytesOf(value: object): Uint8Array | undefined {
 export function equalScalars(a: Scalar, b: Scalar): boolean {
   if (a === b) return true;
   if (!(a instanceof Uint8Array) || !(b instanceof Uint8Array)) return false;
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
 }
 
-/** Checks and copies `value`, the session's attributes as the application left them. */
+/** Validates and copies all attributes of a session. */
 export function contentOf(
   value: unknown,
   limits: DiffLimits,
   intents: CounterIntents | undefined,
 ): Content & { readonly kind: "object" } {
-  const content = new Reader(limits.depthMax ?? DEPTH_MAX).read(value, intents);
+  const content = new Validator(limits.depthMax ?? DEPTH_MAX).read(value, intents);
   if (content?.kind === "object") return content;
   throw new UnsupportedValueError([], valueErrorText("SM_SESSION_NOT_OBJECT", {}));
 }
 
-/** Objects that JSON takes for the scalars they box. */
+/** Validates and copies only the named attributes of a session. */
+export function contentOfFields(
+  value: object,
+  names: readonly string[],
+  limits: DiffLimits,
+  intents: CounterIntents | undefined,
+): ReadonlyMap<string, Content> {
+  return new Validator(limits.depthMax ?? DEPTH_MAX).fields(value, names, intents);
+}
+
+/** Boxed scalars, which JSON unwraps. */
 const BOXES: ReadonlySet<string> = new Set(["Number", "String", "Boolean"]);
 
-class Reader {
+class Validator {
   readonly #depthMax: number;
   readonly #path: (string | number)[] = [];
   /** The objects that contain the one being read. */
-  readonly #open = new Set<object>();
+  readonly #open: object[] = [];
 
   constructor(depthMax: number) {
     this.#depthMax = depthMax;
@@ -145,14 +221,14 @@ class Reader {
   #object(value: object, given: unknown, intents: CounterIntents | undefined): Content {
     const bytes = bytesOf(value);
     if (bytes) return { kind: "scalar", value: bytes };
-    if (this.#open.has(value)) this.#refuse(valueErrorText("SM_VALUE_CYCLE", {}));
+    if (this.#open.includes(value)) this.#refuse(valueErrorText("SM_VALUE_CYCLE", {}));
     if (this.#path.length > this.#depthMax) {
       const depth = this.#depthMax;
       this.#refuse(valueErrorText("SM_VALUE_TOO_DEEP", { depth }));
     }
-    this.#open.add(value);
+    this.#open.push(value);
     const content = this.#parts(value, given, intents);
-    this.#open.delete(value);
+    this.#open.pop();
     return content;
   }
 
@@ -163,7 +239,7 @@ class Reader {
     const tag = Object.prototype.toString.call(value).slice(8, -1);
     if (BOXES.has(tag)) return this.read(value.valueOf(), intents) as Content;
     if (tag !== "Object") this.#refuseType(tag);
-    return { kind: "object", fields: this.#fields(value, intents), source };
+    return { kind: "object", fields: this.fields(value, Object.keys(value), intents), source };
   }
 
   #whole(value: unknown): Content {
@@ -185,9 +261,13 @@ class Reader {
     return items;
   }
 
-  #fields(object: object, intents: CounterIntents | undefined): Map<string, Content> {
+  fields(
+    object: object,
+    names: readonly string[],
+    intents: CounterIntents | undefined,
+  ): Map<string, Content> {
     const fields = new Map<string, Content>();
-    for (const name of Object.keys(object)) {
+    for (const name of names) {
       this.#path.push(name);
       const value: unknown = (object as Record<string, unknown>)[name];
       const content = this.read(value, intents?.parts?.get(name));
@@ -204,4 +284,262 @@ class Reader {
   #refuse(problem: string): never {
     throw new UnsupportedValueError(this.#path, problem);
   }
+}
+
+// Payloads
+//
+//   absent                    the value was deleted
+//   text, number, …, bytes    a scalar
+//   [1]  [2]                  the marker of an object, of a list
+//   [4, whole]                an `atomic` value: scalars, `[1, name, part, …]` and `[2, part, …]`
+//   [5, position, content]    a list element, whose content is one of the three above
+//   [6, plus, minus]          the totals of a counter's cell or floor
+//   [8, bytes]                text that UTF-8 cannot carry, two bytes per code unit
+//
+// Objects are stored as arrays, so that a name such as `__proto__` stays data in every decoder.
+// Other tags belong to a newer version: they are kept and never shown.
+
+/** A decoded payload. */
+export type Leaf =
+  | { readonly kind: "cleared" }
+  | { readonly kind: "scalar"; readonly value: Scalar }
+  | { readonly kind: "atomic"; readonly whole: unknown }
+  | { readonly kind: "object" }
+  | { readonly kind: "list" }
+  | { readonly kind: "slot"; readonly position: string; readonly content: Leaf }
+  | { readonly kind: "totals"; readonly plus: number; readonly minus: number }
+  | { readonly kind: "unknown" };
+
+const OBJECT = 1;
+const LIST = 2;
+const ATOMIC = 4;
+const SLOT = 5;
+const TOTALS = 6;
+const TEXT = 8;
+
+const CLEARED: Leaf = { kind: "cleared" };
+const UNKNOWN: Leaf = { kind: "unknown" };
+
+/** The payload of a slot at `position` with the payload `content`. */
+export function slotPayload(position: string, content: unknown): unknown {
+  return [SLOT, position, content];
+}
+
+/** The payload of a counter's cell or floor. */
+export function totalsPayload(plus: number, minus: number): unknown {
+  return [TOTALS, plus, minus];
+}
+
+/** Encodes `content`. For an object or list this is only the marker. */
+export function contentPayload(content: Content): unknown {
+  switch (content.kind) {
+    case "scalar":
+      return scalarPayload(content.value);
+    case "atomic":
+      return [ATOMIC, content.whole];
+    case "object":
+      return [OBJECT];
+    case "list":
+      return [LIST];
+    case "counter":
+      return content.total;
+  }
+}
+
+/** Encodes the content of a list element again, for a move. */
+export function leafPayload(leaf: Leaf): unknown {
+  switch (leaf.kind) {
+    case "scalar":
+      return scalarPayload(leaf.value);
+    case "atomic":
+      return [ATOMIC, leaf.whole];
+    case "object":
+      return [OBJECT];
+    default:
+      return [LIST];
+  }
+}
+
+function scalarPayload(value: Scalar): unknown {
+  if (typeof value !== "string" || !hasLoneSurrogate(value)) return value;
+  const bytes = new Uint8Array(value.length * 2);
+  for (let i = 0; i < value.length; i++) {
+    const unit = value.charCodeAt(i);
+    bytes[2 * i] = unit >> 8;
+    bytes[2 * i + 1] = unit & 0xff;
+  }
+  return [TEXT, bytes];
+}
+
+/** Encodes `content` and all its parts as the body of an atomic value. */
+export function wholeOfContent(content: Content): unknown {
+  switch (content.kind) {
+    case "scalar":
+      return scalarPayload(content.value);
+    case "atomic":
+      return content.whole;
+    case "object": {
+      const parts: unknown[] = [OBJECT];
+      for (const name of [...content.fields.keys()].sort()) {
+        parts.push(scalarPayload(name), wholeOfContent(content.fields.get(name) as Content));
+      }
+      return parts;
+    }
+    case "list":
+      return [LIST, ...content.items.map(wholeOfContent)];
+    case "counter":
+      return content.total;
+  }
+}
+
+/** Decodes the untrusted payload of an entry whose path ends in `step`. */
+export function leafOf(payload: unknown, step: Step): Leaf {
+  if (payload === undefined) return CLEARED;
+  switch (step.kind) {
+    case "field":
+      return contentLeaf(payload);
+    case "slot":
+      return slotLeaf(payload);
+    case "start":
+      return typeof payload === "number" && Number.isFinite(payload)
+        ? { kind: "scalar", value: payload }
+        : UNKNOWN;
+    default:
+      return totalsLeaf(payload);
+  }
+}
+
+function contentLeaf(payload: unknown): Leaf {
+  const scalar = scalarOf(payload);
+  if (scalar !== undefined) return { kind: "scalar", value: scalar };
+  if (!Array.isArray(payload)) return UNKNOWN;
+  switch (payload[0]) {
+    case OBJECT:
+      return { kind: "object" };
+    case LIST:
+      return { kind: "list" };
+    case ATOMIC:
+      return isWhole(payload[1], 0) ? { kind: "atomic", whole: payload[1] } : UNKNOWN;
+    default:
+      return UNKNOWN;
+  }
+}
+
+function slotLeaf(payload: unknown): Leaf {
+  if (!Array.isArray(payload) || payload[0] !== SLOT || !isPosition(payload[1])) return UNKNOWN;
+  return { kind: "slot", position: payload[1], content: contentLeaf(payload[2]) };
+}
+
+function totalsLeaf(payload: unknown): Leaf {
+  if (!Array.isArray(payload) || payload[0] !== TOTALS) return UNKNOWN;
+  const [, plus, minus] = payload as unknown[];
+  return isTotal(plus) && isTotal(minus) ? { kind: "totals", plus, minus } : UNKNOWN;
+}
+
+const isTotal = (value: unknown): value is number =>
+  typeof value === "number" && value >= 0 && value <= Number.MAX_VALUE;
+
+/** Decodes a scalar. Returns undefined for any other payload. */
+function scalarOf(payload: unknown): Scalar | undefined {
+  switch (typeof payload) {
+    case "string":
+    case "boolean":
+      return payload;
+    case "number":
+      return Number.isFinite(payload) ? payload + 0 : undefined;
+    case "object":
+      if (payload === null || payload instanceof Uint8Array) return payload;
+      return Array.isArray(payload) && payload[0] === TEXT ? textOf(payload[1]) : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function textOf(bytes: unknown): string | undefined {
+  if (!(bytes instanceof Uint8Array)) return undefined;
+  let text = "";
+  for (let i = 0; i + 1 < bytes.length; i += 2) {
+    text += String.fromCharCode(((bytes[i] as number) << 8) | (bytes[i + 1] as number));
+  }
+  return text;
+}
+
+function isWhole(part: unknown, depth: number): boolean {
+  if (scalarOf(part) !== undefined) return true;
+  if (!Array.isArray(part) || depth > STEPS_MAX) return false;
+  if (part[0] === LIST) return part.every((item, i) => i === 0 || isWhole(item, depth + 1));
+  if (part[0] !== OBJECT || part.length % 2 === 0) return false;
+  return part.every((item, i) => {
+    if (i === 0) return true;
+    return i % 2 === 1 ? typeof scalarOf(item) === "string" : isWhole(item, depth + 1);
+  });
+}
+
+/** Decodes the body of an atomic value into fresh plain data. */
+export function wholeValue(part: unknown): JsonValue {
+  const scalar = scalarOf(part);
+  if (scalar !== undefined) return scalar instanceof Uint8Array ? scalar.slice() : scalar;
+  const [kind, ...parts] = part as unknown[];
+  if (kind === LIST) return parts.map(wholeValue);
+  const object = {};
+  for (let i = 0; i < parts.length; i += 2) {
+    setOwn(object, scalarOf(parts[i]) as string, wholeValue(parts[i + 1]));
+  }
+  return object;
+}
+
+/** Sets an own property, even one named `__proto__`. */
+export function setOwn(object: object, name: string, value: unknown): void {
+  if (name !== "__proto__") (object as Record<string, unknown>)[name] = value;
+  else {
+    const attributes = { value, writable: true, enumerable: true, configurable: true };
+    Object.defineProperty(object, name, attributes);
+  }
+}
+
+/** Whether the bodies of two atomic values are equal. */
+export function equalWholes(a: unknown, b: unknown): boolean {
+  if (Array.isArray(a) && Array.isArray(b)) {
+    return a.length === b.length && a.every((part, i) => equalWholes(part, b[i]));
+  }
+  return equalScalars(a as Scalar, b as Scalar);
+}
+
+// Sizes, as `sessionBytesMax` counts them
+
+/** What the name of an attribute adds to the size of its value. */
+export function sizeOfName(name: string): Bytes {
+  return 2 + utf8Bytes(name);
+}
+
+/** The bytes of a value: names and texts as UTF-8, eight for a number, two for each part. */
+export function sizeOfContent(content: Content): Bytes {
+  switch (content.kind) {
+    case "scalar":
+      return sizeOfScalar(content.value);
+    case "atomic":
+      return sizeOfWhole(content.whole);
+    case "counter":
+      return 8;
+    case "object": {
+      let size = 2;
+      for (const [name, field] of content.fields) size += sizeOfName(name) + sizeOfContent(field);
+      return size;
+    }
+    case "list":
+      return content.items.reduce((size, item) => size + 2 + sizeOfContent(item), 2);
+  }
+}
+
+function sizeOfWhole(part: unknown): Bytes {
+  if (Array.isArray(part))
+    return part.reduce((size: number, item) => size + 2 + sizeOfWhole(item), 0);
+  return sizeOfScalar(part as Scalar);
+}
+
+/** The size of a scalar. */
+export function sizeOfScalar(value: Scalar): Bytes {
+  if (typeof value === "string") return utf8Bytes(value);
+  if (value instanceof Uint8Array) return value.length;
+  return typeof value === "number" ? 8 : 4;
 }

@@ -1,70 +1,490 @@
 /**
- * What shows at a path of a document, and beneath it.
+ * What a session shows: an immutable tree of views, and the plain data that a request gets from it.
  *
- * Views are immutable and are cached in their places, so a change costs the path to it.
- *
- * Not here: which of several entries show (resolution.ts), plain values for the application (snapshot.ts).
+ * A change replaces only the views on its path. A request therefore keeps the tree that it read at
+ * no cost, and compares its data with that tree when it ends.
  */
+import type { Hlc } from "../hlc.js";
 import type { Bytes, WriterId } from "../ids.js";
-import type { Entry } from "./entry.js";
-import type { Leaf } from "./payload.js";
-import type { JsonObject, JsonValue } from "./content.js";
+import type { VersionVector } from "../session-state.js";
+import {
+  type Content,
+  type CounterIntents,
+  type JsonObject,
+  type JsonValue,
+  type Leaf,
+  type Scalar,
+  equalScalars,
+  equalWholes,
+  setOwn,
+  sizeOfContent,
+  sizeOfName,
+  sizeOfScalar,
+  wholeOfContent,
+  wholeValue,
+} from "./values.js";
+
+/** The commit that an update belongs to. It tells which writes were concurrent. */
+export interface UpdateContext {
+  readonly writer: WriterId;
+  /** Per-writer commit number, starting at 1. */
+  readonly rev: number;
+  /** The revisions of other writers that the author had. */
+  readonly seen: VersionVector;
+  /** The commit's clock. An update that contains a later entry is rejected. */
+  readonly hlc?: Hlc;
+}
+
+/** One write to one path. */
+export type Entry = {
+  readonly hlc: Hlc;
+  readonly writer: WriterId;
+  /** Its index in its writer's array. */
+  readonly clock: number;
+  readonly leaf: Leaf;
+  /** Undefined if the entry arrived in a whole document. */
+  readonly context: UpdateContext | undefined;
+  /** The entry as it is stored: `[key, hlc]` or `[key, hlc, payload]`. */
+  readonly raw: unknown;
+};
+
+/** Orders entries by hybrid logical clock, then by writer. */
+export function compareEntries(a: Entry, b: Entry): number {
+  return a.hlc - b.hlc || a.writer - b.writer || a.clock - b.clock;
+}
+
+/** The later of two entries, either of which may be missing. */
+export function laterEntry(a: Entry | undefined, b: Entry | undefined): Entry | undefined {
+  if (!a || !b) return a ?? b;
+  return compareEntries(a, b) >= 0 ? a : b;
+}
 
 /** What kind of value shows. */
 export type Kind = "scalar" | "atomic" | "object" | "list" | "counter";
 
-/** What a writer added to a counter and took from it, above what the last reset saw. */
+/** The totals that one writer has added to a counter and subtracted from it. */
 export interface CellView {
   readonly writer: WriterId;
   readonly plus: number;
   readonly minus: number;
 }
 
-/** A counter that lives. */
+/** A counter with a start value or a cell above its floor. */
 export interface CounterView {
   readonly start: Entry | undefined;
-  /** The cells above their floors, by writer; with their whole totals. */
+  /** The cells that are above their floors, sorted by writer. Floors are not subtracted. */
   readonly cells: readonly CellView[];
   readonly value: number;
 }
 
-/** A path that holds something live. */
+/**
+ * A path that holds a value. Kinds that `shown` hides stay here, so that a write can clear them.
+ */
 export interface View {
   readonly key: string;
   readonly shown: Kind;
-  /** The leaf or marker on the path itself, unless ⊥; of a list element its content. */
+  /** The value or marker at the path itself, unless deleted. For a list element, its content. */
   readonly own: Leaf | undefined;
-  /** For list elements: what orders them. */
+  /** The sort key of a list element. */
   readonly rank: string | undefined;
   /** The live attributes beneath, by name. */
-  readonly fields: ReadonlyMap<string, View>;
+  readonly fields: Fields;
   /** The live elements beneath, in order. */
   readonly items: readonly View[];
   readonly counter: CounterView | undefined;
   /** The latest live entry at or beneath the path. */
   readonly latest: Entry;
-  /** What was derived from it so far; a view made of this one begins anew. */
-  memo: ViewMemo | undefined;
+  /** Cached results. A modified copy of a view must reset this. */
+  memo: { bytes?: Bytes; holdsElements?: boolean } | undefined;
 }
 
-/** What is derived from a view when it is first wanted. */
-export interface ViewMemo {
-  /** Its plain value, and the parts that every reader needs a copy of. */
-  template?: Template;
-  /** Whether it was read before: only then is a template worth its making. */
-  isRead?: boolean;
-  /** Whether there are list elements within that are told apart by their identity. */
-  holdsElements?: boolean;
-  bytes?: Bytes;
+type ViewMap = ReadonlyMap<string, View>;
+
+/** From this many attributes on, an object counts as wide. */
+const WIDE_FIELDS_MIN = 64;
+
+/**
+ * The attributes of an object: an immutable map, stored as parallel arrays sorted by name. Copying
+ * an array is a block move, so changing one attribute of a thousand stays cheap.
+ */
+export class Fields implements ViewMap {
+  static readonly EMPTY: Fields = Fields.of([], []);
+
+  readonly names: readonly string[];
+  readonly views: readonly View[];
+  /** The primitive value of each attribute, or undefined if every reader needs its own copy. */
+  readonly primitives: readonly unknown[];
+  #latest: Entry | undefined;
+  #bytes: Bytes | undefined;
+  /** The primitives as a ready object. Cloning it is several times faster than building one. */
+  #template: object | undefined;
+
+  private constructor(
+    names: readonly string[],
+    views: readonly View[],
+    primitives: readonly unknown[],
+  ) {
+    this.names = names;
+    this.views = views;
+    this.primitives = primitives;
+  }
+
+  /** `names` must be sorted. */
+  static of(names: readonly string[], views: readonly View[]): Fields {
+    return new Fields(names, views, views.map(primitiveOf));
+  }
+
+  /** A copy with one attribute replaced, added or, if `view` is undefined, removed. */
+  with(name: string, view: View | undefined): Fields {
+    const at = this.#search(name);
+    const old = this.names[at] === name ? this.views[at] : undefined;
+    if (old === view) return this;
+    if (!view) return Fields.of(this.names.toSpliced(at, 1), this.views.toSpliced(at, 1));
+    if (!old)
+      return Fields.of(this.names.toSpliced(at, 0, name), this.views.toSpliced(at, 0, view));
+    const views = this.views.slice();
+    const primitives = this.primitives.slice();
+    views[at] = view;
+    primitives[at] = primitiveOf(view);
+    const next = new Fields(this.names, views, primitives);
+    if (this.#latest && compareEntries(view.latest, this.#latest) >= 0) next.#latest = view.latest;
+    else if (this.#latest !== old.latest) next.#latest = this.#latest;
+    if (this.#bytes !== undefined) next.#bytes = this.#bytes - sizeOfView(old) + sizeOfView(view);
+    // The template moves to the copy. An outdated version is rarely read, and then builds another.
+    next.#template = this.#template;
+    this.#template = undefined;
+    if (next.#template) setOwn(next.#template, name, primitives[at]);
+    return next;
+  }
+
+  /** The latest live entry in any attribute. */
+  get latest(): Entry | undefined {
+    return (this.#latest ??= latestOf(this.views));
+  }
+
+  /** The size of the object, as `sessionBytesMax` counts it. */
+  get bytes(): Bytes {
+    return (this.#bytes ??= this.views.reduce(
+      (size, view, i) => size + sizeOfName(this.names[i] as string) + sizeOfView(view),
+      2,
+    ));
+  }
+
+  /** A fresh object that maps `names` to `primitives`. */
+  toObject(): object {
+    this.#template ??= Object.fromEntries(this.names.map((name, i) => [name, this.primitives[i]]));
+    // V8 clones by block move only at a spread that has seen at most four shapes. Wide objects lose
+    // the most without that, so they have a spread of their own.
+    if (this.size >= WIDE_FIELDS_MIN) return { ...this.#template };
+    return { ...this.#template };
+  }
+
+  /** The index of `name`, or -1. `guess` is tried first. */
+  indexOf(name: string, guess = 0): number {
+    if (guess < this.size && this.names[guess] === name) return guess;
+    const at = this.#search(name);
+    return this.names[at] === name ? at : -1;
+  }
+
+  get size(): number {
+    return this.names.length;
+  }
+
+  get(name: string): View | undefined {
+    const at = this.indexOf(name);
+    return at < 0 ? undefined : this.views[at];
+  }
+
+  has(name: string): boolean {
+    return this.indexOf(name) >= 0;
+  }
+
+  keys(): ReturnType<ViewMap["keys"]> {
+    return this.names.values();
+  }
+
+  values(): ReturnType<ViewMap["values"]> {
+    return this.views.values();
+  }
+
+  entries(): ReturnType<ViewMap["entries"]> {
+    return this.names.map((name, i): [string, View] => [name, this.views[i] as View]).values();
+  }
+
+  [Symbol.iterator](): ReturnType<ViewMap["entries"]> {
+    return this.entries();
+  }
+
+  forEach(visit: (view: View, name: string, map: ViewMap) => void, self?: unknown): void {
+    for (const [name, view] of this) visit.call(self, view, name, this);
+  }
+
+  /** The index of the first name that is not before `name`. */
+  #search(name: string): number {
+    let low = 0;
+    let high = this.names.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      const other = this.names[middle] as string;
+      if (other === name) return middle;
+      if (other < name) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
 }
 
-/** A plain object or list to copy, and the places in it that take a copy of their own. */
-export interface Template {
-  readonly flat: JsonObject | readonly JsonValue[];
-  readonly nested: readonly (readonly [name: string | number, view: View])[];
+/** The latest live entry in any of `views`. */
+export function latestOf(views: readonly View[]): Entry | undefined {
+  let latest: Entry | undefined;
+  for (const view of views) latest = laterEntry(latest, view.latest);
+  return latest;
 }
 
-/** The memo of a view. */
-export function memoOf(view: View): ViewMemo {
-  return (view.memo ??= {});
+function primitiveOf(view: View): unknown {
+  if (view.shown === "counter") return view.counter?.value ?? 0;
+  if (view.shown !== "scalar") return undefined;
+  const value = scalarOf(view.own);
+  return typeof value === "object" && value !== null ? undefined : value;
+}
+
+/** The value of a scalar leaf. */
+export function scalarOf(leaf: Leaf | undefined): Scalar {
+  return leaf?.kind === "scalar" ? leaf.value : null;
+}
+
+function wholeOf(leaf: Leaf | undefined): unknown {
+  return leaf?.kind === "atomic" ? leaf.whole : null;
+}
+
+// Reading
+
+/** What a request read. The views are immutable and shared with the document. */
+export interface Base {
+  /** Undefined for a session that holds nothing. */
+  readonly root: View | undefined;
+  /** The list element that each object was read from. */
+  readonly identities: ReadonlyMap<unknown, View>;
+  /** Every object and list handed out. */
+  readonly handedOut: readonly unknown[];
+  /** The counters that the request declared or reset. */
+  intents: CounterIntents | undefined;
+}
+
+/** One reading of a session. */
+export interface Snapshot {
+  /** Fresh plain data, which the request may change in place. */
+  readonly value: JsonObject;
+  readonly base: Base;
+}
+
+/** The parts of a `Base` that are collected while reading. */
+interface Notes {
+  identities: Map<unknown, View> | undefined;
+  readonly handedOut: unknown[];
+}
+
+const NO_IDENTITIES: ReadonlyMap<unknown, View> = new Map();
+
+/** Copies what `root` shows into plain data. */
+export function readSnapshot(root: View | undefined): Snapshot {
+  const fields = root?.fields ?? Fields.EMPTY;
+  const value = root ? fields.toObject() : {};
+  const notes: Notes = { identities: undefined, handedOut: [value] };
+  fillObject(value, fields, notes);
+  const { identities = NO_IDENTITIES, handedOut } = notes;
+  return { value: value as JsonObject, base: { root, identities, handedOut, intents: undefined } };
+}
+
+/** Adds the attributes that are not primitive. */
+function fillObject(object: object, { names, views, primitives }: Fields, notes: Notes): void {
+  for (let i = 0; i < primitives.length; i++) {
+    if (primitives[i] !== undefined) continue;
+    setOwn(object, names[i] as string, plainValue(views[i] as View, notes));
+  }
+}
+
+function plainValue(view: View, notes: Notes): JsonValue {
+  switch (view.shown) {
+    case "scalar": {
+      const value = scalarOf(view.own);
+      return value instanceof Uint8Array ? value.slice() : value;
+    }
+    case "atomic":
+      return noteParts(wholeValue(wholeOf(view.own)), notes);
+    case "object":
+      return plainObject(view, notes);
+    case "counter":
+      return view.counter?.value ?? 0;
+    case "list":
+      return plainList(view, notes);
+  }
+}
+
+function plainObject({ fields }: View, notes: Notes): JsonObject {
+  const object = fields.toObject();
+  notes.handedOut.push(object);
+  fillObject(object, fields, notes);
+  return object as JsonObject;
+}
+
+function plainList({ items }: View, notes: Notes): JsonValue[] {
+  const list: JsonValue[] = [];
+  notes.handedOut.push(list);
+  for (const item of items) {
+    const value = plainValue(item, notes);
+    list.push(value);
+    if (typeof value !== "object" || value === null) continue;
+    (notes.identities ??= new Map()).set(value, item);
+  }
+  return list;
+}
+
+/** Records the objects and lists inside an atomic value. */
+function noteParts(value: JsonValue, notes: Notes): JsonValue {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+  notes.handedOut.push(value);
+  for (const part of Object.values(value)) noteParts(part as JsonValue, notes);
+  return value;
+}
+
+// Comparing
+
+/**
+ * Whether `live` certainly equals what `view` shows. This copies nothing, and returns false for
+ * values that need validation before they can be compared.
+ */
+function isUntouched(view: View, live: unknown): boolean {
+  switch (view.shown) {
+    case "scalar": {
+      const value = scalarOf(view.own);
+      if (value === live) return true;
+      return live instanceof Uint8Array && equalScalars(value, live);
+    }
+    case "counter":
+      return view.counter?.value === live;
+    case "object":
+      return isUntouchedObject(view, live);
+    case "list":
+      if (!Array.isArray(live) || live.length !== view.items.length) return false;
+      return isUntouchedList(view.items, live);
+    case "atomic":
+      return false;
+  }
+}
+
+function isUntouchedObject({ fields }: View, live: unknown): boolean {
+  if (!isPlainObject(live)) return false;
+  const names = Object.keys(live);
+  if (names.length !== fields.size) return false;
+  for (let i = 0; i < names.length; i++) {
+    const name = names[i] as string;
+    const at = fields.indexOf(name, i);
+    if (at < 0 || !isUntouchedField(fields, at, live[name])) return false;
+  }
+  return true;
+}
+
+/** `isUntouched` for the attribute at an index. A primitive is compared without loading its view. */
+export function isUntouchedField(fields: Fields, at: number, live: unknown): boolean {
+  const primitive = fields.primitives[at];
+  return primitive === undefined ? isUntouched(fields.views[at] as View, live) : primitive === live;
+}
+
+function isUntouchedList(items: readonly View[], live: readonly unknown[]): boolean {
+  for (let i = 0; i < items.length; i++) {
+    if (!isUntouched(items[i] as View, live[i])) return false;
+  }
+  return true;
+}
+
+/** Whether `value` is an object without a class or `toJSON`. */
+export function isPlainObject(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== "object" || value === null) return false;
+  if (typeof (value as { toJSON?: unknown }).toJSON === "function") return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
+}
+
+/** Whether `view` shows a value equal to `content`. */
+export function equalsView(view: View, content: Content): boolean {
+  switch (view.shown) {
+    case "scalar":
+      return content.kind === "scalar" && equalScalars(scalarOf(view.own), content.value);
+    case "counter":
+      return equalsNumber(view.counter?.value, content);
+    case "atomic":
+      return content.kind !== "scalar" && equalWholes(wholeOf(view.own), wholeOfContent(content));
+    case "object":
+      return content.kind === "object" && equalsObject(view, content.fields);
+    case "list":
+      if (content.kind !== "list" || content.items.length !== view.items.length) return false;
+      return view.items.every((item, i) => equalsView(item, content.items[i] as Content));
+  }
+}
+
+function equalsNumber(value: number | undefined, content: Content): boolean {
+  if (content.kind === "scalar") return content.value === value;
+  return content.kind === "counter" && content.total === value && content.resetTo === undefined;
+}
+
+function equalsObject(view: View, fields: ReadonlyMap<string, Content>): boolean {
+  if (fields.size !== view.fields.size) return false;
+  for (const [name, field] of view.fields) {
+    const content = fields.get(name);
+    if (!content || !equalsView(field, content)) return false;
+  }
+  return true;
+}
+
+/** A text that equal values share and unequal ones do not. */
+export function canonicalContent(content: Content): string {
+  return canonicalWhole(wholeOfContent(content));
+}
+
+/** The {@link canonicalContent} of what `view` shows. */
+export function canonicalView(view: View): string {
+  return canonicalContent(contentOfView(view));
+}
+
+function canonicalWhole(part: unknown): string {
+  if (part instanceof Uint8Array) return `b${part.join()}`;
+  if (!Array.isArray(part)) return JSON.stringify(part);
+  return `(${part.map(canonicalWhole).join()})`;
+}
+
+/** What `view` shows, as content. */
+function contentOfView(view: View): Content {
+  switch (view.shown) {
+    case "scalar":
+      return { kind: "scalar", value: scalarOf(view.own) };
+    case "counter":
+      return { kind: "scalar", value: view.counter?.value ?? 0 };
+    case "atomic":
+      return { kind: "atomic", whole: wholeOf(view.own) };
+    case "object": {
+      const fields = new Map<string, Content>();
+      for (const [name, field] of view.fields) fields.set(name, contentOfView(field));
+      return { kind: "object", fields, source: view };
+    }
+    case "list":
+      return { kind: "list", items: view.items.map(contentOfView), source: view };
+  }
+}
+
+/** Shorter text is measured again instead of caching its size. */
+const CACHED_TEXT_LENGTH_MIN = 256;
+
+/** The size of what `view` shows, as `sessionBytesMax` counts it. */
+export function sizeOfView(view: View): Bytes {
+  if (view.shown === "object") return view.fields.bytes;
+  if (view.shown === "scalar") {
+    const value = scalarOf(view.own);
+    const isLong = typeof value === "string" && value.length >= CACHED_TEXT_LENGTH_MIN;
+    if (!isLong) return sizeOfScalar(value);
+  }
+  return ((view.memo ??= {}).bytes ??=
+    view.shown === "list"
+      ? view.items.reduce((size, item) => size + 2 + sizeOfView(item), 2)
+      : sizeOfContent(contentOfView(view)));
 }

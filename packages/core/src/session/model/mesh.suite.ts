@@ -330,7 +330,11 @@ export function checkLaw({
   return total;
 }
 
-function stepsArbitrary(actions: readonly ActionName[], count: number): fc.Arbitrary<Step[]> {
+/** Random steps of a run, with the given actions. */
+export function stepsArbitrary(
+  actions: readonly ActionName[],
+  count: number,
+): fc.Arbitrary<Step[]> {
   const who = fc.nat(4);
   const dice = fc.tuple(fc.nat(30), fc.nat(30), fc.nat(255));
   return fc.array(
