@@ -292,6 +292,7 @@ export class Replica {
     this.#parts.pusher.reviewConfirmations();
     this.#parts.laggards.review();
     this.#parts.heartbeats.tick();
+    this.#parts.table.tick();
     this.#runtime.schedule({ kind: "tick" }, TICK_MS);
   }
 

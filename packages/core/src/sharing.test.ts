@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "./config.js";
 import type { Millis, NodeId, WriterId } from "./ids.js";
 import { silentForMsMax } from "./membership/silence.js";
+import { SessionDigester } from "./session/digests.js";
 import { Session } from "./session/session.js";
 import { createEnvelope, beginningOf, writerIn } from "./session/envelope.js";
 import { type Hlc, HLC_ZERO } from "./hlc.js";
@@ -37,7 +38,11 @@ function bench() {
   sharing.linked(c);
   const stamp = { hlc: HLC_ZERO, writer: OWN };
   const lives = { nowMs: 0, idleMs: 1_000, absoluteMs: 1_000 };
-  const held = new Session(sessionId(1), createEnvelope({ ...lives, stamp }));
+  const held = new Session(
+    sessionId(1),
+    createEnvelope({ ...lives, stamp }),
+    new SessionDigester([7, 9]),
+  );
   const unshared = (writer: WriterId) => sharing.unshared(held, [writer, 1]);
   return { world, writers, met, acked, trusted, sharing, held, unshared };
 }
@@ -57,7 +62,7 @@ describe("P5: a token names", () => {
     const since = 77 as Hlc;
     const author = writerIn(since, OWN);
     const lives = beginningOf({ since, nowMs: 0, idleMs: 1_000 }, undefined);
-    held.envelope = { ...held.envelope, unknown: lives, revisions: [author, 1] };
+    held.advance({ ...held.envelope, unknown: lives, revisions: [author, 1] });
     held.pushedSeq = 5;
     acked.set(b, 5).set(c, 4);
     const named = { revisions: [author, 1], writer: author, seq: 5, isCut: false };

@@ -64,7 +64,7 @@ test("too few cells say that they are too few", () => {
   expect(ours.differing(theirs.first(50))).toBeUndefined();
 });
 
-test("P12: cells that nobody kept lead to nothing, and to an end", () => {
+test("P12: decoding random cells terminates without a result", () => {
   const random = createPrng(7);
   const { ours } = sets(2, { shared: 100, changed: 0 });
   for (let i = 0; i < 50; i++) {

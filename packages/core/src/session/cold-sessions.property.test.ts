@@ -37,7 +37,7 @@ class Pair {
     if (what === "wait") this.peer.nowMs += n;
     if (what === "merge") this.#merge(session, n);
     // The warm one never evicts: all that it holds are live documents.
-    for (const held of this.warm.table.sessions()) this.warm.table.use(held);
+    for (const stored of this.warm.table.sessions()) this.warm.table.use(stored);
   }
 
   #merge(session: (typeof SESSIONS)[number], n: number): void {
@@ -51,14 +51,14 @@ class Pair {
   }
 
   #act(node: TableNode, what: string, session: (typeof SESSIONS)[number], n: number): void {
-    const held = node.table.get(session);
+    const stored = node.table.get(session);
     if (what === "wait") node.nowMs += n;
     else if (what === "collect") node.table.collect(node.nowMs, () => n % 2 === 0);
     else if (what === "destroy" && n % 3 === 0) node.destroy(session);
-    else if (what === "touch" && held) node.table.touch(held, node.nowMs);
-    else if (what === "read" && held) node.table.use(held);
+    else if (what === "touch" && stored) node.table.touch(stored, node.nowMs);
+    else if (what === "read" && stored) node.table.use(stored);
     else if (what === "whole") node.table.toItem(session);
-    else if (what === "field" && held) this.#setField(node, session, n);
+    else if (what === "field" && stored) this.#setField(node, session, n);
     else if (!["write", "lengthen", "shorten"].includes(what)) return;
     else if (!node.table.tombstone(session)) {
       node.write(session, (value) => {
@@ -69,15 +69,15 @@ class Pair {
   }
 
   #setField(node: TableNode, session: (typeof SESSIONS)[number], n: number): void {
-    const held = node.table.get(session);
-    if (!held) return;
-    const hlc = Math.max(held.hlcMax, 400_000_000_000_000) + 1;
-    node.table.commit(held, {
+    const stored = node.table.get(session);
+    if (!stored) return;
+    const hlc = Math.max(stored.hlcMax, 400_000_000_000_000) + 1;
+    node.table.commit(stored, {
       operations: [],
       idleMs: undefined,
       fields: fieldsOf(n),
       nowMs: node.nowMs,
-      stamp: { hlc: hlc as typeof held.hlcMax, writer: node.writer },
+      stamp: { hlc: hlc as typeof stored.hlcMax, writer: node.writer },
     });
   }
 

@@ -1,8 +1,8 @@
 /**
- * The 64-bit keyed digest of one session: state vector and envelope, never Yjs' bytes or deletes.
+ * What nodes compare: the digest of each session, the sums of digests by partition, and coded cells.
  *
- * Encoded updates are not canonical, and dominated entries are deleted by each replica in its own
- * time, so both are left out on purpose. Two 32-bit lanes instead of a BigInt: ten times faster.
+ * A digest covers the id, the state vector and the envelope. It leaves out the document's bytes,
+ * which are not canonical, and its deletions, which each node makes in its own time.
  */
 import {
   type SessionId,
@@ -13,25 +13,31 @@ import {
   wordsOfSessionId,
 } from "../ids.js";
 import type { Envelope, Tombstone, UnknownField, VersionVector } from "../session-state.js";
-import { canonical } from "./envelope.js";
+import { canonical, NO_FIELDS } from "./envelope.js";
 import { CELL_BYTES, CELLS_MAX } from "../wire/messages.js";
 
-/** The version of this function; with nodes of another version nothing is compared. */
+/** Nodes compare digests only if they have the same version. */
 export const DIGEST_VERSION = 2;
 
-/** Two 32-bit lanes. */
+/** 64 bits in two lanes, which are ten times faster than a BigInt. */
 export interface Digest {
   readonly a: number;
   readonly b: number;
 }
 
-/** The digest of some fields, which are the same from commit to commit of most sessions. */
+/** The digest of an envelope's named fields. Most commits leave it as it is. */
 export interface FieldsDigest extends Digest {
   readonly of: Envelope["unknown"];
-  /** The fields as a record holds them, where they come from one. */
-  readonly recorded?: Uint8Array;
 }
 
+/** One session or tombstone as an audit sees it. */
+export interface AuditElement {
+  readonly session: SessionId;
+  readonly digest: Digest;
+  readonly changedAtMs: Millis;
+}
+
+const NO_FIELDS_DIGEST: FieldsDigest = { of: NO_FIELDS, a: 0, b: 0 };
 const NO_DIGEST: Digest = { a: 0, b: 0 };
 const TWO_32 = 0x1_0000_0000;
 
@@ -84,10 +90,10 @@ function hasAll(unknown: Envelope["unknown"], names: Envelope["unknown"]): boole
   return true;
 }
 
-/** What `canonical` says of a field, several times faster. */
+/** The same text as `canonical(field)`, several times faster. */
 export function canonicalField({ join, value, stamp }: UnknownField): string {
-  const told = `{"hlc":number${stamp.hlc},"writer":number${stamp.writer}}`;
-  return `{"join":"${join}","stamp":${told},"value":${canonical(value)}}`;
+  const stampText = `{"hlc":number${stamp.hlc},"writer":number${stamp.writer}}`;
+  return `{"join":"${join}","stamp":${stampText},"value":${canonical(value)}}`;
 }
 
 /** Computes digests under the cluster's key. */
@@ -98,7 +104,7 @@ export class SessionDigester {
     this.#key = key;
   }
 
-  /** The digest of a session that lives. The session's name is part of it, so sums may mix sessions. */
+  /** The id is part of the digest, so digests of different sessions can be added up. */
   ofSession(
     session: SessionId,
     vector: VersionVector,
@@ -114,17 +120,14 @@ export class SessionDigester {
     return mixer.word(fields.a).word(fields.b).digest();
   }
 
-  /**
-   * The digest of the fields of an envelope that core does not know: a sum, so their order is free.
-   * `known` itself where it is of the same.
-   */
+  /** A sum over the fields, so their order is free. It reuses what it can of an earlier digest. */
   ofFields(unknown: Envelope["unknown"], known?: FieldsDigest): FieldsDigest {
     if (known?.of === unknown) return known;
-    // Mostly one of them changed, and it is not the longest.
-    const isMore = known !== undefined && hasAll(unknown, known.of);
-    let [a, b] = isMore ? [known.a, known.b] : [0, 0];
+    if (unknown === NO_FIELDS) return NO_FIELDS_DIGEST;
+    const isUpdate = known !== undefined && hasAll(unknown, known.of);
+    let [a, b] = isUpdate ? [known.a, known.b] : [0, 0];
     for (const [name, field] of unknown) {
-      const before = isMore ? known.of.get(name) : undefined;
+      const before = isUpdate ? known.of.get(name) : undefined;
       if (before === field) continue;
       const digest = this.#ofField(name, field);
       const former = before ? this.#ofField(name, before) : NO_DIGEST;
@@ -138,64 +141,108 @@ export class SessionDigester {
     return new Mixer(this.#key, 5).text(name).text(canonicalField(field)).digest();
   }
 
-  /** The digest of a session that was destroyed: the same whatever a replica knew of it before. */
+  /** The same on every node, whatever it knew of the session before. */
   ofTombstone(session: SessionId, tombstone: Tombstone): Digest {
     return new Mixer(this.#key, 3).text(session).number(tombstone.absoluteExpiresAtMs).digest();
   }
 
   /** A keyed hash of a path, as events show it: 16 hexadecimal digits. */
   ofPath(session: SessionId, path: string): string {
-    const { a, b } = new Mixer(this.#key, 4).text(session).text(path).digest();
-    return a.toString(16).padStart(8, "0") + b.toString(16).padStart(8, "0");
+    return hexOf(new Mixer(this.#key, 4).text(session).text(path).digest());
   }
 }
 
-/**
- * One session or tombstone, as audits compare it.
- */
-
-/** One session or tombstone as an audit sees it. */
-export interface AuditElement {
-  readonly session: SessionId;
-  readonly digest: Digest;
-  readonly changedAtMs: Millis;
+/** A digest as 16 hexadecimal digits. */
+export function hexOf({ a, b }: Digest): string {
+  return a.toString(16).padStart(8, "0") + b.toString(16).padStart(8, "0");
 }
 
-/**
- * Sums of session digests by partition, kept as sessions change: equal sums mean equal sets.
- *
- * Additive and keyed, so a change costs a subtraction and an addition, and nobody outside the
- * cluster can make two sets collide.
- */
+// Lazy digests
 
-/** The sums. */
+/**
+ * Adds a `digest` property that is computed on first read. It is an own, enumerable property of the
+ * same plain object, so spreads, `JSON.stringify` and `structuredClone` all see its value.
+ */
+export function withLazyDigest<T extends object>(
+  target: T,
+  compute: () => Digest,
+): T & { readonly digest: Digest } {
+  return new LazyDigest(target, compute) as unknown as T & { readonly digest: Digest };
+}
+
+/** Makes `target` the `this` of a subclass, which can then add private fields to it. */
+class Extension {
+  constructor(target: object) {
+    return target;
+  }
+}
+
+/** All objects share one getter. With a closure each, V8 would turn them into dictionaries. */
+class LazyDigest extends Extension {
+  #digest: Digest | (() => Digest);
+
+  static readonly #property: PropertyDescriptor = {
+    enumerable: true,
+    configurable: true,
+    get(this: LazyDigest): Digest {
+      if (typeof this.#digest === "function") this.#digest = this.#digest();
+      return this.#digest;
+    },
+  };
+
+  constructor(target: object, compute: () => Digest) {
+    super(target);
+    this.#digest = compute;
+    Object.defineProperty(this, "digest", LazyDigest.#property);
+  }
+}
+
+// Partition sums
+
+/**
+ * The sums of digests by partition: equal sums mean equal sets. Digests are keyed, so collisions
+ * cannot be crafted outside the cluster.
+ */
 export class PartitionSums {
   /** Lanes of each partition in turn: a, b, a, b, … */
   readonly #sums = new Uint32Array(PARTITION_COUNT * 2);
-  /** The same set, so that a few differences are found without lists. */
-  readonly cells: CodedCells = new CodedCells();
+  readonly #cells = new CodedCells();
+  readonly #catchUp: (() => void) | undefined;
   #count = 0;
+
+  /** `catchUp` runs before every read, and reports the changes that the owner has put off. */
+  constructor(catchUp?: () => void) {
+    this.#catchUp = catchUp;
+  }
+
+  /** The same set in a form that finds a few differences without lists. */
+  get cells(): CodedCells {
+    this.#catchUp?.();
+    return this.#cells;
+  }
 
   /** How many sessions and tombstones are summed. */
   get count(): number {
+    this.#catchUp?.();
     return this.#count;
   }
 
-  /** A session's digest changed; undefined where it was, or now is, not there. */
+  /** Replaces a digest. Undefined stands for a session that is absent. */
   change(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
     const at = partitionOf(session) * 2;
     this.#sums[at] = (this.#sums[at] ?? 0) - (before?.a ?? 0) + (after?.a ?? 0);
     this.#sums[at + 1] = (this.#sums[at + 1] ?? 0) - (before?.b ?? 0) + (after?.b ?? 0);
     this.#count += Number(after !== undefined) - Number(before !== undefined);
-    this.cells.change(session, before, after);
+    this.#cells.change(session, before, after);
   }
 
   /** The sum over everything. */
   root(): Digest {
+    this.#catchUp?.();
     let a = 0;
     let b = 0;
     for (let at = 0; at < this.#sums.length; at += 2) {
-      // Rotated by partition, so that equal sums of two partitions do not merely swap places.
+      // Weighted by position, so that swapping two partitions changes the root.
       a = (Math.imul(a, 31) + (this.#sums[at] as number)) >>> 0;
       b = (Math.imul(b, 37) + (this.#sums[at + 1] as number)) >>> 0;
     }
@@ -207,13 +254,15 @@ export class PartitionSums {
     return Array.from({ length: PARTITION_COUNT }, (_, partition) => partition);
   }
 
-  /** The sums as they stand on the wire. */
+  /** The sums in their wire format. */
   toArray(): number[] {
+    this.#catchUp?.();
     return [...this.#sums];
   }
 
-  /** The partitions whose sums differ from `theirs`; all of them where the lengths do. */
+  /** The partitions whose sums differ from `theirs` or are missing there. */
   differing(theirs: readonly number[]): number[] {
+    this.#catchUp?.();
     const differing: number[] = [];
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
       const at = partition * 2;
@@ -224,39 +273,37 @@ export class PartitionSums {
   }
 }
 
-/**
- * The set of all (session, digest) pairs as coded cells: of two such sets, the first few cells tell
- * what differs, however large the sets are. A rateless invertible Bloom lookup table (Yang, Gilad,
- * Alizadeh, SIGCOMM 2024, https://arxiv.org/abs/2402.02668): about 1.4 cells for each pair that only
- * one side has, and a changed session is two.
- *
- * A cell is the exclusive or of all pairs that fall into it; every pair is in the first cell, and in
- * ever fewer of the later ones. Between the cells of two nodes everything that both hold vanishes. A
- * cell in which one pair is left shows it by its check, and is taken out of the others, until all are
- * empty.
- *
- *   cell = 5 words: the session's 132 bits, and 28 of the check; 1 word: a lane of the digest
- */
+// Coded cells
+//
+// A rateless invertible Bloom lookup table over all (id, digest) pairs (Yang, Gilad, Alizadeh,
+// SIGCOMM 2024, https://arxiv.org/abs/2402.02668). Finding the difference of two sets takes about 1.4
+// cells for each pair that only one side has, however large the sets are.
+//
+// A cell is the exclusive or of its pairs. Every pair is in the first cell, and in ever fewer of the
+// later ones. Combining the cells of two nodes cancels the pairs that both have. A checksum reveals
+// cells with one pair left, and that pair is then removed from the others, until all are empty.
+//
+//   cell = 5 words for the id's 132 bits and 28 bits of checksum, 1 word for a lane of the digest
 
 const WORDS = CELL_BYTES / 4;
 const TWO_16 = 65_536;
 const NO_WORDS = new Uint32Array(0);
 
-/** The words of the pair that was looked at last; nothing is made for each change. */
+/** Scratch space for one pair, so that a change allocates nothing. */
 const PAIR = new Uint32Array(WORDS);
 
 /** The first cells of one set, kept as it changes. */
 export class CodedCells {
   #words = NO_WORDS;
 
-  /** A session's digest changed; undefined where it was, or now is, not there. */
+  /** Replaces a digest. Undefined stands for a session that is absent. */
   change(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
     if (this.#words.length === 0) this.#words = new Uint32Array(CELLS_MAX * WORDS);
     if (before) toggle(this.#words, encode(session, before.a));
     if (after) toggle(this.#words, encode(session, after.a));
   }
 
-  /** The first `count` cells, as they stand on the wire: big-endian words. */
+  /** The first `count` cells in their wire format: big-endian words. */
   first(count: number): Uint8Array {
     const bytes = new Uint8Array(Math.min(count, CELLS_MAX) * CELL_BYTES);
     const view = new DataView(bytes.buffer);
@@ -264,7 +311,7 @@ export class CodedCells {
     return bytes;
   }
 
-  /** The sessions in which this set differs from the one whose first cells these are; undefined: too many. */
+  /** The sessions that differ from a peer's, or undefined if its cells are too few to tell. */
   differing(theirs: Uint8Array): ReadonlySet<SessionId> | undefined {
     const view = new DataView(theirs.buffer, theirs.byteOffset, theirs.length);
     const cells = new Uint32Array(theirs.length / 4);
@@ -273,12 +320,12 @@ export class CodedCells {
   }
 }
 
-/** Takes pairs out of the cells, as long as one stands alone somewhere. */
+/** Removes pairs for as long as some cell has exactly one. */
 function peel(cells: Uint32Array): ReadonlySet<SessionId> | undefined {
   const found = new Set<SessionId>();
   const count = cells.length / WORDS;
   const waiting = Array.from({ length: count }, (_, cell) => cell);
-  // A pair leaves as many cells as it is in, so this ends; cells made to mislead end it here.
+  // Honest cells run empty by themselves. `left` stops crafted ones from looping.
   for (let left = count * 2; waiting.length > 0 && left > 0;) {
     const at = (waiting.pop() as number) * WORDS;
     const session = pairAt(cells, at);
@@ -291,7 +338,7 @@ function peel(cells: Uint32Array): ReadonlySet<SessionId> | undefined {
   return cells.every((word) => word === 0) ? found : undefined;
 }
 
-/** The session of the pair that is alone in a cell; undefined where none is or several are. */
+/** The id in a cell that has exactly one pair. */
 function pairAt(cells: Uint32Array, at: number): SessionId | undefined {
   const words = [0, 1, 2, 3].map((i) => (cells[at + i] as number) & 0x3fff_ffff);
   words.push((cells[at + 4] as number) & 0xfff);
@@ -301,7 +348,7 @@ function pairAt(cells: Uint32Array, at: number): SessionId | undefined {
   return session;
 }
 
-/** Adds a pair to its cells, or takes it out: the same. `changed` hears which cells these are. */
+/** Adds or removes a pair, which is the same operation, and lists its cells in `changed`. */
 function toggle(cells: Uint32Array, pair: Uint32Array, changed?: number[]): void {
   let random = hashOf(pair, 0x9e37_79b9);
   for (let cell = 0; cell * WORDS < cells.length;) {
@@ -309,13 +356,13 @@ function toggle(cells: Uint32Array, pair: Uint32Array, changed?: number[]): void
     for (let i = 0; i < WORDS; i++) cells[at + i] = (cells[at + i] as number) ^ (pair[i] as number);
     changed?.push(cell);
     random = scramble(random + 0x9e37_79b9);
-    // So that a cell at place i holds one pair in 1 + i / 2.
+    // Cell i gets one pair in every 1 + i / 2.
     const share = TWO_16 / Math.sqrt((random >>> 0) + 1) - 1;
     cell += Math.max(1, Math.ceil((cell + 1.5) * share));
   }
 }
 
-/** The words of a pair; good until the next call. */
+/** The words of a pair, valid until the next call. */
 function encode(session: SessionId, lane: number): Uint32Array {
   wordsOfSessionId(session, PAIR);
   PAIR[5] = lane;

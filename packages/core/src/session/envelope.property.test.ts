@@ -4,14 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Hlc } from "../hlc.js";
 import type { WriterId } from "../ids.js";
 import type { Envelope, Join, UnknownField } from "../session-state.js";
-import {
-  createEnvelope,
-  joinEnvelopes,
-  touchQuantum,
-  withIdle,
-  withRevision,
-  withTouch,
-} from "./envelope.js";
+import { createEnvelope, joinEnvelopes, touchQuantum, withIdle, withTouch } from "./envelope.js";
 
 const small = fc.nat({ max: 5 });
 const stamp = fc.record({
@@ -113,13 +106,12 @@ describe("changing one copy", () => {
     expect(withTouch(born, 0)).toBe(born);
   });
 
-  test("an idle time below its quanta does not divide by nothing", () => {
+  test("a very short idle time does not divide by zero", () => {
     expect(touchQuantum(5, 0)).toBe(5);
     expect(touchQuantum(5.5, 7)).toBe(6);
   });
 
-  test("what is already so changes nothing", () => {
+  test("setting the same idle time changes nothing", () => {
     expect(withIdle(born, 60_000, { hlc: 9 as Hlc, writer: 2 as WriterId })).toBe(born);
-    expect(withRevision(born, 5 as WriterId, 1).revisions).toEqual([5, 1]);
   });
 });

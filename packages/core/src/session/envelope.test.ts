@@ -1,4 +1,4 @@
-/** P11: what a newer version put into an envelope is joined and passed on by one that knows it not. */
+/** P11: what a newer version put into an envelope is joined and passed on by older versions. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc } from "../hlc.js";
@@ -28,7 +28,7 @@ function overTheWire(envelope: Envelope): Envelope {
 }
 
 describe("copies from the wire", () => {
-  test("join the same on either side of it, and in any order", () => {
+  test("join the same before and after encoding, in any order", () => {
     const property = fc.property(ENVELOPE, ENVELOPE, ENVELOPE, (a, b, c) => {
       const joined = joinEnvelopes(a, joinEnvelopes(b, c));
       const [x, y, z] = [a, b, c].map(overTheWire) as [Envelope, Envelope, Envelope];
@@ -64,7 +64,7 @@ describe("fields of a newer version", () => {
     expect(joinEnvelopes(born, born).unknown.size).toBe(0);
   });
 
-  test("join in one way though a value is no number, or its stamp is odd", () => {
+  test("join deterministically with odd values and stamps", () => {
     const odd = [
       Number.NaN,
       Number.NEGATIVE_INFINITY,
@@ -87,12 +87,12 @@ describe("fields of a newer version", () => {
     }
   });
 
-  test("that two versions join in different ways join in one way", () => {
+  test("join deterministically when versions disagree on the join", () => {
     expect(valueOf(having("max", 1), having("min", 2))).toBe(1);
   });
 });
 
-test("M10: two idle times under one stamp join to one, whoever sends them", () => {
+test("M10: two idle times with the same stamp join the same in either order", () => {
   const a = createEnvelope({ nowMs: 1, idleMs: 60, absoluteMs: 600, stamp: stamp(1, 1) });
   const b = { ...a, idleMs: 90 };
   expect(joinEnvelopes(a, b)).toEqual(joinEnvelopes(b, a));

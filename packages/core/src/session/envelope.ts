@@ -1,19 +1,34 @@
 /**
- * A version vector, writer → count, as one flat sorted array `[writer, count, writer, count, …]`:
- * a third of a Map's memory, which a million cold sessions would pay for, and ready for the wire.
+ * The envelope of a session: its lifetimes, its revisions, and named fields that core passes on.
+ *
+ * Each part has its own join, so copies merge to the same envelope in any order. No function here
+ * changes its arguments, and each returns the envelope it was given when there is nothing to add.
  */
-import type { WriterId, Millis } from "../ids.js";
+import { compareStamps, type Hlc, HLC_ZERO, hlcToMillis, type Stamp } from "../hlc.js";
+import type { Millis, WriterId } from "../ids.js";
 import type {
-  VersionVector,
   ChangedFields,
+  Commit,
   DeltaItem,
   Envelope,
   ShellFields,
   UnknownField,
+  VersionVector,
 } from "../session-state.js";
-import { compareStamps, type Hlc, HLC_ZERO, type Stamp, hlcToMillis } from "../hlc.js";
 
-/** The vector in which nobody wrote. */
+type Fields = Envelope["unknown"];
+
+/** The named fields of most sessions. */
+export const NO_FIELDS: Fields = new Map();
+
+/** The stamp of fields whose join ignores when they were written. */
+export const NO_STAMP: Stamp = { hlc: HLC_ZERO, writer: 0 as WriterId };
+
+// Version vectors
+//
+// Immutable arrays `[writer, count, writer, count, …]`, sorted by writer, as on the wire.
+
+/** The vector without writers. */
 export const EMPTY_VECTOR: VersionVector = [];
 
 /** The count of `writer`. */
@@ -24,20 +39,22 @@ export function versionOf(vector: VersionVector, writer: WriterId): number {
   return 0;
 }
 
-/** A copy in which `writer` counts at least `count`; the same vector where it already does. */
+/** A copy in which `writer` counts at least `count`, or `vector` itself if it already does. */
 export function withVersion(vector: VersionVector, writer: WriterId, count: number): VersionVector {
   let at = 0;
   while (at < vector.length && (vector[at] as number) < writer) at += 2;
-  const isHere = vector[at] === writer;
-  if ((isHere ? (vector[at + 1] as number) : 0) >= count) return vector;
+  const isListed = at < vector.length && vector[at] === writer;
+  if ((isListed ? (vector[at + 1] as number) : 0) >= count) return vector;
+  if (vector.length === (isListed ? 2 : 0)) return [writer, count];
   const raised = vector.slice();
-  if (isHere) raised[at + 1] = count;
+  if (isListed) raised[at + 1] = count;
   else raised.splice(at, 0, writer, count);
   return raised;
 }
 
-/** The larger count of each writer; the same array as `a` where `b` adds nothing. */
+/** The larger count of each writer, or `a` itself if `b` adds nothing. */
 export function joinVectors(a: VersionVector, b: VersionVector): VersionVector {
+  if (a === b) return a;
   let joined = a;
   for (let i = 0; i < b.length; i += 2) {
     joined = withVersion(joined, b[i] as WriterId, b[i + 1] as number);
@@ -53,31 +70,68 @@ export function dominates(a: VersionVector, b: VersionVector): boolean {
   return true;
 }
 
-/** What `a` counts for that `b` counts less of, as `a` has it. */
+/** The entries of `a` that are ahead of `b`. */
 export function beyond(a: VersionVector, b: VersionVector): VersionVector {
-  const rest: number[] = [];
+  const ahead: number[] = [];
   for (let i = 0; i < a.length; i += 2) {
-    const [writer, count] = [a[i] as WriterId, a[i + 1] as number];
-    if (versionOf(b, writer) < count) rest.push(writer, count);
+    const writer = a[i] as WriterId;
+    const count = a[i + 1] as number;
+    if (versionOf(b, writer) < count) ahead.push(writer, count);
   }
-  return rest;
+  return ahead;
 }
 
-/**
- * What surrounds a session's document: a small lattice of lifetimes and revisions, each field with
- * its own join, so that any two copies merge to the same envelope in any order.
- */
+// Expiry (P4)
 
-const NO_UNKNOWN: ReadonlyMap<string, UnknownField> = new Map();
+/** A later touch from another node can revive an idle-expired session, but not one that is over. */
+export type Lifetime = "live" | "idle-expired" | "over";
 
-/** A touch moves in steps of the idle time over this, so that not every request is a write. */
+/** The parts of an envelope that decide when a session expires. */
+export type Lifetimes = Pick<Envelope, "absoluteExpiresAtMs" | "idleMs" | "touchedAtMs"> &
+  Partial<Pick<Envelope, "idleStamp" | "unknown">>;
+
+/** When the session was last used, rounded up to a quantum of its idle time. */
+export function usedAtMs(envelope: Lifetimes): Millis {
+  return exactUseOf(envelope)?.usedAtMs ?? envelope.touchedAtMs;
+}
+
+/** When the session expires unless it is touched again. */
+export function expiresAtMs(envelope: Lifetimes): Millis {
+  return Math.min(usedAtMs(envelope) + envelope.idleMs, envelope.absoluteExpiresAtMs);
+}
+
+/** The state of the session at `nowMs`. */
+export function lifetimeAt(envelope: Lifetimes, nowMs: Millis): Lifetime {
+  if (nowMs >= envelope.absoluteExpiresAtMs) return "over";
+  return nowMs >= usedAtMs(envelope) + envelope.idleMs ? "idle-expired" : "live";
+}
+
+/** When a tombstone can go: any copy that arrives later has expired by its own envelope. */
+export function tombstoneForgottenAtMs(absoluteExpiresAtMs: Millis, clockMarginMs: Millis): Millis {
+  return absoluteExpiresAtMs + 2 * clockMarginMs;
+}
+
+// Local changes
+
+/** Touches are rounded up to this fraction of the idle time, so most requests write nothing. */
 const QUANTA_PER_IDLE = 20;
 
-/** How a session begins. */
+const NOTHING_CHANGED: DeltaItem["fields"] = {};
+
+/** The lifetimes of a new session. */
 export interface EnvelopeBirth {
   readonly nowMs: Millis;
   readonly idleMs: Millis;
   readonly absoluteMs: Millis;
+  readonly stamp: Stamp;
+}
+
+/** What a commit does to the envelope. */
+export interface EnvelopeChange {
+  readonly idleMs: Millis | undefined;
+  readonly fields?: ShellFields | undefined;
+  /** Every commit is also a touch. */
+  readonly nowMs: Millis;
   readonly stamp: Stamp;
 }
 
@@ -90,163 +144,88 @@ export function createEnvelope(birth: EnvelopeBirth): Envelope {
     idleStamp: birth.stamp,
     touchedAtMs: touchQuantum(birth.nowMs, birth.idleMs),
     revisions: EMPTY_VECTOR,
-    unknown: NO_UNKNOWN,
+    unknown: NO_FIELDS,
   };
 }
 
-/** The envelope of a session that a peer created; undefined where the fields are not all there. */
-export function envelopeOfBirth(fields: DeltaItem["fields"]): Envelope | undefined {
-  const { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs } = fields;
-  const isWhole =
-    createdAtMs !== undefined &&
-    absoluteExpiresAtMs !== undefined &&
-    idleMs !== undefined &&
-    idleStamp !== undefined &&
-    touchedAtMs !== undefined;
-  if (!isWhole) return undefined;
-  const { unknown = NO_UNKNOWN } = fields;
+/** A copy with some parts replaced. Spelled out, because a spread takes microseconds in V8. */
+export function replaced(envelope: Envelope, parts: Partial<Envelope>): Envelope {
   return {
-    createdAtMs,
-    absoluteExpiresAtMs,
-    idleMs,
-    idleStamp,
-    touchedAtMs,
-    revisions: EMPTY_VECTOR,
-    unknown,
+    createdAtMs: parts.createdAtMs ?? envelope.createdAtMs,
+    absoluteExpiresAtMs: parts.absoluteExpiresAtMs ?? envelope.absoluteExpiresAtMs,
+    idleMs: parts.idleMs ?? envelope.idleMs,
+    idleStamp: parts.idleStamp ?? envelope.idleStamp,
+    touchedAtMs: parts.touchedAtMs ?? envelope.touchedAtMs,
+    revisions: parts.revisions ?? envelope.revisions,
+    unknown: parts.unknown ?? envelope.unknown,
   };
 }
 
-/** The end of the quantum that `nowMs` lies in. */
+/** The end of the quantum that contains `nowMs`. */
 export function touchQuantum(nowMs: Millis, idleMs: Millis): Millis {
   const quantumMs = Math.max(1, Math.floor(idleMs / QUANTA_PER_IDLE));
   return Math.ceil(nowMs / quantumMs) * quantumMs;
 }
 
-/** Marks a commit of `writer` as its `rev`-th. */
-export function withRevision(envelope: Envelope, writer: WriterId, rev: number): Envelope {
-  return replaced(envelope, { revisions: withVersion(envelope.revisions, writer, rev) });
-}
-
-/**
- * The envelope with these fields in place of its own. One by one: V8 takes microseconds to put a
- * property over one that was spread.
- */
-export function replaced(envelope: Envelope, fields: Partial<Envelope>): Envelope {
-  return {
-    createdAtMs: fields.createdAtMs ?? envelope.createdAtMs,
-    absoluteExpiresAtMs: fields.absoluteExpiresAtMs ?? envelope.absoluteExpiresAtMs,
-    idleMs: fields.idleMs ?? envelope.idleMs,
-    idleStamp: fields.idleStamp ?? envelope.idleStamp,
-    touchedAtMs: fields.touchedAtMs ?? envelope.touchedAtMs,
-    revisions: fields.revisions ?? envelope.revisions,
-    unknown: fields.unknown ?? envelope.unknown,
-  };
-}
-
-/** A touch at `nowMs`; the same envelope where no quantum moved. */
+/** The envelope after a touch at `nowMs`. */
 export function withTouch(envelope: Envelope, nowMs: Millis): Envelope {
   const lastMs = touchQuantum(nowMs, envelope.idleMs);
   if (lastMs <= usedAtMs(envelope)) return envelope;
-  const exact = withLaterUse(envelope, lastMs);
-  const touched = exact
-    ? replaced(envelope, { unknown: joinUnknown(envelope.unknown, exact) })
-    : replaced(envelope, { touchedAtMs: lastMs });
+  const touched = withLaterUse(envelope, lastMs) ?? replaced(envelope, { touchedAtMs: lastMs });
   return withLatestLife(touched);
 }
 
-/** The envelope, whose latest life lasts as long as the session does. */
-function withLatestLife(envelope: Envelope): Envelope {
-  if (!hasLives(envelope.unknown)) return envelope;
-  const unknown = joinUnknown(envelope.unknown, latestLife(envelope));
-  return unknown === envelope.unknown ? envelope : replaced(envelope, { unknown });
+/** What peers need to know of the latest touch. */
+export function fieldsOfTouch({ touchedAtMs, unknown }: Envelope): ChangedFields {
+  if (!hasExactUse(unknown) && !hasLives(unknown)) return { touchedAtMs };
+  return { touchedAtMs, unknown: pick(unknown, [EXACT_USE, ...namesOfLife(unknown)]) };
 }
 
-/**
- * The envelope after a use at `atMs` or before, by a node that did not know that the idle time had become
- * shorter: it cannot have said exactly when.
- */
-export function withVagueUse(envelope: Envelope, atMs: Millis): Envelope {
-  const lastMs = Math.min(touchQuantum(atMs, envelope.idleMs), envelope.touchedAtMs);
-  const exact = lastMs > usedAtMs(envelope) ? withLaterUse(envelope, lastMs) : undefined;
-  return exact ? replaced(envelope, { unknown: joinUnknown(envelope.unknown, exact) }) : envelope;
-}
-
-/** The fields to send for a touch. */
-export function fieldsOfTouch(envelope: Envelope): ChangedFields {
-  const { touchedAtMs, unknown } = envelope;
-  if (unknown.size === 0) return { touchedAtMs };
-  const lives = hasLives(unknown) ? toldLife(envelope) : NO_UNKNOWN;
-  const told = new Map([...exactField(envelope), ...lives]);
-  return told.size > 0 ? { touchedAtMs, unknown: told } : { touchedAtMs };
-}
-
-/** Another idle time; the same envelope where it is already so. */
+/** The envelope with another idle time. */
 export function withIdle(envelope: Envelope, idleMs: Millis, stamp: Stamp): Envelope {
   return idleMs === envelope.idleMs ? envelope : replaced(envelope, { idleMs, idleStamp: stamp });
 }
 
-const NOTHING_CHANGED: DeltaItem["fields"] = {};
-
-/** What a commit does to the envelope. */
-export interface EnvelopeChange {
-  readonly idleMs: Millis | undefined;
-  readonly fields?: ShellFields | undefined;
-  /** Every commit is a touch. */
-  readonly nowMs: Millis;
-  readonly stamp: Stamp;
-  /** The commit's number among those of its writer. */
-  readonly rev?: number;
-}
-
-/** The envelope after a commit but for its revision, and the fields to send for it. */
+/** The envelope after its writer's commit number `rev`, revisions aside, and what to send peers. */
 export function withChange(
   envelope: Envelope,
-  { idleMs, fields, nowMs, stamp, rev = 0 }: EnvelopeChange,
+  { idleMs, fields, nowMs, stamp }: EnvelopeChange,
+  rev = 0,
 ): { envelope: Envelope; changed: DeltaItem["fields"] } {
   const idled = idleMs === undefined ? envelope : withIdle(envelope, idleMs, stamp);
-  const written = withExactUse(fields && stampFields(fields, stamp), idled, {
-    envelope,
-    nowMs,
-    rev,
-  });
-  const noted = withLatestLife(
-    written ? replaced(idled, { unknown: joinUnknown(idled.unknown, written) }) : idled,
-  );
-  const touched = withTouch(noted, nowMs);
+  const exactUse = idled === envelope ? undefined : firstExactUse(envelope, idled, nowMs, rev);
+  const written = overlay(exactUse, fields && stampFields(fields, stamp));
+  const untouched = withLatestLife(written ? withNamed(idled, written) : idled);
+  const touched = withTouch(untouched, nowMs);
   if (touched === envelope && !written) return { envelope, changed: NOTHING_CHANGED };
-  const changed: ChangedFields = {};
+
+  const changed = touched === untouched ? {} : fieldsOfTouch(touched);
   if (idled !== envelope) {
     changed.idleMs = idled.idleMs;
     changed.idleStamp = idled.idleStamp;
   }
-  if (written) changed.unknown = written;
-  if (touched !== noted) {
-    const { touchedAtMs, unknown } = fieldsOfTouch(touched);
-    if (touchedAtMs !== undefined) changed.touchedAtMs = touchedAtMs;
-    if (unknown) changed.unknown = new Map([...(written ?? []), ...unknown]);
-  }
-  if (hasLives(touched.unknown)) {
-    changed.unknown = new Map([...(changed.unknown ?? []), ...toldLife(touched)]);
-  }
+  const { unknown } = touched;
+  const life = hasLives(unknown) ? pick(unknown, namesOfLife(unknown)) : undefined;
+  const named = overlay(overlay(written, changed.unknown), life);
+  if (named) changed.unknown = named;
   return { envelope: touched, changed };
 }
 
-/** The fields to write, with the exact last use where the idle time became so short that it counts. */
-function withExactUse(
-  written: Envelope["unknown"] | undefined,
-  idled: Envelope,
-  { envelope, nowMs, rev }: { envelope: Envelope; nowMs: Millis; rev: number },
-): Envelope["unknown"] | undefined {
-  if (idled === envelope) return written;
-  const knownMs = hasExactUse(envelope.unknown) ? usedAtMs(envelope) : nowMs;
-  const lastMs = touchQuantum(Math.max(nowMs, knownMs), idled.idleMs);
-  if (lastMs >= envelope.touchedAtMs) return written;
-  const { touchedAtMs } = envelope;
-  const exact = exactUse(idled.idleStamp, { touchedAtMs, usedAtMs: lastMs, rev });
-  return written ? new Map([...exact, ...written]) : exact;
+/** The fields of both maps. For a name that is in both, `above` wins. */
+export function overlay(below: Fields | undefined, above: Fields | undefined): Fields | undefined {
+  return below && above ? new Map([...below, ...above]) : (below ?? above);
 }
 
-function stampFields(fields: ShellFields, stamp: Stamp): Envelope["unknown"] {
+function pick(fields: Fields, names: readonly string[]): Fields {
+  const picked = new Map<string, UnknownField>();
+  for (const name of names) {
+    const field = fields.get(name);
+    if (field) picked.set(name, field);
+  }
+  return picked;
+}
+
+function stampFields(fields: ShellFields, stamp: Stamp): Fields {
   const stamped = new Map<string, UnknownField>();
   for (const [name, { join, value }] of fields) {
     stamped.set(name, { join, value, stamp: join === "last" ? stamp : NO_STAMP });
@@ -254,25 +233,62 @@ function stampFields(fields: ShellFields, stamp: Stamp): Envelope["unknown"] {
   return stamped;
 }
 
-/** The envelope that a change of some of its fields makes of one; the same where it adds nothing. */
-export function withFields(envelope: Envelope, fields: DeltaItem["fields"]): Envelope {
-  // Most commits change none.
-  for (const _ in fields) {
-    if (!hasLives(envelope.unknown)) return joinEnvelopes(envelope, replaced(envelope, fields));
-    const { touchedAtMs, unknown = NO_UNKNOWN } = fields;
-    // A touch that names no life is of the first: its author knows of no other.
-    const isOfFirst = touchedAtMs !== undefined && !hasLives(unknown);
-    const changed = replaced(envelope, fields);
-    const known = isOfFirst ? unknown : joinUnknown(envelope.unknown, unknown);
-    return joinEnvelopes(envelope, replaced(changed, { unknown: known }));
-  }
-  return envelope;
+function maxField(value: number | string): UnknownField {
+  return { join: "max", value, stamp: NO_STAMP };
 }
 
-/** Joins two copies. Commutative, associative, idempotent; `a` itself where `b` adds nothing. */
+/** The highest clock in an envelope or in a change to one. The next commit must be above it. */
+export function envelopeHlcMax({ idleStamp, unknown }: Partial<Envelope>): Hlc {
+  let hlc = idleStamp?.hlc ?? HLC_ZERO;
+  if (unknown === undefined || unknown === NO_FIELDS) return hlc;
+  for (const { stamp } of unknown.values()) if (stamp.hlc > hlc) hlc = stamp.hlc;
+  return hlc;
+}
+
+// Merging (M10)
+
+/** The envelope of a session that a peer created, or undefined if the delta is not its first. */
+export function envelopeOfBirth(fields: DeltaItem["fields"]): Envelope | undefined {
+  const { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs } = fields;
+  const isComplete =
+    createdAtMs !== undefined &&
+    absoluteExpiresAtMs !== undefined &&
+    idleMs !== undefined &&
+    idleStamp !== undefined &&
+    touchedAtMs !== undefined;
+  if (!isComplete) return undefined;
+  return {
+    createdAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    idleStamp,
+    touchedAtMs,
+    revisions: EMPTY_VECTOR,
+    unknown: fields.unknown ?? NO_FIELDS,
+  };
+}
+
+/** The envelope after a peer's delta, revisions aside. */
+export function withFields(envelope: Envelope, fields: DeltaItem["fields"]): Envelope {
+  if (isEmpty(fields)) return envelope;
+  const changed = replaced(envelope, fields);
+  if (!hasLives(envelope.unknown)) return joinEnvelopes(envelope, changed);
+  const { touchedAtMs, unknown = NO_FIELDS } = fields;
+  // A touch that names no life belongs to the first, because its author knows no other.
+  const isOfFirst = touchedAtMs !== undefined && !hasLives(unknown);
+  const theirs = isOfFirst ? unknown : joinFields(envelope.unknown, unknown);
+  return joinEnvelopes(envelope, replaced(changed, { unknown: theirs }));
+}
+
+function isEmpty(fields: DeltaItem["fields"]): boolean {
+  for (const _ in fields) return false;
+  return true;
+}
+
+/** Joins two copies. Commutative, associative and idempotent. */
 export function joinEnvelopes(a: Envelope, b: Envelope): Envelope {
-  const idle = compareStamps(a.idleStamp, b.idleStamp) || a.idleMs - b.idleMs;
-  const later = idle >= 0 ? a : b;
+  const idleOrder = compareStamps(a.idleStamp, b.idleStamp) || a.idleMs - b.idleMs;
+  const later = idleOrder >= 0 ? a : b;
   const joined: Envelope = {
     createdAtMs: Math.min(a.createdAtMs, b.createdAtMs),
     absoluteExpiresAtMs: Math.min(a.absoluteExpiresAtMs, b.absoluteExpiresAtMs),
@@ -280,307 +296,262 @@ export function joinEnvelopes(a: Envelope, b: Envelope): Envelope {
     idleStamp: later.idleStamp,
     touchedAtMs: Math.max(a.touchedAtMs, b.touchedAtMs),
     revisions: joinVectors(a.revisions, b.revisions),
-    unknown: joinLives(a, b, joinUnknown(a.unknown, b.unknown)),
+    unknown: joinLives(a, b, joinFields(a.unknown, b.unknown)),
   };
-  return isSame(a, joined) ? a : joined;
+  const isSame =
+    a.createdAtMs === joined.createdAtMs &&
+    a.absoluteExpiresAtMs === joined.absoluteExpiresAtMs &&
+    a.idleMs === joined.idleMs &&
+    compareStamps(a.idleStamp, joined.idleStamp) === 0 &&
+    a.touchedAtMs === joined.touchedAtMs &&
+    a.revisions === joined.revisions &&
+    a.unknown === joined.unknown;
+  return isSame ? a : joined;
 }
 
-function isSame(a: Envelope, b: Envelope): boolean {
-  return (
-    a.createdAtMs === b.createdAtMs &&
-    a.absoluteExpiresAtMs === b.absoluteExpiresAtMs &&
-    a.idleMs === b.idleMs &&
-    compareStamps(a.idleStamp, b.idleStamp) === 0 &&
-    a.touchedAtMs === b.touchedAtMs &&
-    a.revisions === b.revisions &&
-    a.unknown === b.unknown
-  );
+function withNamed(envelope: Envelope, fields: Fields): Envelope {
+  const unknown = joinFields(envelope.unknown, fields);
+  return unknown === envelope.unknown ? envelope : replaced(envelope, { unknown });
 }
 
-function joinUnknown(
-  a: Envelope["unknown"],
-  b: Envelope["unknown"],
-): ReadonlyMap<string, UnknownField> {
+function joinFields(a: Fields, b: Fields): Fields {
+  if (a === b) return a;
   let joined: Map<string, UnknownField> | undefined;
   for (const [name, field] of b) {
-    const mine = a.get(name);
-    const winner = mine === undefined ? field : joinField(mine, field);
-    if (winner !== mine) (joined ??= new Map(a)).set(name, winner);
+    const own = a.get(name);
+    if (own === undefined || !prevails(own, field)) (joined ??= copyOf(a)).set(name, field);
   }
   return joined ?? a;
 }
 
-/** A text for each plain value, for digests and for joins that must not depend on the order of arrival. */
-export function canonical(value: unknown): string {
-  if (value instanceof Uint8Array) return `b${value.join(",")}`;
-  if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
-  if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value !== "object" || value === null) return `${typeof value}${String(value)}`;
-  const entries = Object.entries(value).sort(([x], [y]) => (x < y ? -1 : 1));
-  return `{${entries.map(([key, inner]) => `${JSON.stringify(key)}:${canonical(inner)}`).join(",")}}`;
+/** Faster than `new Map(fields)`, which goes through the iterator protocol. */
+function copyOf(fields: Fields): Map<string, UnknownField> {
+  const copy = new Map<string, UnknownField>();
+  for (const [name, field] of fields) copy.set(name, field);
+  return copy;
 }
 
-function joinField(a: UnknownField, b: UnknownField): UnknownField {
-  if (a.join !== b.join) return a.join < b.join ? a : b;
+/** Whether the join of `a` and `b` is `a`. */
+function prevails(a: UnknownField, b: UnknownField): boolean {
+  if (a.join !== b.join) return a.join < b.join;
   const byStamp = compareStamps(a.stamp, b.stamp);
+  if (a.join === "last" && byStamp !== 0) return byStamp > 0;
   const byValue = compareValues(a.value, b.value) * (a.join === "min" ? -1 : 1);
-  const order = a.join === "last" ? byStamp || byValue : byValue || byStamp;
-  return order >= 0 ? a : b;
+  return (byValue || byStamp) >= 0;
 }
 
+/** Numbers compare by value. Everything else, NaN included, compares by its canonical text. */
 function compareValues(a: unknown, b: unknown): number {
-  // What is not a number is not ordered among them, but its text is.
+  if (a === b) return 0;
   if (typeof a === "number" && typeof b === "number" && a < b) return -1;
   if (typeof a === "number" && typeof b === "number" && a > b) return 1;
   const [x, y] = [canonical(a), canonical(b)];
   return x < y ? -1 : x > y ? 1 : 0;
 }
 
-/** The highest clock in an envelope, or in a change of one: a commit must go above it. */
-export function envelopeHlcMax({ idleStamp, unknown }: Partial<Envelope>): Hlc {
-  let hlc = idleStamp?.hlc ?? HLC_ZERO;
-  for (const { stamp } of unknown?.values() ?? []) if (stamp.hlc > hlc) hlc = stamp.hlc;
-  return hlc;
+/** One text for each plain value, whatever the order of its keys. Part of the digest's format. */
+export function canonical(value: unknown): string {
+  if (value instanceof Uint8Array) return `b${value.join(",")}`;
+  if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return `${typeof value}${String(value)}`;
+  const entries = Object.entries(value)
+    .sort(([x], [y]) => (x < y ? -1 : 1))
+    .map(([key, inner]) => `${JSON.stringify(key)}:${canonical(inner)}`);
+  return `{${entries.join(",")}}`;
 }
 
-/**
- * When a session is dead, by one formula for every replica (P4).
- */
+// The exact last use
+//
+// With an idle time of 30 days, `touchedAtMs` can be a day and a half ahead, and it never shrinks.
+// If the idle time is then cut to 2 s, the session would outlive it by that much. So a named field
+// carries the last use, until the idle time changes again or a touch passes `touchedAtMs`:
+//
+//   "<clock of the idle time>/<touchedAtMs at that time>/<last use>/<revision that set it>"
+//
+// The numbers have a fixed width, so the latest text is the greatest. Older versions pass it on.
 
-/** How a session stands at a moment. Idle expiry is a verdict, not an end: a touch may revive. */
-export type Lifetime = "live" | "idle-expired" | "over";
+const EXACT_USE = "used";
+const EXACT_USE_DIGITS = 16;
 
-/** What of an envelope decides when a session is over. */
-export type Lifetimes = Pick<Envelope, "absoluteExpiresAtMs" | "idleMs"> & Uses;
-
-/** When the session expires if nobody touches it again. */
-export function expiresAtMs(envelope: Lifetimes): Millis {
-  return Math.min(usedAtMs(envelope) + envelope.idleMs, envelope.absoluteExpiresAtMs);
-}
-
-/** The verdict at `nowMs`. */
-export function lifetimeAt(envelope: Lifetimes, nowMs: Millis): Lifetime {
-  if (nowMs >= envelope.absoluteExpiresAtMs) return "over";
-  return nowMs >= usedAtMs(envelope) + envelope.idleMs ? "idle-expired" : "live";
-}
-
-/** When a tombstone may be forgotten: any copy that comes back later is dead by its own envelope. */
-export function tombstoneForgottenAtMs(absoluteExpiresAtMs: Millis, clockMarginMs: Millis): Millis {
-  return absoluteExpiresAtMs + 2 * clockMarginMs;
-}
-
-/**
- * When a session was last used, also where it was given a shorter lifetime since.
- *
- * A touch is rounded up to the next twentieth of the idle time, so `touchedAtMs` of a session of 30 days
- * can be a day and a half ahead. Told to end 2 s from now, it would live on for that long. `touchedAtMs`
- * only ever grows, so the exact moment stands in a field of its own, for as long as that idle time
- * holds and nobody touched the session later than it was touched before:
- *
- *   "<clock of the idle time>/<touchedAtMs when it was set>/<last use>/<revision that set it>"
- *
- * Each number has a fixed width, so that the latest text is the greatest. Versions that know nothing
- * of it keep it.
- */
-
-const NAME = "used";
-const DIGITS = 16;
-const NO_FIELDS: Envelope["unknown"] = new Map();
-
-/** What of an envelope tells the last use. */
-export type Uses = Pick<Envelope, "touchedAtMs"> & Partial<Pick<Envelope, "idleStamp" | "unknown">>;
-
-interface Exact {
+interface ExactUse {
+  readonly idleHlc: number;
   readonly touchedAtMs: Millis;
   readonly usedAtMs: Millis;
-  /** Which commit of its author set the idle time. */
   readonly rev: number;
 }
 
-/** Whether an envelope says more than `touchedAtMs` does. */
-export function hasExactUse(unknown: Envelope["unknown"]): boolean {
-  return unknown.has(NAME);
+/** Every read of a session checks its expiry, so each field is parsed only once. */
+const parsedUses = new WeakMap<UnknownField, ExactUse>();
+
+/** Whether the idle time was ever cut so short that the envelope carries an exact last use. */
+export function hasExactUse(fields: Fields): boolean {
+  return fields !== NO_FIELDS && fields.has(EXACT_USE);
 }
 
-/** When the session was last used, rounded up to the next twentieth of its idle time. */
-export function usedAtMs(envelope: Uses): Millis {
-  return exactOf(envelope)?.usedAtMs ?? envelope.touchedAtMs;
-}
-
-/** The field that says it exactly, as of an idle time that was set at `stamp`. */
-function exactUse(
-  stamp: Stamp,
-  { touchedAtMs, usedAtMs: lastMs, rev }: Exact,
-): Envelope["unknown"] {
-  const value = [stamp.hlc, touchedAtMs, lastMs, rev]
-    .map((part) => String(part).padStart(DIGITS, "0"))
-    .join("/");
-  return new Map([[NAME, { join: "max", value, stamp: NO_STAMP }]]);
-}
-
-/** The field as it stands, to be told along with a touch; none where there is none. */
-function exactField({ unknown }: Pick<Envelope, "unknown">): Envelope["unknown"] {
-  const field = unknown.get(NAME);
-  return field ? new Map([[NAME, field]]) : NO_FIELDS;
-}
-
-/** The exact use with a later moment; undefined where `touchedAtMs` says it. */
-function withLaterUse(envelope: Envelope, lastMs: Millis): Envelope["unknown"] | undefined {
-  const exact = exactOf(envelope);
-  if (!exact || lastMs > envelope.touchedAtMs) return undefined;
-  return exactUse(envelope.idleStamp, { ...exact, usedAtMs: lastMs });
-}
-
-/** Whether who had seen these revisions knew the idle time that the exact use is of. */
+/** Whether a writer that had seen these revisions knew of the shorter idle time. */
 export function knewIdle(envelope: Envelope, seen: VersionVector): boolean {
-  return versionOf(seen, envelope.idleStamp.writer) >= (exactOf(envelope)?.rev ?? 0);
+  return versionOf(seen, envelope.idleStamp.writer) >= (exactUseOf(envelope)?.rev ?? 0);
 }
 
-function exactOf({ unknown, idleStamp, touchedAtMs }: Uses): Exact | undefined {
-  const value = unknown && unknown.size > 0 ? unknown.get(NAME)?.value : undefined;
-  if (typeof value !== "string") return undefined;
-  const [idleHlc = NaN, before = NaN, lastMs = NaN, rev = 0] = value.split("/").map(Number);
-  const isOfNow = idleHlc === idleStamp?.hlc && touchedAtMs <= before && Number.isFinite(lastMs);
-  return isOfNow ? { touchedAtMs: before, usedAtMs: lastMs, rev } : undefined;
+/** Counts a use at or before `atMs` by a node that did not know of the shorter idle time. */
+export function withVagueUse(envelope: Envelope, atMs: Millis): Envelope {
+  const lastMs = Math.min(touchQuantum(atMs, envelope.idleMs), envelope.touchedAtMs);
+  return lastMs > usedAtMs(envelope) ? (withLaterUse(envelope, lastMs) ?? envelope) : envelope;
 }
+
+/** The field to write with a new idle time, if `touchedAtMs` is too far ahead for it. */
+function firstExactUse(
+  before: Envelope,
+  { idleMs, idleStamp, touchedAtMs }: Envelope,
+  nowMs: Millis,
+  rev: number,
+): Fields | undefined {
+  const knownMs = hasExactUse(before.unknown) ? usedAtMs(before) : nowMs;
+  const lastMs = touchQuantum(Math.max(nowMs, knownMs), idleMs);
+  if (lastMs >= touchedAtMs) return undefined;
+  return formatUse({ idleHlc: idleStamp.hlc, touchedAtMs, usedAtMs: lastMs, rev });
+}
+
+/** Moves the exact use forward. Undefined if `touchedAtMs` has to move instead. */
+function withLaterUse(envelope: Envelope, lastMs: Millis): Envelope | undefined {
+  const use = exactUseOf(envelope);
+  if (!use || lastMs > envelope.touchedAtMs) return undefined;
+  const later = formatUse({ ...use, usedAtMs: lastMs });
+  return replaced(envelope, { unknown: joinFields(envelope.unknown, later) });
+}
+
+function formatUse(use: ExactUse): Fields {
+  const text = [use.idleHlc, use.touchedAtMs, use.usedAtMs, use.rev]
+    .map((part) => String(part).padStart(EXACT_USE_DIGITS, "0"))
+    .join("/");
+  return new Map([[EXACT_USE, maxField(text)]]);
+}
+
+/** The exact use, if the envelope has one that still applies. */
+function exactUseOf(envelope: Lifetimes): ExactUse | undefined {
+  const field = envelope.unknown === NO_FIELDS ? undefined : envelope.unknown?.get(EXACT_USE);
+  if (typeof field?.value !== "string") return undefined;
+  let use = parsedUses.get(field);
+  if (!use) {
+    const numbers = field.value.split("/").map(Number);
+    const [idleHlc = NaN, touchedAtMs = NaN, lastMs = NaN, rev = 0] = numbers;
+    use = { idleHlc, touchedAtMs, usedAtMs: lastMs, rev };
+    parsedUses.set(field, use);
+  }
+  const applies =
+    use.idleHlc === envelope.idleStamp?.hlc && envelope.touchedAtMs <= use.touchedAtMs;
+  return applies && Number.isFinite(use.usedAtMs) ? use : undefined;
+}
+
+// Reused ids
+//
+// PHP and Flask keep using an id after its session expired. The next session must show nothing of
+// the previous one, and the previous one must not come back.
+//
+//   id   ├─ one session ── idle ┄┄┄ expired, dropped      ├─ the next ────
+//
+// Two sessions that are live at once, begun on both sides of a network cut, are one session.
+// `deadMs` is the time by which expiry is certain on every clock within the margin.
 
 /**
- * Sessions that have the same name, one after the other: clients of other languages go on with a name
- * whose session has expired. Nothing of the one before may show in the next, nor may it come back.
- *
- *   name   ├─ one ──── idle ┄┄┄ dead, dropped      ├─ the next ────
- *
- * - Changes to a session that this node has dropped, or which began anew since, are sent to nobody.
- * - A change that came to a dead copy, or is older than the copy's session, may be of another one: a
- *   whole copy is fetched, and its times tell.
- * - Of two copies the one that had ended when the other began gives way to it.
- *
- * Two that live at once, begun on both sides of a cut, are one session.
+ * Whether a delta belongs to this session, and not to an earlier or later one with the same id. If
+ * that is in doubt, the node fetches a whole copy, whose times decide.
  */
-
-/** Whether a change is of the session that is held, and of none before or after it. */
 export function isSurelyOf(
-  held: Envelope,
-  { commit }: DeltaItem,
-  { clockMarginMs, deadMs }: { readonly clockMarginMs: Millis; readonly deadMs: Millis },
+  own: Envelope,
+  commit: Commit | undefined,
+  clockMarginMs: Millis,
+  deadMs: Millis,
 ): boolean {
-  // The clocks of all commits are above that of the birth.
-  const isSince = !commit || hlcToMillis(commit.hlc) >= held.createdAtMs - clockMarginMs;
-  return isSince && lifetimeAt(held, deadMs) === "live";
+  const isSinceBirth = !commit || hlcToMillis(commit.hlc) >= own.createdAtMs - clockMarginMs;
+  return isSinceBirth && lifetimeAt(own, deadMs) === "live";
 }
 
-/** Of two copies, which one is of a session that is over; what had expired by `deadMs` is dead. */
+/** Which of two copies had ended before the other began, and so gives way to it. */
 export function outlived(
   own: Envelope,
   other: Envelope,
   deadMs: Millis,
 ): "own" | "other" | undefined {
+  // A wrong clock can date a session too late. Then both copies are still live, and they merge.
   const isOutlived = (former: Envelope, latter: Envelope): boolean =>
-    // Whose clock is wrong may say that his began later than it did: then both live, and are merged.
     expiresAtMs(former) <= latter.createdAtMs && lifetimeAt(former, deadMs) !== "live";
   if (isOutlived(own, other)) return "own";
   return isOutlived(other, own) ? "other" : undefined;
 }
 
-/**
- * Sessions that stand in for one that may live where nobody can be asked (P9).
- *
- *   here       ├─ life 0 ── expired ┄┄┄ ├─ stand-in ──────────┐
- *   elsewhere  ├─ life 0 ─────────── touched ── touched ──────┴─ one session
- *
- * Both have one document. As long as nobody is known to have used the session in between, the stand-in
- * shows only what was written since it began: what had expired stays out of sight. A copy that was
- * touched in between joins the lives, and then all of it shows.
- *
- * An envelope says when each life ended, as fields that join by their maximum, so that versions which
- * know nothing of this keep them. An envelope without such fields has one life.
- */
+// Stand-ins (P9)
+//
+// A stand-in takes the place of a session that may still be live on an unreachable node.
+//
+//   here       ├─ life 0 ── expired ┄┄┄ ├─ stand-in ──────────┐
+//   elsewhere  ├─ life 0 ─────────── touched ── touched ──────┴─ one session
+//
+// All lives share one document. The stand-in shows only what was written since it began, until a
+// copy arrives that was touched in between. Named fields that join by maximum say when each life
+// ends, so older versions pass them on. An envelope without them has one life.
 
-/** Names a life's field; the clock of its first commit follows, 0 for the session's own beginning. */
-const PREFIX = "life.";
-const FIRST = `${PREFIX}0`;
+/** When a life ends. The clock of its first commit completes the name, or 0 for the first life. */
+const LIFE_END = "life.";
+const FIRST_LIFE = `${LIFE_END}0`;
 
-/** Names the moment at which a life began: an earlier one that lasted until then is the same session. */
-const BEGINNING = "life-from.";
+/** When a life began. An earlier life that lasted until then is the same session. */
+const LIFE_START = "life-from.";
 
 /**
- * The field in which a shell may say when a session ends, 0 for never. Touches are rounded up, by days
- * where the idle time was long: they do not tell whether such a session was used lately.
+ * The field in which a shell can say when a session ends, 0 for never. Touches are rounded up by as
+ * much as days, so they cannot tell whether such a session was used recently.
  */
 export const EXACT_END = "x";
 
-/** Of fields whose join does not ask when they were written. */
-export const NO_STAMP: Stamp = { hlc: HLC_ZERO, writer: 0 as WriterId };
-
-type Fields = Envelope["unknown"];
-type Times = Pick<Envelope, "unknown" | "touchedAtMs" | "idleMs" | "idleStamp">;
-
-interface Life {
-  readonly since: Hlc;
-  readonly endsAtMs: Millis;
-}
-
-/** Whether the session has had more than one life. */
-function hasLives(fields: Fields | undefined): boolean {
-  return fields !== undefined && fields.size > 0 && fields.has(FIRST);
-}
-
-/** The clock from which on the session's entries show; undefined where all of them do. */
-export function shownSince({ unknown }: Pick<Envelope, "unknown">): Hlc | undefined {
-  if (!hasLives(unknown)) return undefined;
-  const [latest, ...earlier] = livesIn(unknown);
-  let since = latest?.since ?? HLC_ZERO;
-  // One that had ended before may lie between two that overlap.
-  for (const life of earlier) {
-    if (life.endsAtMs >= joinsFromMs(unknown, since)) since = life.since;
-  }
-  return since === HLC_ZERO ? undefined : since;
-}
-
-/** A stand-in that begins. */
+/** The start of a stand-in. */
 export interface Beginning {
   /** The clock of its first commit. */
   readonly since: Hlc;
-  /** The cluster's time; a clock of a commit may be far ahead of it. */
+  /** The cluster's time. The clock of a commit can be far ahead of it. */
   readonly nowMs: Millis;
   readonly idleMs: Millis;
 }
 
-/** The fields that begin a stand-in; `known` is the expired copy. */
-export function beginningOf({ since, nowMs, idleMs }: Beginning, known: Times | undefined): Fields {
-  const isFirst = !known || !hasLives(known.unknown);
-  const earlier = isFirst ? withFirstLife(NO_FIELDS, known ? idleEndMs(known) : 0) : NO_FIELDS;
-  // An envelope's end is rounded up: what ended for the shell may seem to last longer.
-  const fromMs = Math.max(nowMs, known ? idleEndMs(known) + 1 : 0);
-  return new Map([
-    ...earlier,
-    [PREFIX + since, endingAt(nowMs + idleMs)],
-    [BEGINNING + since, endingAt(fromMs)],
-  ]);
+/** The fields that begin a stand-in, over an expired copy or over nothing. */
+export function beginningOf(
+  { since, nowMs, idleMs }: Beginning,
+  expired: Envelope | undefined,
+): Fields {
+  const fields = new Map<string, UnknownField>();
+  const endedAtMs = expired ? idleEndMs(expired) : 0;
+  if (!expired || !hasLives(expired.unknown)) fields.set(FIRST_LIFE, maxField(endedAtMs));
+  // The envelope's end is rounded up, so it can still be ahead when the shell sees the session end.
+  const fromMs = Math.max(nowMs, expired ? endedAtMs + 1 : 0);
+  fields.set(LIFE_END + since, maxField(nowMs + idleMs));
+  return fields.set(LIFE_START + since, maxField(fromMs));
 }
 
-/** A writer that stands for a process in one life alone. */
+/** The clock from which entries are visible, or undefined if all of them are. */
+export function shownSince({ unknown }: Pick<Envelope, "unknown">): Hlc | undefined {
+  if (!hasLives(unknown)) return undefined;
+  const [latest, ...earlier] = livesIn(unknown);
+  let since = latest?.since ?? HLC_ZERO;
+  // No early exit: a life that ended too soon can lie between two that overlap.
+  for (const life of earlier) {
+    const start = unknown.get(LIFE_START + since)?.value;
+    const startMs = typeof start === "number" ? start : hlcToMillis(since);
+    if (life.endsAtMs >= startMs) since = life.since;
+  }
+  return since === HLC_ZERO ? undefined : since;
+}
+
+/** The writer id that a process uses in one life only. */
 export function writerIn(life: Hlc, own: WriterId): WriterId {
   const room = Number.MAX_SAFE_INTEGER - own;
   return (life <= room ? own + life : life - room) as WriterId;
 }
 
 /**
- * Under which writer an author counts in a life: a counter holds the sum of all that a writer has ever
- * added, and a stand-in counts from nothing.
- */
-export function counterWriterIn(
-  life: Hlc | undefined,
-  { author, own }: { author: WriterId; own: WriterId },
-): WriterId {
-  const isOfLife = life === undefined || author === writerIn(life, own);
-  return isOfLife ? author : writerIn(life, author);
-}
-
-/**
- * Under which writer a process commits to a session. One that collected the session and begins it anew
- * does not know what it had written before, while others may: its new commits would take the numbers of
- * the old ones, and be lost where those are known. So they count under another writer.
+ * The writer id under which a process commits. After dropping a session, the process no longer
+ * knows its earlier revisions. Under the same id it would reuse their numbers, and peers that still
+ * have them would ignore the new commits.
  */
 export function authorIn(
   { unknown, revisions }: Pick<Envelope, "unknown" | "revisions">,
@@ -591,7 +562,7 @@ export function authorIn(
   return authors.find((author) => versionOf(revisions, author) > 0) ?? own;
 }
 
-/** The process that commits under `author`; `isProcess` tells those that are known. */
+/** The inverse of `authorIn`, among the processes that `isProcess` recognizes. */
 export function processOf(
   { unknown }: Pick<Envelope, "unknown">,
   author: WriterId,
@@ -605,65 +576,63 @@ export function processOf(
   return processes.find(isProcess) ?? author;
 }
 
-/** Whether that may be what a process counts under, in some life that had begun by this clock. */
+/** The writer id for increments. A counter keeps a total per writer, and a stand-in starts at 0. */
+export function counterWriterIn(
+  life: Hlc | undefined,
+  { author, own }: { author: WriterId; own: WriterId },
+): WriterId {
+  const isOfLife = life === undefined || author === writerIn(life, own);
+  return isOfLife ? author : writerIn(life, author);
+}
+
+/** Whether the stamp's writer could count under this id, in a life that had begun by its clock. */
 export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): boolean {
   if (counter === writer) return true;
   const life = counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
   return life <= hlc;
 }
 
-/** How long the latest life lasts by now, of a session with several. */
-function latestLife(envelope: Times): Fields {
-  const [latest] = livesIn(envelope.unknown);
-  return new Map([[PREFIX + (latest?.since ?? 0), endingAt(idleEndMs(envelope))]]);
+function hasLives(fields: Fields): boolean {
+  return fields !== NO_FIELDS && fields.has(FIRST_LIFE);
 }
 
-/** What to tell with a touch of a session with several lives: which one it is of. */
-function toldLife({ unknown }: Pick<Envelope, "unknown">): Fields {
-  const [latest] = livesIn(unknown);
-  const names = [FIRST, PREFIX + (latest?.since ?? 0)];
-  return new Map(
-    names.flatMap((name) => {
-      const field = unknown.get(name);
-      return field ? [[name, field] as const] : [];
-    }),
-  );
-}
-
-/** The joined fields of two copies; where only one knows of several lives, the other is of the first. */
-function joinLives(a: Times, b: Times, joined: Fields): Fields {
-  if (hasLives(a.unknown) === hasLives(b.unknown)) return joined;
-  return withFirstLife(joined, idleEndMs(hasLives(a.unknown) ? b : a));
-}
-
-/** Until when an earlier life has to last for the one that began at `since` to go on with it. */
-function joinsFromMs(fields: Fields, since: Hlc): Millis {
-  const fromMs = fields.get(BEGINNING + since)?.value;
-  return typeof fromMs === "number" ? fromMs : hlcToMillis(since);
-}
-
-function withFirstLife(fields: Fields, endsAtMs: Millis): Fields {
-  const known = fields.get(FIRST);
-  if (known && (known.value as number) >= endsAtMs) return fields;
-  return new Map(fields).set(FIRST, endingAt(endsAtMs));
-}
-
-function livesIn(fields: Fields): Life[] {
-  const lives: Life[] = [];
+/** The lives of a session, latest first. */
+function livesIn(fields: Fields): { since: Hlc; endsAtMs: Millis }[] {
+  const lives = [];
   for (const [name, { value }] of fields) {
-    const since = name.startsWith(PREFIX) ? Number(name.slice(PREFIX.length)) : Number.NaN;
+    const since = name.startsWith(LIFE_END) ? Number(name.slice(LIFE_END.length)) : Number.NaN;
     if (!Number.isSafeInteger(since) || typeof value !== "number") continue;
     lives.push({ since: since as Hlc, endsAtMs: value });
   }
   return lives.sort((a, b) => b.since - a.since);
 }
 
-function idleEndMs(envelope: Times): Millis {
+function nameOfLatestLife(fields: Fields): string {
+  return LIFE_END + (livesIn(fields)[0]?.since ?? 0);
+}
+
+/** The fields that tell a peer which life a change belongs to. */
+function namesOfLife(fields: Fields): string[] {
+  return hasLives(fields) ? [FIRST_LIFE, nameOfLatestLife(fields)] : [];
+}
+
+/** Extends the latest life to the end of the session. */
+function withLatestLife(envelope: Envelope): Envelope {
+  if (!hasLives(envelope.unknown)) return envelope;
+  const end = maxField(idleEndMs(envelope));
+  return withNamed(envelope, new Map([[nameOfLatestLife(envelope.unknown), end]]));
+}
+
+/** If only one of two copies knows of several lives, the other one extends the first life. */
+function joinLives(a: Envelope, b: Envelope, joined: Fields): Fields {
+  if (hasLives(a.unknown) === hasLives(b.unknown)) return joined;
+  const endsAtMs = idleEndMs(hasLives(a.unknown) ? b : a);
+  if ((joined.get(FIRST_LIFE)?.value as number) >= endsAtMs) return joined;
+  return copyOf(joined).set(FIRST_LIFE, maxField(endsAtMs));
+}
+
+function idleEndMs(envelope: Envelope): Millis {
   const endMs = usedAtMs(envelope) + envelope.idleMs;
   const exactMs = envelope.unknown.get(EXACT_END)?.value;
   return typeof exactMs === "number" && exactMs > 0 ? Math.min(endMs, exactMs) : endMs;
-}
-
-function endingAt(endsAtMs: Millis): UnknownField {
-  return { join: "max", value: endsAtMs, stamp: NO_STAMP };
 }

@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sessionId, TableNode } from "./model/table.suite.js";
-import { packUpdate, unpackUpdate } from "./session.js";
+import { PackedDocument, RecordReader, RecordWriter } from "./records.js";
 
 /** Bytes as they stand in updates, and such as look like parts of entries. */
 const piece = fc.oneof(
@@ -27,12 +27,12 @@ const piece = fc.oneof(
     }),
 );
 
-test("unpacking gives back the very bytes, whatever they look like", () => {
+test("unpacking returns any input unchanged", () => {
   let smaller = 0;
   const property = fc.property(fc.array(piece, { maxLength: 40, size: "max" }), (pieces) => {
     const update = Uint8Array.from(pieces.flatMap((each) => [...each]));
-    const packed = packUpdate(update);
-    expect(unpackUpdate(packed)).toEqual(update);
+    const packed = PackedDocument.of(update);
+    expect(packed.unpack().base).toEqual(update);
     expect(packed.length).toBeLessThanOrEqual(update.length + 4);
     if (packed.length < update.length) smaller += 1;
   });
@@ -48,13 +48,42 @@ test("a session's update takes little more than half of its bytes", () => {
     value["csrf"] = "d2f1c0ffee00aa55";
   });
   const update = commit?.update ?? new Uint8Array();
-  expect(packUpdate(update).length).toBeLessThan(update.length * 0.55);
+  expect(PackedDocument.of(update).length).toBeLessThan(update.length * 0.55);
 });
 
-test("what has nothing to save is kept as it is", () => {
+test("keeps bytes without repetition as they are", () => {
   for (const length of [0, 1, 12, 13, 100, 10_000]) {
     const update = Uint8Array.from({ length }, (_, i) => (i * 7) & 0xff);
-    expect(unpackUpdate(packUpdate(update))).toEqual(update);
-    expect(packUpdate(update).length).toBeLessThanOrEqual(length + 4);
+    expect(PackedDocument.of(update).unpack().base).toEqual(update);
+    expect(PackedDocument.of(update).length).toBeLessThanOrEqual(length + 4);
   }
 });
+
+test("returns base and deltas, whether they were added before or after a record", () => {
+  const bytes = fc.uint8Array({ maxLength: 300, size: "max" });
+  const bases = fc.option(bytes, { nil: undefined });
+  const property = fc.property(
+    bases,
+    fc.array(bytes, { minLength: 1 }),
+    fc.nat(6),
+    (base, deltas, at) => {
+      let document = base ? PackedDocument.of(base) : new PackedDocument();
+      deltas.forEach((delta, i) => {
+        document.append(delta);
+        if (i === at) document = throughRecord(document);
+      });
+      expect(document.unpack()).toEqual({ base, deltas });
+      expect(throughRecord(document).unpack()).toEqual({ base, deltas });
+    },
+  );
+  fc.assert(property, { numRuns: 200 });
+});
+
+function throughRecord(document: PackedDocument): PackedDocument {
+  const out = new RecordWriter();
+  document.write(out);
+  const bytes = out.end();
+  const view = new DataView(bytes.buffer);
+  const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: bytes.length });
+  return PackedDocument.read(reader);
+}

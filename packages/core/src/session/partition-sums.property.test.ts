@@ -59,7 +59,7 @@ describe("the sums of a set", () => {
     expect(a.root().b).not.toBe(b.root().b);
   });
 
-  test("that came in another number differ everywhere they are not there", () => {
+  test("differ in every partition that a shorter list lacks", () => {
     const sums = new PartitionSums();
     expect(sums.partitions()).toHaveLength(PARTITION_COUNT);
     expect(sums.differing([])).toEqual(sums.partitions());

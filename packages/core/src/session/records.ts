@@ -1,6 +1,6 @@
 /**
- * Numbers and bytes written one after another into a record, and read again: small integers small,
- * every other number as it is.
+ * Compact memory for sessions at rest and tombstones. A million of them are a few large buffers,
+ * which give the garbage collector no work.
  */
 import { assert } from "../assert.js";
 import {
@@ -14,30 +14,31 @@ import {
 import type { Tombstone } from "../session-state.js";
 import { tombstoneForgottenAtMs } from "./envelope.js";
 
+// Writing and reading a record
+
 const CAPACITY_MIN = 512;
-/** Two bytes that no integer is written as: a float follows. */
+/** Up to this length a loop copies faster than `set`, which needs a view. */
+const SHORT_COPY_BYTES = 48;
+/** Announces a float. No integer is written as these two bytes. */
 const FLOAT_HEAD = [0x80, 0] as const;
 
-/** How many bytes an integer from 0 takes. */
-export function sizeOf(value: number): number {
-  let size = 1;
-  for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 128)) size += 1;
-  return size;
+function copy(from: Uint8Array, fromAt: number, to: Uint8Array, toAt: number, count: Bytes): void {
+  if (count > SHORT_COPY_BYTES) to.set(from.subarray(fromAt, fromAt + count), toAt);
+  else for (let i = 0; i < count; i++) to[toAt + i] = from[fromAt + i] as number;
 }
 
-/** Writes a record; the same one writes many, one after another. */
+/** Writes one record after another into the same buffer. */
 export class RecordWriter {
   #bytes = new Uint8Array(CAPACITY_MIN);
   #view = new DataView(this.#bytes.buffer);
   #at = 0;
 
-  /** Begins another record. */
   begin(): this {
     this.#at = 0;
     return this;
   }
 
-  /** What was written, good until the next record begins. */
+  /** The record, valid until the next one begins. */
   end(): Uint8Array<ArrayBuffer> {
     return this.#bytes.subarray(0, this.#at);
   }
@@ -65,13 +66,6 @@ export class RecordWriter {
     return this;
   }
 
-  /** An integer by its magnitude and its sign, as Yjs writes them: there is a zero of either sign. */
-  signed(magnitude: number, { isNegative }: { readonly isNegative: boolean }): this {
-    const rest = Math.floor(magnitude / 64);
-    this.byte((rest > 0 ? 0x80 : 0) | (isNegative ? 0x40 : 0) | (magnitude % 64));
-    return rest > 0 ? this.number(rest) : this;
-  }
-
   /** Any number; integers from 0 take a byte for each seven bits. */
   number(value: number): this {
     this.#reserve(10);
@@ -89,11 +83,17 @@ export class RecordWriter {
     return this;
   }
 
+  /** A number as its distance below `base`, which is shorter if the two are close. */
+  below(base: number, value: number): this {
+    const isExact = base - (base - value) === value;
+    return isExact ? this.number(base - value) : this.number(Number.NaN).float(value);
+  }
+
   /** Bytes, without their length. */
-  raw(bytes: Uint8Array): this {
-    this.#reserve(bytes.length);
-    this.#bytes.set(bytes, this.#at);
-    this.#at += bytes.length;
+  raw(bytes: Uint8Array, from = 0, count: Bytes = bytes.length): this {
+    this.#reserve(count);
+    copy(bytes, from, this.#bytes, this.#at, count);
+    this.#at += count;
     return this;
   }
 
@@ -149,39 +149,205 @@ export class RecordReader {
     return value;
   }
 
-  /** A reader of bytes that are a record of their own. */
-  static of(bytes: Uint8Array<ArrayBuffer>): RecordReader {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    return new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: bytes.length });
+  below(base: number): number {
+    const distance = this.number();
+    return Number.isNaN(distance) ? this.float() : base - distance;
   }
 
-  get isAtEnd(): boolean {
-    return this.#at >= this.#toExclusive;
+  byte(): number {
+    return this.#bytes[this.#at++] as number;
   }
 
-  /** The next `count` bytes themselves. */
-  view(count: number): Uint8Array<ArrayBuffer> {
-    const bytes = this.#bytes.subarray(this.#at, this.#at + count);
+  copyTo(target: Uint8Array, at: number, count: Bytes): void {
+    assert(this.#at + count <= this.#toExclusive, "a record ends early");
+    copy(this.#bytes, this.#at, target, at, count);
     this.#at += count;
-    assert(this.#at <= this.#toExclusive, "a record ends early");
-    return bytes;
-  }
-
-  /** A copy of the next `count` bytes. */
-  raw(count: number): Uint8Array<ArrayBuffer> {
-    return this.view(count).slice();
   }
 }
 
-/**
- * A map from session to a record of bytes that can also list one partition, so that an audit of one
- * does not walk all. Beside a record it takes its name and six bytes: a Map of a million objects takes
- * two hundred, and time to collect garbage.
- *
- * Each partition is a hash table of addresses, with linear probing; the names stand in the records.
- */
+// Packed documents
+//
+// More than half of a new session's update is repetition: each entry `[key, hlc, …]` shares most of
+// its key and clock with the one before. Packing leaves that out. Bytes that only look like an entry
+// are replaced and restored in the same way, so unpacking returns any input unchanged.
+//
+//   packed   = varint(2 × length + 1), { literals, entry }, literals   or   varint(2 × length), bytes
+//   literals = varint(count), bytes
+//   entry    = suffixLength × 4 + isSameClock × 2 + isTriple, [varint(suffixLength)],
+//              varint(prefixLength), suffix, [sharedClockBytes, rest of the clock]
 
-/** Addresses of one partition; 0 where there is none, else one more than the address. */
+/** Type tags in Yjs' encoding of plain values. */
+const ARRAY = 117;
+const TEXT = 119;
+const FLOAT = 123;
+
+const CLOCK_BYTES = 8;
+const KEY_BYTES_MAX = 127;
+/** From this length on, a suffix has its length in a varint of its own. */
+const LONG_SUFFIX = 63;
+/** Tag, arity, tag, key length, tag and clock. */
+const ENTRY_BYTES_MIN = 5 + CLOCK_BYTES;
+/** Room for the next few deltas. */
+const DELTA_ROOM_BYTES = 192;
+const NO_BYTES = new Uint8Array(0);
+
+const packWriter = new RecordWriter();
+
+/** The document of a cold session: a base in format 2, if any, and the deltas since, in format 1. */
+export class PackedDocument {
+  length: Bytes = 0;
+  deltaCount = 0;
+  #hasBase = false;
+  #bytes = NO_BYTES;
+
+  static of(base: Uint8Array): PackedDocument {
+    const document = new PackedDocument();
+    document.#bytes = packUpdate(base).slice();
+    document.#hasBase = true;
+    document.length = document.#bytes.length;
+    return document;
+  }
+
+  /** The length of `of(base)`, without allocating it. */
+  static lengthOf(base: Uint8Array): Bytes {
+    return packUpdate(base).length;
+  }
+
+  static read(reader: RecordReader): PackedDocument {
+    const length = reader.number();
+    const head = reader.number();
+    const document = new PackedDocument();
+    document.length = length;
+    document.deltaCount = head >>> 1;
+    document.#hasBase = head % 2 === 1;
+    document.#bytes = new Uint8Array(length + DELTA_ROOM_BYTES);
+    reader.copyTo(document.#bytes, 0, length);
+    return document;
+  }
+
+  write(out: RecordWriter): void {
+    out.number(this.length).number(2 * this.deltaCount + Number(this.#hasBase));
+    out.raw(this.#bytes, 0, this.length);
+  }
+
+  /** Appends a delta and returns its packed size. */
+  append(delta: Uint8Array): Bytes {
+    const packed = packUpdate(delta);
+    const length = this.length + packed.length;
+    if (length > this.#bytes.length) {
+      const bytes = new Uint8Array(length + DELTA_ROOM_BYTES + (this.length >>> 3));
+      bytes.set(this.#bytes);
+      this.#bytes = bytes;
+    }
+    this.#bytes.set(packed, this.length);
+    this.length = length;
+    this.deltaCount += 1;
+    return packed.length;
+  }
+
+  unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {
+    const bytes = this.#bytes;
+    const view = new DataView(bytes.buffer);
+    const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: this.length });
+    const base = this.#hasBase ? unpackUpdate(reader) : undefined;
+    const deltas: Uint8Array[] = [];
+    while (deltas.length < this.deltaCount) deltas.push(unpackUpdate(reader));
+    return { base, deltas };
+  }
+}
+
+/** The result is valid until the next call. */
+function packUpdate(update: Uint8Array): Uint8Array<ArrayBuffer> {
+  const { length } = update;
+  const out = packWriter.begin().number(2 * length + 1);
+  let literalsAt = 0;
+  let lastKeyAt = 0;
+  let lastKeyLength = 0;
+  for (let at = 0; at <= length - ENTRY_BYTES_MIN;) {
+    if (update[at] !== ARRAY || !isEntryAt(update, at)) {
+      at += 1;
+      continue;
+    }
+    const keyLength = update[at + 3] as number;
+    const keyAt = at + 4;
+    const clockAt = keyAt + keyLength + 1;
+    const prefix = sharedLength(update, lastKeyAt, keyAt, Math.min(lastKeyLength, keyLength));
+    const suffix = keyLength - prefix;
+    const lastClockAt = literalsAt - CLOCK_BYTES;
+    const shared = lastClockAt < 0 ? 0 : sharedLength(update, lastClockAt, clockAt, CLOCK_BYTES);
+    const flags = (shared === CLOCK_BYTES ? 2 : 0) + (update[at + 1] === 3 ? 1 : 0);
+    out.number(at - literalsAt).raw(update, literalsAt, at - literalsAt);
+    out.byte(Math.min(suffix, LONG_SUFFIX) * 4 + flags);
+    if (suffix >= LONG_SUFFIX) out.number(suffix);
+    out.number(prefix).raw(update, keyAt + prefix, suffix);
+    if (shared < CLOCK_BYTES) out.byte(shared).raw(update, clockAt + shared, CLOCK_BYTES - shared);
+    lastKeyAt = keyAt;
+    lastKeyLength = keyLength;
+    literalsAt = clockAt + CLOCK_BYTES;
+    at = literalsAt;
+  }
+  out.number(length - literalsAt).raw(update, literalsAt, length - literalsAt);
+  const packed = out.end();
+  if (packed.length < length) return packed;
+  out.begin().number(2 * length);
+  return out.raw(update).end();
+}
+
+/** Whether the array at `at` begins with a short text and a float. */
+function isEntryAt(bytes: Uint8Array, at: number): boolean {
+  const arity = bytes[at + 1];
+  const keyLength = bytes[at + 3] as number;
+  const clockAt = at + 5 + keyLength;
+  const hasKey =
+    (arity === 2 || arity === 3) && bytes[at + 2] === TEXT && keyLength <= KEY_BYTES_MAX;
+  return hasKey && clockAt + CLOCK_BYTES <= bytes.length && bytes[clockAt - 1] === FLOAT;
+}
+
+function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes): Bytes {
+  let length = 0;
+  while (length < lengthMax && bytes[a + length] === bytes[b + length]) length += 1;
+  return length;
+}
+
+function unpackUpdate(reader: RecordReader): Uint8Array {
+  const head = reader.number();
+  const out = new Uint8Array(Math.floor(head / 2));
+  let at = 0;
+  let lastKeyAt = 0;
+  let lastClockAt = 0;
+  for (;;) {
+    const literalCount = head % 2 === 0 ? out.length : reader.number();
+    reader.copyTo(out, at, literalCount);
+    at += literalCount;
+    if (at >= out.length) break;
+    const first = reader.byte();
+    const suffix = first >> 2 === LONG_SUFFIX ? reader.number() : first >> 2;
+    const prefix = reader.number();
+    out[at++] = ARRAY;
+    out[at++] = 2 + (first & 1);
+    out[at++] = TEXT;
+    out[at++] = prefix + suffix;
+    copy(out, lastKeyAt, out, at, prefix);
+    reader.copyTo(out, at + prefix, suffix);
+    lastKeyAt = at;
+    at += prefix + suffix;
+    out[at++] = FLOAT;
+    const shared = (first & 2) > 0 ? CLOCK_BYTES : reader.byte();
+    copy(out, lastClockAt, out, at, shared);
+    reader.copyTo(out, at + shared, CLOCK_BYTES - shared);
+    lastClockAt = at;
+    at += CLOCK_BYTES;
+  }
+  assert(at === out.length, "unpacked more than was packed", at - out.length);
+  return out;
+}
+
+// Records by session id
+//
+// Each partition is a hash table of addresses with linear probing, so an audit can list one without
+// walking the others. An entry costs its id and six bytes, where a Map of objects costs two hundred.
+
+/** A slot contains an address plus one, or 0 if it is empty. */
 interface Partition {
   slots: Uint32Array;
   count: number;
@@ -190,9 +356,9 @@ interface Partition {
 const LOAD_MAX = 0.8;
 const GROWTH = 1.25;
 const SLOTS_MIN = 8;
-/** A record that leaves no more than this of its room stays where it is. */
+/** A record is overwritten in place if that wastes no more than this. */
 const SPARE_BYTES_MAX = 256;
-/** What grew once grows again: this share of it is room for that. */
+/** A record that grew is likely to grow again, so it gets this share as extra room. */
 const ROOM_SHARE = 1 / 4;
 const TWO_32 = 2 ** 32;
 
@@ -218,7 +384,7 @@ export class RecordMap {
     return this.#slotOf(this.#partition(session), session) >= 0;
   }
 
-  /** A session's record, good until the map is next changed; maybe longer than was set. */
+  /** Valid until the map next changes. It can be longer than the record that was set. */
   get(session: SessionId): RecordView | undefined {
     const partition = this.#partition(session);
     const slot = this.#slotOf(partition, session);
@@ -261,7 +427,7 @@ export class RecordMap {
     this.#slab.free(address);
   }
 
-  /** Shows every record of one partition to `visit`, which must not change the map. */
+  /** Calls `visit` for each record of one partition. It must not change the map. */
   visit(partition: number, visit: (record: RecordView) => void): void {
     for (const slot of this.#partitions[partition]?.slots ?? NO_SLOTS) {
       if (slot > 0) visit(this.#recordAt(slot - 1));
@@ -344,7 +510,7 @@ export class RecordMap {
     }
   }
 
-  /** Empties a slot, and moves those behind it up that would not be found past the gap. */
+  /** Empties a slot, and moves up the entries that probing would no longer reach. */
   #closeGap({ slots }: Partition, from: number): void {
     let gap = from;
     for (let slot = after(slots, gap); slots[slot] !== 0; slot = after(slots, slot)) {
@@ -359,7 +525,7 @@ export class RecordMap {
   }
 }
 
-/** Whose a record is. */
+/** The id under which a record is stored. */
 export function sessionOf({ bytes, fromInclusive }: RecordView): SessionId {
   return nameIn(bytes, fromInclusive - SESSION_ID_LENGTH);
 }
@@ -391,7 +557,7 @@ function vacantSlot({ slots }: Partition, hash: number): number {
   return slot;
 }
 
-/** All characters count: ids may come from a peer that does not draw them at random. */
+/** Hashes all characters, because a peer's ids need not be random. */
 function hashOf(session: SessionId): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < SESSION_ID_LENGTH; i++) {
@@ -401,26 +567,16 @@ function hashOf(session: SessionId): number {
   return (hash ^ (hash >>> 13)) >>> 0;
 }
 
-/**
- * Memory for many small records in a few large pieces: a record costs four bytes and its rounding,
- * and nothing that the garbage collector must look at.
- *
- * A record stays where it is until it is freed, or until its segment is cleared out because too much
- * of the whole is dead; `moved` hears where it went. So an address or a view is good until the next
- * call of `allocate` or `free`.
- *
- *   segment = { size, bytes … }      size: of the record with this word, and whether it is dead
- *
- * Invariants:
- * 1. The dead bytes of full segments never exceed `DEAD_SHARE_MAX` of all for longer than a call,
- *    but for `SEGMENT_BYTES`.
- * 2. One call clears out one segment at most.
- */
+// The slab
+//
+// Records lie one after another in segments, each behind a word with its size and a "dead" bit. When
+// too much memory is dead, `free` compacts one segment. So an address or a view is valid only until
+// the next `allocate` or `free`.
 
-/** Where a record lies: its segment and its place there, in one number below 2^32. */
-export type Address = number;
+/** A segment and an offset in it, as one number below 2^32. */
+type Address = number;
 
-/** A record's bytes; good until the slab is next changed. */
+/** A record's bytes, valid until the slab next changes. */
 export interface RecordView {
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly view: DataView;
@@ -443,21 +599,20 @@ const SHARED_BYTES_MAX = SEGMENT_BYTES / 8;
 const SPARE_MAX = 4;
 const SIZE_BYTES = 4;
 const DEAD = 1;
-/** Of this share of all bytes that are dead, memory is cleared out: it moves five live for one dead. */
+/** Compaction starts at this share of dead bytes, so it moves five live bytes per dead one. */
 const DEAD_SHARE_MAX = 1 / 6;
 
-/** The memory. */
 class Slab {
   readonly #moved: (from: Address, to: Address) => void;
   readonly #segments: (Segment | undefined)[] = [];
   readonly #vacant: number[] = [];
-  /** Memory of segments that were released: new memory must be cleared by the system first. */
+  /** Released segments, kept because the system has to zero new memory first. */
   readonly #spare: Segment[] = [];
   #open = -1;
   #totalBytes: Bytes = 0;
   #deadBytes: Bytes = 0;
 
-  /** `moved` hears, within `free`, of every record that lies elsewhere now. */
+  /** `moved` is called during `free` for each record that compaction moves. */
   constructor(moved: (from: Address, to: Address) => void) {
     this.#moved = moved;
   }
@@ -467,7 +622,7 @@ class Slab {
     return this.#totalBytes;
   }
 
-  /** Takes memory for a record; its bytes are whatever they are. */
+  /** The memory is not cleared. */
   allocate(bytes: Bytes): Address {
     const size = roundUp(SIZE_BYTES + bytes);
     const isShared = size <= SHARED_BYTES_MAX;
@@ -479,7 +634,6 @@ class Slab {
     return index * UNITS_PER_SEGMENT + at / UNIT_BYTES;
   }
 
-  /** Gives a record's memory back. */
   free(address: Address): void {
     const index = segmentOf(address);
     const segment = this.#segmentAt(index);
@@ -490,7 +644,7 @@ class Slab {
     segment.deadBytes += size;
     this.#deadBytes += size;
     if (segment.deadBytes === segment.usedBytes && index !== this.#open) this.#release(index);
-    else if (this.#deadBytes > SEGMENT_BYTES + this.#totalBytes * DEAD_SHARE_MAX) this.#clearOut();
+    else if (this.#deadBytes > SEGMENT_BYTES + this.#totalBytes * DEAD_SHARE_MAX) this.#compact();
   }
 
   /** How many bytes fit where a record lies. */
@@ -546,8 +700,8 @@ class Slab {
     if (isSpare) this.#spare.push(segment);
   }
 
-  /** Moves what lives in the segment where least does. */
-  #clearOut(): void {
+  /** Moves the live records out of the segment with the most dead bytes. */
+  #compact(): void {
     let index = -1;
     let most = 0;
     this.#segments.forEach((segment, i) => {
@@ -583,15 +737,9 @@ function roundUp(bytes: Bytes): Bytes {
   return Math.ceil(bytes / UNIT_BYTES) * UNIT_BYTES;
 }
 
-/**
- * The sessions that were destroyed: what makes a logout final (P3, M9).
- *
- * A tombstone outlives its session's absolute lifetime by twice the clock margin; after that any
- * copy that comes back is dead by its own envelope, so none is kept for ever. It is kept as a record of
- * bytes: there may be millions.
- */
+// Tombstones
 
-/** The set of tombstones, a map from session to proof. */
+/** The destroyed sessions, which make a logout final (P3, M9). There can be millions. */
 export class Tombstones {
   readonly #records = new RecordMap();
   readonly #writer = new RecordWriter();
@@ -600,17 +748,16 @@ export class Tombstones {
     return this.#records.count;
   }
 
-  /** How many one partition has. */
   countOf(partition: number): number {
     return this.#records.countOf(partition);
   }
 
   get(session: SessionId): Tombstone | undefined {
     const record = this.#records.get(session);
-    return record && read(record);
+    return record && readTombstone(record);
   }
 
-  /** Adds or joins; says whether anything changed. */
+  /** Adds or joins a tombstone. Returns whether anything changed. */
   add(session: SessionId, tombstone: Tombstone): boolean {
     const known = this.get(session);
     const joined: Tombstone = known
@@ -628,19 +775,22 @@ export class Tombstones {
     return isNews;
   }
 
-  /** Those of one partition that may be forgotten at `nowMs`. */
+  /** The tombstones of one partition that can go at `nowMs`. */
   forgettable(partition: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
     const forgettable: SessionId[] = [];
     this.#records.visit(partition, (record) => {
-      const forgottenAtMs = tombstoneForgottenAtMs(read(record).absoluteExpiresAtMs, clockMarginMs);
+      const forgottenAtMs = tombstoneForgottenAtMs(
+        readTombstone(record).absoluteExpiresAtMs,
+        clockMarginMs,
+      );
       if (forgottenAtMs <= nowMs) forgettable.push(sessionOf(record));
     });
     return forgettable;
   }
 
-  /** Shows the tombstones of one partition to `visit`, which must not change them. */
+  /** Calls `visit` for each tombstone of one partition. It must not change them. */
   visit(partition: number, visit: (session: SessionId, tombstone: Tombstone) => void): void {
-    this.#records.visit(partition, (record) => visit(sessionOf(record), read(record)));
+    this.#records.visit(partition, (record) => visit(sessionOf(record), readTombstone(record)));
   }
 
   remove(session: SessionId): void {
@@ -648,7 +798,7 @@ export class Tombstones {
   }
 }
 
-function read(record: RecordView): Tombstone {
+function readTombstone(record: RecordView): Tombstone {
   const reader = new RecordReader(record);
   return { absoluteExpiresAtMs: reader.float(), regeneratedAtMs: reader.number() };
 }

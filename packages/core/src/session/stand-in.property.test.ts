@@ -42,13 +42,13 @@ const touched = (envelope: Envelope, ...atMs: number[]): Envelope =>
 
 const hlcAt = (ms: number): Hlc => stampAt(ms).hlc;
 
-test("it hides what was written before it began", () => {
+test("a stand-in hides what was written before it began", () => {
   expect(shownSince(ORIGINAL)).toBeUndefined();
   expect(shownSince(standIn(5_000, ORIGINAL))).toBe(hlcAt(5_000));
   expect(shownSince(standIn(5_000, undefined))).toBe(hlcAt(5_000));
 });
 
-test("a copy that was used meanwhile joins the lives, whichever hears of the other", () => {
+test("a copy that was used in between joins the lives, in either direction", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500);
   const other = standIn(5_000, ORIGINAL);
   expect(shownSince(joinEnvelopes(other, used))).toBeUndefined();
@@ -57,19 +57,19 @@ test("a copy that was used meanwhile joins the lives, whichever hears of the oth
   expect(shownSince(withFields(other, touch))).toBeUndefined();
 });
 
-test("one that was not used leaves it apart", () => {
+test("an unused copy leaves the lives apart", () => {
   const idle = touched(ORIGINAL, 900);
   expect(shownSince(joinEnvelopes(standIn(5_000, ORIGINAL), idle))).toBe(hlcAt(5_000));
 });
 
-test("two that overlap are one session, and a later one hides both", () => {
+test("two overlapping stand-ins are one session, and a later one hides both", () => {
   const [first, second] = [standIn(5_000, ORIGINAL), standIn(5_500, ORIGINAL)];
   const both = joinEnvelopes(first, second);
   expect(shownSince(both)).toBe(hlcAt(5_000));
   expect(shownSince(standIn(9_000, both))).toBe(hlcAt(9_000));
 });
 
-test("one that begins before a rounded end hides what was before, unless that was used meanwhile", () => {
+test("a stand-in that begins before a rounded end hides the earlier life unless it was used", () => {
   const used = touched(ORIGINAL, 140);
   const other = standIn(1_145, used);
   expect(shownSince(other)).toBe(hlcAt(1_145));
@@ -84,7 +84,7 @@ test("a life that went on all the time shows, though a shorter one had ended mea
   expect(shownSince(joinEnvelopes(used, second))).toBeUndefined();
 });
 
-test("one whose clock runs ahead does not hide what was used when it began", () => {
+test("a stand-in with a fast clock does not hide a life that was still in use", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500);
   const since = hlcAt(60_000);
   const beginning = { since, nowMs: START_MS + 5_000, idleMs: IDLE_MS };
@@ -96,7 +96,7 @@ test("one whose clock runs ahead does not hide what was used when it began", () 
   expect(shownSince(joinEnvelopes(envelope, used))).toBeUndefined();
 });
 
-test("where a shell says when a session ends, that tells whether it was used, not a touch far ahead", () => {
+test("a shell's exact end overrides a touch that was rounded far ahead", () => {
   const endingAt = (copy: Envelope, atMs: number, endMs: number): Envelope => {
     const fields = new Map([[EXACT_END, { join: "last", value: START_MS + endMs } as const]]);
     const change = { idleMs: undefined, fields, nowMs: START_MS + atMs, stamp: stampAt(atMs) };
@@ -132,7 +132,7 @@ test("copies join to the same in any order", () => {
   fc.assert(property, { numRuns: 2_000 });
 });
 
-test("who is told of every change has the same envelope", () => {
+test("a peer that receives every delta has the same envelope", () => {
   const change = fc.record({
     // No two commits of a writer have one clock.
     afterMs: fc.integer({ min: 1, max: 400 }),
@@ -166,7 +166,7 @@ test("who is told of every change has the same envelope", () => {
   fc.assert(property, { numRuns: 1_000 });
 });
 
-test("a process commits to a life that it began from nothing under a writer that leads back to it", () => {
+test("the writer id of a blank stand-in leads back to its process", () => {
   const writer = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER - 1 }) as fc.Arbitrary<WriterId>;
   const property = fc.property(writer, writer, fc.nat(8_000), (process, other, beganMs) => {
     fc.pre(process !== other);

@@ -45,7 +45,7 @@ class Run {
   take(step: Step): void {
     const node = this.nodes[step.who] as TableNode;
     const session = SESSIONS[step.which % SESSIONS.length] ?? sessionId(0);
-    const held = node.table.get(session);
+    const stored = node.table.get(session);
     const say = (item: Item | undefined): void => {
       if (item) this.news.push({ from: node, item });
     };
@@ -55,9 +55,9 @@ class Run {
     else if (step.do === "deliver") this.#deliver(node, step.which);
     else if (step.do === "destroy") say(node.destroy(session));
     else if (step.do === "regenerate") say(node.destroy(session, node.nowMs));
-    else if (step.do === "touch") say(held && node.table.touch(held, node.nowMs));
+    else if (step.do === "touch") say(stored && node.table.touch(stored, node.nowMs));
     else if (step.do === "read") {
-      if (held) node.table.use(held);
+      if (stored) node.table.use(stored);
     } else if (!node.table.tombstone(session)) {
       const idle = step.do === "idle" ? { idleMs: 30_000 + step.which } : {};
       say(
@@ -85,43 +85,45 @@ class Run {
 
 function checkInvariants(node: TableNode): void {
   const fresh = node.freshSums();
-  expect(node.sums.differing(fresh.toArray()), "2: sums kept are sums made afresh").toEqual([]);
+  expect(node.sums.differing(fresh.toArray()), "running sums").toEqual([]);
   expect(node.sums.count).toBe(fresh.count);
   let bytes = 0;
-  for (const held of node.table.sessions()) {
-    expect(node.table.tombstone(held.id), "1: held or destroyed, never both").toBeUndefined();
-    expect(node.table.elementOf(held.id)?.digest).toEqual(held.digest);
-    const { id, stateVector, envelope } = held;
-    expect(held.digest).toEqual(node.digester.ofSession(id, stateVector, envelope));
-    expect(held.envelope.revisions, "a session that nobody committed to").not.toEqual([]);
-    expect(held.countedBytes, "counted anew").toBe(RECORD_BYTES + held.storedBytes);
-    bytes += held.countedBytes;
+  for (const stored of node.table.sessions()) {
+    expect(node.table.tombstone(stored.id), "a tombstone beside a session").toBeUndefined();
+    expect(node.table.elementOf(stored.id)?.digest).toEqual(stored.digest);
+    const { id, stateVector, envelope } = stored;
+    expect(stored.digest).toEqual(node.digester.ofSession(id, stateVector, envelope));
+    expect(stored.envelope.revisions, "a session without commits").not.toEqual([]);
+    expect(stored.countedBytes, "counted anew").toBe(stored.takenBytes);
+    bytes += stored.countedBytes;
   }
   const { hot, cold, tombstones } = node.table.counts;
   expect(node.table.counts.bytes).toBe(bytes);
   expect(hot + cold + tombstones).toBe(fresh.count);
-  expect(hot).toBe([...node.table.sessions()].filter((held) => held.isHot).length);
+  expect(hot).toBe([...node.table.sessions()].filter((stored) => stored.isHot).length);
   expect(hot).toBeLessThanOrEqual(LIMITS.hotSessionsMax);
 }
 
 /** What a session counts for is near what it takes, hot or cold. */
 function checkBytes(node: TableNode): void {
-  for (const held of node.table.sessions()) {
-    const counted = held.countedBytes - RECORD_BYTES;
-    const item = node.table.toItem(held.id);
+  for (const stored of node.table.sessions()) {
+    const counted = stored.countedBytes - RECORD_BYTES;
+    const item = node.table.toItem(stored.id);
     const bytes = item?.kind === "state" ? item.update.length : 0;
     expect(counted).toBeGreaterThanOrEqual(bytes - 200);
     expect(counted).toBeLessThanOrEqual(Math.max(2 * bytes, bytes + 1_100));
   }
 }
 
-test("invariants 1 and 2 hold after every step, and in the end all nodes are equal", () => {
+test("the invariants hold throughout, and all nodes end up equal", () => {
+  const runs = fc.array(step, { maxLength: 60, size: "max" });
   const seen = new Map<string, number>();
-  const property = fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
+  const property = fc.property(runs, fc.constantFrom(1, 7, 60), (steps, checkEvery) => {
     const run = new Run();
-    for (const each of steps) {
+    for (const [i, each] of steps.entries()) {
       run.take(each);
-      for (const node of run.nodes) checkInvariants(node);
+      // A check flushes the table, so most runs let changes pile up in between.
+      if (i % checkEvery === 0) for (const node of run.nodes) checkInvariants(node);
     }
     // Around twice: the last to hear something must be heard by all.
     const { nodes } = run;
@@ -137,13 +139,13 @@ test("invariants 1 and 2 hold after every step, and in the end all nodes are equ
       seen.set(verdict, (seen.get(verdict) ?? 0) + count);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  fc.assert(property, { numRuns: 90 });
   for (const verdict of ["applied", "known", "gap"]) {
     expect(seen.get(verdict), `deliveries that were ${verdict}`).toBeGreaterThan(5);
   }
 });
 
-test("M9: whatever is said of a destroyed session, before or after, it stays destroyed", () => {
+test("M9: a destroyed session stays destroyed in any order of delivery", () => {
   const property = fc.property(
     fc.array(step, { minLength: 1, maxLength: 40, size: "max" }),
     fc.nat(),
@@ -167,5 +169,5 @@ test("M9: whatever is said of a destroyed session, before or after, it stays des
       }
     },
   );
-  fc.assert(property, { numRuns: 30 });
+  fc.assert(property, { numRuns: 90 });
 });

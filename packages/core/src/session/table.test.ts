@@ -1,4 +1,4 @@
-/** The table of sessions: what counts, what is refused at the brim, and what is dropped when. */
+/** The table of sessions: byte counts, limits, merging and expiry. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { DeltaItem } from "../session-state.js";
@@ -15,7 +15,7 @@ function nodeWith(change: (value: Record<string, unknown>) => void): TableNode {
 }
 
 describe("bytes", () => {
-  test("P14: what a request wrote counts at once, though the session is still a live document", () => {
+  test("P14: a write to a hot session counts at once", () => {
     const node = nodeWith((value) => (value["text"] = "x".repeat(100_000)));
     expect(node.table.counts).toMatchObject({ hot: 1, cold: 0 });
     expect(node.table.counts.bytes).toBeGreaterThan(100_000);
@@ -31,14 +31,14 @@ describe("bytes", () => {
     expect(node.table.counts.bytes).toBeLessThan(5_000);
   });
 
-  test("what a peer pushes counts before it is folded", () => {
+  test("a peer's delta counts before it is folded", () => {
     const [author, node] = [new TableNode(22), new TableNode(33)];
     node.integrate(author.write(S, (value) => (value["text"] = "x".repeat(10_000))));
     expect(node.table.counts).toMatchObject({ hot: 0, cold: 1 });
     expect(node.table.counts.bytes).toBeGreaterThan(10_000);
   });
 
-  test("a session that a peer writes to again and again is live here too, within the limit", () => {
+  test("a session that a peer keeps writing turns hot, within the limit", () => {
     const [author, node] = [new TableNode(22), new TableNode(33, { hotSessionsMax: 2 })];
     for (let i = 0; i < 100; i++) {
       const session = sessionId(i % 4);
@@ -48,20 +48,20 @@ describe("bytes", () => {
     expect(node.table.counts.bytes).toBeLessThan(4 * 2_500);
   });
 
-  test("a session that is live from a peer's first write on is on record like any other", () => {
+  test("a session that turns hot with its first delta is listed", () => {
     const [author, node] = [new TableNode(22), new TableNode(33, { coldDeltasMax: 0 })];
     node.integrate(author.write(S, (value) => (value["n"] = 1)));
     expect(node.table.counts).toMatchObject({ hot: 1, cold: 0 });
     expect([...node.table.ids()]).toEqual([S]);
   });
 
-  test("what is written over again and again does not add up", () => {
+  test("overwritten values stop counting", () => {
     const node = nodeWith(() => {});
     for (let i = 0; i < 2_000; i++) node.write(S, (value) => (value["at"] = i));
     expect(node.table.counts.bytes).toBeLessThan(120 + 2_500);
   });
 
-  test("live documents keep to hotBytesMax, but for the one in use", () => {
+  test("evicts hot sessions at hotBytesMax, except the one in use", () => {
     const node = new TableNode(11, { hotBytesMax: 30_000 });
     const fill = (count: number): void => {
       for (let i = 0; i < 20; i++) {
@@ -79,14 +79,14 @@ describe("bytes", () => {
     expect(Object.keys(node.read(sessionId(3)) as object)).toHaveLength(50);
   });
 
-  test("they are about the same hot and cold, and nothing when nothing is held", () => {
+  test("counts about the same hot and cold, and 0 for an empty table", () => {
     const node = new TableNode(11, { hotSessionsMax: 3 });
     for (let i = 0; i < 10; i++)
       node.write(sessionId(i), (value) => (value["n"] = "x".repeat(1_000)));
     expect(node.table.counts).toMatchObject({ hot: 3, cold: 7 });
     expect(node.table.counts.bytes).toBeGreaterThan(11_000);
     expect(node.table.counts.bytes).toBeLessThan(13_000);
-    for (const held of node.table.sessions()) node.table.use(held);
+    for (const stored of node.table.sessions()) node.table.use(stored);
     expect(node.table.counts.bytes).toBeGreaterThan(11_000);
     for (let i = 0; i < 10; i++) node.destroy(sessionId(i));
     expect(node.table.counts).toMatchObject({
@@ -100,7 +100,7 @@ describe("bytes", () => {
 });
 
 describe("limits", () => {
-  test("P14: at the brim merging goes on, whatever the limit", () => {
+  test("P14: merging continues at every limit", () => {
     const limits = { sessionsMax: 1, sessionsBytesMax: 1, tombstonesMax: 1, hotSessionsMax: 1 };
     const [node, other] = [new TableNode(11, limits), new TableNode(22)];
     node.write(S, (value) => (value["n"] = 1));
@@ -136,15 +136,15 @@ describe("merging", () => {
     expect(node.read(S)).toEqual({ n: 1 });
   });
 
-  test("a change to a session that is not held is a gap, unless it begins one", () => {
+  test("a delta for an unknown session is a gap, unless it creates the session", () => {
     const author = new TableNode(22);
     const birth = author.write(S, (value) => (value["n"] = 1));
     const second = author.write(S, (value) => (value["m"] = 2));
     const node = new TableNode(33);
     expect(node.integrate(second)).toBe("gap");
     author.nowMs += DAY / 2;
-    const held = author.table.get(S);
-    expect(node.integrate((held && author.table.touch(held, author.nowMs)) as DeltaItem)).toBe(
+    const stored = author.table.get(S);
+    expect(node.integrate((stored && author.table.touch(stored, author.nowMs)) as DeltaItem)).toBe(
       "gap",
     );
     expect(node.table.get(S)).toBeUndefined();
@@ -154,7 +154,7 @@ describe("merging", () => {
     expect(node.read(S)).toEqual({ n: 1, m: 2 });
   });
 
-  test("a change whose author saw what is missing here is a gap, or half of a thing would show", () => {
+  test("a delta is a gap if its author saw a revision that is missing here", () => {
     const [first, second, node] = [new TableNode(22), new TableNode(33), new TableNode(44)];
     const birth = first.write(S, (value) => (value["cart"] = { items: [1] }));
     const push = first.write(S, (value) => (value["cart"] as { items: number[] }).items.push(2));
@@ -183,8 +183,8 @@ describe("merging", () => {
           const verdicts = [hot, cold].map((node) => node.integrate(news));
           expect(verdicts[0]).toBe(verdicts[1]);
           if (key === 0) other.syncFrom(author);
-          const held = hot.table.get(S);
-          if (held) hot.table.use(held);
+          const stored = hot.table.get(S);
+          if (stored) hot.table.use(stored);
           const used = cold.table.get(sessionId(2));
           if (used) cold.table.use(used);
           expect(cold.table.get(S)?.isHot).toBe(false);
@@ -209,7 +209,7 @@ describe("collecting", () => {
     return node;
   }
 
-  test("P4: what is idle-expired stays until no member could revive it", () => {
+  test("P4: an idle-expired session stays until no member can revive it", () => {
     const node = aged(DAY);
     node.table.collect(node.nowMs, nowhere);
     expect(node.table.get(S)).toBeDefined();
@@ -230,10 +230,10 @@ describe("collecting", () => {
     expect(node.table.get(S)).toBeUndefined();
   });
 
-  test("P4: none outlives its absolute lifetime by more than the margin, touched or not", () => {
+  test("P4: drops a session one margin after its absolute lifetime, even if touched", () => {
     const node = aged(10 * DAY);
-    const held = node.table.get(S);
-    if (held) node.table.touch(held, node.nowMs);
+    const stored = node.table.get(S);
+    if (stored) node.table.touch(stored, node.nowMs);
     node.table.collect(node.nowMs + limits.clockMarginMs - 1, nowhere);
     expect(node.table.get(S)).toBeDefined();
     node.table.collect(node.nowMs + limits.clockMarginMs, nowhere);
@@ -259,7 +259,7 @@ describe("collecting", () => {
     expect(node.table.get(S)).toBeUndefined();
   });
 
-  test("P3: a tombstone outlives every copy, though its maker knew of none", () => {
+  test("P3: a tombstone outlives copies that its author did not know", () => {
     const node = new TableNode(11, { ...limits, absoluteMs: DAY });
     const other = new TableNode(22, limits);
     other.write(S, (value) => (value["n"] = 1));

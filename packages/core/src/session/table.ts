@@ -1,41 +1,23 @@
 /**
- * What the table of sessions is asked for and answers with, and what it needs.
+ * All sessions and tombstones of a node.
+ *
+ *   record ──get──▶ cold object ──use──▶ hot object (document open)
+ *      ▲───flush────────┘ ▲─────evict───────┘
+ *
+ * A change only marks its session dirty. Flushing it later computes the digest, updates the
+ * partition sums and, for a cold session, writes the record. So many writes share one flush.
+ *
+ * Invariants:
+ * 1. An id has a session or a tombstone, never both (M9).
+ * 2. Every session has a record, by which it is listed. If it also has an object, the object counts.
+ * 3. The sums include the current digest of everything that is not dirty. Reading them flushes.
+ * 4. Limits refuse local growth. Merging is never refused (P14).
  */
+import { assert } from "../assert.js";
 import type { Limits } from "../config.js";
 import type { EventBody } from "../events.js";
-import { type Bytes, type Millis, type SessionId, type WriterId, PARTITION_COUNT } from "../ids.js";
-import { type Merge, type Operation, SessionDocument } from "./document.js";
-import {
-  type EnvelopeChange,
-  envelopeOfBirth,
-  fieldsOfTouch,
-  joinEnvelopes,
-  withChange,
-  withRevision,
-  withTouch,
-  withVagueUse,
-  hasExactUse,
-  knewIdle,
-  isSurelyOf,
-  EMPTY_VECTOR,
-  versionOf,
-  type Lifetimes,
-  lifetimeAt,
-  usedAtMs,
-} from "./envelope.js";
-import { type Digest, SessionDigester, PartitionSums, type AuditElement } from "./digests.js";
-import {
-  type ApplyVerdict,
-  Session,
-  canRecord,
-  changedAtIn,
-  digestIn,
-  lifetimesIn,
-  NOT_RECORDED,
-  readHeld,
-  writeHeld,
-} from "./session.js";
-import { compareStamps, type Hlc, hlcToMillis } from "../hlc.js";
+import { compareStamps, hlcToMillis, type Hlc } from "../hlc.js";
+import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../ids.js";
 import type {
   DeltaItem,
   Envelope,
@@ -44,773 +26,600 @@ import type {
   Tombstone,
   TombstoneItem,
 } from "../session-state.js";
-import { Tombstones, RecordWriter, RecordMap, sessionOf, type RecordView } from "./records.js";
-import { assert } from "../assert.js";
+import {
+  type AuditElement,
+  type Digest,
+  hexOf,
+  PartitionSums,
+  SessionDigester,
+} from "./digests.js";
+import { SessionDocument } from "./document.js";
+import {
+  EMPTY_VECTOR,
+  envelopeOfBirth,
+  hasExactUse,
+  isSurelyOf,
+  joinEnvelopes,
+  knewIdle,
+  type Lifetimes,
+  lifetimeAt,
+  replaced,
+  usedAtMs,
+  versionOf,
+  withFields,
+  withVagueUse,
+} from "./envelope.js";
+import { RecordMap, sessionOf, Tombstones } from "./records.js";
+import {
+  type Applied,
+  changedAtIn,
+  digestIn,
+  lifetimesIn,
+  type LocalChange,
+  OUTCOMES,
+  PLACEHOLDER,
+  Session,
+} from "./session.js";
 
-/** What the table needs of its replica. */
-export interface TablePort {
+/** Bounds the work when the sums are read. Beyond it, changes are flushed at once. */
+export const DIRTY_SESSIONS_MAX = 16_384;
+/** Each of these slices takes a few milliseconds. */
+const FLUSHES_PER_TICK = 1_024;
+const EXPIRY_CHECKS_PER_CALL = 20_000;
+
+/** What the table uses of the replica's context. */
+export interface TableContext {
   readonly limits: Limits;
   elapsedMs(): Millis;
   emit(event: EventBody): void;
 }
 
-/** A local change, stamped. */
-export interface LocalChange extends EnvelopeChange {
-  readonly operations: readonly Operation[];
-  /** Under which writer it counts, if not its own. */
-  readonly counterWriter?: WriterId;
-}
-
-/** What became of an item of a peer. */
-export interface Merged {
-  readonly verdict: ApplyVerdict;
-  readonly merges: readonly Merge[];
-  /** Of the session as it is now; where nothing was applied, perhaps none. */
+/** The outcome of a peer's item. */
+export interface Merged extends Applied {
+  /** The session's digest, if the item was applied. */
   readonly digest?: Digest;
 }
 
-/** How much is held, and in which form. */
+/** How much the table contains. */
 export interface TableCounts {
   readonly hot: number;
-  /** About the memory that the hot ones take. */
+  /** The estimated memory of the hot sessions. */
   readonly hotBytes: Bytes;
   readonly cold: number;
   readonly tombstones: number;
-  /** Bytes of all sessions, as they take when they are cold. */
+  /** The memory that all sessions would take when cold. */
   readonly bytes: Bytes;
 }
 
-/**
- * The sessions held here: found, committed to, merged, destroyed, evicted and collected.
- *
- * Memory holds every session; the least recently used are bytes. Invariants:
- * 1. A session is held or has a tombstone, never both (M9).
- * 2. Every change is told to `digestChanged`, so that sums kept elsewhere equal sums made afresh.
- * 3. Limits refuse local growth; merging is never refused (P14).
- */
+/** What decides whether an expired session can be dropped. */
+export interface SessionSummary extends Lifetimes {
+  readonly session: SessionId;
+  readonly changedAtMs: Millis;
+}
+
+/** One session or tombstone in an inspection. */
+export interface InspectedCopy {
+  /** Equal for equal copies. */
+  readonly digest: string;
+  /** The size of its document on the wire, or 0 for a tombstone. */
+  readonly bytes: Bytes;
+}
+
+/** The result of an inspection. */
+export interface Inspection {
+  readonly copies: ReadonlyMap<SessionId, InspectedCopy>;
+  /** One line for each running total that differs from its recomputed value. */
+  readonly faults: readonly string[];
+}
 
 /** The table of sessions. */
 export class SessionTable {
-  readonly #port: TablePort;
-  readonly #held: HeldSessions;
-  readonly #tombstones = new Tombstones();
-  readonly #collector: Collector;
-  #bytes: Bytes = 0;
-
-  readonly #onChange: (session: SessionId) => void;
   readonly digester: SessionDigester;
-  readonly sums: PartitionSums = new PartitionSums();
+  readonly sums: PartitionSums = new PartitionSums(() => this.#flushDirty(DIRTY_SESSIONS_MAX));
+  readonly #context: TableContext;
+  readonly #onChange: (id: SessionId) => void;
+  readonly #records = new RecordMap();
+  readonly #tombstones = new Tombstones();
+  /** The sessions that are hot, dirty, or unfit for a record. */
+  readonly #objects = new Map<SessionId, Session>();
+  readonly #dirty = new Set<Session>();
+  /** The ends of the list of hot sessions, in order of use. */
+  #oldest: Session | undefined;
+  #newest: Session | undefined;
+  #hotCount = 0;
+  #hotBytes: Bytes = 0;
+  #bytes: Bytes = 0;
+  #nextCollectedPartition = 0;
 
+  /** `onChange` is called whenever a session or tombstone appears, changes or goes. */
   constructor(
-    port: TablePort,
+    context: TableContext,
     digestKey: readonly [number, number],
-    onChange: (session: SessionId) => void,
+    onChange: (id: SessionId) => void,
   ) {
+    this.#context = context;
     this.digester = new SessionDigester(digestKey);
     this.#onChange = onChange;
-    this.#port = port;
-    this.#held = new HeldSessions(port.limits, (held) => {
-      // What was only read is on record already.
-      if (!held.isOnRecord) this.#store(held);
-      port.emit({ type: "session-evicted", session: held.id });
-    });
-    this.#collector = new Collector(port.limits, this.#held, this.#tombstones);
   }
+
+  // Lookups
 
   get counts(): TableCounts {
-    const { count, hotCount: hot, hotBytes } = this.#held;
-    const tombstones = this.#tombstones.count;
-    return { hot, hotBytes, cold: count - hot, tombstones, bytes: this.#bytes };
+    return {
+      hot: this.#hotCount,
+      hotBytes: this.#hotBytes,
+      cold: this.#records.count - this.#hotCount,
+      tombstones: this.#tombstones.count,
+      bytes: this.#bytes,
+    };
   }
 
-  has(session: SessionId): boolean {
-    return this.#held.has(session);
+  has(id: SessionId): boolean {
+    return this.#objects.has(id) || this.#records.has(id);
   }
 
-  /** A session held, for the time of one input only: a cold one is unpacked for every caller anew. */
-  get(session: SessionId): Session | undefined {
-    return this.#held.get(session);
+  /** Do not keep the result beyond the current input: a record gives each caller a new object. */
+  get(id: SessionId): Session | undefined {
+    const session = this.#objects.get(id);
+    if (session) return session;
+    const record = this.#records.get(id);
+    return record && Session.fromRecord(id, record, this.digester);
   }
 
-  tombstone(session: SessionId): Tombstone | undefined {
-    return this.#tombstones.get(session);
+  tombstone(id: SessionId): Tombstone | undefined {
+    const isImpossible = this.#tombstones.count === 0 || this.#objects.has(id);
+    return isImpossible ? undefined : this.#tombstones.get(id);
   }
 
-  /** The limit at which creating a session would fail now; first the one that binds growth too. */
+  /** The ids of all sessions, or of those in one partition. */
+  *ids(only?: number): Iterable<SessionId> {
+    for (let partition = only ?? 0; partition <= (only ?? PARTITION_COUNT - 1); partition++) {
+      yield* this.#records.sessionsOf(partition);
+    }
+  }
+
+  *sessions(): Iterable<Session> {
+    for (const id of this.ids()) {
+      const session = this.get(id);
+      if (session) yield session;
+    }
+  }
+
+  /** The limit that forbids a new session now. The one that also forbids growth comes first. */
   limitReached(): "sessionsMax" | "sessionsBytesMax" | "tombstonesMax" | undefined {
-    const { sessionsMax, sessionsBytesMax, tombstonesMax } = this.#port.limits;
+    const { sessionsMax, sessionsBytesMax, tombstonesMax } = this.#context.limits;
     if (this.#bytes >= sessionsBytesMax) return "sessionsBytesMax";
-    if (this.#held.count >= sessionsMax) return "sessionsMax";
+    if (this.#records.count >= sessionsMax) return "sessionsMax";
     if (this.#tombstones.count >= tombstonesMax) return "tombstonesMax";
     return undefined;
   }
 
-  /** Marks a session as used now, so that others turn cold first. */
-  use(held: Session): Session {
-    this.#held.use(held);
-    return held;
+  // Local changes
+
+  /** The caller has checked that the id has neither a session nor a tombstone. */
+  create(id: SessionId, envelope: Envelope): Session {
+    this.#records.set(id, PLACEHOLDER);
+    const session = this.use(new Session(id, envelope, this.digester));
+    this.#changed(session);
+    this.#context.emit(session.withDigest({ type: "session-created", session: id }));
+    return session;
   }
 
-  /** Creates a session; the caller has checked that it is neither held nor destroyed. */
-  create(session: SessionId, envelope: Envelope): Session {
-    const held = new Session(session, envelope);
-    this.#held.begin(held);
-    this.#changed(held, undefined);
-    this.#port.emit({ type: "session-created", session, digest: held.digest });
-    return held;
-  }
-
-  /** Makes a local commit and returns it as an item to push. */
-  commit(held: Session, change: LocalChange): DeltaItem {
-    const { stamp } = change;
-    this.use(held);
-    const rev = versionOf(held.envelope.revisions, stamp.writer) + 1;
-    const update = held.commit(change.operations, stamp, rev, change.counterWriter);
-    const { envelope, changed } = withChange(held.envelope, { ...change, rev });
-    const isNew = rev === 1 && held.envelope.revisions.length === 0;
-    held.envelope = withRevision(envelope, stamp.writer, rev);
-    this.#changed(held, held.digest);
-    this.#port.emit({
-      type: "session-committed",
-      session: held.id,
-      digest: held.digest,
-      stamp,
-      rev,
-      operationCount: change.operations.length,
-      deltaBytes: update?.length ?? 0,
-    });
-    const { revisions: seen } = held.envelope;
-    const commit = { author: stamp.writer, rev, seen, hlc: stamp.hlc, update };
-    const told = withUntoldTouch(held, isNew ? withoutRevisions(held.envelope) : changed);
-    return { kind: "delta", session: held.id, fields: told, commit };
-  }
-
-  /** Touches a session; an item to push where a quantum moved. */
-  touch(held: Session, nowMs: Millis): DeltaItem | undefined {
-    const envelope = withTouch(held.envelope, nowMs);
-    if (envelope === held.envelope) return undefined;
-    held.envelope = envelope;
-    this.#changed(held, held.digest);
-    const { touchedAtMs } = envelope;
-    const { id: session, digest } = held;
-    this.#port.emit({ type: "session-touched", session, digest, touchedAtMs });
-    const fields = withUntoldTouch(held, fieldsOfTouch(envelope));
-    return { kind: "delta", session: held.id, fields, commit: undefined };
-  }
-
-  /** Destroys for good (M9); says whether that was news. */
-  destroy(session: SessionId, news: Tombstone): boolean {
-    const held = this.#held.get(session);
-    const known = this.#tombstones.get(session);
-    // It must outlive this copy and those like it, whatever its maker knew of them.
-    const absoluteExpiresAtMs = Math.max(
-      news.absoluteExpiresAtMs,
-      held?.envelope.absoluteExpiresAtMs ?? 0,
+  /** Commits a local change and returns the delta to push. */
+  commit(session: Session, change: LocalChange): DeltaItem {
+    const item = this.use(session).commit(change);
+    this.#changed(session);
+    this.#context.emit(
+      session.withDigest({
+        type: "session-committed",
+        session: session.id,
+        stamp: change.stamp,
+        rev: item.commit.rev,
+        operationCount: change.operations.length,
+        deltaBytes: item.commit.update?.length ?? 0,
+      }),
     );
-    const tombstone = { absoluteExpiresAtMs, regeneratedAtMs: news.regeneratedAtMs };
-    if (!this.#tombstones.add(session, tombstone)) return false;
-    const joined = this.#tombstones.get(session) ?? tombstone;
-    const digests = this.digester;
-    const before = held?.digest ?? (known && digests.ofTombstone(session, known));
-    if (held) this.#forget(held);
-    this.#digestChanged(session, before, digests.ofTombstone(session, joined));
-    return true;
-  }
-
-  /** Merges a change of another node; what had expired by `deadMs` is dead for everyone. */
-  mergeDelta(item: DeltaItem, deadMs: Millis): Merged {
-    if (this.#tombstones.get(item.session)) return { verdict: "known", merges: [] };
-    const known = this.#held.get(item.session);
-    const { clockMarginMs } = this.#port.limits;
-    if (known && !isSurelyOf(known.envelope, item, { clockMarginMs, deadMs })) {
-      return { verdict: "gap", merges: [] };
-    }
-    const held = known ?? birthFrom(item);
-    if (!held) return { verdict: "gap", merges: [] };
-    const [own, ownHlc] = [held.envelope, held.hlcMax];
-    const { verdict, merges, envelope } = held.applyDelta(item);
-    if (verdict === "applied") {
-      const vague = hasExactUse(envelope.unknown) && [
-        ...(own.idleStamp === envelope.idleStamp ? [] : [ownHlc]),
-        ...(!item.commit || knewIdle(envelope, item.commit.seen) ? [] : [item.commit.hlc]),
-      ];
-      this.#integrated(held, this.#withVagueUses(envelope, vague, deadMs), !known);
-    }
-    return { verdict, merges, digest: held.digest };
-  }
-
-  /** Merges a whole copy of another node; what had expired by `deadMs` is dead for everyone. */
-  mergeState(item: StateItem, deadMs: Millis = Number.NEGATIVE_INFINITY): Merged {
-    if (this.#tombstones.get(item.session)) return { verdict: "known", merges: [] };
-    const known = this.#held.get(item.session);
-    const held = known ?? new Session(item.session, { ...item.envelope, revisions: EMPTY_VECTOR });
-    const ownHlc = held.hlcMax;
-    const result = held.applyState(item);
-    if (result.verdict === "rejected" || result.verdict === "gap") return result;
-    const envelope = joinEnvelopes(held.envelope, item.envelope);
-    held.raiseHlc(item.hlcMax);
-    const isNews = !known || result.verdict === "applied" || envelope !== held.envelope;
-    if (!isNews) {
-      this.#store(held);
-      return result;
-    }
-    const vague = hasExactUse(envelope.unknown) && [
-      ...(known && !isOfIdle(held.envelope, envelope) ? [ownHlc] : []),
-      ...(isOfIdle(item.envelope, envelope) ? [] : [item.hlcMax]),
-    ];
-    this.#integrated(held, this.#withVagueUses(envelope, vague, deadMs), !known);
-    return { verdict: "applied", merges: result.merges, digest: held.digest };
-  }
-
-  /** Counts commits of these clocks as uses; their authors' clocks may be off by the margin. */
-  #withVagueUses(envelope: Envelope, clocks: readonly Hlc[] | false, deadMs: Millis): Envelope {
-    if (!clocks || clocks.length === 0) return envelope;
-    const { clockMarginMs } = this.#port.limits;
-    const atMs = Math.max(...clocks.map(hlcToMillis)) + clockMarginMs;
-    return withVagueUse(envelope, Math.min(atMs, deadMs + clockMarginMs));
-  }
-
-  /** Whether this node's change of that number is of the session that has its name now, if any has. */
-  isCurrent(seq: number, change: Item): boolean {
-    if (change.kind !== "delta" || this.#tombstones.get(change.session)) return true;
-    if (!change.commit) return this.#held.has(change.session);
-    const firstSeq = this.#held.get(change.session)?.firstSeq ?? 0;
-    return firstSeq > 0 && seq >= firstSeq;
-  }
-
-  /** What to send of a session, dead or alive. */
-  toItem(session: SessionId): StateItem | TombstoneItem | undefined {
-    const tombstone = this.#tombstones.get(session);
-    if (tombstone) return { kind: "tombstone", session, ...tombstone };
-    const held = this.#held.get(session);
-    if (!held) return undefined;
-    const wasHot = held.isHot;
-    const item = held.toState();
-    const isFolded = !wasHot && held.isHot;
-    if (isFolded) held.evict();
-    // The next who asks is spared the work.
-    if (isFolded || wasHot) this.#store(held);
     return item;
   }
 
-  /** What to send of a session that is too large for one frame; nothing where it is not held. */
-  toParts(session: SessionId, bytesMax: Bytes): StateItem[] {
-    const held = this.#held.get(session);
-    const wasHot = held?.isHot;
-    const parts = held?.toParts(bytesMax) ?? [];
-    if (wasHot === false) held?.evict();
+  /** Notes a use. Returns the delta to push if it falls into a new quantum. */
+  touch(session: Session, nowMs: Millis): DeltaItem | undefined {
+    const item = session.touch(nowMs);
+    if (!item) return undefined;
+    this.#changed(session);
+    const { id, touchedAtMs } = session;
+    this.#context.emit(session.withDigest({ type: "session-touched", session: id, touchedAtMs }));
+    return item;
+  }
+
+  /** Destroys a session for good (M9). Returns whether anything changed. */
+  destroy(id: SessionId, { absoluteExpiresAtMs, regeneratedAtMs }: Tombstone): boolean {
+    const session = this.get(id);
+    const before = this.#tombstoneDigest(id);
+    // The tombstone must outlive this copy, which its author may not have known.
+    const endMs = Math.max(absoluteExpiresAtMs, session?.absoluteExpiresAtMs ?? 0);
+    if (!this.#tombstones.add(id, { absoluteExpiresAtMs: endMs, regeneratedAtMs })) return false;
+    if (session) this.#remove(session);
+    this.sums.change(id, before, this.#tombstoneDigest(id));
+    this.#onChange(id);
+    return true;
+  }
+
+  // Changes from peers
+  //
+  // What had expired by `deadMs` has expired on every clock within the margin.
+
+  mergeDelta(item: DeltaItem, deadMs: Millis): Merged {
+    const { session: id, commit } = item;
+    const known = this.get(id);
+    if (!known && this.tombstone(id)) return OUTCOMES.known;
+    const { clockMarginMs } = this.#context.limits;
+    if (known && !isSurelyOf(known, commit, clockMarginMs, deadMs)) return OUTCOMES.gap;
+    const session = known ?? this.#bornOf(item);
+    if (!session) return OUTCOMES.gap;
+
+    let envelope = withFields(session, item.fields);
+    const isNewCommit = commit && commit.rev > versionOf(session.revisions, commit.author);
+    if (!isNewCommit && envelope === session) return OUTCOMES.known;
+    if (hasExactUse(envelope.unknown)) {
+      const unaware = session.idleStamp === envelope.idleStamp ? [] : [session.hlcMax];
+      if (commit && !knewIdle(envelope, commit.seen)) unaware.push(commit.hlc);
+      envelope = this.#withVagueUses(envelope, unaware, deadMs);
+    }
+    const result = isNewCommit ? session.applyCommit(commit) : OUTCOMES.applied;
+    if (result.verdict !== "applied") return result;
+
+    session.advance(envelope);
+    if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
+    this.#changed(session, known !== undefined);
+    if (session.shouldTurnHot(this.#context.limits.coldDeltasMax)) this.use(session);
+    return session.withDigest({ verdict: "applied", merges: result.merges });
+  }
+
+  mergeState(item: StateItem, deadMs: Millis = Number.NEGATIVE_INFINITY): Merged {
+    const { session: id, envelope: theirs } = item;
+    if (this.tombstone(id)) return OUTCOMES.known;
+    const known = this.get(id);
+    const session =
+      known ?? new Session(id, replaced(theirs, { revisions: EMPTY_VECTOR }), this.digester);
+    const ownHlc = session.hlcMax;
+    const result = session.applyState(item);
+    if (result.verdict === "rejected" || result.verdict === "gap") return result;
+
+    let envelope = joinEnvelopes(session, theirs);
+    if (known && result.verdict === "known" && envelope === session) {
+      this.#save(session);
+      return result;
+    }
+    if (hasExactUse(envelope.unknown)) {
+      const unaware = compareStamps(session.idleStamp, envelope.idleStamp) === 0 ? [] : [ownHlc];
+      if (compareStamps(theirs.idleStamp, envelope.idleStamp) !== 0) unaware.push(item.hlcMax);
+      envelope = this.#withVagueUses(envelope, unaware, deadMs);
+    }
+    if (!known || envelope.revisions !== session.revisions) {
+      session.heardAtMs = Math.floor(this.#context.elapsedMs());
+    }
+    session.advance(envelope);
+    this.#changed(session);
+    return session.withDigest({ verdict: "applied", merges: result.merges });
+  }
+
+  /** The session that a delta creates, or undefined if it builds on earlier ones. */
+  #bornOf({ session: id, fields, commit }: DeltaItem): Session | undefined {
+    const envelope = commit?.rev === 1 ? envelopeOfBirth(fields) : undefined;
+    return envelope && new Session(id, envelope, this.digester);
+  }
+
+  /** Counts commits that were unaware of a shorter idle time as uses, allowing for clock skew. */
+  #withVagueUses(envelope: Envelope, clocks: readonly Hlc[], deadMs: Millis): Envelope {
+    if (clocks.length === 0) return envelope;
+    const atMs = Math.min(Math.max(...clocks.map(hlcToMillis)), deadMs);
+    return withVagueUse(envelope, atMs + this.#context.limits.clockMarginMs);
+  }
+
+  // Copies for peers and storage
+
+  /** False if this node's change number `seq` belongs to a session that it has dropped since. */
+  isCurrent(seq: number, change: Item): boolean {
+    if (change.kind !== "delta" || this.tombstone(change.session)) return true;
+    if (!change.commit) return this.has(change.session);
+    const firstSeq = this.get(change.session)?.firstSeq ?? 0;
+    return firstSeq > 0 && seq >= firstSeq;
+  }
+
+  /** A whole copy of a session, or its tombstone. */
+  toItem(id: SessionId): StateItem | TombstoneItem | undefined {
+    const tombstone = this.tombstone(id);
+    if (tombstone) return { kind: "tombstone", session: id, ...tombstone };
+    const session = this.get(id);
+    const item = session?.toState();
+    if (session?.isHot && !isListed(session)) this.#save(session);
+    return item;
+  }
+
+  /** A whole copy of a session that is too large for one frame. */
+  toParts(id: SessionId, bytesMax: Bytes): StateItem[] {
+    const session = this.get(id);
+    const parts = session?.toParts(bytesMax) ?? [];
+    if (session && !isListed(session)) this.#save(session);
     return parts;
   }
 
-  /** The elements of one partition as they are now, tombstones included. */
+  // Audits
+
+  /** The sessions and tombstones of one partition. */
   elementsOf(partition: number): AuditElement[] {
-    const elements: AuditElement[] = this.#held.glances(partition);
-    this.#tombstones.visit(partition, (session, tombstone) => {
-      const digest = this.digester.ofTombstone(session, tombstone);
-      elements.push({ session, digest, changedAtMs: Number.NEGATIVE_INFINITY });
+    const elements: AuditElement[] = [];
+    this.#records.visit(partition, (record) => {
+      const id = sessionOf(record);
+      const object = this.#objects.get(id);
+      elements.push({
+        session: id,
+        digest: object?.digest ?? digestIn(record),
+        changedAtMs: object?.changedAtMs ?? changedAtIn(record),
+      });
+    });
+    this.#tombstones.visit(partition, (id, tombstone) => {
+      const digest = this.digester.ofTombstone(id, tombstone);
+      elements.push({ session: id, digest, changedAtMs: Number.NEGATIVE_INFINITY });
     });
     return elements;
   }
 
-  /** One of them; undefined where nothing is known of the session. */
-  elementOf(session: SessionId): AuditElement | undefined {
-    const tombstone = this.#tombstones.get(session);
-    const held = tombstone ? undefined : this.#held.get(session);
-    const digest = tombstone ? this.digester.ofTombstone(session, tombstone) : held?.digest;
-    const changedAtMs = held?.changedAtMs ?? Number.NEGATIVE_INFINITY;
-    return digest && { session, digest, changedAtMs };
-  }
-
-  /** The ids of all sessions held, or of those in one partition; tombstones not included. */
-  *ids(only?: number): Iterable<SessionId> {
-    for (let partition = only ?? 0; partition <= (only ?? PARTITION_COUNT - 1); partition++) {
-      yield* this.#held.sessionsOf(partition);
-    }
-  }
-
-  /** All sessions held, tombstones not included; cold ones are unpacked one by one. */
-  *sessions(): Iterable<Session> {
-    for (const session of this.ids()) {
-      const held = this.#held.get(session);
-      if (held) yield held;
-    }
-  }
-
-  /** Drops what is over or, by `isSettled`, can be revived by no member (P4); a slice at each call. */
-  collect(nowMs: Millis, isSettled: (glance: SessionSummary) => boolean): void {
-    const { sessions, tombstones } = this.#collector.next(nowMs, isSettled);
-    for (const { session, reason } of sessions) this.drop(session, reason);
-    for (const session of tombstones) {
-      const before = this.elementOf(session)?.digest;
-      this.#tombstones.remove(session);
-      this.#digestChanged(session, before, undefined);
-    }
-    if (tombstones.length === 0) return;
-    this.#port.emit({ type: "tombstones-collected", count: tombstones.length });
-  }
-
-  /** Drops a session that is dead, and leaves no tombstone. */
-  drop(session: SessionId, reason: "absolute" | "idle"): void {
-    const held = this.#held.get(session);
-    if (!held) return;
-    this.#forget(held);
-    this.#digestChanged(session, held.digest, undefined);
-    this.#port.emit({ type: "session-collected", session, reason });
+  elementOf(id: SessionId): AuditElement | undefined {
+    const session = this.get(id);
+    const digest = session?.digest ?? this.#tombstoneDigest(id);
+    const changedAtMs = session?.changedAtMs ?? Number.NEGATIVE_INFINITY;
+    return digest && { session: id, digest, changedAtMs };
   }
 
   /** The sum over all sessions and tombstones: equal on equal nodes. */
   fingerprint(): string {
-    return textOf(this.sums.root());
+    return hexOf(this.sums.root());
   }
 
-  inspect(): Inspection {
-    return inspect(this);
+  #tombstoneDigest(id: SessionId): Digest | undefined {
+    const tombstone = this.#tombstones.get(id);
+    return tombstone && this.digester.ofTombstone(id, tombstone);
   }
 
-  #digestChanged(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
-    this.sums.change(session, before, after);
-    this.#onChange(session);
-  }
-
-  #integrated(held: Session, envelope: Envelope, isNew: boolean): void {
-    const isHeard = isNew || envelope.revisions !== held.envelope.revisions;
-    if (isHeard) held.heardAtMs = Math.floor(this.#port.elapsedMs());
-    held.envelope = envelope;
-    this.#changed(held, isNew ? undefined : held.digest);
-    // Not before it is on record: what is hot is stored no more.
-    if (held.shouldTurnHot(this.#port.limits.coldDeltasMax)) this.use(held);
-  }
-
-  #changed(held: Session, before: Digest | undefined): void {
-    held.changedAtMs = this.#port.elapsedMs();
-    const { id, envelope, stateVector } = held;
-    held.fieldsDigest = this.digester.ofFields(envelope.unknown, held.fieldsDigest);
-    held.digest = this.digester.ofSession(id, stateVector, envelope, held.fieldsDigest);
-    this.#digestChanged(held.id, before, held.digest);
-    this.#store(held);
-  }
-
-  #store(held: Session): void {
-    this.#bytes += held.takenBytes - held.countedBytes;
-    held.countedBytes = held.takenBytes;
-    this.#held.store(held);
-  }
-
-  #forget(held: Session): void {
-    this.#held.forget(held.id);
-    this.#bytes -= held.countedBytes;
-  }
-}
-
-function isOfIdle({ idleStamp }: Envelope, joined: Envelope): boolean {
-  return compareStamps(idleStamp, joined.idleStamp) === 0;
-}
-
-function withoutRevisions({ revisions: _, ...fields }: Envelope): DeltaItem["fields"] {
-  return fields;
-}
-
-/** The session that a change begins; undefined where it builds on others. */
-function birthFrom(item: DeltaItem): Session | undefined {
-  const envelope = item.commit?.rev === 1 ? envelopeOfBirth(item.fields) : undefined;
-  return envelope && new Session(item.session, envelope);
-}
-
-/**
- * The sessions held, each in one of three forms: a hot one is an object with a live document, a cold
- * one a record of bytes, and one that is large, or has fields that no record can keep, an object
- * without a live document.
- *
- * Whoever asks for a cold session gets an object made for him, which is forgotten unless it is stored
- * again or used; so nobody may keep one from one input of the replica to the next. Every session has a
- * record, by which it is listed: that of an object is out of date and not looked at.
- */
-
-/** What can be told of a session without a look into its document. */
-export interface SessionSummary extends Lifetimes {
-  readonly session: SessionId;
-  readonly digest: Digest;
-  readonly changedAtMs: Millis;
-}
-
-/** Beyond this the bytes of an object are little beside the document's. */
-const RECORD_BYTES_MAX = 8_192;
-
-/** See the file's comment. */
-class HeldSessions {
-  readonly #records = new RecordMap();
-  readonly #hot: HotSessions;
-  /** Those that are neither hot nor records. */
-  readonly #objects = new Map<SessionId, Session>();
-  readonly #writer = new RecordWriter();
-
-  /** `evicted` hears of every session that turned cold to make room, and stores it. */
-  constructor(limits: HotLimits, evicted: (held: Session) => void) {
-    this.#hot = new HotSessions(limits, evicted);
-  }
-
-  get count(): number {
-    return this.#records.count;
-  }
-
-  get hotCount(): number {
-    return this.#hot.count;
-  }
-
-  /** About the memory that live documents take. */
-  get hotBytes(): Bytes {
-    return this.#hot.bytes;
-  }
-
-  /** All memory taken for records. */
-  get recordBytes(): Bytes {
-    return this.#records.totalBytes;
-  }
-
-  has(session: SessionId): boolean {
-    return this.#records.has(session);
-  }
-
-  /** How many sessions one partition has. */
-  countOf(partition: number): number {
-    return this.#records.countOf(partition);
-  }
-
-  get(session: SessionId): Session | undefined {
-    const object = this.#objectOf(session);
-    if (object) return object;
-    const record = this.#records.get(session);
-    return record && Session.fromRecord(session, readHeld(record));
-  }
-
-  /** Takes a session in, or back after it changed. */
-  store(held: Session): void {
-    const { id, envelope, fieldsDigest } = held;
-    held.isOnRecord = false;
-    if (this.#hot.changed(held)) return;
-    const isObject =
-      held.storedBytes > RECORD_BYTES_MAX || !canRecord(envelope.unknown, fieldsDigest);
-    if (isObject) this.#objects.set(id, held);
-    else this.#objects.delete(id);
-    this.#records.set(id, isObject ? NOT_RECORDED : writeHeld(this.#writer, held.toRecord()));
-  }
-
-  /** Takes a session in that is used from the first, so that nothing need be recorded of it yet. */
-  begin(held: Session): void {
-    this.#records.set(held.id, NOT_RECORDED);
-    this.#hot.use(held);
-  }
-
-  /** Marks a session as used now, so that others turn cold first. */
-  use(held: Session): void {
-    if (this.#hot.use(held)) this.#objects.delete(held.id);
-  }
-
-  forget(session: SessionId): void {
-    this.#hot.forget(session);
-    this.#objects.delete(session);
-    this.#records.remove(session);
-  }
-
-  /** The sessions of one partition, as they are now. */
-  sessionsOf(partition: number): SessionId[] {
-    return this.#records.sessionsOf(partition);
-  }
-
-  /** A glance at every session of one partition. */
-  glances(partition: number): SessionSummary[] {
-    const glances: SessionSummary[] = [];
-    this.#records.visit(partition, (record) => glances.push(this.#glance(record)));
-    return glances;
-  }
-
-  /** A glance at those of one partition that are not live at `nowMs`. */
-  dead(partition: number, nowMs: Millis): SessionSummary[] {
-    const dead: SessionSummary[] = [];
-    this.#records.visit(partition, (record) => {
-      // Most are live by their records, and those of objects are not if they are no records at all; if
-      // they are out of date, then so that the session lives for longer, or is looked at again.
-      if (lifetimeAt(lifetimesIn(record), nowMs) === "live") return;
-      const glance = this.#glance(record);
-      if (lifetimeAt(glance, nowMs) !== "live") dead.push(glance);
-    });
-    return dead;
-  }
-
-  #glance(record: RecordView): SessionSummary {
-    const session = sessionOf(record);
-    const object = this.#objectOf(session);
-    if (!object) {
-      const changedAtMs = changedAtIn(record);
-      return { session, digest: digestIn(record), changedAtMs, ...lifetimesIn(record) };
-    }
-    const { digest, changedAtMs, envelope } = object;
-    const { absoluteExpiresAtMs, idleMs } = envelope;
-    const touchedAtMs = usedAtMs(envelope);
-    return { session, digest, changedAtMs, absoluteExpiresAtMs, idleMs, touchedAtMs };
-  }
-
-  #objectOf(session: SessionId): Session | undefined {
-    return this.#hot.get(session) ?? this.#objects.get(session);
-  }
-}
-
-/**
- * Which sessions are live documents: the last used ones, up to a limit of memory and one of number; the
- * least recently used turns into bytes.
- *
- * They stand in a ring that is linked by hand: a `Map` that gives and takes at both ends looks through
- * all that it has lost since it last grew, for every one that is evicted.
- */
-
-/** The bounds of what is hot. */
-export type HotLimits = Pick<Limits, "hotBytesMax" | "hotSessionsMax">;
-
-/** A hot session between the ones that were used just before and just after it. */
-interface Slot {
-  readonly held: Session;
-  older: Slot;
-  newer: Slot;
-  /** What it was last counted for. */
-  bytes: Bytes;
-}
-
-/** The hot sessions. */
-class HotSessions {
-  readonly #limits: HotLimits;
-  readonly #evicted: (held: Session) => void;
-  readonly #slots = new Map<SessionId, Slot>();
-  /** The one used last; the next newer one is the oldest. */
-  #newest: Slot | undefined;
-  #bytes: Bytes = 0;
-
-  /** `evicted` hears of every session that turned cold to make room. */
-  constructor(limits: HotLimits, evicted: (held: Session) => void) {
-    this.#limits = limits;
-    this.#evicted = evicted;
-  }
-
-  get count(): number {
-    return this.#slots.size;
-  }
-
-  /** About the memory that they take together. */
-  get bytes(): Bytes {
-    return this.#bytes;
-  }
-
-  get(session: SessionId): Session | undefined {
-    return this.#slots.get(session)?.held;
-  }
-
-  /** Marks a session as used now, so that others turn cold first; whether it was cold. */
-  use(held: Session): boolean {
-    const known = this.#slotOf(held);
-    if (known) {
-      this.#putLast(known);
-      return false;
-    }
-    const slot = { held, bytes: 0 } as Slot;
-    slot.older = slot.newer = slot;
-    this.#slots.set(held.id, slot);
-    this.#putLast(slot);
-    this.#weigh(slot);
-    return true;
-  }
-
-  /** Whether a session that has changed is hot: then others may have to make room for it. */
-  changed(held: Session): boolean {
-    const slot = this.#slotOf(held);
-    if (slot) this.#weigh(slot);
-    return slot !== undefined;
-  }
-
-  forget(session: SessionId): void {
-    const slot = this.#slots.get(session);
-    if (!slot) return;
-    this.#slots.delete(session);
-    this.#bytes -= slot.bytes;
-    this.#takeOut(slot);
-  }
-
-  #slotOf(held: Session): Slot | undefined {
-    const slot = this.#slots.get(held.id);
-    assert(!slot || slot.held === held, "a session is hot, and another copy is used", held.id);
-    return slot;
-  }
-
-  #weigh(slot: Slot): void {
-    const { held } = slot;
-    const bytes = held.document().overheadBytes + held.takenBytes;
-    this.#bytes += bytes - slot.bytes;
-    slot.bytes = bytes;
-    if (!this.#isOver) return;
-    // The one in use must not turn cold under its user's hands.
-    this.#putLast(slot);
-    while (this.#isOver && slot.newer !== slot) this.#evict(slot.newer.held);
-  }
-
-  get #isOver(): boolean {
-    const { hotBytesMax, hotSessionsMax } = this.#limits;
-    return this.#bytes > hotBytesMax || this.#slots.size > hotSessionsMax;
-  }
-
-  #evict(held: Session): void {
-    this.forget(held.id);
-    held.evict();
-    this.#evicted(held);
-  }
-
-  #putLast(slot: Slot): void {
-    const newest = this.#newest;
-    if (slot === newest) return;
-    this.#takeOut(slot);
-    if (newest) {
-      slot.older = newest;
-      slot.newer = newest.newer;
-      newest.newer.older = slot;
-      newest.newer = slot;
-    }
-    this.#newest = slot;
-  }
-
-  /** Closes the ring where `slot` stood, which is a ring of its own then. */
-  #takeOut(slot: Slot): void {
-    if (slot === this.#newest) this.#newest = slot.older === slot ? undefined : slot.older;
-    slot.older.newer = slot.newer;
-    slot.newer.older = slot.older;
-    slot.older = slot.newer = slot;
-  }
-}
-
-/**
- * Looks for what is over, a slice of the partitions at a time, so that no firing takes long however
- * many sessions there are.
- */
-
-/** Looking at so many takes some milliseconds; with more, the rest waits for the next firing. */
-const LOOKED_AT_MAX = 20_000;
-
-/** What of a slice may go. */
-export interface Collectable {
-  readonly sessions: readonly {
-    readonly session: SessionId;
-    readonly reason: "absolute" | "idle";
-  }[];
-  readonly tombstones: readonly SessionId[];
-}
-
-/** Goes round the partitions. */
-class Collector {
-  readonly #limits: Limits;
-  readonly #held: HeldSessions;
-  readonly #tombstones: Tombstones;
-  #partition = 0;
-
-  constructor(limits: Limits, held: HeldSessions, tombstones: Tombstones) {
-    this.#limits = limits;
-    this.#held = held;
-    this.#tombstones = tombstones;
-  }
+  // Expiry
 
   /**
-   * What may go of the next partitions: of all of them, as long as they hold no more than
-   * `LOOKED_AT_MAX`. An idle-expired session may where `isSettled` says so.
+   * Drops expired sessions and tombstones from the next slice of partitions. An idle-expired session
+   * goes only if `isSettled` says that no member can revive it (P4).
    */
-  next(nowMs: Millis, isSettled: (glance: SessionSummary) => boolean): Collectable {
-    const sessions: Collectable["sessions"][number][] = [];
-    const tombstones: SessionId[] = [];
-    const { clockMarginMs } = this.#limits;
-    let seen = 0;
-    for (let i = 0; i < PARTITION_COUNT && seen < LOOKED_AT_MAX; i++) {
-      const partition = this.#partition;
-      this.#partition = (partition + 1) % PARTITION_COUNT;
-      seen += this.#held.countOf(partition) + this.#tombstones.countOf(partition);
-      for (const glance of this.#held.dead(partition, nowMs - clockMarginMs)) {
-        const isOver = lifetimeAt(glance, nowMs - clockMarginMs) === "over";
-        if (!isOver && !isSettled(glance)) continue;
-        sessions.push({ session: glance.session, reason: isOver ? "absolute" : "idle" });
+  collect(nowMs: Millis, isSettled: (summary: SessionSummary) => boolean): void {
+    const { clockMarginMs } = this.#context.limits;
+    const deadMs = nowMs - clockMarginMs;
+    const forgotten: SessionId[] = [];
+    for (let i = 0, checks = 0; i < PARTITION_COUNT && checks < EXPIRY_CHECKS_PER_CALL; i++) {
+      const partition = this.#nextCollectedPartition;
+      this.#nextCollectedPartition = (partition + 1) % PARTITION_COUNT;
+      checks += this.#records.countOf(partition) + this.#tombstones.countOf(partition);
+      for (const summary of this.#expiredIn(partition, deadMs)) {
+        const isOver = lifetimeAt(summary, deadMs) === "over";
+        if (isOver || isSettled(summary)) this.drop(summary.session, isOver ? "absolute" : "idle");
       }
-      tombstones.push(...this.#tombstones.forgettable(partition, nowMs, clockMarginMs));
+      for (const id of this.#tombstones.forgettable(partition, nowMs, clockMarginMs)) {
+        forgotten.push(id);
+      }
     }
-    return { sessions, tombstones };
+    if (forgotten.length === 0) return;
+    for (const id of forgotten) {
+      this.sums.change(id, this.#tombstoneDigest(id), undefined);
+      this.#tombstones.remove(id);
+      this.#onChange(id);
+    }
+    this.#context.emit({ type: "tombstones-collected", count: forgotten.length });
   }
-}
 
-/**
- * Which touch of a session this node has told to all others itself.
- *
- * Every commit is a touch, and whoever holds the commit must hold the touch (P4). Where another node
- * has marked the quantum already, nothing moves here; but that node may not have reached all those
- * whom this one reaches, so the touch goes along once, and anew after the session was cold.
- */
+  /** Drops an expired session without leaving a tombstone. */
+  drop(id: SessionId, reason: "absolute" | "idle"): void {
+    const session = this.get(id);
+    if (!session) return;
+    this.#remove(session);
+    this.#onChange(id);
+    this.#context.emit({ type: "session-collected", session: id, reason });
+  }
 
-/** The fields to send, with the touch where it is not known to have been told from here. */
-export function withUntoldTouch(held: Session, fields: DeltaItem["fields"]): DeltaItem["fields"] {
-  const { touchedAtMs } = held.envelope;
-  if (held.toldTouchMs === touchedAtMs) return fields;
-  held.toldTouchMs = touchedAtMs;
-  const touch = fieldsOfTouch(held.envelope);
-  const unknown = touch.unknown && new Map([...touch.unknown, ...(fields.unknown ?? [])]);
-  return unknown ? { ...fields, touchedAtMs, unknown } : { ...fields, touchedAtMs };
-}
+  #expiredIn(partition: number, deadMs: Millis): SessionSummary[] {
+    const expired: SessionSummary[] = [];
+    this.#records.visit(partition, (record) => {
+      const recorded = lifetimesIn(record);
+      if (lifetimeAt(recorded, deadMs) === "live") return;
+      const id = sessionOf(record);
+      const object = this.#objects.get(id);
+      const lifetimes = object ?? recorded;
+      if (lifetimeAt(lifetimes, deadMs) === "live") return;
+      expired.push({
+        session: id,
+        changedAtMs: object?.changedAtMs ?? changedAtIn(record),
+        absoluteExpiresAtMs: lifetimes.absoluteExpiresAtMs,
+        idleMs: lifetimes.idleMs,
+        touchedAtMs: usedAtMs(lifetimes),
+      });
+    });
+    return expired;
+  }
 
-/**
- * What a replica keeps incrementally, compared with what it is afresh: for simulations and tests.
- *
- * Linear in everything held, and every session is encoded for it, so nothing that production runs
- * calls this. Nothing changes, but that deltas which waited on a cold session are folded.
- */
+  #remove(session: Session): void {
+    if (isListed(session)) this.#delist(session);
+    this.#dirty.delete(session);
+    this.#objects.delete(session.id);
+    this.#records.remove(session.id);
+    this.#bytes -= session.countedBytes;
+    this.sums.change(session.id, session.summedDigest, undefined);
+  }
 
-/** One copy of a session, or its tombstone. */
-export interface InspectedCopy {
-  /** Equal for equal copies. */
-  readonly digest: string;
-  /** What its document takes when it is sent; 0 for a tombstone. */
-  readonly bytes: Bytes;
-}
+  // Flushing
 
-/** What an inspection found. */
-export interface Inspection {
-  /** Everything held, tombstones included. */
-  readonly copies: ReadonlyMap<SessionId, InspectedCopy>;
-  /** What is not as it would be if it were made afresh, a line each. */
-  readonly faults: readonly string[];
-}
+  /** Does a slice of the work that writes have put off. */
+  tick(): void {
+    this.#flushDirty(FLUSHES_PER_TICK);
+  }
 
-/** Looks at everything held. */
-function inspect(table: SessionTable): Inspection {
-  const { digester, sums } = table;
-  const fresh = new PartitionSums();
-  const copies = new Map<SessionId, InspectedCopy>();
-  const faults: string[] = [];
-  for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-    for (const { session, digest } of table.elementsOf(partition)) {
-      const item = table.toItem(session);
-      const anew = item?.kind === "state" ? digestAfresh(digester, item) : digest;
-      fresh.change(session, undefined, anew);
-      const bytes = item?.kind === "state" ? item.update.length : 0;
-      copies.set(session, { digest: textOf(digest), bytes });
-      if (textOf(anew) !== textOf(digest)) faults.push(`the digest of ${session}`);
+  /** Ends every change. The flush is put off if more changes are likely. */
+  #changed(session: Session, expectsMore = isListed(session)): void {
+    session.markChanged(this.#context.elapsedMs());
+    this.#onChange(session.id);
+    this.#count(session);
+    if (isListed(session)) this.#weigh(session);
+    if (expectsMore && session.isDirty) return;
+    if (!expectsMore || this.#dirty.size >= DIRTY_SESSIONS_MAX) return this.#flush(session);
+    session.isDirty = true;
+    this.#dirty.add(session);
+    if (!isListed(session)) this.#keep(session);
+  }
+
+  /** Keeps what leaves the digest alone: folded deltas, or a raised clock. */
+  #save(session: Session): void {
+    session.isRecorded = false;
+    this.#flush(session);
+  }
+
+  #flushDirty(countMax: number): void {
+    let left = countMax;
+    for (const session of this.#dirty) {
+      if (left-- === 0) return;
+      this.#flush(session);
     }
   }
-  const differing = fresh.differing(sums.toArray());
-  if (differing.length > 0) faults.push(`the sums of partitions ${differing.join()}`);
-  if (fresh.cells.differing(sums.cells.first(1))?.size !== 0) faults.push("the coded cells");
-  if (fresh.count !== sums.count) faults.push(`the count, ${sums.count} for ${fresh.count}`);
-  const counted = [...table.sessions()].reduce((bytes, held) => bytes + held.countedBytes, 0);
-  if (counted !== table.counts.bytes) {
-    faults.push(`the bytes, ${table.counts.bytes} for ${counted}`);
+
+  #flush(session: Session): void {
+    const { id, digest, summedDigest } = session;
+    if (session.isDirty) this.#dirty.delete(session);
+    session.isDirty = false;
+    if (digest !== summedDigest) this.sums.change(id, summedDigest, digest);
+    session.summedDigest = digest;
+    if (isListed(session)) return;
+
+    session.close();
+    if (!session.isRecorded) {
+      this.#count(session);
+      const record = session.toRecord();
+      this.#records.set(id, record ?? PLACEHOLDER);
+      session.isRecorded = record !== undefined;
+    }
+    if (session.isRecorded) this.#release(session);
+    else this.#keep(session);
   }
-  return { copies, faults };
+
+  #count(session: Session): void {
+    const { takenBytes } = session;
+    this.#bytes += takenBytes - session.countedBytes;
+    session.countedBytes = takenBytes;
+  }
+
+  #keep(session: Session): void {
+    this.#assertOnlyObject(session);
+    this.#objects.set(session.id, session);
+  }
+
+  #release(session: Session): void {
+    this.#assertOnlyObject(session);
+    this.#objects.delete(session.id);
+  }
+
+  /** Two objects for one session would lose each other's writes. */
+  #assertOnlyObject(session: Session): void {
+    const kept = this.#objects.get(session.id) ?? session;
+    assert(kept === session, "an outdated object of a session is in use", session.id);
+  }
+
+  // Hot sessions
+
+  /** Makes a session hot and marks it as the most recently used. */
+  use(session: Session): Session {
+    if (isListed(session)) {
+      this.#moveToNewest(session);
+    } else {
+      this.#keep(session);
+      this.#hotCount += 1;
+      this.#link(session);
+      this.#weigh(session);
+    }
+    return session;
+  }
+
+  /** Updates the memory of a hot session, and evicts others if it no longer fits. */
+  #weigh(session: Session): void {
+    const bytes = session.document().overheadBytes + session.takenBytes;
+    this.#hotBytes += bytes - session.hotBytes;
+    session.hotBytes = bytes;
+    const { hotBytesMax, hotSessionsMax } = this.#context.limits;
+    while (this.#hotBytes > hotBytesMax || this.#hotCount > hotSessionsMax) {
+      // The caller still works with this session, so it stays even if it alone is too large.
+      this.#moveToNewest(session);
+      const oldest = this.#oldest as Session;
+      if (oldest === session) return;
+      this.#delist(oldest);
+      this.#flush(oldest);
+      this.#context.emit({ type: "session-evicted", session: oldest.id });
+    }
+  }
+
+  #delist(session: Session): void {
+    this.#unlink(session);
+    this.#hotCount -= 1;
+    this.#hotBytes -= session.hotBytes;
+    session.hotBytes = 0;
+  }
+
+  #moveToNewest(session: Session): void {
+    if (session === this.#newest) return;
+    this.#unlink(session);
+    this.#link(session);
+  }
+
+  #link(session: Session): void {
+    session.older = this.#newest;
+    if (this.#newest) this.#newest.newer = session;
+    else this.#oldest = session;
+    this.#newest = session;
+  }
+
+  #unlink(session: Session): void {
+    const { older, newer } = session;
+    if (older) older.newer = newer;
+    else this.#oldest = newer;
+    if (newer) newer.older = older;
+    else this.#newest = older;
+    session.older = undefined;
+    session.newer = undefined;
+  }
+
+  // Self-check
+
+  /** Recomputes all running totals. For simulations and tests: it encodes every session. */
+  inspect(): Inspection {
+    const { sums } = this;
+    const fresh = new PartitionSums();
+    const copies = new Map<SessionId, InspectedCopy>();
+    const faults: string[] = [];
+    for (let partition = 0; partition < PARTITION_COUNT; partition++) {
+      for (const { session: id, digest } of this.elementsOf(partition)) {
+        const item = this.toItem(id);
+        const state = item?.kind === "state" ? item : undefined;
+        const vector = state && SessionDocument.hydrate(state.update).stateVector;
+        const expected = vector ? this.digester.ofSession(id, vector, state.envelope) : digest;
+        fresh.change(id, undefined, expected);
+        copies.set(id, { digest: hexOf(digest), bytes: state?.update.length ?? 0 });
+        if (hexOf(expected) !== hexOf(digest)) faults.push(`the digest of ${id}`);
+      }
+    }
+    const differing = fresh.differing(sums.toArray());
+    if (differing.length > 0) faults.push(`the sums of partitions ${differing.join()}`);
+    if (fresh.cells.differing(sums.cells.first(1))?.size !== 0) faults.push("the coded cells");
+    if (fresh.count !== sums.count) faults.push(`the count, ${sums.count} for ${fresh.count}`);
+    let counted = 0;
+    for (const session of this.sessions()) counted += session.countedBytes;
+    if (counted !== this.#bytes) faults.push(`the bytes, ${this.#bytes} for ${counted}`);
+    return { copies, faults };
+  }
 }
 
-/** The digest of a session by what it would be sent as. */
-function digestAfresh(digester: SessionDigester, { session, update, envelope }: StateItem): Digest {
-  const document = SessionDocument.hydrate(update);
-  return digester.ofSession(session, document.stateVector, envelope);
-}
-
-function textOf({ a, b }: Digest): string {
-  return a.toString(16).padStart(8, "0") + b.toString(16).padStart(8, "0");
+/** Whether a session is in the list of hot sessions. */
+function isListed(session: Session): boolean {
+  return session.hotBytes > 0;
 }

@@ -1,4 +1,4 @@
-/** Tombstones join by maximum, whoever made them, and are kept until every copy is dead. */
+/** Tombstones join by maximum and are kept until every copy is dead. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { partitionOf, type SessionId } from "../ids.js";
@@ -25,7 +25,7 @@ test("M9, M13: any order and any repetition of the same news gives the same tomb
   fc.assert(property, { numRuns: 200 });
 });
 
-test("P3: one may be forgotten twice the margin after its end, not before", () => {
+test("P3: a tombstone can go twice the margin after its end, and not before", () => {
   const tombstones = new Tombstones();
   tombstones.add(S, { absoluteExpiresAtMs: 1_000, regeneratedAtMs: 9_999 });
   tombstones.add(sessionId(2), { absoluteExpiresAtMs: 2_000, regeneratedAtMs: 0 });

@@ -1,8 +1,4 @@
-/**
- * A table of sessions as a replica has it, with the sums kept beside it. For tests only.
- *
- * Not here: links and clocks; a test hands over items and moves the time itself.
- */
+/** A table of sessions for tests, which deliver its items and move its clock themselves. */
 import { PartitionSums, SessionDigester } from "../digests.js";
 import { DEFAULT_LIMITS, type Limits } from "../../config.js";
 import type { EventBody } from "../../events.js";
@@ -57,12 +53,12 @@ export class TableNode {
     options: { idleMs?: Millis; absoluteMs?: Millis } = {},
   ): DeltaItem {
     const known = this.table.get(session);
-    const held = known ?? this.#create(session, options);
-    const { value, base } = this.table.use(held).document().read();
+    const stored = known ?? this.#create(session, options);
+    const { value, base } = this.table.use(stored).document().read();
     change(value as Record<string, unknown>);
-    const hlc = hlcAfter(this.nowMs, this.#hlc, held.hlcMax);
+    const hlc = hlcAfter(this.nowMs, this.#hlc, stored.hlcMax);
     this.#hlc = hlc;
-    return this.table.commit(held, {
+    return this.table.commit(stored, {
       operations: diff(base, value, BYTES_MAX),
       idleMs: known ? options.idleMs : undefined,
       nowMs: this.nowMs,
@@ -72,9 +68,9 @@ export class TableNode {
 
   /** Destroys a session, held here or not. */
   destroy(session: SessionId, regeneratedAtMs: Millis = 0): TombstoneItem {
-    const held = this.table.get(session);
+    const stored = this.table.get(session);
     const absoluteExpiresAtMs =
-      held?.envelope.absoluteExpiresAtMs ?? this.nowMs + this.limits.absoluteMs;
+      stored?.envelope.absoluteExpiresAtMs ?? this.nowMs + this.limits.absoluteMs;
     this.table.destroy(session, { absoluteExpiresAtMs, regeneratedAtMs });
     return { kind: "tombstone", session, absoluteExpiresAtMs, regeneratedAtMs };
   }

@@ -136,7 +136,7 @@ function isSame(a: unknown, b: unknown): boolean {
   return text(a) === text(b);
 }
 
-test("a field of an envelope has the text that its canonical form is", () => {
+test("canonicalField agrees with canonical", () => {
   const property = fc.property(ENVELOPE, PLAIN, ({ idleStamp: stamp }, value) => {
     for (const join of ["max", "min", "or", "last"] as const) {
       const field = { join, value, stamp };
@@ -146,7 +146,7 @@ test("a field of an envelope has the text that its canonical form is", () => {
   fc.assert(property, { numRuns: 100 });
 });
 
-test("a digest of fields that follows from an earlier one is that of the fields", () => {
+test("an incremental digest of fields equals a fresh one", () => {
   const property = fc.property(
     ENVELOPE,
     ENVELOPE,
