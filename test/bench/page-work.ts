@@ -1,8 +1,6 @@
 /**
  * How much a page's main thread works for each frame, from a trace of Chromium's. Work is CPU time, not
  * time that passed: other programs on the machine do not count.
- *
- * Not here: which page it is (visualizer.bench.ts).
  */
 import type { Browser, Page } from "playwright-core";
 

@@ -1,6 +1,4 @@
-/**
- * One figure beside its peer's, measured in the same run.
- */
+/** One figure beside its peer's, measured in the same run. */
 export interface Result {
   readonly name: string;
   readonly unit: string;

@@ -42,7 +42,8 @@ export async function visualizerBench(): Promise<Result[]> {
     const results = await measure(browser, page);
     const after = await lookAtEmptyPage(browser, page);
     const floor: Result = informative({
-      ...{ name: "visualizer: frame of an empty page, p95", unit: "ms" },
+      name: "visualizer: frame of an empty page, p95",
+      unit: "ms",
       ours: quantile([before, after].flat(), 0.95),
       peer: { name: "a screen's", value: 1_000 / 60 },
     });

@@ -1,6 +1,4 @@
-/**
- * What the benchmarks store, and how they keep a number of operations in flight.
- */
+/** What the benchmarks store, and how they keep a number of operations in flight. */
 import { readFileSync } from "node:fs";
 import type { Load } from "./result.js";
 

@@ -18,12 +18,14 @@ import {
   type FrameLimits,
   ProtocolError,
 } from "../../apps/sidecar/src/resp/command-decoder.js";
+import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
 import { writeConfig } from "./config-texts.js";
-import { changeBytes } from "./hostile-frames.js";
 import { someBlob } from "./honest-blobs.js";
+import { changeBytes } from "./hostile-frames.js";
 import { encodeCommand, inPieces, someCommand } from "./redis-bytes.js";
 import { fuzzSeeds } from "./seeds.js";
 
+const { cacheable } = createCommandTable();
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 500);
 const LIMITS: FrameLimits = { bulkBytesMax: 1_000, argumentsMax: 100 };
 const SECRET = "QZXJKVWYQZXJKVWY";
@@ -48,7 +50,7 @@ function decode(pieces: readonly Buffer[], isPeeking: boolean): string[] {
   for (const piece of pieces) {
     decoder.push(piece);
     for (;;) {
-      if (isPeeking) decoder.peek();
+      if (isPeeking) decoder.peek(cacheable);
       decoder.upcoming(isPeeking ? 9 : 0);
       const next = decoder.next();
       if (next === undefined) break;

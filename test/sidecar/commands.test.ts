@@ -1,7 +1,7 @@
 /** The table in docs/REDIS.md is the command table, neither more nor less. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { createCommandTable } from "../../apps/sidecar/src/redis-door.js";
+import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
 
 const DOCUMENT = readFileSync(new URL("../../docs/REDIS.md", import.meta.url), "utf8");
 

@@ -1,15 +1,14 @@
 /** A Redis server over a node of its own, in this process. */
+import { createMemoryNetwork, createMesh, type Mesh } from "session-mesh";
 import { vi } from "vitest";
-import { createMesh, createMemoryNetwork, type Mesh } from "session-mesh";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
-import { createCommandTable } from "../../apps/sidecar/src/redis-door.js";
-import type { ClientContext } from "../../apps/sidecar/src/resp/client-context.js";
 import { type Command, CommandTable } from "../../apps/sidecar/src/resp/command.js";
+import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
 import {
   DEFAULT_REDIS_SETTINGS,
   type RedisSettings,
 } from "../../apps/sidecar/src/resp/redis-settings.js";
-import { RedisServer } from "../../apps/sidecar/src/resp/server.js";
+import { type Connection, RedisServer } from "../../apps/sidecar/src/resp/server.js";
 
 /** An open front door. */
 export interface FrontDoor {
@@ -25,7 +24,7 @@ export interface FrontDoor {
 /** Opens a door with these bounds; `extra` commands stand in its table, before all others. */
 export async function openDoor(
   settings: Partial<RedisSettings> = {},
-  extra: readonly Command<ClientContext>[] = [],
+  extra: readonly Command<Connection>[] = [],
 ): Promise<FrontDoor> {
   const mesh = await createMesh({ transport: createMemoryNetwork().transport("a"), node: "a" });
   return openDoorOf(mesh, { settings, extra });
@@ -48,7 +47,7 @@ export async function openTwoDoors(): Promise<[FrontDoor, FrontDoor]> {
 
 interface DoorOptions {
   readonly settings?: Partial<RedisSettings>;
-  readonly extra?: readonly Command<ClientContext>[];
+  readonly extra?: readonly Command<Connection>[];
   readonly keys?: KeyspaceOptions;
 }
 

@@ -1,8 +1,8 @@
 /** P12: nothing that a client sends crashes the sidecar, or makes it grow without bound. */
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { command } from "../../apps/sidecar/src/resp/command.js";
-import type { ClientContext } from "../../apps/sidecar/src/resp/client-context.js";
 import { bulk, OK } from "../../apps/sidecar/src/resp/reply.js";
+import type { Connection } from "../../apps/sidecar/src/resp/server.js";
 import { type FrontDoor, openDoor } from "./front-door.js";
 import { frame, RawClient } from "./raw-client.js";
 
@@ -130,7 +130,7 @@ describe("commands with many keys and fields", () => {
 
   test("while a pipeline takes long, others are answered", async () => {
     const order: string[] = [];
-    const slow = command<ClientContext>("slow", 1, {
+    const slow = command<Connection>("slow", 1, {
       flags: [],
       run: () => {
         for (const end = performance.now() + 5; performance.now() < end;);
@@ -138,7 +138,7 @@ describe("commands with many keys and fields", () => {
         return OK;
       },
     });
-    const quick = command<ClientContext>("quick", 1, {
+    const quick = command<Connection>("quick", 1, {
       flags: [],
       run: () => (order.push("quick"), OK),
     });
@@ -226,7 +226,7 @@ describe("time", () => {
 
 describe("clients that do not read", () => {
   const value = Buffer.alloc(64 * 1024, "v");
-  const large = command<ClientContext>("large", 1, { flags: [], run: () => bulk(value) });
+  const large = command<Connection>("large", 1, { flags: [], run: () => bulk(value) });
 
   test("no more is read of them, and no more is held than `replyBacklogBytesMax` and a reply", async () => {
     door = await openDoor({ replyBacklogBytesMax: MEBIBYTE }, [large]);
@@ -262,7 +262,7 @@ describe("clients that do not read", () => {
   test("`repliesWaitingMax`: who pipelines without end waits for what he asked first", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
-    const slow = command<ClientContext>("slow", 1, {
+    const slow = command<Connection>("slow", 1, {
       flags: [],
       run: () => ({ kind: "deferred", reply: gate.then(() => OK) }),
     });
@@ -280,7 +280,7 @@ describe("clients that are waited for", () => {
   test("while a command asks peers, no more than a little is read of what comes after it", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
-    const asking = command<ClientContext>("asking", 1, {
+    const asking = command<Connection>("asking", 1, {
       flags: [],
       run: () => gate.then(() => OK),
     });
@@ -300,11 +300,11 @@ describe("clients that are waited for", () => {
   test("replies that are ready and wait for one before them are bounded like those not read", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
-    const slow = command<ClientContext>("slow", 1, {
+    const slow = command<Connection>("slow", 1, {
       flags: [],
       run: () => ({ kind: "deferred", reply: gate.then(() => OK) }),
     });
-    const large = command<ClientContext>("large", 1, {
+    const large = command<Connection>("large", 1, {
       flags: [],
       run: () => bulk(Buffer.alloc(64 * 1024)),
     });
@@ -344,7 +344,7 @@ describe("`clientsMax`", () => {
 });
 
 test("a command that throws is answered with an error, and the next one is run", async () => {
-  const broken = command<ClientContext>("broken", 1, {
+  const broken = command<Connection>("broken", 1, {
     flags: [],
     run: () => {
       throw new Error("a bug");

@@ -195,8 +195,11 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     const silent = serve({ config: ANY });
     const serving = serve({
       config: {
-        ...{ ...ANY, seeds: [(await silent.places()).mesh], admin: { port: 0 } },
-        ...{ ackDeadlineMs: 30_000, drain: { readinessDelayMs: 0, deadlineMs: 5_000 } },
+        ...ANY,
+        seeds: [(await silent.places()).mesh],
+        admin: { port: 0 },
+        ackDeadlineMs: 30_000,
+        drain: { readinessDelayMs: 0, deadlineMs: 5_000 },
         limits: { suspectFloorMs: 30_000 },
       },
     });
@@ -216,7 +219,9 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     const other = serve({ config: ANY });
     const serving = serve({
       config: {
-        ...{ ...ANY, seeds: [(await other.places()).mesh], admin: { port: 0 } },
+        ...ANY,
+        seeds: [(await other.places()).mesh],
+        admin: { port: 0 },
         drain: { readinessDelayMs: 60_000, deadlineMs: 90_000 },
       },
     });

@@ -1,8 +1,4 @@
-/**
- * A connection on which anything can be said: bytes out, bytes in.
- *
- * Not here: understanding replies; tests compare bytes.
- */
+/** A connection on which anything can be said: bytes out, bytes in. */
 import { connect, type Socket } from "node:net";
 
 /** Where a server listens. */

@@ -1,8 +1,4 @@
-/**
- * The process `session-mesh serve`, from source, as an operator starts it.
- *
- * Not here: what is asked of it (raw-client.ts), and clusters of sidecars for clients (test/interop).
- */
+/** The process `session-mesh serve`, from source, as an operator starts it. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

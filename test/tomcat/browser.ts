@@ -1,8 +1,6 @@
 /**
  * A user's browser, as far as sessions are concerned: it keeps cookies, those that carry tokens too, and
  * sends them to whichever Tomcat it is led to. It follows no redirect by itself.
- *
- * Not here: what pages mean.
  */
 import type { Tomcat } from "./tomcats.js";
 
@@ -13,7 +11,6 @@ export interface Page {
   readonly headers: Headers;
 }
 
-/** See the file's comment. */
 export class Browser {
   readonly cookies = new Map<string, string>();
 

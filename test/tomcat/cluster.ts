@@ -1,8 +1,6 @@
 /**
  * Three sidecars in a mesh, with a Tomcat each: two that run version 1 of the application, and one that
  * runs version 2 and keeps what cannot be carried to itself.
- *
- * Not here: what is tested of it (responses.suite.ts, sessions.suite.ts, failures.suite.ts).
  */
 import type { TomcatRelease } from "@session-mesh/tomcat";
 import { type Sidecar, startSidecars } from "../interop/sidecars.js";

@@ -1,7 +1,7 @@
 /**
  * What fails: a Tomcat is killed, a sidecar is killed and comes back, a sidecar is not there at all.
  *
- * The last suite of a cluster: it breaks it. Not here: what partitions do to the mesh itself.
+ * The last suite of a cluster: it breaks it.
  */
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";

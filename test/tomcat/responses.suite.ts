@@ -1,8 +1,6 @@
 /**
  * When a response leaves: not before what it tells of is acknowledged, however the application makes
  * it leave; and what it wrote is on the other Tomcats by then.
- *
- * Not here: what becomes of sessions (sessions.suite.ts).
  */
 import { once } from "node:events";
 import { connect } from "node:net";

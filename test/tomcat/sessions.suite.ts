@@ -1,8 +1,6 @@
 /**
  * What becomes of sessions whose requests go to either Tomcat: merging, ends, logins, listeners, a
  * deploy of another version.
- *
- * Not here: when responses leave (responses.suite.ts), and what fails (failures.suite.ts).
  */
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";

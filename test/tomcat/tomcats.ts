@@ -1,8 +1,6 @@
 /**
  * Tomcats under test: compiles the manager and the application for a release, and runs each Tomcat as a
  * process of its own, so that it can be killed.
- *
- * Not here: the sidecars (test/interop/sidecars.ts), and what is tested.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";

@@ -1,8 +1,4 @@
-/**
- * Users whose session may be on a machine that cannot be asked: beyond a cut, or dead.
- *
- * Not here: what partitions do to writes that both sides know of.
- */
+/** Users whose session may be on a machine that cannot be asked: beyond a cut, or dead. */
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";

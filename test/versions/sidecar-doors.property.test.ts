@@ -5,17 +5,17 @@
  * Not here: the doors of apps (doors.property.test.ts), and what commands reply (test/sidecar).
  */
 import { createPrng } from "@session-mesh/core";
-import * as fc from "fast-check";
 import type { Mesh } from "session-mesh";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
-import { createCommandTable } from "../../apps/sidecar/src/redis-door.js";
+import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
 import { DEFAULT_REDIS_SETTINGS } from "../../apps/sidecar/src/resp/redis-settings.js";
 import { RedisServer } from "../../apps/sidecar/src/resp/server.js";
 import { someBlob } from "../fuzz/honest-blobs.js";
 import { frame, RawClient } from "../sidecar/raw-client.js";
-import * as b2f7650 from "./releases/b2f7650.mjs";
 import { openTwoVersions, type TwoVersions } from "./two-versions.js";
+import * as fc from "fast-check";
+import * as b2f7650 from "./releases/b2f7650.mjs";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
 const FORMATS = ["json", "php", "php_serialize", "msgpack"] as const;

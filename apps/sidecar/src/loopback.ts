@@ -1,8 +1,4 @@
-/**
- * Which addresses never leave the machine.
- *
- * Not here: what follows from that (config/placement.ts).
- */
+/** Which addresses never leave the machine. */
 import { BlockList, isIP } from "node:net";
 
 const loopback = new BlockList();

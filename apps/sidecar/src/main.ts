@@ -5,8 +5,6 @@
  * commander, because it prints a verb's help from what it parses and has no dependencies.
  * Exit codes: of `serve` 0 and 1 as P7 says (session-mesh's drain-on-signal); 78 where the
  * configuration is wrong, which no restart mends; 1 for everything else.
- *
- * Not here: what a verb does.
  */
 import { Command, CommanderError, Option } from "commander";
 import { MeshError } from "session-mesh";

@@ -1,8 +1,4 @@
-/**
- * TLS between nodes from files: what the mesh listens and dials with.
- *
- * Not here: what the options mean (session-mesh's tls-options).
- */
+/** TLS between nodes from files: what the mesh listens and dials with. */
 import { readFileSync } from "node:fs";
 import type { DialTls, ListenTls } from "session-mesh";
 import type { TlsFiles } from "./config/config.js";

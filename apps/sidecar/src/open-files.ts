@@ -1,7 +1,7 @@
 /**
  * Whether the process may open as many files as its bounds of connections need.
  *
- * Known on Linux alone; elsewhere nothing is said. Not here: raising the limit, which is its starter's.
+ * Known on Linux alone; elsewhere nothing is said.
  */
 import { readFileSync } from "node:fs";
 

@@ -1,25 +1,14 @@
-/**
- * `session-mesh serve`: a mesh node with its front doors, until it is told to go.
- *
- * Not here: reading the configuration (config/), and the protocols (resp/).
- */
+/** `session-mesh serve`: a mesh node with its front doors, until it is told to go. */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import {
-  createMesh,
-  drainOnSignal,
-  type Limits,
-  type Mesh,
-  MeshError,
-  type MeshOptions,
-} from "session-mesh";
+import { createMesh, drainOnSignal, type Mesh, MeshError, type MeshOptions } from "session-mesh";
 import { type Admin, createAdmin } from "session-mesh/admin";
 import { messageOf } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
-import { Keyspace } from "./keyspace/keyspace.js";
 import { LISTEN_ERRORS } from "./errors.js";
+import { Keyspace } from "./keyspace/keyspace.js";
 import { readTls } from "./mesh-tls.js";
-import { createCommandTable } from "./redis-door.js";
+import { createCommandTable } from "./resp/commands/table.js";
 import { registerDoorMetrics } from "./resp/door-metrics.js";
 import { type RedisAddress, RedisServer } from "./resp/server.js";
 import { openStorage } from "./storage.js";
@@ -71,7 +60,9 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
   drainOnSignal(mesh, server, { ...config.drain, log });
   return {
-    ...{ node: mesh.node, mesh: mesh.address, redis },
+    node: mesh.node,
+    mesh: mesh.address,
+    redis,
     ...(adminUrl === undefined ? {} : { admin: adminUrl }),
   };
 }
@@ -121,7 +112,15 @@ async function meshOptions(config: Config, log: (line: string) => void): Promise
   const { host, port, tls: files } = config.listen;
   const tls = files && readTls(files);
   return withoutUndefined({
-    ...{ node, cluster, advertise, seeds, secret, idKey, joinGraceMs, requirePeers, log },
+    node,
+    cluster,
+    advertise,
+    seeds,
+    secret,
+    idKey,
+    joinGraceMs,
+    requirePeers,
+    log,
     ackDeadlineMs: config.ackDeadlineMs,
     listen: { host, port, ...(tls && { tls: tls.listen }) },
     tls: tls?.dial,

@@ -1,9 +1,7 @@
 /**
- * Long work in slices, so that all clients get their turns. Work is a generator: it yields nothing where
- * others may go between, or a promise that it has to wait for.
- *
- * Of all work that waits to go on, one piece does in each turn of the event loop, the oldest first.
- * Not here: what the work is.
+ * Runs long work in slices, so that other clients are served in between. Work is a generator that
+ * yields nothing where it may be interrupted, or a promise that it has to wait for. One waiting job
+ * continues in each turn of the event loop, the oldest first.
  */
 import type { Millis } from "session-mesh";
 

@@ -1,8 +1,4 @@
-/**
- * Storage in a directory, where the package `lmdb` is installed beside this one.
- *
- * Not here: what is stored (session-mesh/lmdb).
- */
+/** Storage in a directory, where the package `lmdb` is installed beside this one. */
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SessionStorage } from "session-mesh";

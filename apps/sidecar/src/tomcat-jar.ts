@@ -1,7 +1,5 @@
 /**
  * The verb `tomcat-jar`: puts the jars that keep Tomcat's sessions in the mesh where they are wanted.
- *
- * Not here: making them (@session-mesh/tomcat).
  */
 import { placeJars, TomcatJarError } from "@session-mesh/tomcat";
 import { Command } from "commander";

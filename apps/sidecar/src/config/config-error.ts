@@ -1,8 +1,4 @@
-/**
- * What is said when the configuration cannot be: one line a problem, each with its remedy.
- *
- * Not here: operating errors of the mesh, which are MeshErrors.
- */
+/** What is said when the configuration cannot be: one line a problem, each with its remedy. */
 
 /** The configuration is wrong; nothing was opened. */
 export class ConfigError extends Error {

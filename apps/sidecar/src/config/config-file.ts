@@ -3,7 +3,6 @@
  *
  * It may hold secrets, so a problem is said by its place and never by what stands there.
  * jsonc-parser, because it is what editors read such files with, and it names the place of every error.
- * Not here: what the keys mean (schema.ts).
  */
 import { readFileSync } from "node:fs";
 import { getNodeValue, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";

@@ -1,8 +1,4 @@
-/**
- * The configuration as the rest of the program sees it: checked, and with its defaults.
- *
- * Not here: what each key means and which default it has (schema.ts), and reading it (load.ts).
- */
+/** The configuration as the rest of the program sees it: checked, and with its defaults. */
 import type { Limits } from "session-mesh";
 import type { KeyspaceOptions } from "../keyspace/keyspace.js";
 import type { RedisSettings } from "../resp/redis-settings.js";
@@ -49,7 +45,7 @@ export interface Config {
   readonly drain: { readonly readinessDelayMs: number; readonly deadlineMs: number };
 }
 
-/** Where the admin listens, and who may read. */
+/** Where the admin listens, and its access rules. */
 export interface AdminConfig {
   readonly host: string;
   readonly port: number;
@@ -59,7 +55,7 @@ export interface AdminConfig {
   readonly origins?: readonly string[] | undefined;
 }
 
-/** The Redis front door: where it listens, who may come in, and its bounds. */
+/** The Redis front door: where it listens, its credentials, and its bounds. */
 export interface RedisConfig extends Omit<RedisSettings, "password"> {
   readonly listen: readonly RedisAddress[];
   readonly password?: string | undefined;

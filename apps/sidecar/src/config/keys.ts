@@ -1,8 +1,6 @@
 /**
  * The keys of the configuration, one by one: what each is called in a file, as a flag and as a
  * variable, found by walking the schema.
- *
- * Not here: values (load.ts).
  */
 import { z } from "zod";
 import { configSchema, type KeyNotes } from "./schema.js";
@@ -42,7 +40,9 @@ function walk(schema: z.core.$ZodType, path: readonly string[]): ConfigKey[] {
       name: path.join("."),
       path,
       variable: `SESSION_MESH_${path.map(upperSnake).join("_")}`,
-      ...{ description, isSecret, defaultValue },
+      description,
+      isSecret,
+      defaultValue,
       fromText: (text) => valueOf(text, inner, isSecret),
       // The bytes of a secret are what they are: all nodes must read the same.
       meant: (value) => (isSecret ? value : meantBy(value, inner)),

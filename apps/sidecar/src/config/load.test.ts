@@ -118,7 +118,9 @@ describe("lists", () => {
     listen: [6379, 6380].map((port) => ({ host: "127.0.0.1", port })),
   };
   const listsOf = ({ keys, seeds, redis }: Config): object => ({
-    ...{ localKeys: keys.localKeys, seeds, listen: redis.listen },
+    localKeys: keys.localKeys,
+    seeds,
+    listen: redis.listen,
   });
 
   test("blanks around the items of a variable, and empty items, do not count", () => {

@@ -2,7 +2,6 @@
  * The configuration from its three sources: a file, variables over it, flags over both.
  *
  * Every problem says which key, where it was given, and the remedy; all of them at once.
- * Not here: what a key may be (schema.ts), and what must hold between keys (placement.ts).
  */
 import type { z } from "zod";
 import type { Config } from "./config.js";

@@ -1,8 +1,4 @@
-/**
- * Whether a node may stand where its configuration puts it: closed to strangers, each door.
- *
- * Not here: what createMesh and createAdmin check themselves, of the mesh's secret and the token.
- */
+/** Whether a node may stand where its configuration puts it: closed to strangers, each door. */
 import { isLoopbackAddress, isLoopbackHost } from "../loopback.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
@@ -15,7 +11,7 @@ export function checkPlacement(config: Config): void {
 }
 
 /**
- * Clients choose the names of keys, so who hears a hash of one could guess it, were the hash not
+ * Clients choose the names of keys, so an eavesdropper could guess one from its hash, were the hash not
  * keyed by something that only nodes know.
  */
 function idKeyProblems({ idKey, listen, advertise, seeds }: Config): string[] {

@@ -3,8 +3,6 @@
  *
  *   "127.0.0.1:6379"   "[::1]:6379"   "/run/session-mesh/redis.sock"
  *   { "host": "10.0.0.5", "port": 6379 }   { "path": "/run/…", "mode": "0660" }
- *
- * Not here: whether it may listen there (placement.ts), and listening (resp/server.ts).
  */
 import { z } from "zod";
 import type { RedisAddress } from "../resp/server.js";

@@ -4,7 +4,6 @@
  * The reference in docs/SIDECAR.md and the flags and variables are made of this and checked against
  * it. zod, because its schemas can be walked (flags, variables, reference) and its issues name the
  * path; JSON, because every tool writes it.
- * Not here: where values come from (load.ts), and what must hold between keys (placement.ts).
  */
 import { DEFAULT_LIMITS } from "session-mesh";
 import { z } from "zod";

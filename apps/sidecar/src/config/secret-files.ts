@@ -1,8 +1,4 @@
-/**
- * Secrets that stand in files of their own (systemd's credentials, mounted secrets).
- *
- * Not here: whether a secret is long enough (schema.ts, and createMesh).
- */
+/** Secrets that stand in files of their own (systemd's credentials, mounted secrets). */
 import { readFileSync } from "node:fs";
 import type { Config } from "./config.js";
 import { configError } from "../errors.js";
@@ -16,7 +12,8 @@ export function readSecretFiles(config: Config): Config {
   const token = readOne("admin.token", admin?.token, admin?.tokenFile);
   return {
     ...config,
-    ...{ secret, idKey },
+    secret,
+    idKey,
     redis: { ...redis, password },
     admin: admin && { ...admin, token },
   };

@@ -1,16 +1,13 @@
 /**
- * Lets the reply to a write wait until the peers have it. There is no token in a protocol such as
- * Redis', so what makes a read on another machine see the write is that all unsuspected peers have it.
+ * Lets the reply to a write wait until the peers have it. Redis clients carry no token, so this is
+ * what makes a read on another machine see the write.
  *
- * Writes of all clients that were heard in one turn of the event loop wait together, for they leave
- * together: who has the last one has those before it.
- *
- * Not here: what was written.
+ * All writes of one turn of the event loop share one wait: they are sent together, and
+ * acknowledgements are cumulative.
  */
-import type { AckResult, Millis } from "session-mesh";
+import type { AckResult } from "session-mesh";
 import type { SessionRecords } from "session-mesh/records";
 
-/** See the file's comment. */
 export class Acknowledgements {
   readonly #records: SessionRecords;
   readonly #acks: number | "all";
@@ -21,25 +18,25 @@ export class Acknowledgements {
     this.#acks = acks;
   }
 
-  /** How the change of that number stands: at once where there is nothing to wait for. */
-  of(seq: number, deadlineMs?: Millis): AckResult | Promise<AckResult> {
+  /** The acknowledgements of change `seq`; at once if there is nothing to wait for. */
+  of(seq: number): AckResult | Promise<AckResult> {
     if (this.#acks === 0) return { acks: 0, degraded: false };
     if (this.#waiting) {
       this.#waiting.seq = Math.max(this.#waiting.seq, seq);
       return this.#waiting.outcome;
     }
-    const wanted = { seq, acks: this.#acks, deadlineMs };
+    const wanted = { seq, acks: this.#acks };
     const settled = this.#records.settledAcks(wanted);
     if (settled) return settled;
-    const waiting = { seq, outcome: atEndOfTurn().then(() => this.#ask(deadlineMs)) };
+    const waiting = { seq, outcome: atEndOfTurn().then(() => this.#ask()) };
     this.#waiting = waiting;
     return waiting.outcome;
   }
 
-  #ask(deadlineMs: Millis | undefined): AckResult | Promise<AckResult> {
+  #ask(): AckResult | Promise<AckResult> {
     const seq = this.#waiting?.seq ?? 0;
     this.#waiting = undefined;
-    return this.#records.awaitAcks({ seq, acks: this.#acks, deadlineMs });
+    return this.#records.awaitAcks({ seq, acks: this.#acks });
   }
 }
 

@@ -1,12 +1,16 @@
 /**
- * One key as a command sees it, at the moment at which the command runs: what it holds, and what can
- * be done to it at once. Keys of the mesh (mesh-key.ts) and local ones (local-keys.ts) are alike here.
+ * A key as commands see it, and its names.
  *
- * Names of hash fields are text with one unit for each byte (latin1), as keys are.
+ *   id      = db ‖ key                    text with one character per byte, as are names of fields
+ *   raw id  = db \0 window \0 n \0 key    hashed with the idKey to name a session; never sent
+ *   sealed  = base64url(siv ‖ AES-256-CTR(siv, id))    siv: the first 16 bytes of HMAC-SHA256(id)
  *
- * Not here: protocols, and waiting for peers (keyspace.ts).
+ * The sealed name travels with the session, so that only members can list keys. It is
+ * deterministic, so two nodes that create the same key agree on it, and it is authenticated.
  */
+import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import type { Millis } from "session-mesh";
+import type { SessionRecords } from "session-mesh/records";
 
 /** What a key holds. */
 export type KeyType = "none" | "string" | "hash";
@@ -18,20 +22,20 @@ export type Expiry = "keep" | "never" | End;
 export interface End {
   readonly atMs: Millis;
   readonly ttlMs: Millis;
-  /** It was said as a time from now. */
+  /** It was given as a time from now. */
   readonly isRelative: boolean;
-  /** It may live on for a step (key-ends.ts), whatever is written with it. */
+  /** The key may live one step longer, even if its value is written too. */
   readonly isAtLeast?: boolean;
 }
 
-/** See the file's comment. Every write is complete, and visible to the next command, when it returns. */
+/** A key of the mesh, or a local one. A write is visible to the next command when it returns. */
 export interface Key {
   readonly type: KeyType;
-  /** When it ends, in mesh time; undefined for never, and where there is nothing. */
+  /** When it expires, in cluster time. Undefined if it never does, or does not exist. */
   readonly expiresAtMs: Millis | undefined;
-  /** How long it has still to live, as the client asked for; undefined as above. */
+  /** The time to live, never more than the client asked for. */
   readonly remainingMs: Millis | undefined;
-  /** The time that verdicts are made with. */
+  /** The time at which the command runs. */
   readonly nowMs: Millis;
   /** The bytes of a string, not to be changed; undefined for anything else. */
   readonly bytes: Uint8Array | undefined;
@@ -41,19 +45,19 @@ export interface Key {
   field(name: string): Uint8Array | undefined;
   /** All fields, in the order of their names. */
   fields(): [name: string, value: Uint8Array][];
-  /** Its bytes are given to the client, whose next write may build on them. */
+  /** Records that the client receives the value, on which its next write may build. */
   noteRead(): void;
   /** Makes it a string, whatever it was. */
   setBytes(bytes: Uint8Array, expiry: Expiry): void;
-  /** Sets fields of a hash or of nothing; how many of them are new. */
+  /** Sets hash fields, and returns how many are new. */
   setFields(fields: ReadonlyMap<string, Uint8Array>): number;
-  /** Deletes fields of a hash; how many there were. The last one takes the key along. */
+  /** Deletes hash fields, and returns how many existed. A hash without fields does not exist. */
   deleteFields(names: readonly string[]): number;
   /** Adds to the integer in the string, or in `field`, which the caller has read as `from`. */
   add(by: bigint, from: bigint, field?: string): void;
   /** Changes when it ends. */
   expire(expiry: Expiry): void;
-  /** Removes it; whether there was anything. */
+  /** Removes the key, and returns whether it existed. */
   remove(): boolean;
 }
 
@@ -65,5 +69,63 @@ export class RefusedWrite extends Error {
   constructor(reply: string) {
     super(reply);
     this.reply = reply;
+  }
+}
+
+const SIV_BYTES = 16;
+const KEY_BYTES = 32;
+
+/** The field of the envelope that holds the sealed name. */
+export const NAME_FIELD = "n";
+
+export type KeyId = string;
+
+/** The id of a key; `name` is what the client sent. */
+export function keyIdOf(db: number, name: Buffer): KeyId {
+  return String.fromCharCode(db) + name.toString("latin1");
+}
+
+export function dbOf(id: KeyId): number {
+  return id.charCodeAt(0);
+}
+
+/** The bytes of a key's name. */
+export function nameOf(id: KeyId): Buffer {
+  return Buffer.from(id.slice(1), "latin1");
+}
+
+export function rawIdOf(id: KeyId, window: number, n: number): Buffer {
+  return Buffer.from(`${dbOf(id)}\0${window}\0${n}\0${id.slice(1)}`, "latin1");
+}
+
+/** Seals and opens the names of keys. */
+export class SealedNames {
+  readonly #macKey: Uint8Array;
+  readonly #cipherKey: Uint8Array;
+
+  constructor(records: SessionRecords) {
+    this.#macKey = records.deriveKey("sidecar key names, mac 1", KEY_BYTES);
+    this.#cipherKey = records.deriveKey("sidecar key names, cipher 1", KEY_BYTES);
+  }
+
+  seal(id: KeyId): string {
+    const plain = Buffer.from(id, "latin1");
+    const siv = this.#sivOf(plain);
+    const cipher = createCipheriv("aes-256-ctr", this.#cipherKey, siv);
+    return Buffer.concat([siv, cipher.update(plain)]).toString("base64url");
+  }
+
+  /** Undefined if the name was not sealed with this cluster's key. */
+  open(sealed: unknown): KeyId | undefined {
+    const bytes = Buffer.from(typeof sealed === "string" ? sealed : "", "base64url");
+    if (bytes.length <= SIV_BYTES) return undefined;
+    const siv = bytes.subarray(0, SIV_BYTES);
+    const cipher = createDecipheriv("aes-256-ctr", this.#cipherKey, siv);
+    const plain = cipher.update(bytes.subarray(SIV_BYTES));
+    return this.#sivOf(plain).equals(siv) ? plain.toString("latin1") : undefined;
+  }
+
+  #sivOf(plain: Uint8Array): Buffer {
+    return createHmac("sha256", this.#macKey).update(plain).digest().subarray(0, SIV_BYTES);
   }
 }

@@ -76,7 +76,7 @@ describe("two sidecars", () => {
     expect(((await b(...args)) as unknown[])[0]).toBe("gone");
   });
 
-  test("MESH.LOAD sends nothing to who has that version, and the whole to who has another", async () => {
+  test("MESH.LOAD sends the fields only if the caller has another version", async () => {
     const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
     const made = (await a("MESH.SAVE", "s", 0, "create", "SET", 1, "f", "1")) as string[];
@@ -94,7 +94,7 @@ describe("two sidecars", () => {
     expect((await load("VERSION", after))[2]).toBeNull();
   });
 
-  test("P3: of a session that nobody holds no part is written, but the whole; not if it was destroyed", async () => {
+  test("P3: a lost session can be restored but not updated, and a destroyed one neither", async () => {
     const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
     const save = async (mode: string): Promise<unknown> =>
@@ -131,7 +131,7 @@ describe("two sidecars", () => {
   });
 });
 
-describe("an id that nobody reachable knows, while a member is missing", () => {
+describe("an id that no reachable node knows, while a member is missing", () => {
   const WEEK_MS = 7 * 86_400_000;
 
   /** Two sidecars that were compared with one another, and are cut off. */

@@ -1,34 +1,34 @@
 /**
- * The keys of foreign clients over the sessions of a mesh.
+ * The keys that commands work on.
  *
- * A command names its keys and says what to do with them; it runs at once where they are known on this
- * node, else after the peers were asked (P9), and its reply waits until they have what it wrote.
- *
- * Not here: commands and their arguments (resp/commands), what a key is (instances.ts, mesh-key.ts).
+ * A command names its keys and passes a function. The function runs at once if the keys are known
+ * on this node, and otherwise after the peers were asked for them (P9). If it wrote something, its
+ * reply waits for the peers' acknowledgements.
  */
 import type { Mesh, Millis } from "session-mesh";
-import type { Deferred, Outcome } from "../resp/outcome.js";
-import { error, OK, type Reply } from "../resp/reply.js";
+import { PARTITION_COUNT } from "session-mesh/records";
+import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/reply.js";
 import { inSlices, type Steps } from "../slices.js";
 import { Acknowledgements } from "./acknowledgements.js";
-import type { BlobRule } from "./blobs/blob-rules.js";
-import { ForeignSessions } from "./foreign-sessions.js";
-import { type Key, RefusedWrite } from "./key.js";
-import { KeyScan } from "./key-scan.js";
-import { type KeyId, keyIdOf } from "./key-names.js";
+import type { BlobRule } from "./blobs/blob.js";
+import { dbOf, type Key, type KeyId, keyIdOf, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
-import { MeshKeys } from "./mesh-keys.js";
-import { Reservations } from "./reservations.js";
-import type { Standing } from "./standing.js";
+import { MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
+import { Sessions } from "./sessions.js";
 
 const DAY_MS: Millis = 86_400_000;
 const LOCAL_KEYS = ["*_LOCK", "*.lock.*", "lock:*"];
 const LOCAL_KEYS_MAX = 100_000;
 
-/** For so many keys of one command peers are asked at once. */
+/** How many keys of one command are fetched from the peers at a time. */
 const ASKED_MAX = 1_024;
 
-/** How keys behave; see each for its default. */
+/** With more keys than this, a scan also lists hashes whose fields were all deleted. */
+const INSPECTED_MAX = 5_000;
+
+/** The steps of a scan: one for each partition, and one for the local keys. */
+export const SCAN_STEPS: number = PARTITION_COUNT + 1;
+
 export interface KeyspaceOptions {
   /** Patterns of keys that never leave this node. Default: `*_LOCK`, `*.lock.*`, `lock:*`. */
   readonly localKeys?: readonly string[];
@@ -38,24 +38,24 @@ export interface KeyspaceOptions {
   readonly acks?: number | "all";
   /** The same for writes of `MESH.SAVE`, whose users carry a token. Default: 1. */
   readonly sessionAcks?: number | "all";
-  /** What a client is told where too few confirmed in time. Default: `ok`, and it is counted. */
+  /** The reply if too few peers acknowledge in time. Default: `ok`. */
   readonly onDegraded?: "ok" | "fail";
-  /** Blobs that are taken apart, so that overlapping writes of different fields both stay. Default: none. */
+  /** Blobs that are split into fields, so that concurrent writes merge. Default: none. */
   readonly merge?: readonly BlobRule[];
-  /** How long a key can live at least, at most twice as long. Default: 30 days. */
+  /** A key can live for this long at least, and twice as long at most. Default: 30 days. */
   readonly lifetimeMs?: Millis;
 }
 
-/** What a keyspace has counted since its start, for metrics. */
+/** Totals since the start. */
 export interface KeyspaceCounts {
   /** Writes whose reply left with fewer acknowledgements than wanted. */
   readonly degradedCount: number;
-  /** Misses that peers were asked for, and those of them that could not be settled. */
+  /** Misses that peers were asked about, and those of them that stayed unknown. */
   readonly missAskedCount: number;
   readonly missUnknownCount: number;
 }
 
-/** Who runs a command. */
+/** The client that runs a command. */
 export interface Client {
   /** Never used again in this process. */
   readonly clientId: number;
@@ -63,58 +63,55 @@ export interface Client {
   readonly db: number;
 }
 
-/** See the file's comment. */
 export class Keyspace {
   readonly mesh: Mesh;
-  /** The scripts that clients have loaded, by SHA-1; few are known at all. */
+  /** The SHA-1 hashes of the known scripts that clients have loaded. */
   readonly scripts: Set<string> = new Set<string>();
-  /** Sessions of servers that ask for more than a Redis client can. */
-  readonly sessions: ForeignSessions;
-  /** The keys held here, to go through. */
-  readonly scan: KeyScan;
+  /** What the MESH.* commands work on. */
+  readonly sessions: Sessions;
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
   readonly #acknowledgements: Acknowledgements;
   readonly #onDegraded: "ok" | "fail";
   readonly #reservations = new Reservations();
   #degradedCount = 0;
+  #lastKey: Key | undefined;
 
   constructor(mesh: Mesh, options: KeyspaceOptions = {}) {
     const { localKeys = LOCAL_KEYS, localKeysMax = LOCAL_KEYS_MAX } = options;
     const { lifetimeMs = 30 * DAY_MS, merge = [] } = options;
-    const keys = new MeshKeys(mesh, { lifetimeMs, merge });
+    const isLocal = (id: KeyId): boolean => this.#local.owns(id);
     this.mesh = mesh;
-    this.#keys = keys;
     this.#local = new LocalKeys(localKeys, localKeysMax);
+    this.#keys = new MeshKeys(mesh, { lifetimeMs, merge, isLocal });
     this.#acknowledgements = new Acknowledgements(mesh.records, options.acks ?? "all");
     this.#onDegraded = options.onDegraded ?? "ok";
-    this.scan = new KeyScan({
-      keys,
-      local: this.#local,
-      key: (id) => this.#key(id, keys.nowMs()),
-    });
-    this.sessions = new ForeignSessions({ mesh, keys, acks: options.sessionAcks ?? 1 });
+    this.sessions = new Sessions(this.#keys, options.sessionAcks ?? 1);
   }
 
-  /** What was counted since the start. */
   get counts(): KeyspaceCounts {
     const { missAskedCount, missUnknownCount } = this.#keys;
     return { degradedCount: this.#degradedCount, missAskedCount, missUnknownCount };
   }
 
-  /** About the memory that is kept of what clients have read. */
+  /** The estimated memory of the blobs that clients have read. */
   get readingsBytes(): number {
     return this.#keys.readings.bytes;
   }
 
-  /** A client has gone, and will not write any more. */
+  /** Forgets a client that has disconnected. */
   left(clientId: number): void {
     this.#keys.readings.left(clientId);
   }
 
-  /** The cluster's idea of the time, in whole milliseconds: all ends are said in it. */
+  /** The cluster's time in whole milliseconds, by which keys expire. */
   nowMs(): Millis {
     return this.#keys.nowMs();
+  }
+
+  /** Reads a key as this node has it, without asking the peers. */
+  key(id: KeyId, nowMs: Millis = this.nowMs(), clientId?: number): Key {
+    return this.#keys.key(id, nowMs, clientId) ?? this.#local.key(id, nowMs);
   }
 
   /** Runs a command on one key. */
@@ -123,28 +120,24 @@ export class Keyspace {
     const id = keyIdOf(db, name);
     const released = this.#reservations.released([id]);
     if (released) return released.then(() => this.one(client, name, run));
-    const key = this.#find(id, this.#keys.nowMs(), clientId);
-    if (key) return this.#run(run, key);
-    return this.#ask(id).then(() => this.#whenFree([id], ([found]) => run(found as Key), clientId));
+    const key = this.key(id, this.nowMs(), clientId);
+    const pulling = pullIfMissing(key);
+    if (pulling) {
+      return pulling.then(() => this.#whenFree([id], ([pulled]) => run(pulled as Key), clientId));
+    }
+    this.#lastKey = key;
+    return this.#run(run, key);
   }
 
-  /** Asks the peers for a key that a command is about to need, where they have to be asked. */
-  foresee(db: number, name: Buffer): void {
-    const id = keyIdOf(db, name);
-    if (this.#find(id, this.#keys.nowMs())) return;
-    // Who needs it meets the failure.
-    this.#ask(id).catch(() => {});
+  /** How long the key stays as it is on which `one` has just run a command without waiting. */
+  get lastValidity(): Validity | undefined {
+    return this.#lastKey instanceof MeshKey ? this.#lastKey.validity : undefined;
   }
 
-  /** How long stands what a command on a key was told this moment; undefined where nobody can say. */
-  standingOf(db: number, name: Buffer): Standing | undefined {
-    const known = this.#keys.instances.known(keyIdOf(db, name));
-    return known.isLocal === false ? this.#keys.standingOf(known) : undefined;
-  }
-
-  /** Whether it still stands. */
-  isStanding(standing: Standing): boolean {
-    return standing.isSo(this.#keys.records, this.#keys.nowMs());
+  /** Starts to fetch a missing key that a pipelined command is about to need. */
+  prefetch(db: number, name: Buffer): void {
+    // The command itself reports a failure.
+    pullIfMissing(this.key(keyIdOf(db, name)))?.catch(() => {});
   }
 
   /** Runs a command on a few keys, all of them at once. */
@@ -160,16 +153,14 @@ export class Keyspace {
   /** {@link Keyspace.many} for keys of several databases; one named twice is one key. */
   manyIn(ids: readonly KeyId[], run: (keys: readonly Key[]) => Reply, clientId?: number): Outcome {
     const nowMs = this.#keys.nowMs();
-    const unknown = new Set(ids.filter((id) => !this.#find(id, nowMs)));
-    if (unknown.size === 0) return this.#whenFree(ids, run, clientId);
-    return Promise.all([...unknown].map((id) => this.#ask(id))).then(() =>
-      this.#whenFree(ids, run, clientId),
-    );
+    const pulling = ids.flatMap((id) => pullIfMissing(this.key(id, nowMs)) ?? []);
+    if (pulling.length === 0) return this.#whenFree(ids, run, clientId);
+    return Promise.all(pulling).then(() => this.#whenFree(ids, run, clientId));
   }
 
   /**
-   * Runs a command on any number of keys, one after the other; `work` yields between them. Where it
-   * takes long, commands on other keys go between.
+   * Runs a command on any number of keys. `work` yields after each key, so that commands on other
+   * keys can run in between.
    */
   each(
     client: Client,
@@ -184,7 +175,7 @@ export class Keyspace {
     names: readonly Buffer[],
     work: (keys: Iterable<Key>) => Steps<Reply>,
   ): Steps<Reply | Deferred> {
-    const { ids, settled } = yield* this.#learn(db, names);
+    const { ids, settled } = yield* this.#pullMissing(db, names);
     for (;;) {
       const released = this.#reservations.released(ids);
       if (!released) break;
@@ -192,8 +183,8 @@ export class Keyspace {
     }
     const release = this.#reservations.reserve(ids);
     const key = (id: KeyId): Key => {
-      if (settled.has(id)) this.#keys.believe(this.#keys.instances.known(id));
-      return this.#key(id, this.#keys.nowMs(), clientId);
+      if (settled.has(id)) this.#keys.settle(id);
+      return this.key(id, this.#keys.nowMs(), clientId);
     };
     const keys = {
       *[Symbol.iterator]() {
@@ -207,20 +198,21 @@ export class Keyspace {
     }
   }
 
-  /**
-   * The ids of keys, once peers were asked for those that they have to be asked for, and which of these
-   * the answers settled.
-   */
-  *#learn(db: number, names: readonly Buffer[]): Steps<{ ids: KeyId[]; settled: Set<KeyId> }> {
+  /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */
+  *#pullMissing(
+    db: number,
+    names: readonly Buffer[],
+  ): Steps<{ ids: KeyId[]; settled: Set<KeyId> }> {
     const ids: KeyId[] = [];
     const settled = new Set<KeyId>();
     let asking = new Map<KeyId, Promise<unknown>>();
     for (const name of names) {
       const id = keyIdOf(db, name);
       ids.push(id);
-      if (!asking.has(id) && !this.#find(id, this.#keys.nowMs())) {
-        const asked = this.#ask(id).then((isSettled) => isSettled && settled.add(id));
-        // It is met below, which may be later.
+      const pulling = asking.has(id) ? undefined : pullIfMissing(this.key(id));
+      if (pulling) {
+        const asked = pulling.then((isSettled) => isSettled && settled.add(id));
+        // The rejection is handled below, possibly in a later slice.
         asked.catch(() => {});
         asking.set(id, asked);
       }
@@ -237,18 +229,46 @@ export class Keyspace {
   /** Removes every key of a database, or of all, that is held here. */
   async flush(db: number | undefined): Promise<Reply | Deferred> {
     const before = this.#keys.seq;
-    await this.scan.walk(db, (ids) => {
+    await this.walk(db, (ids) => {
       const nowMs = this.nowMs();
-      for (const id of ids) this.#key(id, nowMs).remove();
+      for (const id of ids) this.key(id, nowMs).remove();
     });
     return this.#keys.seq === before ? OK : this.#acknowledged(OK);
   }
 
-  #ask(id: KeyId): Promise<boolean> {
-    return this.#keys.askOnce(this.#keys.instances.known(id));
+  /** The keys of one step of a scan. A key stays in its partition, so a scan misses none. */
+  idsIn(db: number | undefined, step: number): KeyId[] {
+    if (step === PARTITION_COUNT) {
+      return [...this.#local.ids(this.nowMs())].filter((id) => db === undefined || dbOf(id) === db);
+    }
+    const sessions = this.mesh.records.held(step);
+    const ids = [...this.#keys.keysIn(sessions, db)];
+    if (sessions.length * PARTITION_COUNT > INSPECTED_MAX) return ids;
+    return ids.filter((id) => this.key(id).type !== "none");
   }
 
-  /** Runs a command on keys as they are known here, once no other is at work on them. */
+  /** Visits the keys of a database, or of all, in slices. */
+  async walk(db: number | undefined, visit: (ids: readonly KeyId[]) => void): Promise<void> {
+    await inSlices(this.#walk(db, visit));
+  }
+
+  *#walk(db: number | undefined, visit: (ids: readonly KeyId[]) => void): Steps<void> {
+    for (let step = 0; step < SCAN_STEPS; step++) {
+      visit(this.idsIn(db, step));
+      yield;
+    }
+  }
+
+  randomId(db: number): KeyId | undefined {
+    const first = Math.floor(Math.random() * SCAN_STEPS);
+    for (let i = 0; i < SCAN_STEPS; i++) {
+      const ids = this.idsIn(db, (first + i) % SCAN_STEPS);
+      if (ids.length > 0) return ids[Math.floor(Math.random() * ids.length)];
+    }
+    return undefined;
+  }
+
+  /** Runs a command as soon as none of its keys is reserved. */
   #whenFree(
     ids: readonly KeyId[],
     run: (keys: readonly Key[]) => Reply,
@@ -257,27 +277,11 @@ export class Keyspace {
     const released = this.#reservations.released(ids);
     if (released) return released.then(() => this.#whenFree(ids, run, clientId));
     const nowMs = this.#keys.nowMs();
-    const keys = new Map(ids.map((id) => [id, this.#key(id, nowMs, clientId)]));
+    const keys = new Map(ids.map((id) => [id, this.key(id, nowMs, clientId)]));
     return this.#run(
       run,
       ids.map((id) => keys.get(id) as Key),
     );
-  }
-
-  /** A key as it is known here; undefined where the peers have to be asked first. */
-  #find(id: KeyId, nowMs: Millis, clientId?: number): Key | undefined {
-    const known = this.#keys.instances.known(id);
-    known.isLocal ??= this.#local.owns(id);
-    if (known.isLocal) return this.#local.key(id, nowMs);
-    return this.#keys.find(known, nowMs, clientId);
-  }
-
-  /** A key as it is known here, whatever peers may say. */
-  #key(id: KeyId, nowMs: Millis, clientId?: number): Key {
-    const known = this.#keys.instances.known(id);
-    known.isLocal ??= this.#local.owns(id);
-    if (known.isLocal) return this.#local.key(id, nowMs);
-    return this.#keys.key(known, nowMs, clientId);
   }
 
   #run<T>(run: (on: T) => Reply, on: T): Reply | Deferred {
@@ -291,7 +295,7 @@ export class Keyspace {
     return this.#keys.seq === before ? reply : this.#acknowledged(reply);
   }
 
-  /** The same for a command that works in steps, between which others may write. */
+  /** Like `#run`, but other commands may write between the steps. */
   *#runSteps(work: Steps<Reply>): Steps<Reply | Deferred> {
     let hasWritten = false;
     for (;;) {
@@ -320,6 +324,10 @@ export class Keyspace {
   }
 }
 
+function pullIfMissing(key: Key): Promise<boolean> | undefined {
+  return key instanceof MeshKey && key.mayLiveOn ? key.pullOnce() : undefined;
+}
+
 function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
   try {
     return work.next();
@@ -328,8 +336,33 @@ function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
   }
 }
 
-/** What a client is told of a write that was refused. */
 function refusalOf(thrown: unknown): Reply {
   if (thrown instanceof RefusedWrite) return error(thrown.reply);
   throw thrown;
+}
+
+/** Keys of a command that runs in slices. Other commands wait for them, so it appears atomic. */
+class Reservations {
+  readonly #released = new Map<KeyId, Promise<void>>();
+
+  /** Resolves when the first reserved key among these is released. Undefined if all are free. */
+  released(ids: readonly KeyId[]): Promise<void> | undefined {
+    if (this.#released.size === 0) return undefined;
+    for (const id of ids) {
+      const released = this.#released.get(id);
+      if (released) return released;
+    }
+    return undefined;
+  }
+
+  /** Reserves free keys, and returns the function that releases them. */
+  reserve(ids: readonly KeyId[]): () => void {
+    let resolve = (): void => {};
+    const released = new Promise<void>((settle) => (resolve = settle));
+    for (const id of ids) this.#released.set(id, released);
+    return () => {
+      for (const id of ids) this.#released.delete(id);
+      resolve();
+    };
+  }
 }

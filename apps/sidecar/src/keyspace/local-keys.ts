@@ -1,15 +1,10 @@
 /**
- * Keys that never leave this node: locks, above all. What they promise, they promise here alone, as
- * one Redis would to the clients of this machine; other nodes do not see them.
- *
- * Bounded: a further key beyond `localKeysMax` is refused, once what has ended is gone.
- *
- * Not here: keys of the mesh (mesh-key.ts).
+ * Keys that never leave this node, mainly locks. They behave as on one Redis server for the clients
+ * of this machine. At most `localKeysMax` can be live.
  */
 import type { Millis } from "session-mesh";
 import { matchesGlob } from "../resp/glob.js";
-import { type Expiry, type Key, type KeyType, RefusedWrite } from "./key.js";
-import { type KeyId, nameOf } from "./key-names.js";
+import { type Expiry, type Key, type KeyId, type KeyType, nameOf, RefusedWrite } from "./key.js";
 
 interface LocalValue {
   /** A string, or the fields of a hash. */
@@ -17,7 +12,6 @@ interface LocalValue {
   endMs: Millis | undefined;
 }
 
-/** See the file's comment. */
 export class LocalKeys {
   readonly #values = new Map<KeyId, LocalValue>();
   readonly #patterns: readonly Buffer[];
@@ -39,7 +33,6 @@ export class LocalKeys {
     return this.#values.size;
   }
 
-  /** A key, whether there is anything or not. */
   key(id: KeyId, nowMs: Millis): Key {
     return new LocalKey(this, id, nowMs);
   }
@@ -49,7 +42,6 @@ export class LocalKeys {
     for (const id of this.#values.keys()) if (this.get(id, nowMs)) yield id;
   }
 
-  /** For keys of this store: what lives under an id. */
   get(id: KeyId, nowMs: Millis): LocalValue | undefined {
     const value = this.#values.get(id);
     if (value?.endMs === undefined || nowMs < value.endMs) return value;
@@ -57,13 +49,11 @@ export class LocalKeys {
     return undefined;
   }
 
-  /** For keys of this store: a new value. */
   set(id: KeyId, value: LocalValue, nowMs: Millis): void {
     if (!this.#values.has(id) && this.#values.size >= this.#keysMax) this.#sweep(nowMs);
     this.#values.set(id, value);
   }
 
-  /** For keys of this store. */
   delete(id: KeyId): boolean {
     return this.#values.delete(id);
   }

@@ -88,7 +88,7 @@ describe("numbers", () => {
     await (await both(it, "HGET", "h", "n")).are("10");
   });
 
-  test("M8: who sets the number replaces the sum that he saw", async () => {
+  test("M8: setting a number replaces the sum that was visible", async () => {
     const it = await pair();
     await it.a("INCRBY", "n", 7);
     await it.b("SET", "n", 100);
@@ -125,7 +125,7 @@ describe("destroying", () => {
     await (await both(it, "HGETALL", "s")).are(["user", "eve"]);
   });
 
-  test("P3: a key written anew after a deletion is another instance, whoever writes it", async () => {
+  test("P3: a key written anew after a deletion is another instance, on any node", async () => {
     const it = await pair();
     for (let i = 0; i < 20; i++) {
       expect(await it.a("SET", "k", `v${i}`)).toBe("OK");
@@ -353,7 +353,7 @@ describe("blobs that are taken apart", () => {
     await (await both(it, "GET", "sess:3")).are('{"x":1}');
   });
 
-  test("who reads and writes alone gets his bytes back, and what he leaves out is gone", async () => {
+  test("a single client gets its bytes back, and fields that it omits are deleted", async () => {
     const it = await pair({ merge });
     const blobs = [
       '{"b":1,"a":2}',

@@ -1,231 +1,645 @@
 /**
- * The keys of the mesh on this node: found, asked of peers where they are not held here, made and
- * destroyed.
+ * Keys that are stored in sessions of the mesh: which session holds a key, and how it is read and
+ * written.
  *
- * Not here: what can be done to one (mesh-key.ts), and which keys never enter the mesh (keyspace.ts).
+ * A destroyed session never returns, but a deleted key can be set again. So a key is a series of
+ * sessions, its instances: a write after a deletion opens the next one. Time is cut into windows of
+ * `lifetimeMs`. All instances of a window and their tombstones end together, with the following
+ * window, so an instance never outlives the proof that its predecessors were destroyed.
+ *
+ *   window    w-1           │ w                    │ w+1
+ *   instances 0✝ 1✝ 2 ······│······ ends here ─────┤
+ *                           │ 0✝ 1 ················│······ ends here
+ *
+ * Nodes with the same tombstones agree on the instance. Until then, a write to a destroyed instance
+ * is dropped with it (M9), and writes to the same instance merge.
  */
 import type { Mesh, Millis, SessionId } from "session-mesh";
-import type { SessionRecords } from "session-mesh/records";
-import type { BlobFormat } from "./blobs/blob.js";
-import { type BlobRule, BlobRules } from "./blobs/blob-rules.js";
-import { Readings } from "./blobs/readings.js";
-import { type Held, Instances, type KnownKey, type Sighting } from "./instances.js";
-import { RefusedWrite } from "./key.js";
-import { SealedNames } from "./key-names.js";
-import { endOf, isLive } from "./key-ends.js";
-import { MeshKey, type MeshKeyPort } from "./mesh-key.js";
-import { Standing } from "./standing.js";
+import {
+  type LocalCommit,
+  type Operation,
+  RecentMap,
+  type SessionRecords,
+  sizeOfView,
+} from "session-mesh/records";
+import { type BlobFormat, type BlobRule, BlobRules, splitBlob } from "./blobs/blob.js";
+import { type Reader, Readings } from "./blobs/readings.js";
+import { type Copy, endChange, endOf, isLive } from "./expiry.js";
+import {
+  dbOf,
+  type Expiry,
+  type Key,
+  type KeyId,
+  type KeyType,
+  NAME_FIELD,
+  rawIdOf,
+  RefusedWrite,
+  SealedNames,
+} from "./key.js";
+import {
+  addOperations,
+  deleteFieldOperations,
+  emptyOperations,
+  isSame,
+  RecordContent,
+  setBlobOperations,
+  setBytesOperations,
+  setFieldOperations,
+} from "./layout.js";
 
-/** How long a miss that all peers confirmed is believed. */
+/** How long a miss that all peers confirmed is trusted. */
 const ABSENT_MS: Millis = 1_000;
 
-/** How long it is believed who there is to ask, and how far the cluster's clock is. */
-const BELIEVED_MS: Millis = 20;
+/** How long the state of the members and the offset of the cluster's clock are cached. */
+const CLUSTER_CACHE_MS: Millis = 20;
 
-/** See the file's comment. */
-export class MeshKeys implements MeshKeyPort {
+/** How many keys are cached. Long names have a bound of their own. */
+const CACHED_MAX = 65_536;
+const LONG_CACHED_MAX = 1_024;
+const LONG_NAME_MIN = 1_024;
+
+/** The size of a hash field beside its name and value. */
+const FIELD_BYTES = 8;
+
+/** The `n`th session of a key in a window. */
+interface Instance {
+  readonly session: SessionId;
+  readonly window: number;
+  readonly n: number;
+}
+
+/** What is remembered of a key between commands. Evicting it loses nothing. */
+interface CacheEntry {
+  readonly id: KeyId;
+  readonly isLocal: boolean;
+  readonly blobFormat: BlobFormat | undefined;
+  /** The latest known instance of each recent window. */
+  instances: readonly Instance[];
+  /** Until when a miss needs no question to the peers, in `performance.now()`. */
+  absentUntilMs: Millis;
+  pulling: Promise<boolean> | undefined;
+}
+
+/** What was read of a key stays true until `untilMs`, unless one of these sessions changes. */
+export interface Validity {
+  readonly sessions: readonly [SessionId, SessionId];
+  readonly untilMs: Millis;
+}
+
+interface MeshKeysOptions {
+  readonly lifetimeMs: Millis;
+  readonly merge: readonly BlobRule[];
+  isLocal(id: KeyId): boolean;
+}
+
+/** The state that all keys of the mesh share on this node. */
+export class MeshKeys {
+  readonly mesh: Mesh;
   readonly records: SessionRecords;
-  readonly instances: Instances;
   readonly names: SealedNames;
-  /** The number of the last change that was made here. */
+  readonly readings: Readings = new Readings();
+  /** The length of a window. */
+  readonly lifetimeMs: Millis;
+  /** The sequence number of the last change to any key. */
   seq = 0;
-  /** Misses that peers were asked for, and those of them that could not be settled. */
+  /** Misses that peers were asked about, and those of them that stayed unknown. */
   missAskedCount = 0;
   missUnknownCount = 0;
-  readonly #mesh: Mesh;
-  #isAlone = false;
-  #isAnyoneMissing = true;
-  #offsetMs: Millis = 0;
-  #believedUntilMs = 0;
-
-  /** What clients have read of blobs that are taken apart. */
-  readonly readings: Readings = new Readings();
+  /** As of the last call of `nowMs`. */
+  isAlone = false;
+  isAnyoneMissing = true;
   readonly #blobs: BlobRules;
+  readonly #isLocal: (id: KeyId) => boolean;
+  readonly #cache = new RecentMap<KeyId, CacheEntry>(CACHED_MAX);
+  readonly #longCache = new RecentMap<KeyId, CacheEntry>(LONG_CACHED_MAX);
+  #offsetMs: Millis = 0;
+  #cachedAtMs: Millis = 0;
 
-  constructor(mesh: Mesh, options: { lifetimeMs: Millis; merge: readonly BlobRule[] }) {
-    const { lifetimeMs, merge } = options;
+  constructor(mesh: Mesh, { lifetimeMs, merge, isLocal }: MeshKeysOptions) {
+    this.mesh = mesh;
+    this.records = mesh.records;
+    this.names = new SealedNames(mesh.records);
+    this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
-    const { records, limits } = mesh;
-    this.#mesh = mesh;
-    this.records = records;
-    this.instances = new Instances(records, { lifetimeMs, marginMs: limits.clockMarginMs });
-    this.names = new SealedNames(records);
+    this.#isLocal = isLocal;
   }
 
-  /** The cluster's idea of the time, in whole milliseconds. */
+  /** The cluster's time, in whole milliseconds. */
   nowMs(): Millis {
     const wallMs = Date.now();
-    // A clock that was set back is asked again at once.
-    const isOld = wallMs >= this.#believedUntilMs || wallMs < this.#believedUntilMs - BELIEVED_MS;
-    if (isOld) {
-      this.#believedUntilMs = wallMs + BELIEVED_MS;
+    if (wallMs >= this.#cachedAtMs + CLUSTER_CACHE_MS || wallMs < this.#cachedAtMs) {
+      this.#cachedAtMs = wallMs;
       this.#offsetMs = Math.floor(this.records.nowMs()) - Date.now();
-      this.#isAlone = this.records.isAlone;
-      this.#isAnyoneMissing = this.records.isAnyoneMissing;
+      this.isAlone = this.records.isAlone;
+      this.isAnyoneMissing = this.records.isAnyoneMissing;
     }
     return wallMs + this.#offsetMs;
   }
 
-  /** The format of the blobs under a key; undefined where they are kept whole. */
-  formatOf(known: KnownKey): BlobFormat | undefined {
-    known.blobFormat ??= this.#blobs.formatOf(known.id) ?? "";
-    return known.blobFormat === "" ? undefined : known.blobFormat;
+  /** Reads a key for a Redis command. Undefined for a key that never leaves this node. */
+  key(id: KeyId, nowMs: Millis, clientId?: number): MeshKey | undefined {
+    const entry = this.#entry(id);
+    return entry.isLocal ? undefined : new MeshKey(this, entry, clientId).read(nowMs);
   }
 
-  /** A key as it is known here; undefined where the peers have to be asked first. */
-  find(known: KnownKey, nowMs: Millis, clientId?: number): MeshKey | undefined {
-    const sighting = this.#sight(known, nowMs);
-    const { held } = sighting;
-    if (held && isLive(held, nowMs)) {
-      known.steadyUntilMs = Math.min(endOf(held) ?? held.expiresAtMs, held.expiresAtMs);
-    } else {
-      const absentMs = this.#absentMs(known);
-      if (absentMs <= 0) return undefined;
-      known.steadyUntilMs = nowMs + absentMs;
+  /** Reads a key that holds an app server's session. Such a key is never local. */
+  sessionKey(id: KeyId): MeshKey {
+    const key = new MeshKey(this, this.#entry(id), undefined);
+    key.prefersExpired = true;
+    return key.read(this.nowMs());
+  }
+
+  /** Trusts the peers' last answer about a key for another while. */
+  settle(id: KeyId): void {
+    this.#entry(id).absentUntilMs = performance.now() + ABSENT_MS;
+  }
+
+  /** The live keys that these sessions hold, in one database or in all. */
+  *keysIn(sessions: readonly SessionId[], db: number | undefined): Iterable<KeyId> {
+    const nowMs = this.nowMs();
+    for (const session of sessions) {
+      const copy = this.records.describe(session);
+      if (!copy || !isLive(copy, nowMs)) continue;
+      const id = this.names.open(copy.fields.get(NAME_FIELD)?.value);
+      if (id === undefined || (db !== undefined && dbOf(id) !== db)) continue;
+      if (this.sessionKey(id).session === session) yield id;
     }
-    return new MeshKey(this, known, { sighting, nowMs, clientId });
   }
 
-  /** How long what was found of a key this moment stands; undefined where that is not worth knowing. */
-  standingOf(known: KnownKey): Standing | undefined {
-    const [newer, older, further] = this.instances.windowsAt(this.nowMs());
-    // Whoever is told of a blob that is taken apart has to be remembered.
-    if (further !== undefined || this.formatOf(known) !== undefined) return undefined;
-    const sessions = [newer, older].map((window) => known.instanceIn(window ?? 0)?.session);
-    const [first, second = first] = sessions;
-    if (first === undefined || second === undefined) return undefined;
-    const untilMs = Math.min(known.steadyUntilMs, this.instances.steadyUntilMs(this.nowMs()));
-    return new Standing(this.records, { sessions: [first, second], untilMs });
+  windowOf(atMs: Millis): number {
+    return Math.floor(atMs / this.lifetimeMs);
   }
 
-  /** A key as it is known here, whatever peers may say. */
-  key(known: KnownKey, nowMs: Millis, clientId?: number): MeshKey {
-    return new MeshKey(this, known, { sighting: this.#sight(known, nowMs), nowMs, clientId });
+  /** The windows whose instances can be live, newest first. A peer's clock may be in the next. */
+  windowsAt(nowMs: Millis): number[] {
+    const window = this.windowOf(nowMs);
+    const isNext = this.windowOf(nowMs + this.mesh.limits.clockMarginMs) > window;
+    return isNext ? [window + 1, window, window - 1] : [window, window - 1];
   }
 
-  /** What is held of a key where it would be made now. */
-  current(known: KnownKey, nowMs: Millis): Sighting {
-    return this.instances.find(known, nowMs, () => false);
+  #entry(id: KeyId): CacheEntry {
+    const cache = id.length < LONG_NAME_MIN ? this.#cache : this.#longCache;
+    let entry = cache.get(id);
+    if (!entry) {
+      entry = {
+        id,
+        isLocal: this.#isLocal(id),
+        blobFormat: this.#blobs.formatOf(id),
+        instances: [],
+        absentUntilMs: 0,
+        pulling: undefined,
+      };
+      cache.set(id, entry);
+    }
+    return entry;
+  }
+}
+
+/**
+ * One key during one command.
+ *
+ * A write to a key that has expired removes its old content. If the key may still be live on a
+ * member that cannot be reached, the old content is only hidden (P9).
+ */
+export class MeshKey implements Key {
+  nowMs: Millis = 0;
+  /** The sequence number of the last change made through this object; 0 for none. */
+  writtenSeq = 0;
+  /** Whether `read` always takes an expired copy of another window rather than none. */
+  prefersExpired = false;
+  readonly #keys: MeshKeys;
+  readonly #entry: CacheEntry;
+  readonly #clientId: number | undefined;
+  #instance!: Instance;
+  #lastCopy: Copy | undefined;
+  #lastContent: RecordContent | undefined;
+  #wasLive = false;
+  #isRevived = false;
+  /** A write has outdated the copy. Most commands end without reading it again. */
+  #isOutdated = false;
+
+  constructor(keys: MeshKeys, entry: CacheEntry, clientId: number | undefined) {
+    this.#keys = keys;
+    this.#entry = entry;
+    this.#clientId = clientId;
   }
 
-  /** Whether all that any member holds of a key is held here, as far as that matters now. */
-  isSettled(known: KnownKey): boolean {
-    return this.#absentMs(known) > 0;
+  // Finding the key's session
+
+  /** Selects the newest live instance, or else the one that a write would go to. */
+  read(nowMs: Millis): this {
+    this.nowMs = nowMs;
+    let expiredIn: number | undefined;
+    for (const window of this.#keys.windowsAt(nowMs)) {
+      this.#select(window);
+      if (this.#wasLive) return this;
+      if (this.#lastCopy && this.#lastCopy.lifetime !== "over") expiredIn ??= window;
+    }
+    this.#select(this.#keys.windowOf(nowMs));
+    // A copy that expired here may be live elsewhere, and a write has to merge with it.
+    const takesExpired = this.prefersExpired || (!this.#lastCopy && !this.#isSettled);
+    if (expiredIn !== undefined && takesExpired) this.#select(expiredIn);
+    return this;
   }
 
-  /** Believes once more that peers were asked for a key: a long command acts on what it was told. */
-  believe(known: KnownKey): void {
-    known.absentUntilMs = performance.now() + ABSENT_MS;
+  /** Treats an expired copy as live: a request that read it in time continues with it. */
+  revive(): void {
+    this.#isRevived = true;
+    if (!this.isLive) this.#take(this.copy);
+  }
+
+  get session(): SessionId {
+    return this.#instance.session;
+  }
+
+  /** This node's copy of the selected instance, expired or not. */
+  get copy(): Copy | undefined {
+    if (this.#isOutdated) this.#refresh();
+    return this.#lastCopy;
+  }
+
+  get isLive(): boolean {
+    if (this.#isOutdated) this.#refresh();
+    return this.#wasLive;
+  }
+
+  get #content(): RecordContent | undefined {
+    if (this.#isOutdated) this.#refresh();
+    return this.#lastContent;
+  }
+
+  /** Whether any instance that could still be live was destroyed. */
+  get wasDestroyed(): boolean {
+    return this.#instances().some(({ n }) => n > 0);
+  }
+
+  /** When the last destroyed instance got another id; 0 if it did not (M13). */
+  get regeneratedAtMs(): Millis {
+    let latestMs = 0;
+    for (const { window, n } of this.#instances()) {
+      if (n === 0) continue;
+      const look = this.#keys.records.look(this.#sessionOf(window, n - 1));
+      if (look.status === "destroyed") latestMs = Math.max(latestMs, look.regeneratedAtMs);
+    }
+    return latestMs;
+  }
+
+  /** How long what was just read stays true. Undefined if it must not be cached. */
+  get validity(): Validity | undefined {
+    const { lifetimeMs, mesh } = this.#keys;
+    const { copy, nowMs } = this;
+    const window = this.#keys.windowOf(nowMs);
+    const endMs =
+      copy && this.isLive
+        ? Math.min(endOf(copy) ?? Infinity, copy.expiresAtMs)
+        : nowMs + this.#absentMs;
+    const untilMs = Math.min(endMs, (window + 1) * lifetimeMs - mesh.limits.clockMarginMs);
+    // Every read of a split blob has to be recorded.
+    if (untilMs <= nowMs || this.#entry.blobFormat) return undefined;
+    const newer = this.#cachedInstance(window).session;
+    // A live instance hides the window before it.
+    const older = this.isLive ? this.session : this.#cachedInstance(window - 1).session;
+    return { sessions: [newer, older], untilMs };
+  }
+
+  #select(window: number): void {
+    const copy = this.#copyIn(window);
+    this.#instance = this.#cachedInstance(window);
+    this.#take(copy);
+  }
+
+  #refresh(): void {
+    const look = this.#keys.records.look(this.session);
+    this.#take(look.status === "held" ? look : undefined);
+  }
+
+  #take(copy: Copy | undefined): void {
+    this.#isOutdated = false;
+    this.#lastCopy = copy;
+    this.#wasLive = copy !== undefined && (this.#isRevived || isLive(copy, this.nowMs));
+    this.#lastContent = this.#wasLive ? RecordContent.of(copy?.root) : undefined;
+  }
+
+  /** The current instance of each window. */
+  #instances(): Instance[] {
+    return this.#keys.windowsAt(this.nowMs).map((window) => {
+      this.#copyIn(window);
+      return this.#cachedInstance(window);
+    });
+  }
+
+  /** Advances to the first instance of a window that is not destroyed, and returns its copy. */
+  #copyIn(window: number): Copy | undefined {
+    const { records } = this.#keys;
+    const cached = this.#cachedInstance(window);
+    let look = records.look(cached.session);
+    if (look.status === "destroyed") {
+      look = records.look(this.#cacheInstance(window, this.#firstAfter(cached)).session);
+    }
+    return look.status === "held" ? look : undefined;
+  }
+
+  /** An exponential search: destroyed instances have no gaps. */
+  #firstAfter(destroyed: Instance): number {
+    const isDestroyed = (n: number): boolean =>
+      this.#keys.records.look(this.#sessionOf(destroyed.window, n)).status === "destroyed";
+    let low = destroyed.n;
+    let step = 1;
+    while (isDestroyed(low + step)) {
+      low += step;
+      step *= 2;
+    }
+    let high = low + step;
+    while (high - low > 1) {
+      const middle = Math.floor((low + high) / 2);
+      if (isDestroyed(middle)) low = middle;
+      else high = middle;
+    }
+    return high;
+  }
+
+  #cachedInstance(window: number): Instance {
+    for (const instance of this.#entry.instances) if (instance.window === window) return instance;
+    return this.#cacheInstance(window, 0);
+  }
+
+  #cacheInstance(window: number, n: number): Instance {
+    const instance = { session: this.#sessionOf(window, n), window, n };
+    this.#entry.instances = this.#entry.instances
+      .filter((other) => other.window !== window && other.window >= window - 2)
+      .concat(instance);
+    return instance;
+  }
+
+  #sessionOf(window: number, n: number): SessionId {
+    return this.#keys.records.nameOf(rawIdOf(this.#entry.id, window, n));
+  }
+
+  #absoluteEndOf(window: number): Millis {
+    return (window + 2) * this.#keys.lifetimeMs;
+  }
+
+  // Asking the peers
+
+  /** Whether the key is not live here, but may be on another member (P9). */
+  get mayLiveOn(): boolean {
+    return !this.isLive && !this.#isRevived && !this.#isSettled;
+  }
+
+  /** Like `pull`, but concurrent commands share one question. */
+  pullOnce(): Promise<boolean> {
+    const entry = this.#entry;
+    return (entry.pulling ??= this.pull().finally(() => (entry.pulling = undefined)));
   }
 
   /**
-   * Destroys every instance of a key that is held here. Where it `mayLiveOn` elsewhere, or a member is
-   * missing, all others as well: what was deleted must not come back with that member (P3).
+   * Fetches the key from the peers; read it again afterwards. Resolves with whether their answers are
+   * conclusive (P9). `bornAtMs` is when the key's name was made, if that is known.
    */
-  removeAll(known: KnownKey, nowMs: Millis, mayLiveOn: boolean): void {
-    const isEach = mayLiveOn || this.#isAnyoneMissing;
-    this.#destroy(known, nowMs, { isWanted: (held) => held !== undefined || isEach });
-    this.believe(known);
+  async pull(bornAtMs?: Millis): Promise<boolean> {
+    if (this.#keys.records.isAlone) return true;
+    this.#keys.missAskedCount += 1;
+    let asked: Instance[];
+    let answers: boolean[];
+    // A tombstone from a peer leads to the next instance, which has to be fetched too.
+    do {
+      asked = this.#instances();
+      answers = await Promise.all(asked.map(({ session }) => this.#pullOne(session, bornAtMs)));
+    } while (this.#instances().some(({ n }, at) => n !== asked[at]?.n));
+    const isSettled = !answers.includes(false);
+    if (isSettled) this.#settle();
+    else this.#keys.missUnknownCount += 1;
+    return isSettled;
   }
 
-  /** Destroys the instances of a key that are held here, for it to go on in the window of now. */
-  leave(known: KnownKey, nowMs: Millis): void {
-    this.#destroy(known, nowMs, { isWanted: (held) => held !== undefined });
-    this.believe(known);
+  async #pullOne(session: SessionId, bornAtMs: Millis | undefined): Promise<boolean> {
+    const { records } = this.#keys;
+    const status = await records.pull(session, bornAtMs);
+    if (status !== "found") return status === "absent";
+    const look = records.look(session);
+    // The envelope rounds the end up. A copy that has passed its exact end may be live elsewhere.
+    const hasEnded = look.status === "held" && !isLive(look, this.#keys.nowMs());
+    return hasEnded ? records.pullAll(session) : true;
   }
 
-  refuseAbove(size: number): void {
-    const { sessionBytesMax } = this.#mesh.limits;
+  #settle(): void {
+    this.#entry.absentUntilMs = performance.now() + ABSENT_MS;
+  }
+
+  get #isSettled(): boolean {
+    return this.#absentMs > 0;
+  }
+
+  /** For how long a miss needs no question to the peers. */
+  get #absentMs(): Millis {
+    return this.#keys.isAlone ? CLUSTER_CACHE_MS : this.#entry.absentUntilMs - performance.now();
+  }
+
+  // What commands call
+
+  get type(): KeyType {
+    return this.#content?.type ?? "none";
+  }
+
+  get expiresAtMs(): Millis | undefined {
+    return this.#content && this.copy && endOf(this.copy);
+  }
+
+  get remainingMs(): Millis | undefined {
+    const endMs = this.expiresAtMs;
+    return endMs === undefined ? undefined : Math.min(endMs - this.nowMs, this.copy?.idleMs ?? 0);
+  }
+
+  get bytes(): Uint8Array | undefined {
+    return this.#content?.bytes;
+  }
+
+  get fieldCount(): number {
+    return this.#content?.fieldCount ?? 0;
+  }
+
+  field(name: string): Uint8Array | undefined {
+    return this.#content?.field(name);
+  }
+
+  fields(): [name: string, value: Uint8Array][] {
+    return this.#content?.fields() ?? [];
+  }
+
+  noteRead(): void {
+    if (this.#reader) this.#keys.readings.read(this.#reader, this.#content?.blob);
+  }
+
+  setBytes(bytes: Uint8Array, expiry: Expiry): void {
+    if (expiry !== "keep") this.#moveToCurrentWindow();
+    this.#refuseAbove(bytes.length);
+    const operations =
+      this.#blobOperations(bytes) ??
+      setBytesOperations(
+        this.mayLiveOn ? undefined : this.copy?.root,
+        new Uint8Array(bytes),
+        this.#content?.bytes,
+      );
+    this.#commit(operations, expiry === "keep" && !this.#content ? "never" : expiry);
+  }
+
+  setFields(fields: ReadonlyMap<string, Uint8Array>): number {
+    let newCount = 0;
+    for (const name of fields.keys()) if (this.field(name) === undefined) newCount += 1;
+    this.change(fields, this.#content ? "keep" : "never");
+    return newCount;
+  }
+
+  deleteFields(names: readonly string[]): number {
+    const found = new Map<string, undefined>();
+    for (const name of names) if (this.field(name) !== undefined) found.set(name, undefined);
+    if (found.size > 0) this.change(found, "keep");
+    return found.size;
+  }
+
+  /** Sets and deletes hash fields in one commit. Returns whether any changed. */
+  change(fields: ReadonlyMap<string, Uint8Array | undefined>, expiry: Expiry): boolean {
+    const operations = this.#clearExpired();
+    const root = this.#content ? this.copy?.root : undefined;
+    let growth = 0;
+    let isChanged = false;
+    for (const [name, bytes] of fields) {
+      const old = this.#content?.field(name);
+      if (old === bytes || (bytes && isSame(old, bytes))) continue;
+      isChanged = true;
+      if (bytes === undefined) {
+        if (root) operations.push(...deleteFieldOperations(root, name));
+        continue;
+      }
+      growth += bytes.length - (old?.length ?? -name.length - FIELD_BYTES);
+      operations.push(...setFieldOperations(root, name, new Uint8Array(bytes)));
+    }
+    if (growth > 0) this.#refuseAbove(growth + (root ? sizeOfView(root) : 0));
+    const isShrinking = operations.every(({ kind }) => kind === "clear" || kind === "floor");
+    this.#commit(operations, expiry, isShrinking);
+    return isChanged;
+  }
+
+  add(by: bigint, from: bigint, field?: string): void {
+    const root = this.#content ? this.copy?.root : undefined;
+    const added = addOperations(root, by, field);
+    const result = new Uint8Array(Buffer.from((from + by).toString(), "latin1"));
+    const set = (): Operation[] =>
+      field === undefined
+        ? setBytesOperations(root, result, undefined)
+        : setFieldOperations(root, field, result);
+    const operations = [...this.#clearExpired(), ...(added ?? set())];
+    this.#commit(operations, this.#content ? "keep" : "never");
+  }
+
+  expire(expiry: Expiry): void {
+    if (!this.#content) return;
+    // A client that only renews the key is done with what it has read.
+    if (this.#reader) this.#keys.readings.used(this.#reader);
+    this.#commit([], expiry);
+  }
+
+  remove(): boolean {
+    const wasThere = this.#content !== undefined;
+    // A deleted key must not return with a missing member (P3).
+    this.#startOver(this.mayLiveOn || this.#keys.isAnyoneMissing);
+    return wasThere;
+  }
+
+  /** Like `remove`, but always leaves a tombstone in the current window: a logout is final (P3). */
+  logOut({ regenerated, isSettled }: { regenerated: boolean; isSettled: boolean }): void {
+    const current = this.#keys.windowOf(this.nowMs);
+    const inAllWindows = !isSettled || this.#keys.isAnyoneMissing;
+    this.#destroy((window) => inAllWindows || window === current, regenerated);
+  }
+
+  // Committing
+
+  #commit(operations: readonly Operation[], expiry: Expiry, isShrinking = false): void {
+    const { copy, nowMs } = this;
+    const isWrite = operations.length > 0;
+    const end = endChange(copy, { expiry, isLive: this.isLive, isWrite, nowMs });
+    if (!isWrite && copy && !end) return;
+    const commit: Writable<LocalCommit> = { operations, isShrinking };
+    if (end?.idleMs !== undefined) commit.idleMs = end.idleMs;
+    if (end?.fields) commit.fields = end.fields;
+    if (!copy) {
+      const absoluteExpiresAtMs = this.#absoluteEndOf(this.#instance.window);
+      const idleMs = commit.idleMs ?? Math.max(1, absoluteExpiresAtMs - nowMs);
+      const value = this.#keys.names.seal(this.#entry.id);
+      commit.fields = new Map(commit.fields).set(NAME_FIELD, { join: "max", value });
+      commit.birth = { idleMs, absoluteExpiresAtMs };
+    }
+    if (this.mayLiveOn) {
+      commit.birth = { ...commit.birth, isStandIn: true, hasEnded: copy !== undefined };
+    }
+    const result = this.#keys.records.commit(this.session, commit);
+    if (result.status === "full") {
+      throw new RefusedWrite(
+        `OOM command not allowed: this node is at its limit \`${result.limit}\`; raise it, or store less`,
+      );
+    }
+    this.#isOutdated = true;
+    if (result.status !== "committed") return;
+    this.writtenSeq = result.seq;
+    this.#keys.seq = result.seq;
+  }
+
+  /** Destroys the instances that have a copy here, and those of the windows that are forced. */
+  #destroy(isForced: (window: number) => boolean, regenerated: boolean): void {
+    for (const window of this.#keys.windowsAt(this.nowMs)) {
+      if (!this.#copyIn(window) && !isForced(window)) continue;
+      const { session } = this.#cachedInstance(window);
+      const absoluteExpiresAtMs = this.#absoluteEndOf(window);
+      const result = this.#keys.records.destroy(session, { absoluteExpiresAtMs, regenerated });
+      if (result.status === "committed") this.#keys.seq = result.seq;
+    }
+  }
+
+  /** Destroys the key and selects its next instance. */
+  #startOver(inAllWindows: boolean): void {
+    this.#destroy(() => inAllWindows, false);
+    this.#settle();
+    this.#select(this.#keys.windowOf(this.nowMs));
+  }
+
+  /** A value that is written whole moves to the window in which it can live longest. */
+  #moveToCurrentWindow(): void {
+    const isCurrent = this.#instance.window >= this.#keys.windowOf(this.nowMs);
+    if (!isCurrent && !this.mayLiveOn) this.#startOver(false);
+  }
+
+  #clearExpired(): Operation[] {
+    return this.#content || this.mayLiveOn ? [] : emptyOperations(this.copy?.root);
+  }
+
+  /** The operations that write a blob field by field. Undefined if it is stored whole. */
+  #blobOperations(bytes: Uint8Array): Operation[] | undefined {
+    const format = this.#entry.blobFormat;
+    if (!format) return undefined;
+    const fields = splitBlob(bytes, format);
+    const reader = this.#reader;
+    const base = reader && this.#keys.readings.takeBase(reader, this.#content?.blob && fields);
+    if (!fields) return undefined;
+    const root = this.#content ? this.copy?.root : undefined;
+    return [...this.#clearExpired(), ...setBlobOperations(root, { format, fields, base })];
+  }
+
+  get #reader(): Reader | undefined {
+    const clientId = this.#clientId;
+    if (clientId === undefined || !this.#entry.blobFormat) return undefined;
+    return { clientId, id: this.#entry.id, session: this.session };
+  }
+
+  #refuseAbove(size: number): void {
+    const { sessionBytesMax } = this.#keys.mesh.limits;
     if (size <= sessionBytesMax) return;
-    this.records.tooLarge(size);
+    this.#keys.records.tooLarge(size);
     throw new RefusedWrite(
       `TOOLARGE The value would have ${size} bytes, above the limit \`sessionBytesMax\` of ` +
         `${sessionBytesMax}; store less, or raise it`,
     );
   }
-
-  /** {@link MeshKeys.removeAll}, and the instance of now in any case: a logout is final (P3). */
-  destroySession(
-    known: KnownKey,
-    { regenerated, mayLiveOn }: { regenerated: boolean; mayLiveOn: boolean },
-  ): number {
-    const nowMs = this.nowMs();
-    const current = this.instances.windowOf(nowMs);
-    const isEach = mayLiveOn || this.#isAnyoneMissing;
-    const isWanted = (held: Held | undefined, window: number): boolean =>
-      held !== undefined || window === current || isEach;
-    this.#destroy(known, nowMs, { isWanted, regenerated });
-    return this.seq;
-  }
-
-  /** {@link MeshKeys.ask}; who comes while they are asked hears what they say to the one before him. */
-  askOnce(known: KnownKey): Promise<boolean> {
-    known.asking ??= this.ask(known).finally(() => (known.asking = undefined));
-    return known.asking;
-  }
-
-  /**
-   * Asks the peers for the instances of a key; whether that settles what there is of it (P9).
-   * `bornAtMs`: when the key was thought up, where that is known.
-   */
-  async ask(known: KnownKey, bornAtMs?: Millis): Promise<boolean> {
-    if (this.records.isAlone) return true;
-    this.missAskedCount += 1;
-    const nowMs = this.nowMs();
-    let isSettled = true;
-    // What peers know to be destroyed leads to the next instance, which they are asked for as well.
-    for (let isNews = true; isNews;) {
-      const windows = this.instances.windowsAt(nowMs);
-      const asked = windows.map((window) => this.instances.look(known, window).instance);
-      const answers = await Promise.all(
-        asked.map(({ session }) => this.#askFor(session, bornAtMs)),
-      );
-      isSettled = !answers.includes(false);
-      isNews = asked.some(({ window, n }) => this.instances.look(known, window).instance.n !== n);
-    }
-    if (isSettled) this.believe(known);
-    else this.missUnknownCount += 1;
-    return isSettled;
-  }
-
-  async #askFor(session: SessionId, bornAtMs: Millis | undefined): Promise<boolean> {
-    const status = await this.records.pull(session, bornAtMs);
-    if (status !== "found") return status === "absent";
-    const look = this.records.look(session);
-    // Its envelope rounds the end up: what is live by that may have ended, and live on elsewhere.
-    const hasEnded = look.status === "held" && !isLive(look, this.nowMs());
-    return hasEnded ? this.records.pullAll(session) : true;
-  }
-
-  /** How long a miss need not be asked of peers again. */
-  #absentMs(known: KnownKey): Millis {
-    return this.#isAlone ? BELIEVED_MS : known.absentUntilMs - performance.now();
-  }
-
-  #sight(known: KnownKey, nowMs: Millis): Sighting {
-    const sighting = this.instances.find(known, nowMs, (held) => isLive(held, nowMs));
-    if (sighting.held || this.isSettled(known)) return sighting;
-    // What has ended here may live on elsewhere: a write to it goes where they meet.
-    return this.instances.find(known, nowMs, () => true);
-  }
-
-  #destroy(
-    known: KnownKey,
-    nowMs: Millis,
-    {
-      isWanted,
-      regenerated = false,
-    }: {
-      isWanted: (held: Held | undefined, window: number) => boolean;
-      regenerated?: boolean;
-    },
-  ): void {
-    for (const window of this.instances.windowsAt(nowMs)) {
-      const { instance, held } = this.instances.look(known, window);
-      if (!isWanted(held, window)) continue;
-      const { endsAtMs: absoluteExpiresAtMs, session } = instance;
-      const result = this.records.destroy(session, { absoluteExpiresAtMs, regenerated });
-      if (result.status === "committed") this.seq = result.seq;
-    }
-  }
 }
+
+type Writable<T> = { -readonly [Name in keyof T]: T[Name] };

@@ -2,7 +2,6 @@
  * Whether a user and a password are those of the configuration, in a time that tells nothing.
  *
  * Clients send bytes, and the configuration holds text: what is compared is its UTF-8.
- * Not here: the commands AUTH and HELLO (connection-commands.ts).
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { RedisSettings } from "./redis-settings.js";

@@ -1,17 +1,16 @@
 /**
- * Bytes from a client to commands: arrays of bulk strings, or lines typed by a person.
+ * Decodes a client's bytes into commands: arrays of bulk strings, or typed lines.
  *
- * Arguments are views of the bytes received, not copies. What is unfinished stays here, and its parse
- * is not begun again when more arrives: a long value costs one concatenation.
+ * Arguments are views of the received bytes. Parsing continues where it stopped, so a long value
+ * costs one concatenation. Invalid or oversized input yields a `ProtocolError` with Redis' text,
+ * and nothing after it.
  *
- * Limits: `bulkBytesMax`, `argumentsMax`, 64 KiB for a line; less for who has not authenticated.
- * Beyond them, and for what is no frame, a `ProtocolError` with Redis' text; nothing follows it.
- * Not here: what commands mean (command.ts).
+ * A plain command is a complete array of up to nine bulk strings, as nearly all clients send it.
+ * Plain commands can be inspected before they are decoded.
  */
 import { splitInline } from "./inline-arguments.js";
-import { digitAt, endOfPlain, type PlainBeginning, plainBeginnings } from "./plain-commands.js";
 
-/** Bytes that are no command; the text is what Redis answers before it closes the connection. */
+/** Invalid input. The text is what Redis answers before it closes the connection. */
 export class ProtocolError {
   constructor(readonly text: string) {}
 }
@@ -22,7 +21,7 @@ export interface FrameLimits {
   readonly bulkBytesMax: number;
   /** The most arguments of one command. */
   readonly argumentsMax: number;
-  /** Of a command with more arguments only the first few are kept: it is refused. Default: all are. */
+  /** A command with more arguments will be refused, so only its first few are kept. */
   readonly argumentsKeptMax?: number;
 }
 
@@ -34,8 +33,9 @@ const LINE_BYTES_MAX = 64 * 1024;
 const CUT_ARGUMENTS = 8;
 /** What an argument takes beside its bytes. Measured. */
 const ARGUMENT_BYTES = 107;
-/** What `peek` gives. */
 const PEEKED_BYTES_MAX = 256;
+/** `*1\r\n` or `$3\r\n` */
+const HEADER_BYTES = 4;
 const EMPTY = Buffer.alloc(0);
 const CR = 13;
 const LF = 10;
@@ -73,7 +73,7 @@ export class CommandDecoder {
     return this.#bytes.length - this.#at + this.#laterBytes;
   }
 
-  /** About what the arguments take that have come of a command which is not complete. */
+  /** The estimated memory of the arguments of an incomplete command. */
   get argumentBytes(): number {
     return this.#argsBytes;
   }
@@ -83,7 +83,7 @@ export class CommandDecoder {
     return this.#argsLeft > 0 || this.heldBytes > 0;
   }
 
-  /** Takes bytes; they are not changed by anyone afterwards. */
+  /** The caller must not change the chunk afterwards. */
   push(chunk: Buffer): void {
     if (this.#at === this.#bytes.length && this.#laterBytes === 0) {
       this.#bytes = chunk;
@@ -95,12 +95,16 @@ export class CommandDecoder {
   }
 
   /**
-   * The bytes of the next command, a unit for each, where it is short and lies here whole; undefined
-   * for any other. It is still the next one, unless `skip` passes over it.
+   * The next command as latin1, without consuming it, if it is plain, short and has one of these
+   * signatures.
    */
-  peek(): string | undefined {
+  peek(signatures: ReadonlySet<number>): string | undefined {
+    const nameAt = this.#at + 2 * HEADER_BYTES;
     const isBegun = this.#argsLeft > 0 || this.#laterBytes > 0;
-    const end = isBegun ? -1 : endOfPlain(this.#bytes, this.#at);
+    if (isBegun || nameAt >= this.#bytes.length) return undefined;
+    const nameLength = digitAt(this.#bytes, this.#at + HEADER_BYTES + 1);
+    if (!signatures.has(signatureOf(this.#bytes, nameAt, nameLength))) return undefined;
+    const end = endOfPlain(this.#bytes, this.#at);
     this.#peekedEnd = end;
     if (end < 0 || end - this.#at > PEEKED_BYTES_MAX) return undefined;
     return this.#bytes.toString("latin1", this.#at, end);
@@ -112,7 +116,7 @@ export class CommandDecoder {
     this.#needed = 1;
   }
 
-  /** The names and first arguments of the commands that lie here whole; all are still to come. */
+  /** The names and first arguments of the next plain commands, without consuming them. */
   upcoming(countMax: number): PlainBeginning[] {
     return this.#argsLeft > 0 ? [] : plainBeginnings(this.#bytes, this.#at, countMax);
   }
@@ -265,4 +269,71 @@ export class CommandDecoder {
 /** Whether digits are written as Redis wants them: at least one, and no zero in front. */
 function isPlain(bytes: Buffer, start: number, end: number): boolean {
   return end - start === 1 || (end > start && bytes[start] !== 48);
+}
+
+/** Tells commands apart without making a string: a name's length and its first three letters. */
+export function signatureOf(bytes: Buffer, at: number, length: number): number {
+  let signature = length;
+  for (let i = at; i < at + 3; i++) signature = (signature << 5) | ((bytes[i] ?? 0) & 31);
+  return signature;
+}
+
+/** How a command begins. */
+export interface PlainBeginning {
+  readonly name: string;
+  readonly firstArgument: Buffer;
+}
+
+/** Where the plain command at `from` ends; -1 if there is none. */
+function endOfPlain(bytes: Buffer, from: number): number {
+  let at = from + HEADER_BYTES;
+  const count = digitAt(bytes, from + 1);
+  if (bytes[from] !== STAR || count < 1 || bytes[from + 2] !== CR) return -1;
+  for (let left = count; left > 0; left--) {
+    at = endOfBulk(bytes, at);
+    if (at < 0) return -1;
+  }
+  return at;
+}
+
+function plainBeginnings(bytes: Buffer, from: number, countMax: number): PlainBeginning[] {
+  const beginnings: PlainBeginning[] = [];
+  let at = from;
+  for (let count = 0; count < countMax; count++) {
+    const end = endOfPlain(bytes, at);
+    if (end < 0) break;
+    const nameEnd = endOfBulk(bytes, at + HEADER_BYTES);
+    if (nameEnd < end) {
+      const name = bulkBefore(bytes, at + HEADER_BYTES, nameEnd).toString("latin1");
+      const firstArgument = bulkBefore(bytes, nameEnd, endOfBulk(bytes, nameEnd));
+      beginnings.push({ name, firstArgument });
+    }
+    at = end;
+  }
+  return beginnings;
+}
+
+/** The digit at a place; -1 where there is none. */
+function digitAt(bytes: Buffer, at: number): number {
+  const digit = (bytes[at] ?? 0) - 48;
+  return digit <= 9 ? digit : -1;
+}
+
+/** Where the bulk string at `from` ends, its line end included; -1 where it is not whole. */
+function endOfBulk(bytes: Buffer, from: number): number {
+  let at = from + 1;
+  let length = digitAt(bytes, at);
+  if (bytes[from] !== DOLLAR || length < 0) return -1;
+  // A zero in front is not plain: Redis refuses it.
+  if (length === 0 && bytes[at + 1] !== CR) return -1;
+  for (let digit = digitAt(bytes, ++at); digit >= 0; digit = digitAt(bytes, ++at)) {
+    length = length * 10 + digit;
+    if (length > bytes.length) return -1;
+  }
+  const end = at + 2 + length + 2;
+  return bytes[at] === CR && end <= bytes.length ? end : -1;
+}
+
+function bulkBefore(bytes: Buffer, from: number, end: number): Buffer {
+  return bytes.subarray(bytes.indexOf(CR, from) + 2, end - 2);
 }

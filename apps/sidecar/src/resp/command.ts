@@ -1,17 +1,11 @@
-/**
- * What a command is, what it sees of its connection, and the table that finds it.
- *
- * Commands of one connection start in the order in which they came, and their replies leave in that
- * order; outcome.ts says when the next one may start.
- *
- * Not here: the commands, and reading or writing bytes (connection.ts).
- */
+/** What a command is, the table that finds it, and how many keys and fields it may bring. */
 import type { Client, Keyspace } from "../keyspace/keyspace.js";
-import type { Outcome } from "./outcome.js";
-import { error, type Protocol, type Reply } from "./reply.js";
+import { type FrameLimits, signatureOf } from "./command-decoder.js";
+import type { RedisSettings } from "./redis-settings.js";
+import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
 
 /** What a command sees of the connection that sent it. */
-export interface ConnectionContext extends Client {
+export interface CommandContext extends Client {
   /** What SELECT chose. */
   db: number;
   /** What CLIENT SETNAME or HELLO … SETNAME gave; empty without. */
@@ -35,7 +29,7 @@ export type CommandFlag =
   | "no_auth";
 
 /** One command; some see more of their connection than the context that all get. */
-export interface Command<Context extends ConnectionContext = ConnectionContext> {
+export interface Command<Context extends CommandContext = CommandContext> {
   /** Lower case; a subcommand is named `client|id`. */
   readonly name: string;
   /** How many arguments, the name included; negative: at least as many. */
@@ -47,40 +41,40 @@ export interface Command<Context extends ConnectionContext = ConnectionContext> 
   readonly step: number;
   /** How many arguments a hash field takes: with its value, or alone. */
   readonly fieldWidth: 1 | 2;
-  /** Its reply says what its first argument, a key, holds, and nothing else: it can be given again. */
-  readonly isSteady: boolean;
+  /** It only reads its first argument through `Keyspace.one`, so its reply can be cached. */
+  readonly isCacheable: boolean;
   /** A container (CLIENT, OBJECT): its first argument chooses among these, and `run` is not called. */
   readonly subcommands?: CommandTable<Context>;
   /**
-   * Runs it. `args` has the command's name at 0; each is a view of the bytes received, so what is
-   * kept is copied. It throws only where an invariant of ours is broken; all else is an error reply.
+   * `args` starts with the command's name. Arguments are views of the received bytes, so copy what
+   * is kept. Throws only for a bug; every other failure is an error reply.
    */
   run(args: readonly Buffer[], context: Context): Outcome;
 }
 
 /** What `command` takes beside name and arity. */
-export interface CommandOptions<Context extends ConnectionContext> {
+export interface CommandOptions<Context extends CommandContext> {
   readonly flags: readonly CommandFlag[];
   /** First, last, step; no keys by default. */
   readonly keys?: readonly [first: number, last: number, step: number];
   readonly fieldWidth?: 1 | 2;
-  readonly isSteady?: boolean;
+  readonly isCacheable?: boolean;
   run(args: readonly Buffer[], context: Context): Outcome;
 }
 
 /** Makes an entry of the table. */
-export function command<Context extends ConnectionContext = ConnectionContext>(
+export function command<Context extends CommandContext = CommandContext>(
   name: string,
   arity: number,
   options: CommandOptions<Context>,
 ): Command<Context> {
   const [firstKey, lastKey, step] = options.keys ?? [0, 0, 0];
-  const { flags, fieldWidth = 2, isSteady = false, run } = options;
-  return { name, arity, flags, firstKey, lastKey, step, fieldWidth, isSteady, run };
+  const { flags, fieldWidth = 2, isCacheable = false, run } = options;
+  return { name, arity, flags, firstKey, lastKey, step, fieldWidth, isCacheable, run };
 }
 
 /** Makes a container of subcommands, which are named `client|id`. */
-export function container<Context extends ConnectionContext = ConnectionContext>(
+export function container<Context extends CommandContext = CommandContext>(
   name: string,
   subcommands: readonly Command<Context>[],
 ): Command<Context> {
@@ -89,7 +83,7 @@ export function container<Context extends ConnectionContext = ConnectionContext>
 }
 
 /** What the error for an unknown subcommand says to try. */
-function help<Context extends ConnectionContext>(
+function help<Context extends CommandContext>(
   name: string,
   subcommands: readonly Command<Context>[],
 ): Command<Context> {
@@ -103,7 +97,9 @@ function help<Context extends ConnectionContext>(
 }
 
 /** Finds commands by name, whatever its case. */
-export class CommandTable<Context extends ConnectionContext = ConnectionContext> {
+export class CommandTable<Context extends CommandContext = CommandContext> {
+  /** The signatures of the commands whose replies can be cached. */
+  readonly cacheable: Set<number> = new Set();
   readonly #byName = new Map<string, Command<Context>>();
   readonly #names: readonly string[];
 
@@ -111,6 +107,9 @@ export class CommandTable<Context extends ConnectionContext = ConnectionContext>
     for (const entry of lists.flat()) {
       this.#byName.set(entry.name, entry);
       this.#byName.set(entry.name.toUpperCase(), entry);
+      if (entry.isCacheable) {
+        this.cacheable.add(signatureOf(Buffer.from(entry.name), 0, entry.name.length));
+      }
     }
     this.#names = lists.flat().map(({ name }) => name);
   }
@@ -165,4 +164,51 @@ function beginning(bytes: Buffer | undefined, bytesMax: number): string {
   const text = bytes?.toString("latin1", 0, bytesMax) ?? "";
   const end = text.indexOf("\0");
   return end < 0 ? text : text.slice(0, end);
+}
+
+/** Up to this many arguments, no bound can be exceeded. */
+const FEW = 3;
+
+/** Every node stores the name of a key, and it travels with every whole copy. */
+const KEY_NAME_BYTES_MAX = 65_536;
+
+/** The error for a command above a bound. A hash is written at once while other clients wait. */
+export function refusalOf<Context extends CommandContext>(
+  { name, firstKey, lastKey, step, fieldWidth }: Command<Context>,
+  { args, argumentCount }: { readonly args: readonly Buffer[]; readonly argumentCount: number },
+  { keysMax, fieldsMax }: RedisSettings,
+): Reply | undefined {
+  const end = lastKey < 0 ? args.length : lastKey + 1;
+  for (let at = firstKey; at > 0 && at < end; at += step) {
+    const refusal = refusalOfName(args[at]);
+    if (refusal) return refusal;
+  }
+  if (argumentCount <= FEW) return undefined;
+  const isOfKeys = lastKey < 0;
+  const countMax = isOfKeys ? keysMax : fieldsMax;
+  const width = isOfKeys ? step : fieldWidth;
+  const count = Math.floor((argumentCount - (isOfKeys ? firstKey : 2)) / width);
+  if (count <= countMax) return undefined;
+  const [what, bound] = isOfKeys ? ["keys", "keysMax"] : ["fields", "fieldsMax"];
+  return error(
+    `ERR '${name}' with ${count} ${what} is above \`redis.${bound}\` of ${countMax}; ` +
+      "send fewer at a time, or raise it",
+  );
+}
+
+/** The error for a name that is too long for a key. */
+export function refusalOfName(name: Buffer | undefined): Reply | undefined {
+  if (name === undefined || name.length <= KEY_NAME_BYTES_MAX) return undefined;
+  return error(
+    `ERR the name of a key has ${name.length} bytes, above the ${KEY_NAME_BYTES_MAX} that there may be; ` +
+      "name it by a hash",
+  );
+}
+
+/** The limits of an authenticated client. */
+export function frameLimitsOf(settings: RedisSettings): FrameLimits {
+  const { bulkBytesMax, argumentsMax, keysMax, fieldsMax } = settings;
+  // Beyond, every command is refused: none takes more than two for a key or a field.
+  const argumentsKeptMax = 2 * Math.max(keysMax, fieldsMax) + 3;
+  return { bulkBytesMax, argumentsMax, argumentsKeptMax };
 }

@@ -1,8 +1,4 @@
-/**
- * What the Redis front door shows among the node's metrics.
- *
- * Not here: the mesh's own metrics (session-mesh/admin).
- */
+/** What the Redis front door shows among the node's metrics. */
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { RedisServer } from "./server.js";
 

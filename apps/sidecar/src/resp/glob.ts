@@ -2,7 +2,6 @@
  * Redis' patterns: `*`, `?`, `[a-z]`, `[^…]`, and a backslash before what is meant literally.
  *
  * Only the last star is ever tried again, so a match takes at most the product of both lengths.
- * Not here: who matches what.
  */
 
 const STAR = 42;

@@ -1,8 +1,4 @@
-/**
- * A line typed by a person (`SET a "b\n"`) to arguments, with Redis' rules of quoting.
- *
- * Not here: finding the line's end (command-decoder.ts).
- */
+/** A line typed by a person (`SET a "b\n"`) to arguments, with Redis' rules of quoting. */
 
 const ESCAPES: ReadonlyMap<string, string> = new Map([
   ["n", "\n"],

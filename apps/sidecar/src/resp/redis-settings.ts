@@ -1,10 +1,6 @@
-/**
- * The bounds of the Redis front door, with their defaults.
- *
- * Not here: where they are read from (config.ts), and where it listens.
- */
+/** The bounds of the Redis front door, with their defaults. */
 
-/** Who may come in, and how much of everything there may be. */
+/** Credentials and limits. */
 export interface RedisSettings {
   /** The user that AUTH must name. @default "default" */
   readonly user: string;

@@ -1,7 +1,5 @@
 /**
  * Replies to bytes, RESP2 or RESP3, gathered so that all replies of one turn leave in one write.
- *
- * Not here: sockets, and the order of replies (connection.ts).
  */
 import type { Writable } from "node:stream";
 import type { Protocol, Reply } from "./reply.js";
@@ -66,7 +64,7 @@ export class ReplyEncoder {
     return taken;
   }
 
-  /** Sends everything written since the last `take`, as one write; to nobody where he is gone. */
+  /** Sends everything since the last `take` in one write, or drops it if the socket is closed. */
   sendTo(socket: Writable): void {
     const chunks = this.take();
     if (chunks.length === 0 || !socket.writable) return;

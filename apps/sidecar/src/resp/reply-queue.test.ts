@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
-import type { Deferred } from "./outcome.js";
-import { error, integer, type Reply } from "./reply.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
+import { type Deferred, error, integer, type Reply } from "./reply.js";
 
 interface Promised {
   readonly promise: Promise<Reply>;

@@ -1,11 +1,6 @@
-/**
- * The replies of one connection, in the order of its commands, whichever is ready first.
- *
- * Not here: starting commands, and sending bytes (connection.ts).
- */
-import type { Deferred, Outcome } from "./outcome.js";
-import type { Protocol, Reply } from "./reply.js";
+/** The replies of one connection, in the order of its commands, whichever is ready first. */
 import type { ReplyEncoder } from "./reply-encoder.js";
+import type { Deferred, Outcome, Protocol, Reply } from "./reply.js";
 
 interface Place {
   reply: Reply | undefined;
@@ -14,8 +9,7 @@ interface Place {
   readonly commandName: string;
 }
 
-/** Whom a queue tells. */
-export interface ReplyQueuePorts {
+export interface ReplyQueueOptions {
   readonly encoder: ReplyEncoder;
   /** A reply that was waited for is there: `release` soon. */
   onReady(): void;
@@ -29,13 +23,13 @@ export interface ReplyQueuePorts {
 
 /** Places for replies. What is ready at the front goes to the encoder. */
 export class ReplyQueue {
-  readonly #ports: ReplyQueuePorts;
+  readonly #options: ReplyQueueOptions;
   #places: Place[] = [];
   #first = 0;
   #bytes = 0;
 
-  constructor(ports: ReplyQueuePorts) {
-    this.#ports = ports;
+  constructor(options: ReplyQueueOptions) {
+    this.#options = options;
   }
 
   /** How many replies wait: for themselves or for one before them. */
@@ -54,7 +48,7 @@ export class ReplyQueue {
       const place = this.#reserve(protocol, commandName);
       outcome.then(
         (result) => this.#takeEffect(result, place),
-        (failure) => this.#takeEffect(this.#ports.onFailure(failure, commandName), place),
+        (failure) => this.#takeEffect(this.#options.onFailure(failure, commandName), place),
       );
       return true;
     }
@@ -66,8 +60,8 @@ export class ReplyQueue {
   /** A reply that is ready. */
   add(reply: Reply, protocol: Protocol): void {
     if (this.length === 0) {
-      if (reply.kind === "error") this.#ports.onError();
-      this.#ports.encoder.write(reply, protocol);
+      if (reply.kind === "error") this.#options.onError();
+      this.#options.encoder.write(reply, protocol);
     } else this.#settle(reply, this.#reserve(protocol, ""));
   }
 
@@ -76,7 +70,7 @@ export class ReplyQueue {
     for (;;) {
       const place = this.#places[this.#first];
       if (place?.reply === undefined) break;
-      this.#ports.encoder.write(place.reply, place.protocol);
+      this.#options.encoder.write(place.reply, place.protocol);
       this.#bytes -= place.bytes;
       this.#first++;
     }
@@ -98,19 +92,19 @@ export class ReplyQueue {
   #takeEffect(result: Reply | Deferred, place: Place): void {
     if (result.kind === "deferred") this.#await(result, place);
     else this.#settle(result, place);
-    this.#ports.onEffect();
+    this.#options.onEffect();
   }
 
   #await({ reply }: Deferred, place: Place): void {
     const settle = (settled: Reply): void => {
       this.#settle(settled, place);
-      this.#ports.onReady();
+      this.#options.onReady();
     };
-    reply.then(settle, (failure) => settle(this.#ports.onFailure(failure, place.commandName)));
+    reply.then(settle, (failure) => settle(this.#options.onFailure(failure, place.commandName)));
   }
 
   #settle(reply: Reply, place: Place): void {
-    if (reply.kind === "error") this.#ports.onError();
+    if (reply.kind === "error") this.#options.onError();
     place.reply = reply;
     place.bytes = bytesOf(reply);
     this.#bytes += place.bytes;

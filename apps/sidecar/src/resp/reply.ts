@@ -1,11 +1,6 @@
-/**
- * Replies as data: what a command answers, before anyone knows in which protocol it leaves.
- *
- * RESP3 has kinds that RESP2 lacks; the encoder says what each becomes there (reply-encoder.ts).
- * Not here: bytes, and when a reply leaves.
- */
+/** Replies as data, independent of the protocol version in which they are sent. */
 
-/** One reply. Byte values are not copied: who hands them in does not change them afterwards. */
+/** Byte values are not copied, and must not be changed afterwards. */
 export type Reply =
   /** A status line, `+OK`. No line breaks in it. */
   | { readonly kind: "simple"; readonly text: string }
@@ -54,16 +49,13 @@ export const ONE: Reply = { kind: "integer", value: 1 };
 /** An array without items. */
 export const EMPTY_ARRAY: Reply = { kind: "array", items: [] };
 
-/** What is said where options contradict each other or are unknown. */
 export const SYNTAX_ERROR: Reply = { kind: "error", text: "ERR syntax error" };
 
-/** What is said where a number was expected. */
 export const NOT_AN_INTEGER: Reply = {
   kind: "error",
   text: "ERR value is not an integer or out of range",
 };
 
-/** What is said where the key holds another type. */
 export const WRONG_TYPE: Reply = {
   kind: "error",
   text: "WRONGTYPE Operation against a key holding the wrong kind of value",
@@ -104,3 +96,18 @@ export function array(items: readonly Reply[]): Reply {
 export function map(items: readonly Reply[]): Reply {
   return { kind: "map", items };
 }
+
+/** A command whose effect has happened on this node, and whose reply waits for something else. */
+export interface Deferred {
+  readonly kind: "deferred";
+  readonly reply: Promise<Reply>;
+}
+
+/**
+ * The result of a command, which decides when the next one of its connection starts.
+ *
+ *   Reply      it is done
+ *   Deferred   it has taken effect and its reply waits for acknowledgements; the next one starts
+ *   Promise    it waits for peers before it can take effect; the next one waits too
+ */
+export type Outcome = Reply | Deferred | Promise<Reply | Deferred>;

@@ -1,73 +1,109 @@
 /**
- * The Redis front door: listens on TCP and on a unix socket, and bounds who comes in.
+ * The Redis server and its connections: bytes become commands, and replies leave in their order.
  *
- * Every half second it looks for connections that do not finish what they began, and whether all
- * together hold too much. Not here: what a connection does (connection.ts).
+ * A connection stops reading while its client does not read its replies, or while too many of them
+ * wait. Twice a second the server closes connections that do not finish a command in time, or that
+ * hold too much memory together.
  */
 import { createServer, type Server, type Socket } from "node:net";
-import type { Keyspace } from "../keyspace/keyspace.js";
-import type { Bound, ClientContext, DoorCounts, RedisDoor } from "./client-context.js";
-import type { CommandTable } from "./command.js";
-import { Connection } from "./connection.js";
 import type { Door } from "session-mesh";
-import { KnownReplies } from "./known-replies.js";
+import type { Keyspace } from "../keyspace/keyspace.js";
+import { nextTurn, sliceEndMs } from "../slices.js";
+import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
+import {
+  type Command,
+  type CommandTable,
+  frameLimitsOf,
+  refusalOf,
+  refusalOfName,
+} from "./command.js";
 import type { RedisSettings } from "./redis-settings.js";
+import { ReplyCache } from "./reply-cache.js";
 import { ReplyEncoder } from "./reply-encoder.js";
+import { ReplyQueue } from "./reply-queue.js";
+import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
 import { bind, listenOnPath } from "./socket-file.js";
 
 const SWEEP_MS = 500;
 /** Connections that wait to be accepted; the kernel may allow fewer (net.core.somaxconn). */
 const BACKLOG = 4_096;
-/** How long one that was refused may take to hang up. */
+/** How long a refused client may take to disconnect. */
 const REFUSED_LINGER_MS = 1_000;
 const FULL = "-ERR max number of clients reached\r\n";
+
+/** How much is encoded before it is written to the socket. */
+const FLUSH_BYTES = 256 * 1024;
+
+/** How much is read from a client while one of its commands waits for the peers. */
+const READ_AHEAD_BYTES_MAX = 256 * 1024;
+
+const NOT_AUTHENTICATED = error("NOAUTH Authentication required.");
+const BROKEN = error("ERR internal error, see the log of session-mesh");
+
+/** How many pipelined commands have their keys fetched while one waits for the peers. */
+const PREFETCHED_MAX = 64;
+
+/** The limit for which a connection was closed. */
+export type Bound =
+  | "clientsMax"
+  | "handshakeDeadlineMs"
+  | "frameDeadlineMs"
+  | "clientsBytesMax"
+  | "frame";
+
+/** Totals since the start. */
+export interface DoorCounts {
+  connectionCount: number;
+  commandCount: number;
+  errorReplyCount: number;
+  readonly closedByBound: Record<Bound, number>;
+}
 
 /** Where to listen: a TCP address (port 0: any), or a path with the mode of its file. */
 export type RedisAddress =
   | { readonly host: string; readonly port: number }
   | { readonly path: string; readonly mode: number };
 
-/** What a front door is made of. */
 export interface RedisServerOptions {
   readonly settings: RedisSettings;
-  readonly table: CommandTable<ClientContext>;
+  readonly table: CommandTable<Connection>;
   readonly keyspace: Keyspace;
   /** The node's name. */
   readonly node: string;
-  /** Told what a command threw; the client got an error, the node goes on. */
+  /** Called when a command throws. The client gets an error, and the node continues. */
   onFailure(failure: unknown, commandName: string): void;
 }
 
-/** A front door. `listen` as often as there are addresses, `close` once. */
-export class RedisServer implements RedisDoor, Door {
+/** Call `listen` once for each address. */
+export class RedisServer implements Door {
   readonly settings: RedisSettings;
-  readonly table: CommandTable<ClientContext>;
+  readonly table: CommandTable<Connection>;
   readonly node: string;
   readonly startedAt: number = Date.now();
   readonly counts: DoorCounts = noCounts();
   #forgotten: DoorCounts = noCounts();
+  /** The first TCP port; 0 without one. */
   port = 0;
-  readonly #clients = new Map<number, Connection>();
+  readonly keyspace: Keyspace;
+  readonly onFailure: RedisServerOptions["onFailure"];
+  readonly clients: Map<number, Connection> = new Map();
+  /** Shared by all connections: each empties it before its turn ends. */
+  readonly encoder: ReplyEncoder = new ReplyEncoder();
+  readonly replyCache: ReplyCache;
   readonly #servers: Server[] = [];
-  readonly #options: RedisServerOptions;
-  readonly #encoder = new ReplyEncoder();
-  readonly #knownReplies: KnownReplies;
   #sweeper: NodeJS.Timeout | undefined;
   #clientIdLast = 0;
 
   constructor(options: RedisServerOptions) {
-    this.#options = options;
-    this.#knownReplies = new KnownReplies(options.keyspace);
+    this.keyspace = options.keyspace;
+    this.onFailure = options.onFailure;
+    this.replyCache = new ReplyCache(options.keyspace);
     this.settings = options.settings;
     this.table = options.table;
     this.node = options.node;
   }
 
-  get clients(): ReadonlyMap<number, ClientContext> {
-    return this.#clients;
-  }
-
-  /** Listens; gives the port, or 0 for a path. Rejects where the address cannot be had. */
+  /** Resolves with the port, or with 0 for a path. */
   async listen(address: RedisAddress): Promise<number> {
     const server = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true });
     server.on("connection", (socket) => this.#accept(socket));
@@ -81,6 +117,7 @@ export class RedisServer implements RedisDoor, Door {
     return port;
   }
 
+  /** For INFO: the counts since CONFIG RESETSTAT. Metrics are never reset. */
   recentCounts(): DoorCounts {
     return difference(this.counts, this.#forgotten);
   }
@@ -89,18 +126,18 @@ export class RedisServer implements RedisDoor, Door {
     this.#forgotten = structuredClone(this.counts);
   }
 
-  /** Redis' protocol cannot say that a client should go. */
+  /** The Redis protocol cannot ask a client to leave. */
   announce(): void {}
 
-  /** Takes nobody in any more, answers what was asked, and closes; at the deadline without answers. */
+  /** Stops accepting, answers pending commands and closes. At the deadline it drops them. */
   async close(deadlineMs: number): Promise<void> {
     clearInterval(this.#sweeper);
     const closed = this.#servers.map(
       (server) => new Promise<void>((resolve) => server.close(() => resolve())),
     );
-    for (const connection of this.#clients.values()) connection.end();
+    for (const connection of this.clients.values()) connection.end();
     const deadline = setTimeout(() => {
-      for (const connection of this.#clients.values()) connection.destroy();
+      for (const connection of this.clients.values()) connection.destroy();
     }, deadlineMs);
     await Promise.all(closed);
     clearTimeout(deadline);
@@ -108,61 +145,54 @@ export class RedisServer implements RedisDoor, Door {
 
   #accept(socket: Socket): void {
     socket.on("error", () => socket.destroy());
-    if (this.#clients.size >= this.settings.clientsMax) {
+    if (this.clients.size >= this.settings.clientsMax) {
       this.counts.closedByBound.clientsMax++;
-      // What it sent meanwhile is read and dropped, or the kernel would reset it before it hears why.
+      // Unread input would make the kernel reset the connection before the error is read.
       socket.resume().setTimeout(REFUSED_LINGER_MS, () => socket.destroy());
       socket.end(FULL);
       return;
     }
     this.counts.connectionCount++;
     const clientId = ++this.#clientIdLast;
-    const connection = new Connection(clientId, socket, {
-      door: this,
-      keyspace: this.#options.keyspace,
-      encoder: this.#encoder,
-      knownReplies: this.#knownReplies,
-      onProtocolError: () => this.counts.closedByBound.frame++,
-      onFailure: (failure, commandName) => this.#options.onFailure(failure, commandName),
-    });
-    this.#clients.set(clientId, connection);
+    const connection = new Connection(clientId, socket, this);
+    this.clients.set(clientId, connection);
     socket.once("close", () => {
-      this.#clients.delete(clientId);
-      this.#options.keyspace.left(clientId);
+      this.clients.delete(clientId);
+      this.keyspace.left(clientId);
     });
   }
 
   #sweep(): void {
     const now = performance.now();
     const { handshakeDeadlineMs, frameDeadlineMs } = this.settings;
-    for (const connection of this.#clients.values()) {
+    for (const connection of this.clients.values()) {
       const since = connection.unfinishedSince;
       if (since === undefined) continue;
       const [deadlineMs, bound] = connection.isWelcome
         ? ([frameDeadlineMs, "frameDeadlineMs"] as const)
         : ([handshakeDeadlineMs, "handshakeDeadlineMs"] as const);
       if (now - since <= deadlineMs) continue;
-      // After a stall of this process timers run before sockets are read: who is late may have been
-      // heard only not yet. He is looked at once more, when all that had come was read.
+      // After a stall of this process, timers run before sockets are read. So a connection is
+      // closed only if it is still late at the next sweep.
       if (connection.lateSince === since) this.#closeFor(bound, connection);
       connection.lateSince = since;
     }
     this.#boundBytes();
   }
 
-  /** What all connections hold: commands that are not whole, replies that were not read, readings. */
+  /** The memory of incomplete commands, unread replies and readings of blobs. */
   clientsBytes(): number {
-    let total = this.#options.keyspace.readingsBytes;
-    for (const connection of this.#clients.values()) total += connection.heldBytes;
+    let total = this.keyspace.readingsBytes;
+    for (const connection of this.clients.values()) total += connection.heldBytes;
     return total;
   }
 
-  /** Closes whoever holds most, until all together hold no more than they may. */
+  /** Closes the largest connections until the total is within `clientsBytesMax`. */
   #boundBytes(): void {
     const { clientsBytesMax } = this.settings;
     let total = this.clientsBytes();
     if (total <= clientsBytesMax) return;
-    const largestFirst = [...this.#clients.values()].sort(
+    const largestFirst = [...this.clients.values()].sort(
       (one, other) => other.heldBytes - one.heldBytes,
     );
     for (const connection of largestFirst) {
@@ -176,6 +206,290 @@ export class RedisServer implements RedisDoor, Door {
     this.counts.closedByBound[bound]++;
     connection.destroy();
   }
+}
+
+/** One connection; it lives until its socket closes. */
+export class Connection {
+  db = 0;
+  name = "";
+  protocol: Protocol = 2;
+  user = "";
+  libraryName = "";
+  libraryVersion = "";
+  isNoEvict = false;
+  isNoTouch = false;
+  lastCommandName = "NULL";
+  lastCommandAt: number;
+  readonly keyspace: Keyspace;
+  readonly connectedAt: number;
+  /** Since when a command is incomplete, in `performance.now()`; undefined when none is. */
+  unfinishedSince: number | undefined;
+  /** The value of `unfinishedSince` at the sweep that first found it late. */
+  lateSince: number | undefined;
+  readonly #socket: Socket;
+  readonly #decoder: CommandDecoder;
+  readonly #replies: ReplyQueue;
+  #isAuthenticated = false;
+  /** A command has not taken effect yet, so the next one must wait. */
+  #isBlocked = false;
+  #isClosing = false;
+  #hasEnded = false;
+  #isResumeDue = false;
+  /** How many of the next commands have had their keys prefetched. */
+  #prefetchedCount = 0;
+
+  constructor(
+    readonly clientId: number,
+    socket: Socket,
+    readonly door: RedisServer,
+  ) {
+    this.#socket = socket;
+    this.keyspace = door.keyspace;
+    this.#decoder = new CommandDecoder(UNAUTHENTICATED);
+    this.#replies = this.#createReplies();
+    this.connectedAt = Date.now();
+    this.lastCommandAt = this.connectedAt;
+    this.isAuthenticated = door.settings.password === undefined;
+    this.unfinishedSince = performance.now();
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
+    socket.on("drain", () => this.#resume());
+    socket.on("end", () => this.end());
+  }
+
+  /** Computed on demand, because it takes a system call. */
+  get remote(): string {
+    return addressOf(this.#socket.remoteAddress, this.#socket.remotePort);
+  }
+
+  get local(): string {
+    return addressOf(this.#socket.localAddress, this.#socket.localPort);
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#isAuthenticated;
+  }
+
+  set isAuthenticated(value: boolean) {
+    this.#isAuthenticated = value;
+    this.#decoder.limits = value ? frameLimitsOf(this.door.settings) : UNAUTHENTICATED;
+  }
+
+  /** Whether it has ever sent a whole command, and AUTH where that is needed. */
+  get isWelcome(): boolean {
+    return this.#isAuthenticated && this.lastCommandName !== "NULL";
+  }
+
+  get receivedBytes(): number {
+    return this.#decoder.heldBytes + this.#decoder.argumentBytes;
+  }
+
+  get backlogBytes(): number {
+    return this.#socket.writableLength + this.#replies.heldBytes;
+  }
+
+  /** Bytes in and out together. */
+  get heldBytes(): number {
+    return this.receivedBytes + this.backlogBytes;
+  }
+
+  closeAfterReply(): void {
+    this.#isClosing = true;
+  }
+
+  /** Closes at once; replies that wait are lost. */
+  destroy(): void {
+    this.#isClosing = true;
+    this.#socket.destroy();
+  }
+
+  /** Closes once all received commands are answered. */
+  end(): void {
+    this.#hasEnded = true;
+    this.#endWhenAnswered();
+  }
+
+  #onData(chunk: Buffer): void {
+    this.#decoder.push(chunk);
+    if (this.#isBlocked && this.receivedBytes > READ_AHEAD_BYTES_MAX) this.#socket.pause();
+    this.#run();
+  }
+
+  /** Starts every command that is complete and may start, and sends what is ready. */
+  #run(): void {
+    let started = 0;
+    const endMs = sliceEndMs();
+    while (!this.#isBlocked && !this.#isClosing && this.#hasRoom()) {
+      const frame = this.#decoder.peek(this.door.table.cacheable);
+      if (frame === undefined || !this.#answerFromCache(frame)) {
+        const args = this.#decoder.next();
+        if (args === undefined) break;
+        if (args instanceof ProtocolError) {
+          this.#fail(args);
+          break;
+        }
+        this.#start(args, frame);
+        if (performance.now() >= endMs) this.#letOthersGo();
+      }
+      started++;
+    }
+    this.#flush();
+    if (started > 0) this.lastCommandAt = Date.now();
+    this.#noteUnfinished(started > 0);
+    if (this.#hasEnded) this.#endWhenAnswered();
+  }
+
+  /** Continues a long pipeline in a later turn. */
+  #letOthersGo(): void {
+    if (this.#isBlocked || this.#decoder.heldBytes === 0) return;
+    this.#isBlocked = true;
+    void nextTurn().then(() => this.#unblock());
+  }
+
+  #unblock(): void {
+    this.#isBlocked = false;
+    this.#resume();
+  }
+
+  #hasRoom(): boolean {
+    const { replyBacklogBytesMax, repliesWaitingMax } = this.door.settings;
+    if (this.door.encoder.pendingBytes > FLUSH_BYTES) this.#flush();
+    const hasRoom =
+      this.#socket.writableLength <= replyBacklogBytesMax &&
+      this.#replies.heldBytes <= replyBacklogBytesMax &&
+      this.#replies.length < repliesWaitingMax;
+    if (!hasRoom) this.#socket.pause();
+    return hasRoom;
+  }
+
+  #answerFromCache(frame: string): boolean {
+    if (!this.#isAuthenticated || this.#replies.length > 0) return false;
+    const cached = this.door.replyCache.find(frame, this);
+    if (!cached) return false;
+    this.#decoder.skip();
+    this.door.counts.commandCount++;
+    this.lastCommandName = cached.commandName;
+    this.door.encoder.repeat(cached.text);
+    return true;
+  }
+
+  #start(args: readonly Buffer[], frame: string | undefined): void {
+    const { counts, table } = this.door;
+    counts.commandCount++;
+    if (this.#prefetchedCount > 0) this.#prefetchedCount--;
+    const found = table.lookUp(args);
+    if ("kind" in found) {
+      if (isBrowser(args[0])) return this.#refuse();
+      return this.#replies.add(found, this.protocol);
+    }
+    this.lastCommandName = found.name;
+    const refusal =
+      this.#isAuthenticated || found.flags.includes("no_auth")
+        ? refusalOf(found, { args, argumentCount: this.#decoder.argumentCount }, this.door.settings)
+        : NOT_AUTHENTICATED;
+    if (refusal) this.#replies.add(refusal, this.protocol);
+    else {
+      const outcome = this.#call(found, args);
+      this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
+      if (this.#isBlocked) this.#prefetch();
+      else if (frame !== undefined && found.isCacheable) {
+        this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
+      }
+    }
+  }
+
+  /** Lets a pipeline of misses cost one exchange with the peers instead of one each. */
+  #prefetch(): void {
+    if (this.#prefetchedCount > 0) return;
+    const upcoming = this.#decoder.upcoming(PREFETCHED_MAX);
+    this.#prefetchedCount = upcoming.length;
+    for (const { name, firstArgument } of upcoming) {
+      const isKey = this.door.table.find(name)?.firstKey === 1 && !refusalOfName(firstArgument);
+      if (isKey) this.keyspace.prefetch(this.db, firstArgument);
+    }
+  }
+
+  #call(found: Command<Connection>, args: readonly Buffer[]): Outcome {
+    try {
+      return found.run(args, this);
+    } catch (failure) {
+      return this.#broken(failure, found.name);
+    }
+  }
+
+  #createReplies(): ReplyQueue {
+    return new ReplyQueue({
+      encoder: this.door.encoder,
+      onReady: () => this.#resumeSoon(),
+      onEffect: () => this.#unblock(),
+      onError: () => this.door.counts.errorReplyCount++,
+      onFailure: (failure, commandName) => this.#broken(failure, commandName),
+    });
+  }
+
+  /** Acknowledgements arrive in batches, so their replies share one write. */
+  #resumeSoon(): void {
+    if (this.#isResumeDue) return;
+    this.#isResumeDue = true;
+    process.nextTick(() => {
+      this.#isResumeDue = false;
+      this.#resume();
+    });
+  }
+
+  #broken(failure: unknown, commandName: string): Reply {
+    this.door.onFailure(failure, commandName);
+    return BROKEN;
+  }
+
+  #refuse(): void {
+    this.door.counts.closedByBound.frame++;
+    this.destroy();
+  }
+
+  #fail(failed: ProtocolError): void {
+    this.door.counts.closedByBound.frame++;
+    this.#replies.add(error(`ERR ${failed.text}`), this.protocol);
+    this.#isClosing = true;
+  }
+
+  #resume(): void {
+    if (this.#socket.destroyed) return;
+    this.#replies.release();
+    if (this.#socket.isPaused() && !this.#isBlocked) this.#socket.resume();
+    this.#run();
+  }
+
+  #flush(): void {
+    const socket = this.#socket;
+    this.door.encoder.sendTo(socket);
+    if (this.#isClosing && this.#replies.length === 0) socket.destroySoon();
+  }
+
+  /** A command that is incomplete because we do not read is not the client's fault. */
+  #noteUnfinished(hasStarted: boolean): void {
+    const isOurs = this.#isBlocked || this.#isClosing || this.#socket.isPaused();
+    if (isOurs || (!this.#decoder.isUnfinished && this.isWelcome)) this.unfinishedSince = undefined;
+    else if (this.isWelcome && (hasStarted || this.unfinishedSince === undefined)) {
+      this.unfinishedSince = performance.now();
+    }
+  }
+
+  #endWhenAnswered(): void {
+    if (this.#isBlocked || this.#replies.length > 0 || this.#socket.isPaused()) return;
+    // A client that keeps an idle connection would not close its half before it needs it again.
+    this.#socket.destroySoon();
+  }
+}
+
+/** As CLIENT LIST shows it; for a unix socket there is no address. */
+function addressOf(host: string | undefined, port: number | undefined): string {
+  if (host === undefined || port === undefined) return "";
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** A web page can post a form to this port, whose lines would run as commands. */
+function isBrowser(commandName: Buffer | undefined): boolean {
+  return commandName !== undefined && /^(post|host:)$/i.test(commandName.toString("latin1", 0, 6));
 }
 
 function noCounts(): DoorCounts {

@@ -1,8 +1,6 @@
 /**
  * Listening on a unix socket: its file has its mode from the first moment on, and one that a dead
  * process left behind is no obstacle.
- *
- * Not here: who may connect beyond the file's mode.
  */
 import { chmodSync, existsSync, statSync, unlinkSync } from "node:fs";
 import { connect, type ListenOptions, type Server } from "node:net";
@@ -23,7 +21,7 @@ export function bind(server: Server, options: ListenOptions): Promise<void> {
 /** Listens on a path; `mode` as for chmod. Rejects where another process listens there. */
 export async function listenOnPath(server: Server, path: string, mode: number): Promise<void> {
   await removeIfDead(path);
-  // Bound while nobody but the owner may connect; the mode it is to have follows.
+  // Only the owner can connect until the file has its final mode.
   const before = process.umask(0o177);
   const listening = bind(server, { path });
   process.umask(before);

@@ -2,9 +2,9 @@
  * A blob in a format that is safe to take apart: its fields, each with the very bytes that stand for
  * it, in their order. Nothing is interpreted beyond where a field begins and ends, and what would not
  * be put together to the same bytes again is not taken apart.
- *
- * Not here: which keys hold such blobs (blob-rules.ts), and how fields merge (mesh-key.ts).
  */
+import { matchesGlob } from "../../resp/glob.js";
+import { type KeyId, nameOf } from "../key.js";
 import { joinJson, splitJson } from "./json-blob.js";
 import { joinMsgpack, splitMsgpack } from "./msgpack-blob.js";
 import { joinPhp, joinPhpArray, splitPhp, splitPhpArray } from "./php-blob.js";
@@ -73,4 +73,25 @@ export function decodeOrder(
     at = colon + 1 + length;
   }
   return { format, names };
+}
+
+/** One rule: blobs under keys of this pattern are of this format. */
+export interface BlobRule {
+  readonly keys: string;
+  readonly format: BlobFormat;
+}
+
+export class BlobRules {
+  readonly #rules: readonly { readonly pattern: Buffer; readonly format: BlobFormat }[];
+
+  constructor(rules: readonly BlobRule[]) {
+    this.#rules = rules.map(({ keys, format }) => ({ pattern: Buffer.from(keys), format }));
+  }
+
+  /** The format of the blobs under a key; undefined where they are kept whole. */
+  formatOf(id: KeyId): BlobFormat | undefined {
+    if (this.#rules.length === 0) return undefined;
+    const name = nameOf(id);
+    return this.#rules.find(({ pattern }) => matchesGlob(pattern, name))?.format;
+  }
 }

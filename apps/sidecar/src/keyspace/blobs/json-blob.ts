@@ -1,7 +1,5 @@
 /**
  * The attributes of a JSON object as `JSON.stringify` writes it, as text with a unit for each byte.
- *
- * Not here: what is beneath an attribute; that is one value.
  */
 
 /** The attributes by the text between their quotes; undefined for what is no JSON object. */

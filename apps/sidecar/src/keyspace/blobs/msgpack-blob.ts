@@ -2,7 +2,6 @@
  * The entries of a msgpack map, as text with a unit for each byte. Keys and values are only measured.
  *
  * https://github.com/msgpack/msgpack/blob/master/spec.md
- * Not here: what values mean.
  */
 
 /** No value is nested deeper. */
@@ -10,15 +9,37 @@ const DEPTH_MAX = 200;
 
 /** The bytes that follow a first byte from 0xc0 on; those with a length of their own are measured. */
 const WIDTHS: Readonly<Record<number, number>> = {
-  ...{ 0xc0: 0, 0xc2: 0, 0xc3: 0, 0xca: 4, 0xcb: 8 },
-  ...{ 0xcc: 1, 0xcd: 2, 0xce: 4, 0xcf: 8, 0xd0: 1, 0xd1: 2, 0xd2: 4, 0xd3: 8 },
-  ...{ 0xd4: 2, 0xd5: 3, 0xd6: 5, 0xd7: 9, 0xd8: 17 },
+  0xc0: 0,
+  0xc2: 0,
+  0xc3: 0,
+  0xca: 4,
+  0xcb: 8,
+  0xcc: 1,
+  0xcd: 2,
+  0xce: 4,
+  0xcf: 8,
+  0xd0: 1,
+  0xd1: 2,
+  0xd2: 4,
+  0xd3: 8,
+  0xd4: 2,
+  0xd5: 3,
+  0xd6: 5,
+  0xd7: 9,
+  0xd8: 17,
 };
 
 /** First bytes of what has a length of so many bytes, and how much is added to it. */
 const SIZED: Readonly<Record<number, readonly [lengthBytes: number, more: number]>> = {
-  ...{ 0xc4: [1, 0], 0xc5: [2, 0], 0xc6: [4, 0], 0xc7: [1, 1], 0xc8: [2, 1], 0xc9: [4, 1] },
-  ...{ 0xd9: [1, 0], 0xda: [2, 0], 0xdb: [4, 0] },
+  0xc4: [1, 0],
+  0xc5: [2, 0],
+  0xc6: [4, 0],
+  0xc7: [1, 1],
+  0xc8: [2, 1],
+  0xc9: [4, 1],
+  0xd9: [1, 0],
+  0xda: [2, 0],
+  0xdb: [4, 0],
 };
 
 /** The entries by the bytes of their keys; undefined for what is no map. */

@@ -4,8 +4,6 @@
  *
  * Values that refer to each other (`R:`, `r:`) count across the whole blob, and what a class wrote for
  * itself (`C:`) may: such blobs are not taken apart.
- *
- * Not here: what values mean. Nothing is ever instantiated.
  */
 
 /** No value is nested deeper. */

@@ -1,4 +1,4 @@
-/** Who does one thing after the other, and reads before he writes, finds what one Redis would hold. */
+/** A sequential client that reads before it writes gets the same results as from Redis. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createRig } from "../model/rig.suite.js";

@@ -1,24 +1,22 @@
 /**
- * What clients have read of blobs that are taken apart: what their next writes build on.
+ * What each client has read of split blobs.
  *
- * A client that writes a whole blob means to change what differs from what it has read, not what others
- * have written since. Requests that share a connection may all have read the same and write one after
- * the other, so a reading counts for as many writes as it was read; once the client has read something
- * else, only that counts. Who does one thing after the other thus gets what one Redis would give him.
- *
- * Not here: formats (blob.ts), and the writes (mesh-key.ts).
+ * A client that writes a whole blob means to change only what differs from what it read. Requests
+ * that share a connection may all read the same blob and then write in turn, so a reading serves as
+ * many writes as it had reads, until the client reads a different value. A client that works
+ * sequentially gets the same results as from Redis.
  */
 import type { Bytes, SessionId } from "session-mesh";
-import type { KeyId } from "../key-names.js";
+import type { KeyId } from "../key.js";
 import type { BlobFields } from "./blob.js";
 
-/** So much is kept of all clients; of the client that came first the oldest goes first. */
+/** The bound for all clients together. The oldest client's oldest reading is evicted first. */
 const READINGS_BYTES_MAX: Bytes = 64 * 1024 * 1024;
 
 /** What a field takes beside its bytes. Measured. */
 const FIELD_BYTES: Bytes = 170;
 
-/** Who has read or writes which key. */
+/** A client and a key. */
 export interface Reader {
   readonly clientId: number;
   readonly id: KeyId;
@@ -35,7 +33,6 @@ interface Reading {
   hasWritten: boolean;
 }
 
-/** See the file's comment. */
 export class Readings {
   readonly #clients = new Map<number, Map<KeyId, Reading>>();
   #bytes: Bytes = 0;
@@ -58,8 +55,8 @@ export class Readings {
   }
 
   /**
-   * What a client that writes `written` builds on; undefined where it says all there is to be. It builds
-   * on nothing where there is no blob, before or after: then `written` is undefined.
+   * The reading on which a write builds; undefined if the write replaces everything. `written` is
+   * undefined if the old or the new value is no blob.
    */
   takeBase(reader: Reader, written: BlobFields | undefined): BlobFields | undefined {
     if (!written) this.#forget(reader);

@@ -1,11 +1,6 @@
-/**
- * A network in memory whose links can all be cut, and opened again.
- *
- * Not here: faults of single links or frames; those are the simulator's.
- */
+/** A network in memory whose links can all be cut, and opened again. */
 import { type Connection, createMemoryNetwork, type Transport } from "session-mesh";
 
-/** See the file's comment. */
 export interface CuttableNetwork {
   transport(name: string): Transport;
   cut(): void;

@@ -1,13 +1,11 @@
 /**
  * Sidecars without sockets, for tests: keyspaces over real meshes on a network in memory, and clients
  * that send them commands and read plain values.
- *
- * Not here: frames (the front door's tests).
  */
 import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
 import { afterEach, vi } from "vitest";
-import { CommandTable, type ConnectionContext } from "../../resp/command.js";
-import { dataCommands } from "../../resp/commands/data-commands.js";
+import { type CommandContext, CommandTable } from "../../resp/command.js";
+import { dataCommands } from "../../resp/commands/table.js";
 import type { Reply } from "../../resp/reply.js";
 import { Keyspace, type KeyspaceOptions } from "../keyspace.js";
 import { createCuttableNetwork } from "./cuttable-network.suite.js";
@@ -27,7 +25,7 @@ export interface Rig {
   readonly meshes: readonly Mesh[];
   readonly keyspaces: readonly Keyspace[];
   /** A new connection to the sidecar of that number. */
-  client(sidecar?: number, context?: Partial<ConnectionContext>): Client;
+  client(sidecar?: number, context?: Partial<CommandContext>): Client;
   /** Starts another sidecar; a client of it, before it has met anyone. */
   add(): Promise<Client>;
   /** Cuts all sidecars off from each other; resolves when they know. */
@@ -107,7 +105,7 @@ export async function createRig(
   };
 }
 
-function clientOf(context: ConnectionContext): Client {
+function clientOf(context: CommandContext): Client {
   return async (...args) => {
     const bytes = args.map((arg) => (Buffer.isBuffer(arg) ? arg : Buffer.from(String(arg))));
     const found = table.lookUp(bytes);

@@ -1,8 +1,6 @@
 /**
  * When a key is to end, as commands spell it: EX, PX, EXAT, PXAT, KEEPTTL, PERSIST beside a value, or
  * a bare number with a unit.
- *
- * Not here: what an end does to a key.
  */
 import type { Millis } from "session-mesh";
 import type { Expiry } from "../../keyspace/key.js";

@@ -1,12 +1,7 @@
-/**
- * Commands about when keys end.
- *
- * Not here: ends beside a value (string-commands.ts), and what an end is (keyspace/mesh-key.ts).
- */
+/** Commands about when keys end. */
 import type { Key } from "../../keyspace/key.js";
-import { type Command, command, type ConnectionContext } from "../command.js";
-import type { Outcome } from "../outcome.js";
-import { error, integer, NOT_AN_INTEGER, ONE, type Reply, ZERO } from "../reply.js";
+import { type Command, command, type CommandContext } from "../command.js";
+import { error, integer, NOT_AN_INTEGER, ONE, type Outcome, type Reply, ZERO } from "../reply.js";
 import { endOf, type TimeUnit } from "./expiry-arguments.js";
 import { parseInteger } from "./numbers.js";
 
@@ -61,7 +56,7 @@ export function expireKey(
 
 function expire(name: string, unit: TimeUnit): Command {
   const invalid = error(`ERR invalid expire time in '${name}' command`);
-  const run = (args: readonly Buffer[], context: ConnectionContext): Outcome => {
+  const run = (args: readonly Buffer[], context: CommandContext): Outcome => {
     const flags = parseFlags(args.slice(3));
     if ("kind" in flags) return flags;
     const value = parseInteger(args[2]);
@@ -78,7 +73,7 @@ function expire(name: string, unit: TimeUnit): Command {
 }
 
 function told(name: string, tell: (key: Key) => number | undefined): Command {
-  const run = (args: readonly Buffer[], context: ConnectionContext): Outcome =>
+  const run = (args: readonly Buffer[], context: CommandContext): Outcome =>
     context.keyspace.one(context, args[1] as Buffer, (key) => {
       if (key.type === "none") return NO_KEY;
       const ms = tell(key);
@@ -87,7 +82,7 @@ function told(name: string, tell: (key: Key) => number | undefined): Command {
   return command(name, 2, { flags: ["readonly", "fast"], keys: [1, 1, 1], run });
 }
 
-function persist(args: readonly Buffer[], context: ConnectionContext): Outcome {
+function persist(args: readonly Buffer[], context: CommandContext): Outcome {
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
     if (key.expiresAtMs === undefined) return ZERO;
     key.expire("never");
@@ -98,7 +93,6 @@ function persist(args: readonly Buffer[], context: ConnectionContext): Outcome {
 const inSeconds = (ms: number | undefined): number | undefined =>
   ms === undefined ? undefined : Math.floor((ms + 500) / 1000);
 
-/** The commands. */
 export const expiryCommands: readonly Command[] = [
   expire("expire", { isSeconds: true, isAbsolute: false }),
   expire("pexpire", { isSeconds: false, isAbsolute: false }),

@@ -1,17 +1,12 @@
-/**
- * Commands about hashes, field by field.
- *
- * Not here: numbers in fields (number-commands.ts), HSCAN and HRANDFIELD.
- */
+/** Commands about hashes, field by field. */
 import type { Key } from "../../keyspace/key.js";
 import {
   type Command,
   command,
+  type CommandContext,
   type CommandFlag,
-  type ConnectionContext,
   wrongArity,
 } from "../command.js";
-import type { Outcome } from "../outcome.js";
 import {
   array,
   bulk,
@@ -21,6 +16,7 @@ import {
   map,
   OK,
   ONE,
+  type Outcome,
   type Reply,
   WRONG_TYPE,
   ZERO,
@@ -65,8 +61,8 @@ function hash(
     flags,
     keys: [1, 1, 1],
     fieldWidth: 1,
-    isSteady: flags.includes("readonly"),
-    run: (args: Args, context: ConnectionContext): Outcome =>
+    isCacheable: flags.includes("readonly"),
+    run: (args: Args, context: CommandContext): Outcome =>
       context.keyspace.one(context, args[1] as Buffer, (key) =>
         key.type === "string" ? WRONG_TYPE : run(key, args),
       ),
@@ -74,7 +70,7 @@ function hash(
 }
 
 function setMany(name: "hset" | "hmset"): Command {
-  const run = (args: Args, context: ConnectionContext): Outcome => {
+  const run = (args: Args, context: CommandContext): Outcome => {
     if (args.length % 2 === 1) return wrongArity(name);
     return context.keyspace.one(context, args[1] as Buffer, (key) => {
       if (key.type === "string") return WRONG_TYPE;
@@ -100,7 +96,6 @@ function setNew(key: Key, args: Args): Reply {
   return ONE;
 }
 
-/** The commands. */
 export const hashCommands: readonly Command[] = [
   setMany("hset"),
   setMany("hmset"),

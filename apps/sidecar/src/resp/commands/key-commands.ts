@@ -1,19 +1,12 @@
-/**
- * Commands about keys, whatever they hold.
- *
- * Not here: ends (expiry-commands.ts), and going through all keys (scan-commands.ts).
- */
-import type { Key } from "../../keyspace/key.js";
-import { keyIdOf } from "../../keyspace/key-names.js";
+/** Commands about keys, whatever they hold. */
+import { type Key, keyIdOf } from "../../keyspace/key.js";
 import {
   type Command,
   command,
+  type CommandContext,
   type CommandFlag,
-  type ConnectionContext,
   container,
 } from "../command.js";
-import type { Outcome } from "../outcome.js";
-import type { ClientContext } from "../client-context.js";
 import {
   bulk,
   error,
@@ -22,16 +15,18 @@ import {
   NULL,
   OK,
   ONE,
+  type Outcome,
   type Reply,
   simple,
   SYNTAX_ERROR,
   ZERO,
 } from "../reply.js";
+import type { Connection } from "../server.js";
 import { parseInteger } from "./numbers.js";
 
 type Args = readonly Buffer[];
 
-function move(args: Args, context: ConnectionContext): Outcome {
+function move(args: Args, context: CommandContext): Outcome {
   const given = parseInteger(args[2]);
   if (given === undefined || given !== BigInt.asIntN(32, given)) return NOT_AN_INTEGER;
   if (given < 0n || given >= databasesMaxOf(context)) return error("ERR DB index is out of range");
@@ -50,7 +45,7 @@ function move(args: Args, context: ConnectionContext): Outcome {
 
 /** Counts the keys that `is` true of, those named twice twice. */
 function counting(name: string, flags: readonly CommandFlag[], is: (key: Key) => boolean): Command {
-  const run = (args: readonly Buffer[], context: ConnectionContext): Outcome =>
+  const run = (args: readonly Buffer[], context: CommandContext): Outcome =>
     context.keyspace.each(context, args.slice(1), function* (keys) {
       let count = 0;
       for (const key of keys) {
@@ -79,7 +74,7 @@ function copyTo(target: Key, source: Key): void {
   if (end !== undefined) target.expire(expiry);
 }
 
-function rename(args: Args, context: ConnectionContext): Outcome {
+function rename(args: Args, context: CommandContext): Outcome {
   const isNx = (args[0] as Buffer).length === "renamenx".length;
   return context.keyspace.many(context, args.slice(1, 3), ([source, target]) => {
     if (!source || !target || source.type === "none") return error("ERR no such key");
@@ -93,11 +88,11 @@ function rename(args: Args, context: ConnectionContext): Outcome {
 
 const DATABASES = 16;
 
-function databasesMaxOf(context: ConnectionContext): number {
-  return (context as Partial<ClientContext>).door?.settings.databasesMax ?? DATABASES;
+function databasesMaxOf(context: CommandContext): number {
+  return (context as Partial<Connection>).door?.settings.databasesMax ?? DATABASES;
 }
 
-function copy(args: Args, context: ConnectionContext): Outcome {
+function copy(args: Args, context: CommandContext): Outcome {
   const databasesMax = databasesMaxOf(context);
   let { db } = context;
   let isReplacing = false;
@@ -152,7 +147,7 @@ function object(name: string, tell: (key: Key) => Reply): Command {
 /** About what a key takes beside its bytes. */
 const KEY_BYTES = 250;
 
-function memoryUsage(args: Args, context: ConnectionContext): Outcome {
+function memoryUsage(args: Args, context: CommandContext): Outcome {
   const isSampled = args[3]?.toString("latin1").toUpperCase() === "SAMPLES";
   if (args.length > 3 && !(isSampled && args.length === 5)) return SYNTAX_ERROR;
   if (args.length > 3 && parseInteger(args[4]) === undefined) return NOT_AN_INTEGER;
@@ -164,7 +159,6 @@ function memoryUsage(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-/** The commands. */
 export const keyCommands: readonly Command[] = [
   counting("del", ["write"], (key) => key.remove()),
   counting("unlink", ["write", "fast"], (key) => key.remove()),

@@ -3,7 +3,6 @@
  * INCRBYFLOAT gives the same digits.
  *
  * A number is `mantissa × 2^exponent` with a mantissa below 2^64. Infinities are the numbers' own.
- * Not here: commands.
  */
 
 const MANTISSA_BITS = 64;

@@ -12,17 +12,14 @@
  *     → [key, unixMs]
  *   MESH.INFO
  *     → node, ready, peers
- *
- * Not here: what they do (keyspace/foreign-sessions.ts).
  */
-import type { Loaded, Save, Saved } from "../../keyspace/foreign-sessions.js";
-import { RefusedWrite } from "../../keyspace/key.js";
-import { keyIdOf } from "../../keyspace/key-names.js";
-import { type Command, command, type ConnectionContext } from "../command.js";
-import type { Deferred } from "../outcome.js";
+import { keyIdOf, RefusedWrite } from "../../keyspace/key.js";
+import type { Loaded, Save, Saved } from "../../keyspace/sessions.js";
+import { type Command, command, type CommandContext } from "../command.js";
 import {
   array,
   bulk,
+  type Deferred,
   error,
   integer,
   map,
@@ -102,7 +99,7 @@ function deferred(reply: Promise<Reply>): Deferred {
   return { kind: "deferred", reply: reply.catch(refused) };
 }
 
-function load(args: readonly Buffer[], { db, keyspace }: ConnectionContext): Reply | Deferred {
+function load(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply | Deferred {
   const sections = readSections(args, 2);
   if (!sections) return SYNTAX_ERROR;
   const { tokens, version, rawId, flags } = sections;
@@ -136,7 +133,7 @@ function isSaveMode(mode: string | undefined): mode is Save["mode"] {
   return mode === "create" || mode === "update" || mode === "restore" || mode === "adopt";
 }
 
-function save(args: readonly Buffer[], { db, keyspace }: ConnectionContext): Reply | Deferred {
+function save(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply | Deferred {
   const sections = readSections(args, 4);
   const mode = args[3]?.toString("latin1").toLowerCase();
   if (!sections || !isSaveMode(mode)) return SYNTAX_ERROR;
@@ -169,7 +166,7 @@ function savedReply({ status, cookies, acks, degraded, version }: Saved): Reply 
   ]);
 }
 
-function destroy(args: readonly Buffer[], { db, keyspace }: ConnectionContext): Reply | Deferred {
+function destroy(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply | Deferred {
   const word = args[2]?.toString("latin1").toUpperCase();
   if (args.length > 3 || (word !== undefined && word !== "REGENERATED")) return SYNTAX_ERROR;
   const regenerated = word !== undefined;
@@ -180,22 +177,24 @@ function destroy(args: readonly Buffer[], { db, keyspace }: ConnectionContext): 
 }
 
 /** What servers make ids with, and the time to put into them. */
-function idKey(_args: readonly Buffer[], { keyspace }: ConnectionContext): Reply {
+function idKey(_args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const { ids } = keyspace.mesh.records;
   return array([bulk(Buffer.from(ids.key).toString("base64url")), integer(keyspace.nowMs())]);
 }
 
-function info(_args: readonly Buffer[], { keyspace }: ConnectionContext): Reply {
+function info(_args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const { mesh } = keyspace;
   const peers = mesh.status().members.filter(({ isSelf, isLinked }) => !isSelf && isLinked);
   return map([
-    ...[bulk("node"), bulk(mesh.node)],
-    ...[bulk("ready"), integer(mesh.readiness().ready ? 1 : 0)],
-    ...[bulk("peers"), integer(peers.length)],
+    bulk("node"),
+    bulk(mesh.node),
+    bulk("ready"),
+    integer(mesh.readiness().ready ? 1 : 0),
+    bulk("peers"),
+    integer(peers.length),
   ]);
 }
 
-/** The commands. */
 export const meshCommands: readonly Command[] = [
   command("mesh.load", -2, { flags: ["readonly"], keys: [1, 1, 1], run: load }),
   command("mesh.save", -4, { flags: ["write", "denyoom"], keys: [1, 1, 1], run: save }),

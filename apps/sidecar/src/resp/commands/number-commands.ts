@@ -3,13 +3,18 @@
  *
  * Integers add up when several nodes count at once (M8), as long as they can be counted exactly; what
  * is counted in fractions is written as a whole (M2).
- *
- * Not here: how a sum is stored (keyspace/record-layout.ts).
  */
 import type { Key } from "../../keyspace/key.js";
-import { type Command, command, type ConnectionContext } from "../command.js";
-import type { Outcome } from "../outcome.js";
-import { bulk, error, integer, NOT_AN_INTEGER, type Reply, WRONG_TYPE } from "../reply.js";
+import { type Command, command, type CommandContext } from "../command.js";
+import {
+  bulk,
+  error,
+  integer,
+  NOT_AN_INTEGER,
+  type Outcome,
+  type Reply,
+  WRONG_TYPE,
+} from "../reply.js";
 import { fieldNameOf, refusalOfFields } from "./hash-commands.js";
 import {
   addLongDoubles,
@@ -47,7 +52,7 @@ function counting(name: string, arity: number, by: (args: Args) => bigint | Repl
   return command(name, arity, {
     flags: ["write", "denyoom", "fast"],
     keys: [1, 1, 1],
-    run: (args: Args, context: ConnectionContext): Outcome => {
+    run: (args: Args, context: CommandContext): Outcome => {
       const amount = by(args);
       if (typeof amount === "object") return amount;
       return context.keyspace.one(context, args[1] as Buffer, (key) => add(key, amount));
@@ -61,7 +66,7 @@ function negated(args: Args): bigint | Reply {
   return isInteger64(-by) ? -by : NEGATION_OVERFLOW;
 }
 
-function addToField(args: Args, context: ConnectionContext): Outcome {
+function addToField(args: Args, context: CommandContext): Outcome {
   const by = parseInteger(args[3]);
   if (by === undefined) return NOT_AN_INTEGER;
   const name = fieldNameOf(args[2]);
@@ -82,7 +87,7 @@ function floatOf(bytes: Uint8Array | undefined): LongDouble | undefined {
   return bytes ? parseLongDouble(Buffer.from(bytes).toString("latin1")) : LONG_ZERO;
 }
 
-function addFloat(args: Args, context: ConnectionContext): Outcome {
+function addFloat(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
     if (key.type === "hash") return WRONG_TYPE;
     const [from, by] = [floatOf(key.bytes), floatOf(args[2])];
@@ -95,7 +100,7 @@ function addFloat(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function addFloatToField(args: Args, context: ConnectionContext): Outcome {
+function addFloatToField(args: Args, context: CommandContext): Outcome {
   const by = floatOf(args[3]);
   if (!by) return NOT_A_FLOAT;
   if (by.isInfinite) return NOT_FINITE;
@@ -116,7 +121,6 @@ function addFloatToField(args: Args, context: ConnectionContext): Outcome {
 
 const WRITE = { flags: ["write", "denyoom", "fast"], keys: [1, 1, 1] } as const;
 
-/** The commands. */
 export const numberCommands: readonly Command[] = [
   counting("incr", 2, () => 1n),
   counting("decr", 2, () => -1n),

@@ -1,8 +1,4 @@
-/**
- * Numbers as Redis reads and writes them: integers of 64 bits, strictly spelled.
- *
- * Not here: floating point (long-double.ts).
- */
+/** Numbers as Redis reads and writes them: integers of 64 bits, strictly spelled. */
 
 const INTEGER_MAX = 2n ** 63n - 1n;
 const INTEGER_MIN = -(2n ** 63n);

@@ -3,15 +3,11 @@
  *
  * A cursor of SCAN is the number of the next step of the walk; all keys of a step come at once, so
  * COUNT is a least number. Hashes are walked in one step.
- *
- * Not here: the walk itself (keyspace/key-scan.ts).
  */
-import type { Key } from "../../keyspace/key.js";
-import { type KeyId, nameOf } from "../../keyspace/key-names.js";
-import { SCAN_STEPS } from "../../keyspace/key-scan.js";
-import { type Command, command, type ConnectionContext } from "../command.js";
-import type { Outcome } from "../outcome.js";
+import { type Key, type KeyId, nameOf } from "../../keyspace/key.js";
+import { SCAN_STEPS } from "../../keyspace/keyspace.js";
 import { inSlices, type Steps } from "../../slices.js";
+import { type Command, command, type CommandContext } from "../command.js";
 import { matchesGlob } from "../glob.js";
 import {
   array,
@@ -22,6 +18,7 @@ import {
   integer,
   NOT_AN_INTEGER,
   NULL,
+  type Outcome,
   type Reply,
   SYNTAX_ERROR,
   WRONG_TYPE,
@@ -70,7 +67,7 @@ function parseOptions(args: Args, from: number, isTyped: boolean): ScanOptions |
   return { count, pattern, type };
 }
 
-function scan(args: Args, { db, keyspace }: ConnectionContext): Outcome {
+function scan(args: Args, { db, keyspace }: CommandContext): Outcome {
   const cursor = parseCursor(args[1]);
   if (cursor === undefined) return INVALID_CURSOR;
   const options = parseOptions(args, 2, true);
@@ -79,7 +76,7 @@ function scan(args: Args, { db, keyspace }: ConnectionContext): Outcome {
 }
 
 function* scanned(
-  { db, keyspace }: Pick<ConnectionContext, "db" | "keyspace">,
+  { db, keyspace }: Pick<CommandContext, "db" | "keyspace">,
   cursor: number,
   { count, pattern, type }: ScanOptions,
 ): Steps<Reply> {
@@ -87,11 +84,11 @@ function* scanned(
   const found: KeyId[] = [];
   let step = Math.min(cursor, SCAN_STEPS);
   for (; step < SCAN_STEPS && seen < count; step++) {
-    const ids = keyspace.scan.idsIn(db, step);
+    const ids = keyspace.idsIn(db, step);
     seen += ids.length;
     for (const id of ids) {
       if (pattern && !matchesGlob(pattern, nameOf(id))) continue;
-      if (type === undefined || keyspace.scan.typeOf(id) === type) found.push(id);
+      if (type === undefined || keyspace.key(id).type === type) found.push(id);
     }
     yield;
   }
@@ -99,10 +96,10 @@ function* scanned(
   return array([bulk(String(next)), array(found.map((id) => bulk(nameOf(id))))]);
 }
 
-async function keys(args: Args, { db, keyspace }: ConnectionContext): Promise<Reply> {
+async function keys(args: Args, { db, keyspace }: CommandContext): Promise<Reply> {
   const pattern = args[1] as Buffer;
   const found: Reply[] = [];
-  await keyspace.scan.walk(db, (ids) => {
+  await keyspace.walk(db, (ids) => {
     for (const id of ids) {
       const name = nameOf(id);
       if (matchesGlob(pattern, name)) found.push(bulk(name));
@@ -111,18 +108,18 @@ async function keys(args: Args, { db, keyspace }: ConnectionContext): Promise<Re
   return array(found);
 }
 
-async function dbSize(_args: Args, { db, keyspace }: ConnectionContext): Promise<Reply> {
+async function dbSize(_args: Args, { db, keyspace }: CommandContext): Promise<Reply> {
   let count = 0;
-  await keyspace.scan.walk(db, (ids) => void (count += ids.length));
+  await keyspace.walk(db, (ids) => void (count += ids.length));
   return integer(count);
 }
 
-function randomKey(_args: Args, { db, keyspace }: ConnectionContext): Reply {
-  const id = keyspace.scan.random(db);
+function randomKey(_args: Args, { db, keyspace }: CommandContext): Reply {
+  const id = keyspace.randomId(db);
   return bulkOrNull(id === undefined ? undefined : nameOf(id));
 }
 
-function flush(isAll: boolean): (args: Args, context: ConnectionContext) => Outcome {
+function flush(isAll: boolean): (args: Args, context: CommandContext) => Outcome {
   return (args, { db, keyspace }) => {
     const mode = args[1]?.toString("latin1").toUpperCase();
     const isKnown = mode === undefined || mode === "SYNC" || mode === "ASYNC";
@@ -131,7 +128,7 @@ function flush(isAll: boolean): (args: Args, context: ConnectionContext) => Outc
   };
 }
 
-function hashScan(args: Args, context: ConnectionContext): Outcome {
+function hashScan(args: Args, context: CommandContext): Outcome {
   const cursor = parseCursor(args[2]);
   if (cursor === undefined) return INVALID_CURSOR;
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
@@ -181,7 +178,7 @@ function pick<T>(items: readonly T[]): T {
   return items[Math.floor(Math.random() * items.length)] as T;
 }
 
-function randomField(args: Args, context: ConnectionContext): Outcome {
+function randomField(args: Args, context: CommandContext): Outcome {
   const name = args[1] as Buffer;
   if (args.length === 2) {
     return context.keyspace.one(context, name, (key) => {
@@ -207,7 +204,6 @@ function randomField(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-/** The commands. */
 export const scanCommands: readonly Command[] = [
   command("scan", -2, { flags: ["readonly"], run: scan }),
   command("keys", 2, { flags: ["readonly"], run: keys }),

@@ -1,19 +1,85 @@
 /**
- * The few fixed scripts that session clients send, known by the SHA-1 of their text. There is no Lua
- * here: any other script gets a clear error.
- *
- * Not here: the commands that those scripts amount to.
+ * The fixed scripts that session clients send, recognized by the SHA-1 of their text: the locks of
+ * phpredis and of redis-py (3.0 to 8.1), and Redisson's expiry. There is no Lua, and any other
+ * script gets an error that says so.
  */
 import { createHash } from "node:crypto";
 import type { Key } from "../../keyspace/key.js";
-import { type Command, command, type ConnectionContext, container } from "../command.js";
-import { refusalOfName } from "../command-bounds.js";
-import type { Outcome } from "../outcome.js";
-import { array, bulk, error, NOT_AN_INTEGER, NULL, OK, ONE, type Reply, ZERO } from "../reply.js";
+import {
+  type Command,
+  command,
+  type CommandContext,
+  container,
+  refusalOfName,
+} from "../command.js";
+import {
+  array,
+  bulk,
+  error,
+  NOT_AN_INTEGER,
+  NULL,
+  OK,
+  ONE,
+  type Outcome,
+  type Reply,
+  ZERO,
+} from "../reply.js";
 import { expireKey, parseFlags } from "./expiry-commands.js";
-import { LOCK_SCRIPTS } from "./lock-scripts.js";
 import { parseInteger } from "./numbers.js";
-import type { Script } from "./script.js";
+
+/** Does what a script does to its keys, with its further arguments. */
+type Script = (keys: readonly Key[], args: readonly Buffer[]) => Reply;
+
+const IN_MILLISECONDS = { isSeconds: false, isAbsolute: false };
+const NO_FLAGS: ReadonlySet<never> = new Set();
+
+/** What is done with a lock; the arguments are those after its owner's token. */
+type Act = (lock: Key, args: readonly Buffer[]) => Reply;
+
+const release: Act = (lock) => (lock.remove() ? ONE : ZERO);
+
+function lastFor(lock: Key, ms: bigint): Reply {
+  expireKey(lock, { ms, unit: IN_MILLISECONDS, flags: NO_FLAGS });
+  return ONE;
+}
+
+/** Lets it last for so long from now on. */
+const reacquire: Act = (lock, [time]) => {
+  const ms = parseInteger(time);
+  return ms === undefined ? NOT_AN_INTEGER : lastFor(lock, ms);
+};
+
+/** Lets it last for longer by so much, or for so long where the last argument is not 0. */
+const extend: Act = (lock, [time, isWhole]) => {
+  const { remainingMs } = lock;
+  if (remainingMs === undefined) return ZERO;
+  const ms = parseInteger(time);
+  if (ms === undefined) return NOT_AN_INTEGER;
+  return lastFor(lock, isWhole?.toString("latin1") === "0" ? ms + BigInt(remainingMs) : ms);
+};
+
+/** A script that looks for the token first, in that line of its text. */
+function ifHeld(sha: string, line: number, act: Act): [sha: string, script: Script] {
+  const wrongType = error(
+    "WRONGTYPE Operation against a key holding the wrong kind of value " +
+      `script: ${sha}, on @user_script:${line}.`,
+  );
+  const script: Script = ([lock], [token, ...args]) => {
+    if (lock?.type === "hash") return wrongType;
+    const bytes = lock?.bytes;
+    if (!lock || !bytes || !token || Buffer.compare(bytes, token) !== 0) return ZERO;
+    return act(lock, args);
+  };
+  return [sha, script];
+}
+
+/** The scripts by the SHA-1 of their texts. */
+const LOCK_SCRIPTS: readonly (readonly [sha: string, script: Script])[] = [
+  ifHeld("b70c2384248f88e6b75b9f89241a180f856ad852", 1, release),
+  ifHeld("c3f8721cbb97f72bc19e972846bd7aaf91901658", 2, release),
+  ifHeld("a4e8783852e6b949f9ef3a97212805108459a890", 2, extend),
+  ifHeld("1cac51482acf5858da00f6d685d68f886cd6b6b2", 2, reacquire),
+];
 
 type Args = readonly Buffer[];
 
@@ -89,24 +155,24 @@ function run(sha: string, args: Args, { context, unknown }: Running): Outcome {
 }
 
 interface Running {
-  readonly context: ConnectionContext;
+  readonly context: CommandContext;
   readonly unknown: Reply;
 }
 
-function load(args: Args, { keyspace }: ConnectionContext): Reply {
+function load(args: Args, { keyspace }: CommandContext): Reply {
   const sha = shaOf(args[2]);
   if (!SCRIPTS.has(sha)) return UNKNOWN_SCRIPT;
   keyspace.scripts.add(sha);
   return bulk(sha);
 }
 
-function exists(args: Args, { keyspace }: ConnectionContext): Reply {
+function exists(args: Args, { keyspace }: CommandContext): Reply {
   const isLoaded = (sha: Buffer): boolean =>
     keyspace.scripts.has(sha.toString("latin1").toLowerCase());
   return array(args.slice(2).map((sha) => (isLoaded(sha) ? ONE : ZERO)));
 }
 
-function flush(args: Args, { keyspace }: ConnectionContext): Reply {
+function flush(args: Args, { keyspace }: CommandContext): Reply {
   const mode = args[2]?.toString("latin1").toUpperCase();
   if (args.length > 3 || (mode !== undefined && mode !== "SYNC" && mode !== "ASYNC")) {
     return error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
@@ -115,7 +181,6 @@ function flush(args: Args, { keyspace }: ConnectionContext): Reply {
   return OK;
 }
 
-/** The commands. */
 export const scriptCommands: readonly Command[] = [
   command("eval", -3, {
     flags: ["write"],

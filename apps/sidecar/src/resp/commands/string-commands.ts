@@ -1,11 +1,6 @@
-/**
- * Commands about strings: whole values, and parts of them.
- *
- * Not here: numbers in strings (number-commands.ts), ends (expiry-commands.ts).
- */
+/** Commands about strings: whole values, and parts of them. */
 import type { Expiry, Key } from "../../keyspace/key.js";
-import { type Command, command, type ConnectionContext } from "../command.js";
-import type { Outcome } from "../outcome.js";
+import { type Command, command, type CommandContext } from "../command.js";
 import {
   array,
   bulk,
@@ -16,6 +11,7 @@ import {
   NULL,
   OK,
   ONE,
+  type Outcome,
   type Reply,
   WRONG_TYPE,
   ZERO,
@@ -81,7 +77,7 @@ function write(
   return old ?? hit;
 }
 
-function set(args: Args, context: ConnectionContext): Outcome {
+function set(args: Args, context: CommandContext): Outcome {
   const value = nameIn(args, 2);
   if (args.length === 3) {
     return context.keyspace.one(context, nameIn(args), (key) => {
@@ -96,7 +92,7 @@ function set(args: Args, context: ConnectionContext): Outcome {
 
 function setWith(
   args: Args,
-  context: ConnectionContext,
+  context: CommandContext,
   { value, options, commandName }: { value: Buffer; options: ValueOptions; commandName: string },
 ): Outcome {
   const { keyspace } = context;
@@ -115,28 +111,28 @@ function setWith(
 
 function setFor(commandName: "setex" | "psetex"): Command {
   const unit = commandName === "setex" ? SECONDS : MILLIS;
-  const run = (args: Args, context: ConnectionContext): Outcome => {
+  const run = (args: Args, context: CommandContext): Outcome => {
     const options = { ...NO_OPTIONS, time: { unit, argument: nameIn(args, 2) } };
     return setWith(args, context, { value: nameIn(args, 3), options, commandName });
   };
   return command(commandName, 4, { flags: ["write", "denyoom"], keys: [1, 1, 1], run });
 }
 
-function setNx(args: Args, context: ConnectionContext): Outcome {
+function setNx(args: Args, context: CommandContext): Outcome {
   const options = { ...NO_OPTIONS, isNx: true };
   return context.keyspace.one(context, nameIn(args), (key) =>
     write(key, nameIn(args, 2), { options, expiry: "never", hit: ONE, miss: ZERO }),
   );
 }
 
-function getSet(args: Args, context: ConnectionContext): Outcome {
+function getSet(args: Args, context: CommandContext): Outcome {
   const options = { ...NO_OPTIONS, isGet: true };
   return context.keyspace.one(context, nameIn(args), (key) =>
     write(key, nameIn(args, 2), { options, expiry: "never" }),
   );
 }
 
-function getDel(args: Args, context: ConnectionContext): Outcome {
+function getDel(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, nameIn(args), (key) => {
     const value = read(key);
     if (value.kind === "bulk") key.remove();
@@ -144,7 +140,7 @@ function getDel(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function getEx(args: Args, context: ConnectionContext): Outcome {
+function getEx(args: Args, context: CommandContext): Outcome {
   const options = parseValueOptions(args, 2, "getex");
   if (isReply(options)) return options;
   return context.keyspace.one(context, nameIn(args), (key) => {
@@ -161,7 +157,7 @@ function getEx(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function mGet(args: Args, context: ConnectionContext): Outcome {
+function mGet(args: Args, context: CommandContext): Outcome {
   return context.keyspace.each(context, args.slice(1), function* (keys) {
     const values: Reply[] = [];
     for (const key of keys) {
@@ -172,7 +168,7 @@ function mGet(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function mSet(args: Args, context: ConnectionContext): Outcome {
+function mSet(args: Args, context: CommandContext): Outcome {
   const isNx = (args[0] as Buffer).length === "msetnx".length;
   if (args.length % 2 === 0) {
     return error(`ERR wrong number of arguments for '${isNx ? "msetnx" : "mset"}' command`);
@@ -195,7 +191,7 @@ function mSet(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function strLen(args: Args, context: ConnectionContext): Outcome {
+function strLen(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, nameIn(args), (key) => {
     const value = read(key);
     if (value.kind === "error") return value;
@@ -203,7 +199,7 @@ function strLen(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function append(args: Args, context: ConnectionContext): Outcome {
+function append(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, nameIn(args), (key) => {
     if (key.type === "hash") return WRONG_TYPE;
     const old = key.bytes ?? NO_BYTES;
@@ -214,7 +210,7 @@ function append(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function getRange(args: Args, context: ConnectionContext): Outcome {
+function getRange(args: Args, context: CommandContext): Outcome {
   const [start, end] = [parseInteger(args[2]), parseInteger(args[3])];
   if (start === undefined || end === undefined) return NOT_AN_INTEGER;
   return context.keyspace.one(context, nameIn(args), (key) => {
@@ -229,7 +225,7 @@ function getRange(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-function setRange(args: Args, context: ConnectionContext): Outcome {
+function setRange(args: Args, context: CommandContext): Outcome {
   const offset = parseInteger(args[2]);
   if (offset === undefined) return NOT_AN_INTEGER;
   if (offset < 0n) return OUT_OF_RANGE;
@@ -250,10 +246,9 @@ function setRange(args: Args, context: ConnectionContext): Outcome {
   });
 }
 
-const READ = { flags: ["readonly", "fast"], keys: [1, 1, 1], isSteady: true } as const;
+const READ = { flags: ["readonly", "fast"], keys: [1, 1, 1], isCacheable: true } as const;
 const WRITE = { flags: ["write", "denyoom"], keys: [1, 1, 1] } as const;
 
-/** The commands. */
 export const stringCommands: readonly Command[] = [
   command("get", 2, {
     ...READ,

@@ -1,11 +1,8 @@
 /**
  * The commands with which a connection begins and ends: HELLO, AUTH, SELECT, PING, ECHO, RESET, QUIT.
- *
- * Not here: CLIENT (client-commands.ts), and what is about the server (server-commands.ts).
  */
-import { isAdmitted } from "./authentication.js";
-import type { ClientContext } from "./client-context.js";
-import { type Command, command, type CommandFlag, wrongArity } from "./command.js";
+import { isAdmitted } from "../authentication.js";
+import { type Command, command, type CommandFlag, wrongArity } from "../command.js";
 import {
   bulk,
   EMPTY_ARRAY,
@@ -16,7 +13,8 @@ import {
   OK,
   type Reply,
   simple,
-} from "./reply.js";
+} from "../reply.js";
+import type { Connection } from "../server.js";
 
 /** The version of Redis whose replies are given. */
 export const REDIS_VERSION = "7.0.15";
@@ -38,8 +36,7 @@ const STRANGER = error(
 
 const STRANGERS_TOO: readonly CommandFlag[] = ["noscript", "loading", "stale", "fast", "no_auth"];
 
-/** The commands of this file. */
-export const connectionCommands: readonly Command<ClientContext>[] = [
+export const connectionCommands: readonly Command<Connection>[] = [
   command("ping", -1, { flags: ["fast"], run: ping }),
   command("echo", 2, { flags: ["fast"], run: (args) => bulk(args[1] ?? "") }),
   command("hello", -1, { flags: STRANGERS_TOO, run: hello }),
@@ -55,12 +52,12 @@ function ping(args: readonly Buffer[]): Reply {
   return message === undefined ? PONG : bulk(message);
 }
 
-function quit(_args: readonly Buffer[], context: ClientContext): Reply {
+function quit(_args: readonly Buffer[], context: Connection): Reply {
   context.closeAfterReply();
   return OK;
 }
 
-function reset(_args: readonly Buffer[], context: ClientContext): Reply {
+function reset(_args: readonly Buffer[], context: Connection): Reply {
   context.db = 0;
   context.name = "";
   context.protocol = 2;
@@ -71,7 +68,7 @@ function reset(_args: readonly Buffer[], context: ClientContext): Reply {
   return simple("RESET");
 }
 
-function select(args: readonly Buffer[], context: ClientContext): Reply {
+function select(args: readonly Buffer[], context: Connection): Reply {
   const text = args[1]?.toString("latin1") ?? "";
   if (!/^(0|-?[1-9]\d{0,17})$/.test(text)) return NOT_AN_INTEGER;
   const db = Number(text);
@@ -83,7 +80,7 @@ function select(args: readonly Buffer[], context: ClientContext): Reply {
   return OK;
 }
 
-function auth(args: readonly Buffer[], context: ClientContext): Reply {
+function auth(args: readonly Buffer[], context: Connection): Reply {
   if (args.length > 3) return error("ERR syntax error");
   const { settings } = context.door;
   if (args.length === 2 && settings.password === undefined) return NO_PASSWORD;
@@ -91,7 +88,7 @@ function auth(args: readonly Buffer[], context: ClientContext): Reply {
   return admit(context, user, args.at(-1) as Buffer) ? OK : WRONG_PASSWORD;
 }
 
-function admit(context: ClientContext, user: Buffer, password: Buffer): boolean {
+function admit(context: Connection, user: Buffer, password: Buffer): boolean {
   const { settings } = context.door;
   if (!isAdmitted(settings, user, password)) return false;
   context.isAuthenticated = true;
@@ -99,7 +96,7 @@ function admit(context: ClientContext, user: Buffer, password: Buffer): boolean 
   return true;
 }
 
-function hello(args: readonly Buffer[], context: ClientContext): Reply {
+function hello(args: readonly Buffer[], context: Connection): Reply {
   const version = args[1]?.toString("latin1");
   if (version !== undefined && !/^(0|-?[1-9]\d{0,17})$/.test(version)) {
     return error("ERR Protocol version is not an integer or out of range");
@@ -142,7 +139,7 @@ function readOptions(args: readonly Buffer[]): HelloOptions | Reply {
   return options;
 }
 
-function greeting(context: ClientContext): Reply {
+function greeting(context: Connection): Reply {
   const fields: Readonly<Record<string, Reply>> = {
     server: bulk("redis"),
     version: bulk(REDIS_VERSION),

@@ -4,20 +4,20 @@
  * Only what is true here is told: there is no replication, no persistence of Redis' kind and no
  * memory limit. The mesh's own figures are metrics (door-metrics.ts and session-mesh/admin).
  */
-import type { ClientContext } from "./client-context.js";
-import { type Command, command } from "./command.js";
+import { type Command, command } from "../command.js";
+import { array, bulk, type Reply } from "../reply.js";
+import type { Connection } from "../server.js";
 import { REDIS_VERSION } from "./connection-commands.js";
-import { array, bulk, type Reply } from "./reply.js";
 
 /** INFO and TIME. */
-export const infoCommands: readonly Command<ClientContext>[] = [
+export const infoCommands: readonly Command<Connection>[] = [
   command("info", -1, { flags: ["loading", "stale"], run: info }),
   command("time", 1, { flags: ["loading", "stale", "fast"], run: time }),
 ];
 
 type Fields = Readonly<Record<string, string | number>>;
 
-const SECTIONS: Readonly<Record<string, (context: ClientContext) => Fields>> = {
+const SECTIONS: Readonly<Record<string, (context: Connection) => Fields>> = {
   Server: serverFields,
   Clients: clientFields,
   Memory: memoryFields,
@@ -33,7 +33,7 @@ const SECTIONS: Readonly<Record<string, (context: ClientContext) => Fields>> = {
 
 const EVERYTHING = /^(all|default|everything)$/i;
 
-function info(args: readonly Buffer[], context: ClientContext): Reply {
+function info(args: readonly Buffer[], context: Connection): Reply {
   const asked = args.slice(1).map((name) => name.toString("latin1").toLowerCase());
   const isAll = asked.length === 0 || asked.some((name) => EVERYTHING.test(name));
   const text = Object.entries(SECTIONS)
@@ -48,7 +48,7 @@ function sectionText(name: string, fields: Fields): string {
   return `# ${name}\r\n${lines.join("")}`;
 }
 
-function serverFields({ door }: ClientContext): Fields {
+function serverFields({ door }: Connection): Fields {
   const upSeconds = Math.floor((Date.now() - door.startedAt) / 1_000);
   return {
     redis_version: REDIS_VERSION,
@@ -65,7 +65,7 @@ function serverFields({ door }: ClientContext): Fields {
   };
 }
 
-function clientFields({ door }: ClientContext): Fields {
+function clientFields({ door }: Connection): Fields {
   return {
     connected_clients: door.clients.size,
     cluster_connections: 0,
@@ -84,7 +84,7 @@ function memoryFields(): Fields {
   };
 }
 
-function statisticsFields({ door }: ClientContext): Fields {
+function statisticsFields({ door }: Connection): Fields {
   const { connectionCount, commandCount, errorReplyCount, closedByBound } = door.recentCounts();
   return {
     total_connections_received: connectionCount,

@@ -3,17 +3,17 @@
  *
  * Settings that bound something here are told as they are and cannot be set while running. Settings
  * that tune an implementation that is not there (encodings, persistence, slow log) are remembered and
- * told again, without effect. Not here: the configuration file (config.ts).
+ * told again, without effect.
  */
-import type { ClientContext, RedisDoor } from "./client-context.js";
-import { type Command, command, type CommandFlag, container } from "./command.js";
-import { matchesGlob } from "./glob.js";
-import { bulk, error, map, OK, type Reply, SYNTAX_ERROR } from "./reply.js";
+import { type Command, command, type CommandFlag, container } from "../command.js";
+import { matchesGlob } from "../glob.js";
+import { bulk, error, map, OK, type Reply, SYNTAX_ERROR } from "../reply.js";
+import type { Connection, RedisServer } from "../server.js";
 
 const FLAGS: readonly CommandFlag[] = ["admin", "noscript", "loading", "stale"];
 
 /** CONFIG and its subcommands. */
-export const configCommands: readonly Command<ClientContext>[] = [
+export const configCommands: readonly Command<Connection>[] = [
   container("config", [
     command("config|get", -3, { flags: FLAGS, run: get }),
     command("config|set", -4, { flags: FLAGS, run: set }),
@@ -52,9 +52,9 @@ const TUNING: Readonly<Record<string, string>> = {
 };
 
 /** What was set of those, by front door: it goes with the process. */
-const tuned = new WeakMap<RedisDoor, Map<string, string>>();
+const tuned = new WeakMap<RedisServer, Map<string, string>>();
 
-function parameters(door: RedisDoor): Map<string, string> {
+function parameters(door: RedisServer): Map<string, string> {
   const { settings } = door;
   return new Map([
     ...Object.entries(TUNING),
@@ -73,7 +73,7 @@ function parameters(door: RedisDoor): Map<string, string> {
   ]);
 }
 
-function get(args: readonly Buffer[], { door }: ClientContext): Reply {
+function get(args: readonly Buffer[], { door }: Connection): Reply {
   const known = parameters(door);
   const found = args.slice(2).flatMap((asked) => {
     const pattern = asked.toString("latin1").toLowerCase();
@@ -88,7 +88,7 @@ function get(args: readonly Buffer[], { door }: ClientContext): Reply {
   return map([...new Map(found)].flatMap(([name, value]) => [bulk(name), bulk(value)]));
 }
 
-function set(args: readonly Buffer[], { door }: ClientContext): Reply {
+function set(args: readonly Buffer[], { door }: Connection): Reply {
   if (args.length % 2 !== 0) return SYNTAX_ERROR;
   const known = parameters(door);
   const values = args.slice(2).map((text) => text.toString("latin1"));
@@ -113,7 +113,7 @@ function immutable(name: string): Reply {
   return error(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
 }
 
-function resetStatistics(_args: readonly Buffer[], { door }: ClientContext): Reply {
+function resetStatistics(_args: readonly Buffer[], { door }: Connection): Reply {
   door.forgetCounts();
   return OK;
 }

@@ -2,11 +2,10 @@
  * COMMAND: which commands there are, for clients that ask.
  *
  * Flags, arity and key positions are told as they are; what Redis knows beyond that for documentation
- * is left out. Not here: finding a command (command.ts).
+ * is left out.
  */
-import type { ClientContext } from "./client-context.js";
-import { type Command, command, type CommandFlag, container, wrongArity } from "./command.js";
-import { matchesGlob } from "./glob.js";
+import { type Command, command, type CommandFlag, container, wrongArity } from "../command.js";
+import { matchesGlob } from "../glob.js";
 import {
   array,
   bulk,
@@ -17,9 +16,10 @@ import {
   type Reply,
   simple,
   SYNTAX_ERROR,
-} from "./reply.js";
+} from "../reply.js";
+import type { Connection } from "../server.js";
 
-type Entry = Command<ClientContext>;
+type Entry = Command<Connection>;
 
 const FLAGS: readonly CommandFlag[] = ["loading", "stale"];
 
@@ -42,18 +42,18 @@ export const commandCommands: readonly Entry[] = [
   },
 ];
 
-function named(args: readonly Buffer[], { door }: ClientContext, from: number): string[] {
+function named(args: readonly Buffer[], { door }: Connection, from: number): string[] {
   const asked = args.slice(from).map((name) => name.toString("latin1"));
   return asked.length > 0 ? asked : [...door.table.names];
 }
 
-function entryOf(name: string, { door }: ClientContext): Entry | undefined {
+function entryOf(name: string, { door }: Connection): Entry | undefined {
   const [container = "", sub] = name.toLowerCase().split("|");
   const found = door.table.find(container);
   return sub === undefined ? found : found?.subcommands?.find(name.toLowerCase());
 }
 
-function info(args: readonly Buffer[], context: ClientContext, from: number): Reply {
+function info(args: readonly Buffer[], context: Connection, from: number): Reply {
   return array(
     named(args, context, from).map((name) => {
       const entry = entryOf(name, context);
@@ -88,7 +88,7 @@ function categoriesOf({ flags }: Entry): string[] {
   ];
 }
 
-function docs(args: readonly Buffer[], context: ClientContext): Reply {
+function docs(args: readonly Buffer[], context: Connection): Reply {
   return map(
     named(args, context, 2).flatMap((name) => {
       const entry = entryOf(name, context);
@@ -99,7 +99,7 @@ function docs(args: readonly Buffer[], context: ClientContext): Reply {
   );
 }
 
-function list(args: readonly Buffer[], { door }: ClientContext): Reply {
+function list(args: readonly Buffer[], { door }: Connection): Reply {
   const { names } = door.table;
   if (args.length === 2) return array(names.map(bulk));
   const [by = "", what = ""] = args.slice(3).map((text) => text.toString("latin1"));

@@ -1,48 +1,47 @@
 import { describe, expect, test } from "vitest";
-import type { Held } from "./instances.js";
+import { type Copy, endChange } from "./expiry.js";
 import type { End } from "./key.js";
-import { endChange } from "./key-ends.js";
 
 const TTL_MS = 100_000;
 const STEP_MS = 5_000;
 const WRITTEN_AT_MS = 1_000_000;
 
 /** A copy that was told to end then. */
-function heldUntil(endMs: number): Held {
+function copyUntil(endMs: number): Copy {
   const fields = new Map([["x", { join: "last", value: endMs }]]);
-  return { lifetime: "live", absoluteExpiresAtMs: 1e12, idleMs: TTL_MS, fields } as unknown as Held;
+  return { lifetime: "live", absoluteExpiresAtMs: 1e12, idleMs: TTL_MS, fields } as unknown as Copy;
 }
 
 function changeAt(
   nowMs: number,
-  held: Held,
+  copy: Copy,
   { isWrite, isAtLeast = false }: { isWrite: boolean; isAtLeast?: boolean },
 ): number | undefined {
   const expiry: End = { atMs: nowMs + TTL_MS, ttlMs: TTL_MS, isRelative: true, isAtLeast };
-  const change = endChange(held, { expiry, isLive: true, isWrite, nowMs });
+  const change = endChange(copy, { expiry, isLive: true, isWrite, nowMs });
   return change?.fields?.get("x")?.value as number | undefined;
 }
 
 describe("P4: when a key ends", () => {
   test("a write says the exact end, and the next use moves it by a step", () => {
-    const held = heldUntil(WRITTEN_AT_MS + TTL_MS);
-    expect(changeAt(WRITTEN_AT_MS + 1, held, { isWrite: true })).toBe(WRITTEN_AT_MS + 1 + TTL_MS);
-    const moved = changeAt(WRITTEN_AT_MS + 1, held, { isWrite: false }) ?? 0;
+    const copy = copyUntil(WRITTEN_AT_MS + TTL_MS);
+    expect(changeAt(WRITTEN_AT_MS + 1, copy, { isWrite: true })).toBe(WRITTEN_AT_MS + 1 + TTL_MS);
+    const moved = changeAt(WRITTEN_AT_MS + 1, copy, { isWrite: false }) ?? 0;
     expect(moved).toBe(WRITTEN_AT_MS + 1 + TTL_MS + STEP_MS);
-    expect(changeAt(WRITTEN_AT_MS + 2, heldUntil(moved), { isWrite: false })).toBeUndefined();
+    expect(changeAt(WRITTEN_AT_MS + 2, copyUntil(moved), { isWrite: false })).toBeUndefined();
   });
 
-  test("who asks for no less than his time changes nothing for a step, whether he writes or not", () => {
-    const first = changeAt(WRITTEN_AT_MS, heldUntil(WRITTEN_AT_MS), {
+  test("a minimum time to live leaves the end alone for a step, with or without a write", () => {
+    const first = changeAt(WRITTEN_AT_MS, copyUntil(WRITTEN_AT_MS), {
       isWrite: true,
       isAtLeast: true,
     });
     expect(first).toBe(WRITTEN_AT_MS + TTL_MS + STEP_MS);
-    const held = heldUntil(first ?? 0);
+    const copy = copyUntil(first ?? 0);
     for (const isWrite of [true, false]) {
       const use = { isWrite, isAtLeast: true };
-      expect(changeAt(WRITTEN_AT_MS + STEP_MS, held, use)).toBeUndefined();
-      expect(changeAt(WRITTEN_AT_MS + STEP_MS + 1, held, use)).toBe(
+      expect(changeAt(WRITTEN_AT_MS + STEP_MS, copy, use)).toBeUndefined();
+      expect(changeAt(WRITTEN_AT_MS + STEP_MS + 1, copy, use)).toBe(
         WRITTEN_AT_MS + 1 + TTL_MS + 2 * STEP_MS,
       );
     }

@@ -1,18 +1,14 @@
-/**
- * CLIENT: what a connection is called, and who else is connected.
- *
- * Not here: closing other connections, tracking and pausing, which no session module asks for.
- */
-import type { ClientContext } from "./client-context.js";
-import { type Command, command, type CommandFlag, container } from "./command.js";
+/** CLIENT: names and lists connections. */
+import { type Command, command, type CommandFlag, container } from "../command.js";
+import { bulkOrNull, error, integer, OK, type Reply, SYNTAX_ERROR } from "../reply.js";
+import type { Connection } from "../server.js";
 import { BAD_NAME, isName } from "./connection-commands.js";
-import { bulkOrNull, error, integer, OK, type Reply, SYNTAX_ERROR } from "./reply.js";
 
 const PLAIN: readonly CommandFlag[] = ["noscript", "loading", "stale"];
 const ADMIN: readonly CommandFlag[] = ["admin", "noscript", "loading", "stale"];
 
 /** CLIENT and its subcommands. */
-export const clientCommands: readonly Command<ClientContext>[] = [
+export const clientCommands: readonly Command<Connection>[] = [
   container("client", [
     command("client|id", 2, { flags: PLAIN, run: (_args, { clientId }) => integer(clientId) }),
     command("client|getname", 2, { flags: PLAIN, run: getName }),
@@ -30,18 +26,18 @@ function textOf(argument: Buffer | undefined): string {
   return argument?.toString("latin1") ?? "";
 }
 
-function getName(_args: readonly Buffer[], { name }: ClientContext): Reply {
+function getName(_args: readonly Buffer[], { name }: Connection): Reply {
   return bulkOrNull(name === "" ? undefined : Buffer.from(name, "latin1"));
 }
 
-function setName(args: readonly Buffer[], context: ClientContext): Reply {
+function setName(args: readonly Buffer[], context: Connection): Reply {
   const name = textOf(args[2]);
   if (!isName(name)) return BAD_NAME;
   context.name = name;
   return OK;
 }
 
-function setInfo(args: readonly Buffer[], context: ClientContext): Reply {
+function setInfo(args: readonly Buffer[], context: Connection): Reply {
   const attribute = textOf(args[2]).toLowerCase();
   const value = textOf(args[3]);
   if (attribute !== "lib-name" && attribute !== "lib-ver") {
@@ -55,21 +51,21 @@ function setInfo(args: readonly Buffer[], context: ClientContext): Reply {
   return OK;
 }
 
-function noEvict(args: readonly Buffer[], context: ClientContext): Reply {
+function noEvict(args: readonly Buffer[], context: Connection): Reply {
   const isOn = switchOf(args[2]);
   if (isOn === undefined) return SYNTAX_ERROR;
   context.isNoEvict = isOn;
   return OK;
 }
 
-function noTouch(args: readonly Buffer[], context: ClientContext): Reply {
+function noTouch(args: readonly Buffer[], context: Connection): Reply {
   const isOn = switchOf(args[2]);
   if (isOn === undefined) return SYNTAX_ERROR;
   context.isNoTouch = isOn;
   return OK;
 }
 
-/** Nobody is told of maintenance here, so only who does not want to be told is obeyed. */
+/** There are no maintenance notifications, so only OFF is accepted. */
 function maintenanceNotifications(args: readonly Buffer[]): Reply {
   const isOn = switchOf(args[2]);
   if (isOn === undefined) return SYNTAX_ERROR;
@@ -82,7 +78,7 @@ function switchOf(argument: Buffer | undefined): boolean | undefined {
   return text === "off" ? false : undefined;
 }
 
-function list(args: readonly Buffer[], { door }: ClientContext): Reply {
+function list(args: readonly Buffer[], { door }: Connection): Reply {
   const all = [...door.clients.values()];
   if (args.length === 2) return lines(all);
   const option = textOf(args[2]).toLowerCase();
@@ -93,19 +89,19 @@ function list(args: readonly Buffer[], { door }: ClientContext): Reply {
   return lines(ids.flatMap((id) => door.clients.get(Number(id)) ?? []));
 }
 
-function listOfType(type: string, all: readonly ClientContext[]): Reply {
+function listOfType(type: string, all: readonly Connection[]): Reply {
   if (/^normal$/i.test(type)) return lines(all);
   if (/^(master|slave|replica|pubsub)$/i.test(type)) return lines([]);
   return error(`ERR Unknown client type '${type}'`);
 }
 
-function lines(clients: readonly ClientContext[]): Reply {
+function lines(clients: readonly Connection[]): Reply {
   const text = clients.map((client) => `${describe(client)}\n`).join("");
   return { kind: "verbatim", text };
 }
 
 /** One line as Redis prints it; what does not exist here is 0. */
-function describe(client: ClientContext): string {
+function describe(client: Connection): string {
   const now = Date.now();
   const seconds = (since: number): number => Math.max(0, Math.floor((now - since) / 1_000));
   const flags = `${client.isNoEvict ? "e" : ""}${client.isNoTouch ? "T" : ""}` || "N";

@@ -1,0 +1,81 @@
+/**
+ * When a key expires. In its envelope, `idleMs` is the last time to live and the field `x` is the
+ * exact end; the latest write of each wins (M10). The envelope's own expiry only bounds how long
+ * the bytes are kept.
+ *
+ * Renewing the same time to live moves the end in steps, so that not every EXPIRE is replicated. A
+ * command that writes anyway stores the exact end.
+ */
+import type { Millis } from "session-mesh";
+import { EXACT_END, type LocalCommit, type LookResult } from "session-mesh/records";
+import type { Expiry } from "./key.js";
+
+/** A step is this fraction of the time to live. */
+const STEPS_PER_TTL = 20;
+
+/** The largest such step. */
+const STEP_MS_MAX: Millis = 60_000;
+
+/** A time to live may be below `idleMs` by this factor without a change of it. */
+const ROOM = 1.1;
+
+/** This node's copy of a session. */
+export type Copy = Extract<LookResult, { status: "held" }>;
+
+type Lifetimes = Pick<Copy, "fields" | "absoluteExpiresAtMs" | "lifetime">;
+
+/** What a change of the end does to the envelope. */
+type EndChange = Pick<LocalCommit, "idleMs" | "fields">;
+
+/** The exact end of a copy; undefined for never. */
+export function endOf(copy: Lifetimes): Millis | undefined {
+  const value = copy.fields.get(EXACT_END)?.value;
+  if (typeof value !== "number" || value <= 0) return undefined;
+  return Math.min(value, copy.absoluteExpiresAtMs);
+}
+
+/** Whether a copy is alive at a moment, whatever it holds. */
+export function isLive(copy: Lifetimes, nowMs: Millis): boolean {
+  const endMs = endOf(copy);
+  return copy.lifetime === "live" && (endMs === undefined || nowMs < endMs);
+}
+
+export interface EndWish {
+  readonly expiry: Expiry;
+  /** Whether the copy counts as alive. */
+  readonly isLive: boolean;
+  /** Whether something is written anyway. */
+  readonly isWrite: boolean;
+  readonly nowMs: Millis;
+}
+
+/** The change to the envelope of a copy or of a new session. Undefined if none is needed. */
+export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | undefined {
+  const { expiry, nowMs } = wish;
+  const endMs = copy && wish.isLive ? endOf(copy) : undefined;
+  if (expiry === "keep") return undefined;
+  if (expiry === "never") {
+    if (!copy || (endMs === undefined && wish.isLive)) return undefined;
+    return endAt(0, Math.max(1, copy.absoluteExpiresAtMs - nowMs));
+  }
+  const { atMs } = expiry;
+  const ttlMs = Math.max(1, expiry.ttlMs);
+  const stepMs = Math.min(STEP_MS_MAX, Math.floor(ttlMs / STEPS_PER_TTL));
+  if (expiry.isAtLeast === true) {
+    const isSaid = endMs !== undefined && endMs >= atMs && copy?.idleMs === ttlMs;
+    return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
+  }
+  if (!copy || endMs === undefined) return endAt(atMs, ttlMs);
+  if (endMs === atMs && copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * ROOM) return undefined;
+  if (!expiry.isRelative) {
+    const isRoomy = copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * ROOM;
+    return endAt(atMs, isRoomy ? copy.idleMs : ttlMs);
+  }
+  if (copy.idleMs !== ttlMs || wish.isWrite) return endAt(atMs, ttlMs);
+  if (endMs >= atMs) return undefined;
+  return endAt(atMs + stepMs, ttlMs);
+}
+
+function endAt(atMs: Millis, ttlMs: Millis): EndChange {
+  return { idleMs: ttlMs, fields: new Map([[EXACT_END, { join: "last", value: atMs }]]) };
+}

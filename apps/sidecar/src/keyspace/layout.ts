@@ -1,0 +1,308 @@
+/**
+ * How a key's value is laid out in a session's document, and the operations that change it.
+ *
+ *   /v                  a string: a register (M2)
+ *   /c/<base>           what INCR added to a string whose register is <base>: a counter (M8)
+ *   /h/<field>          a hash field: a register (M1, M2, M3)
+ *   /i/<field>/<base>   what HINCRBY added to it
+ *   /m/<name>           a field of a split blob: a register
+ *   /o                  the blob's format and the order of its fields
+ *
+ * A counter applies only while its register holds <base>, so setting another number also discards
+ * concurrent increments. <base> is empty without a register. If a document holds both a string and
+ * a hash, the later write is visible (M12).
+ */
+import { compareEntries, fieldKey, type Operation, type View } from "session-mesh/records";
+import {
+  type BlobFields,
+  type BlobFormat,
+  decodeOrder,
+  encodeOrder,
+  joinBlob,
+} from "./blobs/blob.js";
+
+/** The length of the longest 64-bit integer. */
+const BASE_BYTES_MAX = 20;
+
+const INTEGER = /^-?\d+$/;
+
+const NO_FIELDS: ReadonlyMap<string, View> = new Map();
+
+/** A register and the counter that counts from it. */
+interface Cell {
+  readonly register: View | undefined;
+  readonly sum: View | undefined;
+}
+
+function cellOf(register: View | undefined, sums: View | undefined): Cell | undefined {
+  const base = sums && baseOf(register);
+  const sum = base === undefined ? undefined : sums?.fields.get(base);
+  const counted = sum?.counter ? sum : undefined;
+  return register || counted ? { register, sum: counted } : undefined;
+}
+
+/** The name of the counter that counts from a register; undefined for one that is no integer. */
+function baseOf(register: View | undefined): string | undefined {
+  const bytes = registerBytes(register);
+  if (!bytes) return register ? undefined : "";
+  const text = bytes.length > BASE_BYTES_MAX ? "" : textOf(bytes);
+  return INTEGER.test(text) ? text : undefined;
+}
+
+/** The bytes in a register. */
+function registerBytes(register: View | undefined): Uint8Array | undefined {
+  const own = register?.own;
+  return own?.kind === "scalar" && own.value instanceof Uint8Array ? own.value : undefined;
+}
+
+function bytesOfCell({ register, sum }: Cell): Uint8Array | undefined {
+  const bytes = registerBytes(register);
+  if (!sum?.counter) return bytes;
+  const base = bytes ? BigInt(textOf(bytes)) : 0n;
+  return Buffer.from((base + BigInt(Math.trunc(sum.counter.value))).toString(), "latin1");
+}
+
+function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
+}
+
+interface SplitBlob {
+  readonly order: View;
+  readonly parts: View | undefined;
+}
+
+/** The visible value of a key. */
+export class RecordContent {
+  readonly #root: View;
+  readonly #cell: Cell | undefined;
+  readonly #parts: SplitBlob | undefined;
+  #blob: BlobFields | undefined;
+
+  private constructor(root: View, cell?: Cell, parts?: SplitBlob) {
+    this.#root = root;
+    this.#cell = cell;
+    this.#parts = parts;
+  }
+
+  /** Undefined for an empty document. */
+  static of(root: View | undefined): RecordContent | undefined {
+    if (!root) return undefined;
+    const { fields } = root;
+    const cell = cellOf(fields.get("v"), fields.get("c"));
+    // Most keys are strings, and nothing else.
+    if (cell && fields.size === 1) return new RecordContent(root, cell);
+    const order = fields.get("o");
+    const parts = order && { order, parts: fields.get("m") };
+    const content = new RecordContent(root);
+    const hash = content.#isHash ? latestOf(fields.get("h"), fields.get("i")) : undefined;
+    const whole = cell && latestOf(cell.register, cell.sum);
+    const blob = parts && latestOf(parts.order, parts.parts);
+    const latest = latestOf(latestOf(hash, whole), blob);
+    if (!latest) return undefined;
+    if (latest === hash) return content;
+    if (latest === whole) return new RecordContent(root, cell);
+    return new RecordContent(root, undefined, parts);
+  }
+
+  get type(): "string" | "hash" {
+    return this.#cell || this.#parts ? "string" : "hash";
+  }
+
+  get bytes(): Uint8Array | undefined {
+    if (this.#cell) return bytesOfCell(this.#cell);
+    const order = this.#order;
+    const blob = this.blob;
+    return order && blob && joinBlob(blob, order.format);
+  }
+
+  /** The fields of a split blob in their stored order, followed by concurrently added ones. */
+  get blob(): BlobFields | undefined {
+    const order = this.#order;
+    if (!order || this.#blob) return this.#blob;
+    const views = this.#parts?.parts?.fields ?? NO_FIELDS;
+    const fields = new Map<string, Uint8Array>();
+    for (const name of new Set([...order.names, ...views.keys()])) {
+      const bytes = registerBytes(views.get(name));
+      if (bytes) fields.set(name, bytes);
+    }
+    this.#blob = fields;
+    return fields;
+  }
+
+  get #order(): ReturnType<typeof decodeOrder> {
+    const bytes = registerBytes(this.#parts?.order);
+    return bytes && decodeOrder(bytes);
+  }
+
+  get fieldCount(): number {
+    if (this.type === "string") return 0;
+    const sums = this.#root.fields.get("i");
+    return sums ? this.fields().length : (this.#hash?.fields.size ?? 0);
+  }
+
+  get #isHash(): boolean {
+    const { fields } = this.#root;
+    if (!fields.has("h") && !fields.has("i")) return false;
+    return fields.has("i") ? this.fields().length > 0 : (this.#hash?.fields.size ?? 0) > 0;
+  }
+
+  field(name: string): Uint8Array | undefined {
+    if (this.type === "string") return undefined;
+    const cell = cellOf(this.#hash?.fields.get(name), this.#root.fields.get("i")?.fields.get(name));
+    return cell && bytesOfCell(cell);
+  }
+
+  fields(): [name: string, value: Uint8Array][] {
+    if (this.type === "string") return [];
+    const fields: [string, Uint8Array][] = [];
+    const sums = this.#root.fields.get("i")?.fields ?? NO_FIELDS;
+    for (const [name, register] of this.#hash?.fields ?? NO_FIELDS) {
+      const cell = cellOf(register, sums.get(name));
+      const bytes = cell && bytesOfCell(cell);
+      if (bytes) fields.push([name, bytes]);
+    }
+    for (const [name, sum] of sums) {
+      const cell = this.#hash?.fields.has(name) ? undefined : cellOf(undefined, sum);
+      const bytes = cell && bytesOfCell(cell);
+      if (bytes) fields.push([name, bytes]);
+    }
+    return fields;
+  }
+
+  get #hash(): View | undefined {
+    return this.#root.fields.get("h");
+  }
+}
+
+function latestOf(a: View | undefined, b: View | undefined): View | undefined {
+  if (!a || !b) return a ?? b;
+  return compareEntries(a.latest, b.latest) >= 0 ? a : b;
+}
+
+const VALUE_KEY = fieldKey("", "v");
+const SUMS_KEY = fieldKey("", "c");
+const FIELDS_KEY = fieldKey("", "h");
+const FIELD_SUMS_KEY = fieldKey("", "i");
+const PARTS_KEY = fieldKey("", "m");
+const ORDER_KEY = fieldKey("", "o");
+
+/** The largest sum that a counter adds up exactly. */
+const SUM_MAX = BigInt(Number.MAX_SAFE_INTEGER);
+
+/** Replaces the content with a string, unless it equals the `known` one. Keeps `bytes`. */
+export function setBytesOperations(
+  root: View | undefined,
+  bytes: Uint8Array,
+  known: Uint8Array | undefined,
+): Operation[] {
+  if (isSame(known, bytes)) return [];
+  const operations: Operation[] = [];
+  for (const [name, view] of root?.fields ?? NO_FIELDS) {
+    if (name !== "v") clear(view, operations);
+  }
+  operations.push({ kind: "set", key: VALUE_KEY, content: { kind: "scalar", value: bytes } });
+  return operations;
+}
+
+/** A client's write of a split blob. */
+export interface BlobWrite {
+  readonly format: BlobFormat;
+  readonly fields: BlobFields;
+  /** What the client had read. Without it, the write builds on the current value. */
+  readonly base: BlobFields | undefined;
+}
+
+/** The operations that write the fields of a blob that differ from what their writer had read. */
+export function setBlobOperations(
+  root: View | undefined,
+  { format, fields, base }: BlobWrite,
+): Operation[] {
+  const operations: Operation[] = [];
+  const shown = RecordContent.of(root)?.blob;
+  for (const [name, view] of root?.fields ?? NO_FIELDS) {
+    if (name !== "m" && name !== "o") clear(view, operations);
+  }
+  const from = shown && (base ?? shown);
+  for (const [name, value] of fields) {
+    if (isSame(from?.get(name), value)) continue;
+    const key = fieldKey(PARTS_KEY, name);
+    const content = { kind: "scalar", value: new Uint8Array(value) } as const;
+    operations.push({ kind: "set", key, content });
+  }
+  const parts = root?.fields.get("m")?.fields ?? NO_FIELDS;
+  for (const [name, view] of parts) {
+    const isDropped = !fields.has(name) && (from === undefined || from.has(name));
+    if (isDropped) clear(view, operations);
+  }
+  const known = registerBytes(root?.fields.get("o"));
+  const order = encodeOrder(fields.keys(), format);
+  const isOther = !isSame(known, order);
+  if (isOther && (operations.length > 0 || !shown)) {
+    operations.push({ kind: "set", key: ORDER_KEY, content: { kind: "scalar", value: order } });
+  }
+  return operations;
+}
+
+export function isSame(a: Uint8Array | undefined, b: Uint8Array): boolean {
+  return a !== undefined && a.length === b.length && Buffer.compare(a, b) === 0;
+}
+
+/** The operations that set a hash field; `bytes` is kept. */
+export function setFieldOperations(
+  root: View | undefined,
+  name: string,
+  bytes: Uint8Array,
+): Operation[] {
+  const operations: Operation[] = [];
+  const sums = root?.fields.get("i")?.fields.get(name);
+  if (sums) clear(sums, operations);
+  const key = fieldKey(FIELDS_KEY, name);
+  operations.push({ kind: "set", key, content: { kind: "scalar", value: bytes } });
+  return operations;
+}
+
+/** The operations that delete a hash field. */
+export function deleteFieldOperations(root: View, name: string): Operation[] {
+  const operations: Operation[] = [];
+  for (const part of ["h", "i"]) {
+    const view = root.fields.get(part)?.fields.get(name);
+    if (view) clear(view, operations);
+  }
+  return operations;
+}
+
+/** The operations that empty a document. */
+export function emptyOperations(root: View | undefined): Operation[] {
+  const operations: Operation[] = [];
+  if (root) for (const view of root.fields.values()) clear(view, operations);
+  return operations;
+}
+
+/**
+ * The operations that add to the integer of a string, or of `field`; undefined where the sum would
+ * leave what counters add up exactly: then the result has to be set.
+ */
+export function addOperations(
+  root: View | undefined,
+  by: bigint,
+  field: string | undefined,
+): Operation[] | undefined {
+  const isString = field === undefined;
+  const register = isString ? root?.fields.get("v") : root?.fields.get("h")?.fields.get(field);
+  const sums = isString ? root?.fields.get("c") : root?.fields.get("i")?.fields.get(field);
+  const base = baseOf(register);
+  if (base === undefined || by === 0n) return undefined;
+  const sum = BigInt(Math.trunc(sums?.fields.get(base)?.counter?.value ?? 0)) + by;
+  if (sum > SUM_MAX || sum < -SUM_MAX || by > SUM_MAX || by < -SUM_MAX) return undefined;
+  const parent = isString ? SUMS_KEY : fieldKey(FIELD_SUMS_KEY, field);
+  return [{ kind: "increment", key: fieldKey(parent, base), by: Number(by) }];
+}
+
+/** Deletes what is seen at and beneath a path, counters by raising their floors. */
+function clear(view: View, operations: Operation[]): void {
+  if (view.own) operations.push({ kind: "clear", key: view.key });
+  for (const field of view.fields.values()) clear(field, operations);
+  for (const cell of view.counter?.cells ?? []) {
+    operations.push({ kind: "floor", key: view.key, ...cell });
+  }
+}

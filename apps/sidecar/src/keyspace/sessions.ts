@@ -1,0 +1,246 @@
+/**
+ * Sessions of app servers that know the mesh, such as Tomcat with our manager.
+ *
+ * Beyond what Redis offers, they learn why a session is missing, their writes never revive a
+ * destroyed session, and their users carry tokens, so that a response need not wait for every node
+ * (P5). A session is a key that holds a hash, and HGETALL shows it.
+ */
+import type { AckResult, Millis, SessionId } from "session-mesh";
+import {
+  type SessionRecords,
+  shownSince,
+  type TokenCookie,
+  TokenSlots,
+  VersionTokens,
+} from "session-mesh/records";
+import { Acknowledgements } from "./acknowledgements.js";
+import { type Copy, isLive } from "./expiry.js";
+import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
+import { MeshKey, type MeshKeys } from "./mesh-keys.js";
+
+const TOKEN_PREFIX = "mesh-token";
+
+/** `foreign` is `unknown` for an id that the cluster did not make, and that is never adopted. */
+export type LoadStatus = "found" | "absent" | "unknown" | "foreign" | "destroyed" | "expired";
+
+export interface Loaded {
+  readonly status: LoadStatus;
+  /** The idle time; 0 for none. */
+  readonly ttlMs: Millis;
+  /** The time that was left before this use. For a replaced id, the rest of its grace period. */
+  readonly leftMs: Millis;
+  /** Undefined where the caller has this version. */
+  readonly fields: readonly [name: string, value: Uint8Array][] | undefined;
+  /** The user has seen changes that did not arrive in time. */
+  readonly isStale: boolean;
+  /** A response that shows it needs a token: some member may lack a part of it. */
+  readonly isUnshared: boolean;
+  readonly version: string;
+}
+
+export interface Load {
+  /** The request's token cookies, by name. */
+  readonly tokens: ReadonlyMap<string, string>;
+  /** Which version the caller has; "" for none. */
+  readonly version: string;
+  /** Whether the read renews the idle time. */
+  readonly isTouch: boolean;
+  /** The session id within the key, if the caller makes its ids with the cluster's key. */
+  readonly rawId: string | undefined;
+}
+
+export interface Save {
+  /** The idle time; 0 for none. */
+  readonly ttlMs: Millis;
+  /**
+   * `create`: the id is new. `update`: changes an existing session. `restore`: writes all of a
+   * session that the mesh has lost. `adopt`: the id came from a user and is unknown, and the
+   * session merges with any other under it. Only `create` writes after a logout.
+   */
+  readonly mode: "create" | "update" | "restore" | "adopt";
+  /** Which version the caller has; "" for none. */
+  readonly version: string;
+  /** When the caller stops waiting, by this machine's clock. It may write again afterwards. */
+  readonly beforeMs: Millis;
+  /** The response can set no cookie, so the reply waits for all peers. */
+  readonly isTokenless: boolean;
+  /** Undefined deletes. */
+  readonly fields: ReadonlyMap<string, Uint8Array | undefined>;
+  readonly tokens: ReadonlyMap<string, string>;
+}
+
+export interface Saved extends AckResult {
+  readonly status: "committed" | "unchanged" | "gone" | "absent";
+  /** The tokens for the response. */
+  readonly cookies: readonly TokenCookie[];
+  /** The new version if the caller had the previous one, or else "". */
+  readonly version: string;
+}
+
+const NO_ACKS: AckResult = { acks: 0, degraded: false };
+const NOT_WRITTEN = { ...NO_ACKS, cookies: [], version: "" };
+const NO_VERSION = "";
+
+export class Sessions {
+  readonly #keys: MeshKeys;
+  readonly #records: SessionRecords;
+  readonly #slots = new TokenSlots(TOKEN_PREFIX);
+  readonly #secrets: readonly string[];
+  readonly #acknowledgements: Acknowledgements;
+
+  constructor(keys: MeshKeys, acks: number | "all") {
+    this.#keys = keys;
+    this.#records = keys.records;
+    this.#acknowledgements = new Acknowledgements(keys.records, acks);
+    const secret = keys.records.deriveKey("sidecar tokens 1", 32);
+    this.#secrets = [Buffer.from(secret).toString("base64url")];
+  }
+
+  /** Reads a session. Asks the peers only if it is missing, or older than the user's tokens. */
+  load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
+    const key = this.#keys.sessionKey(id);
+    const isHere = key.isLive && this.#covers(key, load.tokens);
+    return isHere ? this.#loadLive(key, load) : this.#loadFromPeers(key, load);
+  }
+
+  #loadLive(key: MeshKey, { version, isTouch }: Load): Loaded {
+    const copy = key.copy as Copy;
+    const ttlMs = key.expiresAtMs === undefined ? 0 : copy.idleMs;
+    const leftMs = key.remainingMs ?? 0;
+    const before = versionOf(copy);
+    const fields = before === version ? undefined : key.fields();
+    const isUnshared = this.#records.unshared(key.session, copy.revisions).revisions.length > 0;
+    const isStale = isStandIn(copy) && this.#records.isAnyoneMissing;
+    if (isTouch) key.expire(expiryOf(key, ttlMs));
+    const after = key.writtenSeq === 0 ? before : versionOf(key.copy);
+    return { status: "found", ttlMs, leftMs, fields, isStale, isUnshared, version: after };
+  }
+
+  async #loadFromPeers(key: MeshKey, load: Load): Promise<Loaded> {
+    const { ids } = this.#records;
+    const { rawId, tokens } = load;
+    const isOwnId = rawId !== undefined && ids.isOwn(rawId);
+    const isSettled = key.isLive || (await key.pull(isOwnId ? ids.bornAtMs(rawId) : undefined));
+    const isStale = tokens.size > 0 && (await this.#catchUp(this.#reread(key), tokens));
+    if (this.#reread(key).isLive) {
+      const loaded = this.#loadLive(key, load);
+      return { ...loaded, isStale: isStale || loaded.isStale };
+    }
+    const status = this.#whyMissing(key, isSettled);
+    const isUnknown = status === "unknown";
+    const leftMs = isUnknown ? this.#graceLeftMs(key) : 0;
+    const isForeign = isUnknown && leftMs === 0 && rawId !== undefined && !isOwnId;
+    return {
+      status: isForeign ? "foreign" : status,
+      ttlMs: 0,
+      leftMs,
+      fields: [],
+      isStale: isStale || isUnknown,
+      isUnshared: false,
+      version: NO_VERSION,
+    };
+  }
+
+  /** Writes a session, and waits for the acknowledgements. */
+  async save(id: KeyId, save: Save): Promise<Saved> {
+    const key = this.#keys.sessionKey(id);
+    if (save.mode !== "create" && !key.copy) {
+      await key.pull();
+      if (this.#reread(key).wasDestroyed) return { status: "gone", ...NOT_WRITTEN };
+      if (!key.copy && save.mode === "update") return { status: "absent", ...NOT_WRITTEN };
+    }
+    if (Date.now() > save.beforeMs) throw new RefusedWrite("TOOLATE Nobody waits for this write");
+    if (save.mode !== "adopt") key.revive();
+    const isNew = !key.copy;
+    const isUpToDate = versionOf(key.copy) === save.version;
+    const isWrite = key.change(save.fields, expiryOf(key, save.ttlMs)) || isNew;
+    const version = isUpToDate ? versionOf(key.copy) : NO_VERSION;
+    const { acks, degraded } = isWrite ? await this.#acknowledgements.of(key.writtenSeq) : NO_ACKS;
+    const cookies = await this.#share(key.session, save);
+    return { status: isWrite ? "committed" : "unchanged", acks, degraded, cookies, version };
+  }
+
+  /** Ends a session, whether or not this node has it. Waits for all unsuspected peers. */
+  async destroy(id: KeyId, { regenerated }: { regenerated: boolean }): Promise<AckResult> {
+    const key = this.#keys.sessionKey(id);
+    const isSettled = key.isLive || (await key.pull());
+    // A late request with a replaced id ends nothing: its session has another id now (M13).
+    const isReplaced = !this.#reread(key).isLive && this.#graceLeftMs(key) > 0;
+    if (!isReplaced) key.logOut({ regenerated, isSettled });
+    return this.#records.awaitAcks({ seq: this.#keys.seq, acks: "all" });
+  }
+
+  #reread(key: MeshKey): MeshKey {
+    return key.read(this.#keys.nowMs());
+  }
+
+  #whyMissing(key: MeshKey, isSettled: boolean): LoadStatus {
+    if (!key.copy && key.wasDestroyed) return this.#graceLeftMs(key) > 0 ? "unknown" : "destroyed";
+    if (!isSettled) return "unknown";
+    return key.copy ? "expired" : "absent";
+  }
+
+  /** For how long requests that began before the id was replaced may still bring it (M13). */
+  #graceLeftMs(key: MeshKey): Millis {
+    return Math.max(0, key.regeneratedAtMs + this.#keys.mesh.limits.regenerateGraceMs - key.nowMs);
+  }
+
+  /** Whether this node's copy has everything that the user's tokens name. */
+  #covers({ session, copy }: MeshKey, cookies: ReadonlyMap<string, string>): boolean {
+    if (cookies.size === 0) return true;
+    const tokens = this.#tokens(cookies);
+    return !tokens.hasSeenMore && tokens.seenBeyond(session, copy?.revisions ?? []).length === 0;
+  }
+
+  /** Waits for what the user has seen elsewhere. Resolves with whether any of it is missing. */
+  async #catchUp(
+    { session, copy }: MeshKey,
+    cookies: ReadonlyMap<string, string>,
+  ): Promise<boolean> {
+    const tokens = this.#tokens(cookies);
+    if (tokens.hasSeenMore && !(await this.#records.pullAll(session))) return true;
+    const seen = tokens.seenBeyond(session, copy?.revisions ?? []);
+    if (seen.length === 0) return false;
+    if (!copy) return true;
+    const { tokenDeadlineMs } = this.#keys.mesh.limits;
+    const { missing } = await this.#records.awaitRevisions(session, seen, tokenDeadlineMs);
+    return missing.length > 0;
+  }
+
+  /** Issues tokens for what a member may lack. If they cannot say it all, waits for all peers. */
+  async #share(session: SessionId, save: Save): Promise<readonly TokenCookie[]> {
+    const revisions = this.#records.describe(session)?.revisions;
+    if (!revisions) return [];
+    const unshared = this.#records.unshared(session, revisions);
+    if (unshared.revisions.length === 0) return [];
+    const tokens = this.#tokens(save.tokens);
+    const shown = { unshared, revisions, lost: [] };
+    const issued = save.isTokenless ? undefined : tokens.issue(session, shown);
+    if (issued?.isWhole) return issued.cookies;
+    const { degraded } = await this.#records.awaitAcks({ seq: unshared.seq, acks: "all" });
+    if (!issued) return [];
+    return degraded ? [...issued.cookies, tokens.more] : issued.cookies;
+  }
+
+  #tokens(cookies: ReadonlyMap<string, string>): VersionTokens {
+    return new VersionTokens(cookies, { secrets: this.#secrets, slots: this.#slots });
+  }
+}
+
+function expiryOf({ nowMs }: MeshKey, ttlMs: Millis): Expiry {
+  return ttlMs === 0 ? "never" : { atMs: nowMs + ttlMs, ttlMs, isRelative: true, isAtLeast: true };
+}
+
+/** Whether a copy stands in for a session that may be live on an unreachable member. */
+function isStandIn(copy: Copy): boolean {
+  return shownSince({ unknown: copy.fields }) !== undefined;
+}
+
+/** A text that changes whenever the visible content of a copy does. */
+function versionOf(copy: Copy | undefined): string {
+  if (!copy) return NO_VERSION;
+  const revisions = copy.revisions.join(".");
+  const since = shownSince({ unknown: copy.fields });
+  // When a stand-in meets its original, more becomes visible without a new revision.
+  return since === undefined ? revisions : `${revisions}.since.${since}`;
+}
