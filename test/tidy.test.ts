@@ -42,8 +42,8 @@ describe("architecture", () => {
   test("invariant 1: core and sim are handed their clock, randomness, network and disk", () => {
     expect(rules.pureCore(code)).toEqual([]);
   });
-  test("invariant 2: the four machines do not know one another", () => {
-    expect(rules.machinesApart(code)).toEqual([]);
+  test("invariant 2: a module of core imports only those below it", () => {
+    expect(rules.coreLayers(code)).toEqual([]);
   });
   test("invariants 3, 6, 7: yjs, msgpackr, decoding and apps have one owner", () => {
     expect(rules.ownedModules(code)).toEqual([]);
@@ -122,12 +122,12 @@ describe("the rules find what they look for", () => {
     expect(rules.pureCore([bad])).toHaveLength(1);
     expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
   });
-  test("a machine that knows another", () => {
-    const text = 'import { x } from "../gossip/acks.js";\n';
-    expect(rules.machinesApart([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
+  test("an import from a higher module", () => {
+    const text = 'import { x } from "../replication.js";\n';
+    expect(rules.coreLayers([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
   });
   test("yjs outside the session", () => {
-    const bad = at("packages/core/src/gossip/bad.ts", 'import * as Y from "yjs";\n');
+    const bad = at("packages/core/src/bad.ts", 'import * as Y from "yjs";\n');
     expect(rules.ownedModules([bad])).toHaveLength(1);
   });
   test("a long function, a wide line", () => {

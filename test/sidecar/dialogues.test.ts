@@ -7,7 +7,7 @@ import { createMesh, type Mesh } from "session-mesh";
 import { PARTITION_COUNT } from "session-mesh/records";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createCuttableNetwork } from "../../apps/sidecar/src/keyspace/model/cuttable-network.suite.js";
-import { createPrng, type Prng } from "../../packages/core/src/prng.js";
+import { createPrng, type Prng } from "../../packages/core/src/context.js";
 import { streamOf } from "../interop/differential/streams.js";
 import { RespConnection } from "../interop/resp-connection.js";
 import { encodeFrame, type Frame } from "../interop/resp-frame.js";

@@ -34,22 +34,39 @@ export function pureCore(files: readonly Source[]): Findings {
     ]);
 }
 
-const MACHINES = ["session", "membership", "gossip", "antientropy"];
+/** The modules of core, from the bottom up. */
+const CORE_LAYERS = [
+  "errors",
+  "ids",
+  "config",
+  "events",
+  "messages",
+  "wire",
+  "context",
+  "session",
+  "storage",
+  "roster",
+  "membership",
+  "sessions",
+  "repair",
+  "replication",
+  "local-sessions",
+  "reads",
+  "lifecycle",
+  "replica",
+  "index",
+];
 
-/** Invariant 2: the four machines do not know one another, nor who composes them. */
-export function machinesApart(files: readonly Source[]): Findings {
-  const shared =
-    "wire/messages|runtime|events|config|ids|assert|message|prng|hlc|session-state|session/digests";
-  const allowed = new RegExp(`^packages/core/src/(${shared})\\.ts$`);
+/** Invariant 2: a module of core imports only the modules below it. */
+export function coreLayers(files: readonly Source[]): Findings {
+  const moduleOf = (path: string) => /^packages\/core\/src\/([\w-]+)/.exec(path)?.[1] ?? "";
   return files.flatMap((file) => {
-    const machine = /^packages\/core\/src\/(\w+)\//.exec(file.path)?.[1];
-    if (!machine || !MACHINES.includes(machine) || isTest(file.path)) return [];
+    if (moduleOf(file.path) === "" || isTest(file.path)) return [];
+    const layer = CORE_LAYERS.indexOf(moduleOf(file.path));
+    if (layer < 0) return [`${file.path}: has no place in CORE_LAYERS`];
     return importsOf(file)
-      .filter((target) => target.startsWith("packages/"))
-      .filter(
-        (target) => !target.startsWith(`packages/core/src/${machine}/`) && !allowed.test(target),
-      )
-      .map((target) => `${file.path}: the ${machine} machine imports ${target}`);
+      .filter((target) => CORE_LAYERS.indexOf(moduleOf(target)) > layer)
+      .map((target) => `${file.path}: imports ${target}, which lies above it`);
   });
 }
 
@@ -60,13 +77,8 @@ const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
     owner: /^packages\/session-mesh\/src\/storage\/lmdb(-writer)?\.ts$/,
     said: "session-mesh/lmdb",
   },
-  { module: /^msgpackr/, owner: /^packages\/core\/src\/wire\//, said: "core/wire" },
+  { module: /^msgpackr/, owner: /^packages\/core\/src\/wire\.ts$/, said: "core/wire" },
   { module: /^@session-mesh\/sim$/, owner: /^(packages\/sim|apps|test)\//, said: "apps and tests" },
-  {
-    module: /\/wire\/validate\.ts$/,
-    owner: /^packages\/core\/src\/(reception|index)\.ts$/,
-    said: "reception.ts",
-  },
   { module: /^(apps|test)\//, owner: /^(apps|test)\//, said: "its own app or tests" },
 ];
 

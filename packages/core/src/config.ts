@@ -1,7 +1,5 @@
 /**
  * Every tunable of a replica: meaning, unit, default, and what a larger or smaller value costs.
- *
- * Not here: options of sockets, cookies or HTTP, which belong to the shell.
  */
 import type { Bytes, Millis, NodeId, WriterId } from "./ids.js";
 
@@ -171,7 +169,7 @@ export interface ReplicaConfig {
   readonly address: string;
   /** Addresses dialled until a member answers there. */
   readonly seeds: readonly string[];
-  /** Keys the fingerprints, so that nobody outside the cluster can craft colliding sessions. */
+  /** Keys the fingerprints, so that outsiders cannot craft colliding sessions. */
   readonly digestKey: readonly [number, number];
   readonly limits: Limits;
   /** Default: `none`. */
@@ -194,3 +192,10 @@ export const CALLERS_MS: Millis = 1_500;
 
 /** The default of `joinGraceMs`. */
 export const JOIN_GRACE_MS: Millis = 10 * SECOND;
+
+/** Sets a key as the newest of a bounded map, and drops the oldest beyond `sizeMax`. */
+export function setNewest<K, V>(map: Map<K, V>, key: K, value: V, sizeMax: number): void {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > sizeMax) map.delete(map.keys().next().value as K);
+}

@@ -5,8 +5,7 @@
  * Not commands, and no raw session ids or values: sessions are named by their keyed hash, paths by
  * a hash of the path.
  */
-import type { Stamp } from "./hlc.js";
-import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
+import type { Bytes, Millis, NodeId, SessionId, Stamp, WriterId } from "./ids.js";
 
 /** A merge law of the design: `M1` to `M13`. */
 export type Law =
@@ -84,7 +83,7 @@ export type EventBody =
       readonly changes: number;
     }
   | {
-      /** No cookie secret of a peer is known here: whoever changes nodes is logged out. */
+      /** No cookie secret of a peer is known here: users are logged out when they change nodes. */
       readonly type: "cookie-secrets-differ";
       readonly peer: NodeId;
     }
@@ -122,7 +121,7 @@ export type EventBody =
       readonly law: "M9" | "M13";
     }
   | {
-      /** A user was logged out everywhere (P13): what he began before is over, wherever it was. */
+      /** A user was logged out everywhere (P13): all earlier sessions have ended. */
       readonly type: "user-revoked";
       /** A keyed hash of the user. */
       readonly user: string;
@@ -203,7 +202,7 @@ export type EventBody =
     }
   | {
       readonly type: "join-finished";
-      /** `incomplete`: nobody was left to ask; audits bring the rest. */
+      /** `incomplete`: no donor was left; audits bring the rest. */
       readonly outcome: "complete" | "incomplete";
       readonly sessions: number;
       readonly bytes: Bytes;
@@ -231,7 +230,7 @@ export type EventBody =
       readonly session: SessionId;
     }
   | {
-      /** A session that may live where nobody could be asked: its user got an empty one (P9). */
+      /** A session that may live on an unreachable member: its user got an empty one (P9). */
       readonly type: "miss-incomplete";
       readonly session: SessionId;
     }

@@ -1,7 +1,7 @@
 /** Hybrid logical clocks: one integer that orders, never runs back, and keeps near the wall clock. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { InvariantError } from "./assert.js";
+import { InvariantError } from "./errors.js";
 import {
   compareStamps,
   type Hlc,
@@ -11,8 +11,8 @@ import {
   hlcToMillis,
   isHlc,
   type Stamp,
-} from "./hlc.js";
-import type { WriterId } from "./ids.js";
+  type WriterId,
+} from "./ids.js";
 
 const Y2020_MS = Date.UTC(2020, 0, 1);
 const Y2150_MS = Date.UTC(2150, 0, 1);

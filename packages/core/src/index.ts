@@ -5,7 +5,6 @@
  * local calls go in; sends, timers, settled tickets and events come out through a {@link Runtime}.
  * `session-mesh` runs it on real sockets, `@session-mesh/sim` under virtual time.
  */
-export { assert, InvariantError } from "./assert.js";
 export {
   CALLERS_MS,
   DEFAULT_LIMITS,
@@ -15,21 +14,37 @@ export {
   type Limits,
   type ReplicaConfig,
 } from "./config.js";
-export type { WantedRevisions } from "./antientropy/freshness.js";
+export {
+  type AckOutcome,
+  createPrng,
+  type DrainOutcome,
+  type FreshnessOutcome,
+  type Outcome,
+  type Prng,
+  type PullOutcome,
+  type Runtime,
+  type StorageBatch,
+  type StoredOutcome,
+  type StoredRecord,
+  type Ticket,
+  type Timer,
+} from "./context.js";
+export { assert, InvariantError, messageOf, type MessageValues } from "./errors.js";
 export type { Event, EventBody, Law, MemberState, RefusalCode } from "./events.js";
-export type { WantedAcks } from "./gossip/acks.js";
-export { type Hlc, hlcFromMillis, hlcToMillis, type Stamp } from "./hlc.js";
 export {
   type Bytes,
+  type Hlc,
+  hlcFromMillis,
+  hlcToMillis,
   isSessionId,
   type LinkId,
   type Millis,
   type NodeId,
   PARTITION_COUNT,
   type SessionId,
+  type Stamp,
   type WriterId,
 } from "./ids.js";
-export type { InspectedCopy, Inspection } from "./session/table.js";
 export type {
   Birth,
   CommitResult,
@@ -39,27 +54,22 @@ export type {
   ReadResult,
   SessionDescription,
 } from "./local-sessions.js";
-export type { DialFailure, Refusal } from "./membership/refusals.js";
-export { messageOf, type MessageValues } from "./message.js";
-export { createPrng, type Prng } from "./prng.js";
-export { Replica } from "./replica.js";
-export type {
-  AckOutcome,
-  DrainOutcome,
-  FreshnessOutcome,
-  Outcome,
-  PullOutcome,
-  Runtime,
-  StorageBatch,
-  StoredOutcome,
-  StoredRecord,
-  Ticket,
-  Timer,
-} from "./runtime.js";
+export type { DialFailure, Refusal } from "./membership.js";
+export {
+  type Item,
+  type Message,
+  PROTOCOL_MAX,
+  PROTOCOL_MIN,
+  type ShellFields,
+  SIGNAL_LENGTH_MAX,
+  type VersionVector,
+} from "./messages.js";
+export type { Unshared, WantedRevisions } from "./reads.js";
+export { type MemberStatus, Replica, type ReplicaStatus } from "./replica.js";
+export type { WantedAcks } from "./replication.js";
+export { DIGEST_VERSION } from "./session/digests.js";
 export {
   advance,
-  keepBase,
-  readSnapshot,
   atomic,
   type Base,
   declareCounter,
@@ -67,24 +77,17 @@ export {
   type DiffLimits,
   type JsonObject,
   type JsonValue,
+  keepBase,
   type Operation,
+  readSnapshot,
   resetCounter,
   type Snapshot,
   UnsupportedValueError,
 } from "./session/document.js";
-export { DIGEST_VERSION } from "./session/digests.js";
-export { EXACT_END, shownSince } from "./session/envelope.js";
-export { compareEntries } from "./session/view.js";
-export { sizeOfView } from "./session/view.js";
+export { beyond, dominates, EXACT_END, joinVectors, shownSince } from "./session/envelope.js";
 export { fieldKey } from "./session/keys.js";
+export type { InspectedCopy, Inspection } from "./session/table.js";
 export type { Content } from "./session/values.js";
-export type { View } from "./session/view.js";
-export { beyond, dominates, joinVectors } from "./session/envelope.js";
-export type { Item, ShellFields, VersionVector } from "./session-state.js";
-export type { Unshared } from "./sharing.js";
-export type { Restored } from "./storage/storage.js";
-export type { MemberStatus, ReplicaStatus } from "./status.js";
-export { encodeMessage } from "./wire/codec.js";
-export { type Message, PROTOCOL_MAX, PROTOCOL_MIN, SIGNAL_LENGTH_MAX } from "./wire/messages.js";
-export { sealRecord } from "./wire/record.js";
-export { decodeFrame } from "./wire/validate.js";
+export { compareEntries, sizeOfView, type View } from "./session/view.js";
+export type { Restored } from "./sessions.js";
+export { decodeFrame, encodeMessage, sealRecord } from "./wire.js";

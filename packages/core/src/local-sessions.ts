@@ -1,16 +1,15 @@
 /**
- * What an application does to sessions on its own node: read, commit, touch, destroy.
+ * What an application does to sessions on its own node: read, commit, touch and destroy.
  *
- * A commit's clock is above the node's own and above every clock in that session, so that whoever
- * overwrites what he saw wins, even over a writer whose clock ran ahead.
- *
- * Not here: waiting for acknowledgements, asking peers.
+ * A commit's clock is above the node's clock and every clock in the session. So a write always
+ * supersedes the values that it has read, regardless of clock skew.
  */
-import { LIFE_MS_MAX, type ReplicaConfig } from "./config.js";
-import type { EventBody, SessionDigest } from "./events.js";
-import { type Hlc, hlcAfter } from "./hlc.js";
-import type { Millis, SessionId } from "./ids.js";
-import type { Envelope, Item, ShellFields, VersionVector } from "./session-state.js";
+import { LIFE_MS_MAX } from "./config.js";
+import type { Context } from "./context.js";
+import type { SessionDigest } from "./events.js";
+import { type Hlc, hlcAfter, type Millis, type SessionId } from "./ids.js";
+import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
+import type { Pusher } from "./replication.js";
 import {
   type Operation,
   readSnapshot,
@@ -18,13 +17,13 @@ import {
   type Snapshot,
 } from "./session/document.js";
 import {
+  authorIn,
+  beginningOf,
+  counterWriterIn,
   createEnvelope,
   expiresAtMs,
   type Lifetime,
   lifetimeAt,
-  authorIn,
-  beginningOf,
-  counterWriterIn,
   NO_STAMP,
   shownSince,
   writerIn,
@@ -32,6 +31,8 @@ import {
 import type { Session } from "./session/session.js";
 import type { SessionTable } from "./session/table.js";
 import type { View } from "./session/view.js";
+import type { Sessions } from "./sessions.js";
+import type { Storage } from "./storage.js";
 
 /** What is held of a session. */
 export type ReadResult =
@@ -43,7 +44,7 @@ export type ReadResult =
       readonly idleMs: Millis;
       /** How many commits of each writer are in it. */
       readonly revisions: VersionVector;
-      /** It stands in for one that may live where nobody could be asked (P9). */
+      /** It stands in for one that may live on an unreachable member (P9). */
       readonly isStandIn: boolean;
     })
   | { readonly status: "absent" | "expired" }
@@ -121,32 +122,17 @@ export type CommitResult =
   | { readonly status: "unchanged" | "gone" }
   | { readonly status: "full"; readonly limit: string };
 
-/** What local work needs of its replica. */
-export interface LocalPort {
-  readonly config: ReplicaConfig;
-  readonly table: SessionTable;
-  wallMs(): Millis;
-  /** The cluster's idea of the time. */
-  meshMs(): Millis;
-  hlc(): Hlc;
-  sawClock(hlc: Hlc): void;
-  /** The number of the last change that was pushed. */
-  headSeq(): number;
-  push(item: Item): number;
-  emit(event: EventBody): void;
-}
-
-/** The sessions as the application sees them. */
 export class LocalSessions {
-  readonly #port: LocalPort;
+  readonly #context: Context;
+  readonly #sessions: Sessions;
+  readonly #pusher: Pusher;
+  readonly #storage: Storage;
 
-  constructor(port: LocalPort) {
-    this.#port = port;
-  }
-
-  /** The cluster's idea of the time, in which sessions expire. */
-  nowMs(): Millis {
-    return this.#port.meshMs();
+  constructor(context: Context, sessions: Sessions, pusher: Pusher, storage: Storage) {
+    this.#context = context;
+    this.#sessions = sessions;
+    this.#pusher = pusher;
+    this.#storage = storage;
   }
 
   blank(): Snapshot {
@@ -154,11 +140,11 @@ export class LocalSessions {
   }
 
   read(session: SessionId): ReadResult {
-    const { table } = this.#port;
+    const { table } = this.#sessions;
     const held = table.get(session);
     if (!held) return this.#missing(session);
     const { envelope } = held;
-    if (lifetimeAt(envelope, this.#port.meshMs()) !== "live") return { status: "expired" };
+    if (lifetimeAt(envelope, this.#sessions.nowMs()) !== "live") return { status: "expired" };
     const { createdAtMs, absoluteExpiresAtMs, idleMs, revisions } = envelope;
     const lifetimes = { createdAtMs, absoluteExpiresAtMs, idleMs, revisions };
     const snapshot = readSnapshot(table.use(held).shown);
@@ -168,16 +154,16 @@ export class LocalSessions {
   }
 
   describe(session: SessionId): SessionDescription | undefined {
-    const held = this.#port.table.get(session);
-    return held && describe(held, this.#port.meshMs());
+    const held = this.#sessions.table.get(session);
+    return held && describe(held, this.#sessions.nowMs());
   }
 
   look(session: SessionId): LookResult {
-    const { table } = this.#port;
+    const { table } = this.#sessions;
     const held = table.get(session);
     if (held) {
       const { envelope, digest } = held;
-      const nowMs = this.#port.meshMs();
+      const nowMs = this.#sessions.nowMs();
       // As `describe`, but without making an object for another: this is the most called of all.
       return {
         status: "held",
@@ -196,7 +182,7 @@ export class LocalSessions {
   }
 
   commit(session: SessionId, wanted: LocalCommit): CommitResult {
-    const { table } = this.#port;
+    const { table } = this.#sessions;
     const change = wanted.idleMs === undefined ? wanted : { ...wanted, idleMs: this.#life(wanted) };
     const known = table.get(session);
     const canBegin = change.birth !== undefined && !table.tombstone(session);
@@ -214,14 +200,14 @@ export class LocalSessions {
         sessionsBytesMax: bytes,
         tombstonesMax: tombstones,
       };
-      this.#port.emit({ type: "limit-refused", limit, value: values[limit] });
+      this.#context.emit({ type: "limit-refused", limit, value: values[limit] });
       return { status: "full", limit };
     }
     const held = known ?? this.#create(session, change.birth ?? {});
-    const hlc = hlcAfter(this.#port.wallMs(), this.#port.hlc(), held.hlcMax);
-    this.#port.sawClock(hlc);
+    const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, held.hlcMax);
+    this.#sessions.sawClock(hlc);
     const life = isStandIn ? hlc : shownSince(held.envelope);
-    const own = this.#port.config.writer;
+    const own = this.#context.config.writer;
     const isBlank = isStandIn && known === undefined;
     const author = isBlank ? writerIn(hlc, own) : authorIn(held.envelope, own);
     const item = table.commit(held, {
@@ -229,27 +215,28 @@ export class LocalSessions {
       counterWriter: counterWriterIn(life, { author, own }),
       idleMs: change.idleMs,
       fields: isStandIn ? this.#beginStandIn(change, hlc, { known, held }) : change.fields,
-      nowMs: this.#port.meshMs(),
+      nowMs: this.#sessions.nowMs(),
       stamp: { hlc, writer: author },
     });
-    if (held.firstSeq === 0) held.firstSeq = this.#port.headSeq() + 1;
-    held.pushedSeq = this.#port.push(item);
+    if (held.firstSeq === 0) held.firstSeq = this.#pusher.log.headSeq + 1;
+    held.pushedSeq = this.#push(item);
     return { status: "committed", seq: held.pushedSeq, rev: item.commit?.rev ?? 0 };
   }
 
   touch(session: SessionId): CommitResult {
-    const held = this.#port.table.get(session);
+    const held = this.#sessions.table.get(session);
     if (!held || this.#isOver(held)) return { status: "gone" };
-    const item = this.#port.table.touch(held, this.#port.meshMs());
+    const item = this.#sessions.table.touch(held, this.#sessions.nowMs());
     if (!item) return { status: "unchanged" };
-    return { status: "committed", seq: this.#port.push(item), rev: 0 };
+    return { status: "committed", seq: this.#push(item), rev: 0 };
   }
 
   destroy(session: SessionId, options: LocalDestroy): CommitResult {
-    const { table, config } = this.#port;
+    const { table } = this.#sessions;
+    const { config } = this.#context;
     const isRegenerated = options.regenerated === true;
     if (table.tombstone(session)) return { status: "gone" };
-    const nowMs = this.#port.meshMs();
+    const nowMs = this.#sessions.nowMs();
     const absoluteExpiresAtMs =
       table.get(session)?.envelope.absoluteExpiresAtMs ??
       options.absoluteExpiresAtMs ??
@@ -257,13 +244,19 @@ export class LocalSessions {
     const tombstone = { absoluteExpiresAtMs, regeneratedAtMs: isRegenerated ? nowMs : 0 };
     table.destroy(session, tombstone);
     const law = isRegenerated ? "M13" : "M9";
-    this.#port.emit({ type: "session-destroyed", session, origin: config.node, law });
-    const seq = this.#port.push({ kind: "tombstone", session, ...tombstone });
+    this.#context.emit({ type: "session-destroyed", session, origin: config.node, law });
+    const seq = this.#push({ kind: "tombstone", session, ...tombstone });
     return { status: "committed", seq, rev: 0 };
   }
 
+  #push(item: Item): number {
+    const seq = this.#pusher.push(item);
+    this.#storage.committed(item.session, seq);
+    return seq;
+  }
+
   #missing(session: SessionId): Extract<LookResult, { status: "absent" | "destroyed" }> {
-    const tombstone = this.#port.table.tombstone(session);
+    const tombstone = this.#sessions.table.tombstone(session);
     if (!tombstone) return { status: "absent" };
     return { status: "destroyed", regeneratedAtMs: tombstone.regeneratedAtMs };
   }
@@ -271,7 +264,7 @@ export class LocalSessions {
   /** Whether nothing that is held here of a session lives. */
   #hasEnded(known: Session | undefined, { hasEnded }: Birth): boolean {
     if (!known || hasEnded === true) return true;
-    return lifetimeAt(known.envelope, this.#port.meshMs()) !== "live";
+    return lifetimeAt(known.envelope, this.#sessions.nowMs()) !== "live";
   }
 
   /** The fields to write, with those that begin a stand-in. */
@@ -280,16 +273,20 @@ export class LocalSessions {
     since: Hlc,
     { known, held }: { known: Session | undefined; held: Session },
   ): ShellFields {
-    const beginning = { since, nowMs: this.#port.meshMs(), idleMs: idleMs ?? held.envelope.idleMs };
+    const beginning = {
+      since,
+      nowMs: this.#sessions.nowMs(),
+      idleMs: idleMs ?? held.envelope.idleMs,
+    };
     return new Map([...beginningOf(beginning, known?.envelope), ...(fields ?? [])]);
   }
 
   #life({ idleMs }: LocalCommit): Millis {
-    return lifeMs(idleMs, this.#port.config.limits.idleMs);
+    return lifeMs(idleMs, this.#context.config.limits.idleMs);
   }
 
   #isOver(held: Session): boolean {
-    return lifetimeAt(held.envelope, this.#port.meshMs()) === "over";
+    return lifetimeAt(held.envelope, this.#sessions.nowMs()) === "over";
   }
 
   #limitOn(
@@ -297,25 +294,25 @@ export class LocalSessions {
     change: LocalCommit,
   ): ReturnType<SessionTable["limitReached"]> {
     if (change.isVital === true) return undefined;
-    const limit = this.#port.table.limitReached();
+    const limit = this.#sessions.table.limitReached();
     if (!known) return limit;
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
     return isGrowth && limit === "sessionsBytesMax" ? limit : undefined;
   }
 
   #create(session: SessionId, birth: Birth): Session {
-    const { limits, writer } = this.#port.config;
-    const hlc = hlcAfter(this.#port.wallMs(), this.#port.hlc());
-    this.#port.sawClock(hlc);
+    const { limits, writer } = this.#context.config;
+    const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc);
+    this.#sessions.sawClock(hlc);
     const envelope = createEnvelope({
-      nowMs: this.#port.meshMs(),
+      nowMs: this.#sessions.nowMs(),
       idleMs: lifeMs(birth.idleMs, limits.idleMs),
       absoluteMs: lifeMs(birth.absoluteMs, limits.absoluteMs),
       // The idle time of the session that it stands in for counts when they meet.
       stamp: birth.isStandIn === true ? NO_STAMP : { hlc, writer },
     });
     const { absoluteExpiresAtMs = envelope.absoluteExpiresAtMs } = birth;
-    return this.#port.table.create(session, { ...envelope, absoluteExpiresAtMs });
+    return this.#sessions.table.create(session, { ...envelope, absoluteExpiresAtMs });
   }
 }
 

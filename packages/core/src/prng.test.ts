@@ -1,7 +1,7 @@
 /** The generator: a seed gives the same sequence for ever, or recorded runs could not be replayed. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { createPrng } from "./prng.js";
+import { createPrng } from "./context.js";
 
 const seeds = fc.maxSafeNat();
 

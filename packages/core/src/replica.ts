@@ -1,130 +1,356 @@
 /**
- * The replica: composes the machines of sessions, membership, gossip and anti-entropy, and is the
- * only one that knows more than one of them.
+ * The protocol of one node: every input, and what the machines do about it.
  *
- * A pure function of its seed and its ordered inputs: what comes in are links, frames, timers and
- * local calls; what goes out passes through the {@link Runtime}. No call throws on what a peer sent.
+ * A replica is a pure function of its seed and its ordered inputs. Links, frames, timers and local
+ * calls come in, and everything else goes out through the {@link Runtime}. No call throws because
+ * of what a peer sent.
  *
- * Not here: clocks, sockets and disks (the shell, the simulator).
+ * A machine calls only machines that the constructor creates before it. It returns what later ones
+ * must do, and this file passes that on.
  */
-import type { WantedRevisions } from "./antientropy/freshness.js";
-import type { PullOptions } from "./antientropy/puller.js";
-import { assemble } from "./assemble.js";
 import type { ReplicaConfig } from "./config.js";
-import type { Existence } from "./existence.js";
-import type { WantedAcks } from "./gossip/acks.js";
-import type { LinkId, Millis, NodeId, SessionId } from "./ids.js";
-import type { Inspection } from "./session/table.js";
-import type {
-  CommitResult,
-  LocalCommit,
-  LocalDestroy,
-  LookResult,
-  ReadResult,
-  SessionDescription,
+import {
+  type AckOutcome,
+  type Context,
+  createContext,
+  type Runtime,
+  type StoredRecord,
+  type Ticket,
+  type Timer,
+} from "./context.js";
+import type { MemberState } from "./events.js";
+import type { Bytes, LinkId, Millis, NodeId, SessionId, WriterId } from "./ids.js";
+import { BulkJoin, Drain, Filling, type FillingStatus } from "./lifecycle.js";
+import {
+  type CommitResult,
+  type LocalCommit,
+  type LocalDestroy,
+  LocalSessions,
+  type LookResult,
+  type ReadResult,
+  type SessionDescription,
 } from "./local-sessions.js";
-import { ClockAlarm } from "./membership/clock-alarm.js";
-import { TICK_MS } from "./membership/membership.js";
-import type { DialFailure } from "./membership/refusals.js";
-import type { Parts } from "./parts.js";
-import { Reception } from "./reception.js";
-import type { AckOutcome, Runtime, StoredRecord, Ticket, Timer } from "./runtime.js";
-import type { VersionVector } from "./session-state.js";
-import { Signals } from "./signals.js";
-import type { Snapshot } from "./session/document.js";
-import type { Unshared } from "./sharing.js";
-import type { Restored } from "./storage/storage.js";
-import { type ReplicaStatus, statusOf } from "./status.js";
+import {
+  CookieSecrets,
+  type DialFailure,
+  type Greeted,
+  Membership,
+  type Refusal,
+  Signals,
+  TICK_MS,
+} from "./membership.js";
+import type {
+  HelloMessage,
+  Item,
+  Message,
+  PulledMessage,
+  PushMessage,
+  RefuseMessage,
+  VersionVector,
+  WholeItem,
+} from "./messages.js";
+import {
+  type Existence,
+  Freshness,
+  type PullOptions,
+  Pulls,
+  Sharing,
+  type Unshared,
+  type WantedRevisions,
+} from "./reads.js";
+import { type AuditResult, Audits, Retention } from "./repair.js";
+import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
+import type { Member } from "./roster.js";
+import type { Inspection, TableCounts } from "./session/table.js";
+import type { Snapshot } from "./session/view.js";
+import { type MergePath, type Restored, Sessions } from "./sessions.js";
+import { Storage, type StorageStatus } from "./storage.js";
+import { decodeFrame } from "./wire.js";
 
-const NOBODY: ReadonlySet<NodeId> = new Set();
+/** A lost peer may have pushed a change to only some nodes, so this many others are audited. */
+const AUDITS_AFTER_LOSS = 2;
 
-/** The sans-I/O heart of a node. */
+const NO_PEERS: ReadonlySet<NodeId> = new Set();
+
+/** A node without its clock, sockets and disk. */
 export class Replica {
-  readonly #config: ReplicaConfig;
-  readonly #runtime: Runtime;
-  readonly #parts: Parts;
-  readonly #clockAlarm: ClockAlarm;
+  readonly #context: Context;
+  readonly #storage: Storage;
+  readonly #membership: Membership;
   readonly #signals: Signals;
-  readonly #reception: Reception;
+  readonly #cookieSecrets: CookieSecrets;
+  readonly #sessions: Sessions;
+  readonly #retention: Retention;
+  readonly #audits: Audits;
+  readonly #pusher: Pusher;
+  readonly #follower: Follower;
+  readonly #acks: Acks;
+  readonly #local: LocalSessions;
+  readonly #pulls: Pulls;
+  readonly #freshness: Freshness;
+  readonly #sharing: Sharing;
+  readonly #join: BulkJoin;
+  readonly #filling: Filling;
+  readonly #drain: Drain;
   #isStopped = false;
 
   constructor(config: ReplicaConfig, runtime: Runtime) {
-    this.#config = config;
-    this.#runtime = runtime;
-    this.#parts = assemble(config, runtime);
-    const { clockMarginMs } = config.limits;
-    this.#signals = new Signals(this.#parts, runtime);
-    this.#reception = new Reception(this.#parts, runtime, this.#signals);
-    this.#clockAlarm = new ClockAlarm(clockMarginMs, (event) => runtime.emit(event));
+    const context = createContext(config, runtime);
+    const storage = new Storage(context, (name) => this.#sessions.recordOf(name));
+    const membership = new Membership(context, storage);
+    const sessions = new Sessions(context, membership, storage);
+    this.#context = context;
+    this.#storage = storage;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#signals = new Signals(context, membership);
+    this.#cookieSecrets = new CookieSecrets(context, membership);
+    this.#retention = new Retention(context, membership, sessions);
+    this.#audits = new Audits(context, membership, sessions, this.#retention, (result) =>
+      this.#onAuditResult(result),
+    );
+    this.#pusher = new Pusher(context, membership, sessions, this.#audits);
+    this.#follower = new Follower(context, membership, storage);
+    this.#acks = new Acks(context, this.#pusher, storage);
+    this.#local = new LocalSessions(context, sessions, this.#pusher, storage);
+    this.#pulls = new Pulls(context, membership, sessions, this.#retention);
+    this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
+    this.#sharing = new Sharing(context, membership, this.#pusher);
+    this.#join = new BulkJoin(context, membership, sessions, this.#audits);
+    this.#filling = new Filling(context, membership, this.#audits, this.#follower, this.#join);
+    this.#drain = new Drain(context, membership, sessions, this.#audits, this.#pusher);
+  }
+
+  // Messages from peers
+
+  /** A frame arrived. A malformed one closes its link; a message of a newer version is ignored. */
+  receive(link: LinkId, frame: Uint8Array): void {
+    if (this.#isStopped) return;
+    const membership = this.#membership;
+    const peer = membership.peerOf(link);
+    const message = decodeFrame(frame);
+    if (message.type === "decode-error" && message.unknownType === undefined) {
+      this.#context.emit({ type: "frame-rejected", peer, reason: message.reason });
+      return this.#context.closeLink(link, `malformed frame: ${message.reason}`);
+    }
+    if (membership.heard(link)) this.#trustChanged();
+    if (message.type === "decode-error") {
+      this.#context.emit({ type: "message-unknown", peer, messageType: message.unknownType ?? 0 });
+    } else if (message.type === "hello") {
+      const greeted = membership.onHello(link, message);
+      if (greeted) this.#peerUp(greeted);
+    } else if (message.type === "refuse") {
+      membership.onRefuse(link, message);
+    } else if (peer !== undefined && membership.roster.get(peer)?.link === link) {
+      this.#onMessage(peer, message);
+    }
+  }
+
+  #onMessage(peer: NodeId, message: Exclude<Message, HelloMessage | RefuseMessage>): void {
+    switch (message.type) {
+      case "push":
+        return this.#onPush(peer, message);
+      case "ack":
+        return this.#onAck(peer, message.seq);
+      case "integrated":
+        return this.#pusher.onIntegrated(peer, message.seq);
+      case "resume":
+        this.#pusher.onResume(peer, message.haveSeq);
+        return this.#acks.review();
+      case "heartbeat":
+        this.#membership.onHeartbeat(peer, message);
+        return this.#onAck(peer, message.haveSeq);
+
+      case "pull":
+        return this.#pulls.onPull(peer, message);
+      case "pulled":
+        return this.#onPulled(peer, message);
+
+      case "audit":
+        if (!this.#join.deferAudit(peer, message)) this.#audits.onAudit(peer, message);
+        return;
+      case "cells":
+        return this.#audits.onCells(peer, message);
+      case "partitions":
+        return this.#audits.onPartitions(peer, message);
+      case "list":
+        return this.#audits.onList(peer, message);
+      case "listed":
+        return this.#audits.onListed(peer, message);
+      case "sync":
+        // An empty one says that a peer with other digests has sent all of its sessions.
+        if (message.items.length === 0) return this.#filling.audited(peer, true);
+        this.#mergeMissed(peer, message.items, "audit");
+        return this.#audits.onSync(peer, message);
+      case "synced":
+        return this.#audits.onSynced(peer, message.request);
+
+      case "range":
+        return this.#join.onRange(peer, message);
+      case "ranged":
+        if (!this.#join.expects(peer, message.request)) return;
+        this.#mergeMissed(peer, message.items, "join");
+        return this.#join.onRanged(peer, message);
+
+      case "members":
+        if (this.#membership.onMembers(peer, message.members)) this.#trustChanged();
+        return;
+      case "probe":
+        return this.#membership.onProbe(peer, message);
+      case "probe-result":
+        return this.#membership.onProbeResult(message);
+      case "leave":
+        this.#membership.onLeave(peer);
+        return this.#trustChanged();
+      case "signal":
+        return this.#signals.receive(peer, message);
+      case "cookie-secrets":
+        return this.#cookieSecrets.onPrints(peer, message.prints);
+    }
   }
 
   /**
-   * Takes back what this node, or another of the cluster, had stored; before {@link Replica.start},
-   * in as many calls as one likes. What cannot be read is left out; says what came of them all.
+   * Merges a peer's changes and acknowledges them. If a change builds on one that is missing here,
+   * the whole session is fetched, and the acknowledgement waits for it (P1).
    */
-  restore(records: Iterable<StoredRecord>): Restored {
-    return this.#parts.storage.restore(records);
+  #onPush(peer: NodeId, push: PushMessage): void {
+    if (!this.#follower.accept(peer, push)) return;
+    for (const item of push.items) {
+      const { session } = item;
+      const isMerged = this.#merge(peer, item, item.kind === "state" ? "catch-up" : "push");
+      this.#storage.needForAck(session);
+      if (!isMerged && this.#follower.addGap(peer, session)) this.#pulls.fetch(peer, session);
+    }
+    this.#follower.acknowledge(peer, push.toSeqInclusive);
   }
 
-  /** Begins to dial, tick and audit. */
-  start(): void {
-    const { node, writer } = this.#config;
-    this.#runtime.emit({ type: "started", node, writer });
-    this.#parts.storage.start();
-    this.fire({ kind: "tick" });
-    this.#scheduleAudit();
-    this.#scheduleCollect();
+  /** Releases the responses that waited for these changes, and sends the next batch. */
+  #onAck(peer: NodeId, seq: number): void {
+    if (!this.#pusher.onAck(peer, seq)) return;
+    this.#acks.review();
+    this.#pusher.flush(peer);
   }
 
-  /** Says farewell; later inputs are ignored. */
-  stop(): void {
+  #onPulled(peer: NodeId, message: PulledMessage): void {
+    const { item, request } = message;
+    if (item && this.#pulls.accepts(peer, request, item.session)) this.#merge(peer, item, "pull");
+    const filledGap = this.#pulls.onPulled(peer, message);
+    if (filledGap === undefined) return;
+    this.#storage.needForAck(filledGap);
+    this.#follower.gapFilled(peer, filledGap);
+  }
+
+  /** Every item from a peer passes through here. Returns false if it left a gap or was refused. */
+  #merge(peer: NodeId, item: Item, path: MergePath): boolean {
+    const verdict = this.#sessions.merge(peer, item, path);
+    if (verdict === "destroyed") this.#audits.offer(peer, [item.session]);
+    else if (verdict === "dropped") this.#follower.stopAcknowledging(peer);
+    this.#freshness.arrived(item.session);
+    return verdict !== "gap" && verdict !== "refused";
+  }
+
+  #mergeMissed(peer: NodeId, items: readonly WholeItem[], path: MergePath): void {
+    if (items.length > 0) this.#filling.progressed();
+    for (const item of items) this.#merge(peer, item, path);
+  }
+
+  #onAuditResult(result: AuditResult): void {
+    const { peer } = result;
+    if (result.kind === "equal") return this.#filling.audited(peer, true);
+    if (result.isComplete) this.#join.audited();
+    // A round with a peer that has other digests only sends. It proves nothing about this node.
+    if (this.#membership.isComparable(peer)) this.#filling.audited(peer, result.isComplete);
+    this.#drain.audited(peer, result);
+  }
+
+  // Links and peers
+
+  /** A link opened, and its other end proved the secret. `address` is set if this node dialled. */
+  linkOpened(link: LinkId, { address }: { address: string | undefined }): void {
     if (this.#isStopped) return;
-    this.#parts.pusher.flushAll();
-    this.#parts.membership.leave();
-    this.#isStopped = true;
-    this.#runtime.emit({ type: "stopped" });
-  }
-
-  /** A link opened, the secret proved on it; `address` is what this node dialled, if it did. */
-  linkOpened(link: LinkId, opened: { address: string | undefined }): void {
-    if (!this.#isStopped) this.#parts.membership.linkOpened(link, opened.address);
+    this.#membership.linkOpened(link, address, {
+      hlc: this.#sessions.hlc,
+      filledForMs: this.#filling.filledForMs,
+    });
   }
 
   linkClosed(link: LinkId, reason: string): void {
-    if (!this.#isStopped) this.#parts.membership.linkClosed(link, reason);
-  }
-
-  /** Other addresses lead into the cluster now. Links and members stay as they are. */
-  setSeeds(addresses: readonly string[]): void {
     if (this.#isStopped) return;
-    const { membership, refusals } = this.#parts;
-    for (const address of membership.setSeeds(addresses)) refusals.clear(address);
+    const lost = this.#membership.linkClosed(link, reason);
+    if (!lost) return;
+    this.#peerDown(lost.fact.node);
+    this.#membership.suspectLost(lost, reason);
+    this.#trustChanged();
   }
 
-  /** A dial came to nothing. Where nobody answers, nobody refuses any more. */
   dialFailed(address: string, failure: DialFailure): void {
-    if (this.#isStopped) return;
-    const { membership, refusals } = this.#parts;
-    const isUnreachable = failure.code === "unreachable";
-    membership.dialFailed(address, isUnreachable && failure.isNobodyThere === true);
-    if (isUnreachable) refusals.clear(address);
-    else refusals.add({ address, ...failure });
+    if (!this.#isStopped) this.#membership.dialFailed(address, failure);
   }
 
-  /** A frame arrived on an open link. Never throws on its content. */
-  receive(link: LinkId, frame: Uint8Array): void {
-    if (!this.#isStopped) this.#reception.receive(link, frame);
+  /** Replaces the seeds. Links and members stay. */
+  setSeeds(addresses: readonly string[]): void {
+    if (!this.#isStopped) this.#membership.setSeeds(addresses);
   }
 
-  /** An app on this node signs cookies with secrets of these keyed hashes. */
+  /** An app on this node signs cookies with the secrets that have these keyed hashes. */
   addCookieSecrets(prints: readonly string[]): void {
-    if (!this.#isStopped) this.#parts.cookieSecrets.add(prints);
+    if (!this.#isStopped) this.#cookieSecrets.add(prints);
   }
 
-  /** Has neighbours pass a text on to a member; see {@link Signals.send}. */
+  /** Sends a text to a member through common peers. Returns false if it cannot be sent. */
   signal(to: NodeId, signal: string): boolean {
     return !this.#isStopped && this.#signals.send(to, signal);
   }
+
+  /** A link to a peer is up. If it replaces another, questions on that one stay unanswered. */
+  #peerUp({ peer, writer, formerWriter }: Greeted): void {
+    if (formerWriter !== writer) {
+      // A new process starts empty.
+      this.#forgetProcess(peer, formerWriter);
+      this.#drain.peerDown(peer);
+    }
+    // These come first: a heartbeat must not acknowledge changes of the former process.
+    this.#pusher.peerUp(peer);
+    this.#follower.peerUp(peer, writer);
+    this.#audits.peerDown(peer);
+    this.#pulls.peerUp(peer);
+    this.#sharing.peerUp(peer);
+    this.#freshness.peerUp();
+    this.#join.peerUp(peer);
+    this.#cookieSecrets.peerUp(peer);
+    this.#sessions.offerUnreadable(peer);
+    // One round repairs both sides, so only one node starts it. With other digests, each must send.
+    if (this.#context.config.node < peer || !this.#membership.isComparable(peer)) {
+      this.#audits.request(peer, { thorough: true });
+    }
+    this.#trustChanged();
+  }
+
+  #peerDown(peer: NodeId): void {
+    this.#sharing.peerDown(peer);
+    this.#pusher.peerDown(peer);
+    this.#follower.peerDown(peer);
+    this.#audits.peerDown(peer);
+    this.#pulls.peerDown(peer);
+    this.#join.peerDown(peer);
+    this.#drain.peerDown(peer);
+    this.#filling.peerDown(peer);
+    this.#cookieSecrets.peerDown(peer);
+    this.#audits.requestSome(AUDITS_AFTER_LOSS);
+  }
+
+  #forgetProcess(peer: NodeId, writer: WriterId | undefined): void {
+    if (writer !== undefined) this.#sharing.processEnded(peer, writer);
+    this.#retention.forget(peer);
+  }
+
+  /** The set of peers that responses wait for may have changed. */
+  #trustChanged(): void {
+    this.#pusher.trustChanged();
+    this.#acks.review();
+  }
+
+  // Timers
 
   fire(timer: Timer): void {
     if (this.#isStopped) return;
@@ -132,177 +358,294 @@ export class Replica {
       case "tick":
         return this.#tick();
       case "audit":
-        this.#parts.audits.addNext();
+        this.#audits.requestNextInTurn();
         return this.#scheduleAudit();
       case "collect":
-        this.#parts.retention.collect();
-        this.#parts.unreadable.collect();
+        this.#retention.collect();
         return this.#scheduleCollect();
       case "ack-deadline":
-        return this.#parts.acks.fireDeadline();
+        return this.#acks.fireDeadline();
       case "push-flush":
-        return this.#parts.pusher.fireFlush(timer.peer);
+        return this.#pusher.fireFlush(timer.peer);
       case "pull-deadline":
-        return this.#parts.puller.fireDeadline(timer.request);
+        return this.#pulls.finish(timer.request);
       case "token-deadline":
-        return this.#parts.freshness.fireDeadline(timer.ticket);
+        return this.#freshness.fireDeadline(timer.ticket);
       case "token-retry":
-        return this.#parts.freshness.fireRetry(timer.ask);
+        return this.#freshness.fireRetry(timer.ask);
       case "drain-deadline":
-        return this.#parts.drain.fireDeadline(timer.ticket);
+        return this.#drain.fireDeadline(timer.ticket);
       case "persist":
-        return this.#parts.persister.fire();
+        return this.#storage.fire();
     }
   }
 
-  /** What an application reads of a session that does not exist yet. */
+  #tick(): void {
+    if (this.#membership.suspectSilent()) this.#trustChanged();
+    for (const { peer, writer } of this.#membership.tick()) this.#forgetProcess(peer, writer);
+    this.#sessions.table.tick();
+    this.#join.tick();
+    this.#audits.tick();
+    this.#filling.review();
+    this.#drain.review();
+    this.#follower.tick();
+    this.#pusher.tick();
+    this.#context.schedule({ kind: "tick" }, TICK_MS);
+  }
+
+  #scheduleAudit(): void {
+    const { auditIntervalMs } = this.#context.limits;
+    const jitterMs = this.#context.random.range(0, Math.max(1, Math.floor(auditIntervalMs / 2)));
+    this.#context.schedule({ kind: "audit" }, auditIntervalMs * 0.75 + jitterMs);
+  }
+
+  #scheduleCollect(): void {
+    this.#context.schedule({ kind: "collect" }, this.#context.limits.collectIntervalMs);
+  }
+
+  // The application
+
+  /** The snapshot of a session that does not exist yet. */
   blank(): Snapshot {
-    return this.#parts.local.blank();
+    return this.#local.blank();
   }
 
-  /** What is held here; hydrates a cold session. */
+  /** A copy of a live session, for the application to change. */
   read(session: SessionId): ReadResult {
-    return this.#parts.local.read(session);
+    return this.#local.read(session);
   }
 
-  /** Whether some member that may hold a session cannot be asked now. */
-  get isAnyoneMissing(): boolean {
-    return this.#parts.membership.isAnyoneMissing;
-  }
-
-  /** What is held here, by reference and whether expired or not; hydrates a cold session. */
+  /** A session by reference, expired or not. */
   look(session: SessionId): LookResult {
-    return this.#parts.local.look(session);
+    return this.#local.look(session);
   }
 
-  /** What is known of a session held here, expired or not, without hydrating it. */
+  /** A session's lifetimes and revisions, expired or not. Does not unpack its document. */
   describe(session: SessionId): SessionDescription | undefined {
-    return this.#parts.local.describe(session);
+    return this.#local.describe(session);
   }
 
   /** Commits a local change and pushes it. */
   commit(session: SessionId, change: LocalCommit): CommitResult {
-    return this.#parts.local.commit(session, change);
+    return this.#local.commit(session, change);
   }
 
-  /** Says that the session was used now; a write only when a quantum of its idle time has passed. */
+  /** Marks a session as used. This is a write only once in each quantum of its idle time. */
   touch(session: SessionId): CommitResult {
-    return this.#parts.local.touch(session);
+    return this.#local.touch(session);
   }
 
-  /** Destroys for good (M9). */
+  /** Destroys a session for good (M9). */
   destroy(session: SessionId, options: LocalDestroy = {}): CommitResult {
-    return this.#parts.local.destroy(session, options);
+    return this.#local.destroy(session, options);
   }
 
-  /** How `wanted` stands, where there is nothing to wait for; else undefined. */
+  /** The outcome of a wait that would end at once; otherwise undefined. */
   acknowledged(wanted: WantedAcks): AckOutcome | undefined {
-    return this.#parts.acks.settled(wanted);
+    return this.#acks.outcomeOf(wanted);
   }
 
-  /** Settles `ticket` when the change numbered `seq` is acknowledged as wanted, or cannot be. */
+  /** Settles `ticket` when the change is acknowledged as wanted, or cannot be. */
   awaitAcks(ticket: Ticket, wanted: WantedAcks): void {
-    this.#parts.acks.wait(ticket, wanted);
+    this.#acks.wait(ticket, wanted);
   }
 
-  /**
-   * Asks the peers for a session that is not held here, or whose idle time seems over. `thorough`
-   * waits for all of them, so that what any has written before is held here then. `bornAtMs`: when its
-   * id was made, which may prove that no missing member holds it.
-   */
-  pull(
-    ticket: Ticket,
-    session: SessionId,
-    { thorough = false, bornAtMs }: Partial<PullOptions> = {},
-  ): void {
-    this.#parts.puller.pull(ticket, session, { thorough, bornAtMs });
+  /** Asks the peers for a session that is missing here, or that seems to have expired. */
+  pull(ticket: Ticket, session: SessionId, options: PullOptions = {}): void {
+    this.#pulls.pull(ticket, session, options);
   }
 
-  /** Whether a session exists, as far as can be told without asking anybody. */
+  /** Whether a session exists, as far as this node can tell without asking. */
   existence(session: SessionId): Existence {
-    return this.#parts.existence.judge(session, NOBODY).status;
+    return this.#pulls.judge(session, NO_PEERS).status;
   }
 
-  /**
-   * Settles `ticket` when these revisions of a session are held here, or nobody reachable has them, or
-   * the deadline has passed. Asks the peers meanwhile (P5).
-   */
+  /** Settles `ticket` when these revisions are here, no reachable peer has them, or time is up (P5). */
   awaitRevisions(ticket: Ticket, session: SessionId, wanted: WantedRevisions): void {
-    this.#parts.freshness.wait(ticket, session, wanted);
+    this.#freshness.wait(ticket, session, wanted);
   }
 
-  /** Which of these revisions of a session, read here, some member may lack (P5). */
+  /** Which of these revisions of a session some member may lack (P5). */
   unshared(session: SessionId, revisions: VersionVector): Unshared {
-    return this.#parts.sharing.unshared(this.#parts.table.get(session), revisions);
+    return this.#sharing.unshared(this.#sessions.table.get(session), revisions);
   }
 
-  /** The sessions held here, expired ones included, tombstones not; of one of PARTITION_COUNT partitions. */
+  /** Whether a member that may hold a session cannot be asked now. */
+  get isAnyoneMissing(): boolean {
+    const { roster } = this.#membership;
+    return this.#membership.expected()?.some((node) => !roster.isLinked(node)) ?? true;
+  }
+
+  /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
   held(partition?: number): SessionId[] {
-    return [...this.#parts.table.ids(partition)];
+    return [...this.#sessions.table.ids(partition)];
   }
 
-  /** The cluster's idea of the time, in which sessions expire. */
+  /** The cluster's time, by which sessions expire. */
   nowMs(): Millis {
-    return this.#parts.local.nowMs();
+    return this.#sessions.nowMs();
   }
 
-  /** Announces that this node will go, and settles `ticket` when it may. */
-  drain(ticket: Ticket, deadlineMs: Millis): void {
-    if (!this.#parts.drain.isStarted) this.#parts.membership.startDraining();
-    this.#parts.drain.start(ticket, deadlineMs);
+  // Start, disk and stop
+
+  /** Loads stored records, in any number of calls before `start`. Returns the totals so far. */
+  restore(records: Iterable<StoredRecord>): Restored {
+    return this.#sessions.restore(records);
   }
 
-  /** The batch that was handed over last is durable. */
+  start(): void {
+    const { node, writer } = this.#context.config;
+    this.#context.emit({ type: "started", node, writer });
+    this.#sessions.finishRestore();
+    this.fire({ kind: "tick" });
+    this.#scheduleAudit();
+    this.#scheduleCollect();
+  }
+
+  /** The last batch is on disk. */
   persisted(): void {
-    if (!this.#isStopped) this.#parts.persister.persisted();
+    if (this.#isStopped) return;
+    this.#storage.persisted();
+    this.#follower.sendDueAcks();
+    this.#acks.stored();
   }
 
-  /** The batch that was handed over last is not durable, or not all of it; it comes again. */
+  /** The last batch failed, in whole or in part. It will be written again. */
   persistFailed(reason: string): void {
-    if (!this.#isStopped) this.#parts.persister.failed(reason);
+    if (!this.#isStopped) this.#storage.failed(reason);
   }
 
-  /** Whether this node has its own change of this number on its disk, or need not. */
+  /** Whether the local change of this number is on disk, or need not be. */
   isStored(seq: number): boolean {
-    return this.#parts.storage.isStored(seq);
+    return this.#storage.isStored(seq);
   }
 
-  /** Settles `ticket` when all that has changed so far is durable, or the disk fails. */
+  /** Settles `ticket` when all changes so far are on disk, or the disk fails. */
   store(ticket: Ticket): void {
-    this.#parts.storage.store(ticket);
+    this.#storage.storeAll(ticket);
   }
 
-  /** A picture of this node for readiness, metrics and people. */
+  /** Announces that this node will leave, and settles `ticket` when it may. */
+  drain(ticket: Ticket, deadlineMs: Millis): void {
+    this.#drain.start(ticket, deadlineMs);
+  }
+
+  /** Leaves the cluster. Later inputs are ignored. */
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#pusher.flushAll();
+    this.#membership.leave();
+    this.#isStopped = true;
+    this.#context.emit({ type: "stopped" });
+  }
+
+  // Status
+
   status(): ReplicaStatus {
-    return statusOf(this.#config, this.#parts);
+    const { config, limits } = this.#context;
+    const membership = this.#membership;
+    const { roster } = membership;
+    const { table, unreadable } = this.#sessions;
+    const clockOffsetMs = membership.clockOffsetMs();
+    const self = { fact: roster.self, link: undefined, adminUrl: config.adminUrl };
+    return {
+      node: config.node,
+      writer: config.writer,
+      isDraining: roster.self.draining,
+      hasJoined: roster.hasJoined,
+      knowsMembers: membership.expected() !== undefined,
+      filling: this.#filling.status,
+      refusals: membership.refusals(),
+      clockOffsetMs,
+      isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
+      members: [self, ...roster.members()].map((member) => this.#statusOf(member)),
+      seq: this.#pusher.log.headSeq,
+      sessions: table.counts,
+      unreadableCount: unreadable.count,
+      logFill: this.#pusher.log.fill,
+      storage: this.#storage.status,
+      ackWaiterCount: this.#acks.waiterCount,
+      pullCount: this.#pulls.count,
+      tokenWaiterCount: this.#freshness.waiterCount,
+      fingerprint: table.fingerprint(),
+    };
   }
 
-  /** What is kept incrementally, compared with what it is afresh. For simulations and tests. */
+  #statusOf({ fact, link, adminUrl }: Pick<Member, "fact" | "link" | "adminUrl">): MemberStatus {
+    const stream = this.#pusher.streamTo(fact.node);
+    return {
+      node: fact.node,
+      writer: fact.writer,
+      state: fact.state,
+      address: fact.address,
+      incarnation: fact.incarnation,
+      isDraining: fact.draining,
+      isLinked: link !== undefined,
+      isSelf: fact.node === this.#context.config.node,
+      adminUrl,
+      ackedSeq: stream?.mergedSeq,
+      inFlightBytes: stream?.inFlightBytes,
+      isBehind: this.#pusher.isBehind(fact.node),
+    };
+  }
+
+  /** Recomputes what is kept incrementally, and compares. For simulations and tests. */
   inspect(): Inspection {
-    return this.#parts.table.inspect();
+    return this.#sessions.table.inspect();
   }
+}
 
-  #tick(): void {
-    this.#parts.membership.tick();
-    this.#clockAlarm.review(this.#parts.membership.clockOffsetMs());
-    this.#parts.bulkJoin.tick();
-    this.#parts.auditor.tick();
-    this.#parts.filling.review();
-    this.#parts.drain.review();
-    this.#parts.pusher.reviewConfirmations();
-    this.#parts.laggards.review();
-    this.#parts.heartbeats.tick();
-    this.#parts.table.tick();
-    this.#runtime.schedule({ kind: "tick" }, TICK_MS);
-  }
+/** A member as this node sees it. */
+export interface MemberStatus {
+  readonly node: NodeId;
+  /** Identifies its process. */
+  readonly writer: WriterId;
+  readonly state: MemberState;
+  readonly address: string;
+  readonly incarnation: number;
+  readonly isDraining: boolean;
+  readonly isLinked: boolean;
+  readonly isSelf: boolean;
+  /** Its admin endpoint, if it announced one. */
+  readonly adminUrl: string | undefined;
+  /** How many of this node's changes it has merged; undefined without a link. */
+  readonly ackedSeq: number | undefined;
+  /** Bytes pushed to it and not yet acknowledged; undefined without a link. */
+  readonly inFlightBytes: Bytes | undefined;
+  /** It is linked, but has merged none of this node's changes for seconds. */
+  readonly isBehind: boolean;
+}
 
-  #scheduleAudit(): void {
-    const { auditIntervalMs } = this.#config.limits;
-    const jitterMs = this.#runtime.random.range(0, Math.max(1, Math.floor(auditIntervalMs / 2)));
-    this.#runtime.schedule({ kind: "audit" }, auditIntervalMs * 0.75 + jitterMs);
-  }
-
-  #scheduleCollect(): void {
-    this.#runtime.schedule({ kind: "collect" }, this.#config.limits.collectIntervalMs);
-  }
+/** The state of a node, for readiness, metrics and operators. */
+export interface ReplicaStatus {
+  readonly node: NodeId;
+  readonly writer: WriterId;
+  readonly isDraining: boolean;
+  /** It has been linked to every member that a peer listed. */
+  readonly hasJoined: boolean;
+  /** No unknown node can hold a session: a peer listed the members, and no seed is silent. */
+  readonly knowsMembers: boolean;
+  /** How much it has of the sessions that existed when it started. */
+  readonly filling: FillingStatus;
+  /** Current refusals, of this node or by it. */
+  readonly refusals: readonly Refusal[];
+  /** How far the cluster's median clock is ahead of this node's. */
+  readonly clockOffsetMs: Millis;
+  /** Whether the offset is within `clockMarginMs`. */
+  readonly isClockSafe: boolean;
+  readonly members: readonly MemberStatus[];
+  /** How many changes this process has made. */
+  readonly seq: number;
+  readonly sessions: TableCounts;
+  /** Sessions with a copy that this version cannot read. */
+  readonly unreadableCount: number;
+  /** How full the change log is, each from 0 to 1. */
+  readonly logFill: { readonly entries: number; readonly bytes: number };
+  /** Changes on their way to the disk. */
+  readonly storage: StorageStatus;
+  readonly ackWaiterCount: number;
+  readonly pullCount: number;
+  readonly tokenWaiterCount: number;
+  /** A sum over all sessions and tombstones. Nodes with equal data have equal fingerprints. */
+  readonly fingerprint: string;
 }

@@ -4,7 +4,7 @@
  *
  * Not here: the commands (string-, hash-, key- and other-commands.ts).
  */
-import type { Prng } from "../../../packages/core/src/prng.js";
+import type { Prng } from "../../../packages/core/src/context.js";
 
 /** Makes one command of a kind. */
 export type Draw = (random: Prng) => string[];

@@ -1,5 +1,5 @@
 /** Random commands on hashes, for streams.ts. */
-import type { Prng } from "../../../packages/core/src/prng.js";
+import type { Prng } from "../../../packages/core/src/context.js";
 import { type Draw, fieldOf, floatOf, integerOf, keyOf, someOf, valueOf } from "./draws.js";
 
 const pairs = (random: Prng): string[] =>

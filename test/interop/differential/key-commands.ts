@@ -1,5 +1,5 @@
 /** Random commands on keys of any type, and on their lives, for streams.ts. */
-import type { Prng } from "../../../packages/core/src/prng.js";
+import type { Prng } from "../../../packages/core/src/context.js";
 import { type Draw, keyOf, millisecondsOf, secondsOf, someOf } from "./draws.js";
 
 const condition = (random: Prng): string[] =>

@@ -1,5 +1,5 @@
 /** Random commands that concern a connection, and the scripts that clients send, for streams.ts. */
-import type { Prng } from "../../../packages/core/src/prng.js";
+import type { Prng } from "../../../packages/core/src/context.js";
 import { type Draw, keyOf, valueOf } from "./draws.js";
 
 /** phpredis' release of a lock: deleted only where it is still one's own. */

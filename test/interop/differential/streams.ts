@@ -5,7 +5,7 @@
  * Few keys of few kinds, so that commands meet what others have left, of the wrong type as well.
  * Not here: sending them (two-servers.ts), and what becomes of a stream that fails (shrink.ts).
  */
-import { createPrng, type Prng } from "../../../packages/core/src/prng.js";
+import { createPrng, type Prng } from "../../../packages/core/src/context.js";
 import type { CommandStep, Step } from "../transcript.js";
 import { type Draw, keyOf } from "./draws.js";
 import { hashCommands } from "./hash-commands.js";

@@ -1,5 +1,5 @@
 /** Random commands on strings and counters, for streams.ts. */
-import type { Prng } from "../../../packages/core/src/prng.js";
+import type { Prng } from "../../../packages/core/src/context.js";
 import {
   type Draw,
   floatOf,

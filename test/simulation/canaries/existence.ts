@@ -28,9 +28,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: CUTS,
     edits: [
       {
-        file: `${CORE}/existence.ts`,
-        find: `  if (held === "idle-expired" || bornAtMs === undefined) return "unknown";\n`,
-        replace: `  if (held === "idle-expired") return "absent";\n  if (bornAtMs === undefined) return "unknown";\n`,
+        file: `${CORE}/reads.ts`,
+        find: `  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";\n`,
+        replace: `  if (copy === "idle-expired") return "absent";\n  if (bornAtMs === undefined) return "unknown";\n`,
       },
     ],
   },
@@ -46,7 +46,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/existence.ts`,
+        file: `${CORE}/reads.ts`,
         find: `  if (!missing) return "unknown";\n`,
         replace: `  if (!missing) return "absent";\n`,
       },
@@ -96,9 +96,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/filling.ts`,
-        find: "    if (isStalled || this.#holdsAll()) this.#finish();\n",
-        replace: "    void isStalled;\n    this.#finish();\n",
+        file: `${CORE}/lifecycle.ts`,
+        find: "if (this.#graceLeftMs > 0 && !this.#auditAll()) return;",
+        replace: "",
       },
     ],
   },

@@ -12,9 +12,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/antientropy/auditor.ts`,
-        find: "    this.#ask(this.#round, CELLS_FIRST);\n",
-        replace: "    void CELLS_FIRST;\n",
+        file: `${CORE}/repair.ts`,
+        find: "this.#ask(round, CELLS_FIRST);",
+        replace: "void CELLS_FIRST;",
       },
     ],
   },
@@ -25,7 +25,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 80,
     edits: [
       {
-        file: `${CORE}/gossip/follower.ts`,
+        file: `${CORE}/replication.ts`,
         find: "    if (gaps.size > 0) return;\n",
         replace: "",
       },
@@ -48,9 +48,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/gossip/follower.ts`,
-        find: "next && this.#port.isConfirmable(next.point);",
-        replace: "next;",
+        file: `${CORE}/replication.ts`,
+        find: " && this.#storage.isDurable(unacked[0].point)",
+        replace: "",
       },
     ],
   },
@@ -67,8 +67,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/storage/storage.ts`,
-        find: "    this.#port.remember(this.#members);\n",
+        file: `${CORE}/sessions.ts`,
+        find: "this.#membership.roster.remember(this.#restoredMembers);",
         replace: "",
       },
     ],
@@ -80,9 +80,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/gossip/follower.ts`,
-        find: "    for (const item of push.items) {\n",
-        replace: "    for (const item of push.toSeqInclusive % 10 === 0 ? [] : push.items) {\n",
+        file: `${CORE}/replica.ts`,
+        find: "of push.items)",
+        replace: "of push.toSeqInclusive % 10 === 0 ? [] : push.items)",
       },
     ],
   },
@@ -93,14 +93,14 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     edits: [
       {
-        file: `${CORE}/drain.ts`,
-        find: "const isDone = targets.length > 0 ? targets.every(isConfirmedBy) : !this.#port.mayReturn();",
-        replace: "const isDone = targets.length > 0;",
+        file: `${CORE}/lifecycle.ts`,
+        find: "if (!staying.every((member) => this.#hasEverything(member))) return;",
+        replace: "if (staying.length === 0) return;",
       },
       {
-        file: `${CORE}/drain.ts`,
-        find: "const confirmed = peers > 0 && targets.every(isConfirmedBy);",
-        replace: "const confirmed = peers > 0;",
+        file: `${CORE}/lifecycle.ts`,
+        find: "peers > 0 && complete === peers",
+        replace: "peers > 0",
       },
     ],
   },
@@ -115,8 +115,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/gossip/pusher.ts`,
-        find: "      this.#skipped.add(peer, { fromSeqExclusive, toSeqInclusive: floorSeq });\n      this.#port.needsAudit(peer);\n",
+        file: `${CORE}/replication.ts`,
+        find: "this.#leaveToAudit(peer, sentSeq, floorSeq);",
         replace: "",
       },
     ],
@@ -128,16 +128,10 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/antientropy/puller.ts`,
-        find: "    const known = this.#pulls.get(this.#bySession.get(session) ?? -1);\n",
-        replace: `    if (!isThorough) {
-      const outcome = { session, outcome: "absent", asked: 0, tookMs: 0 } as const;
-      this.#port.emit({ type: "pull-finished", ...outcome });
-      this.#port.settle(ticket, { kind: "pull", status: "absent", isCertain: true });
-      return;
-    }
-    const known = this.#pulls.get(this.#bySession.get(session) ?? -1);
-`,
+        file: `${CORE}/reads.ts`,
+        find: "const running = ",
+        replace:
+          'if (!options.thorough) {\nthis.#context.emit({ type: "pull-finished", session, outcome: "absent", asked: 0, tookMs: 0 });\nreturn this.#context.settle(ticket, { kind: "pull", status: "absent", isCertain: true });\n}\nconst running = ',
       },
     ],
   },
@@ -148,18 +142,18 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/membership/membership.ts`,
-        find: 'if (state === "suspect" || state === "down") this.suspicion.revive(member, "heard again");',
-        replace: "void state;",
+        file: `${CORE}/membership.ts`,
+        find: 'if (isRevived) this.roster.setState(member, "alive", "heard again");',
+        replace: "",
       },
       {
-        file: `${CORE}/membership/roster.ts`,
-        find: "    if (fact.incarnation < this.#self.incarnation || isSame(fact, this.#self)) return;\n",
-        replace: "    if (accuser || isSame(fact, this.#self)) return;\n",
+        file: `${CORE}/roster.ts`,
+        find: "fact.incarnation < this.self.incarnation ||",
+        replace: "accuser ||",
       },
       {
-        file: `${CORE}/membership/membership.ts`,
-        find: 'if (member.fact.state !== "alive") this.suspicion.revive(member, "said hello");',
+        file: `${CORE}/membership.ts`,
+        find: 'roster.setState(member, "alive", "said hello");',
         replace: "",
       },
     ],
@@ -189,9 +183,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 200,
     edits: [
       {
-        file: `${CORE}/gossip/stream.ts`,
-        find: "    return this.#standing().isLeaving;\n",
-        replace: "    return false;\n",
+        file: `${CORE}/replication.ts`,
+        find: "member !== undefined && this.#membership.isLeaving(member)",
+        replace: "false",
       },
     ],
   },
@@ -207,10 +201,10 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/gossip/batches.ts`,
-        find: "      wholes.set(session, this.#log.headSeq);\n",
-        replace: `      wholes.set(session, this.#log.headSeq);
-      if (bytes + itemBytes(item) >= this.#port.limits.syncChunkBytesMax) continue;
+        file: `${CORE}/replication.ts`,
+        find: "      wholes.set(session, this.log.headSeq);\n",
+        replace: `      wholes.set(session, this.log.headSeq);
+      if (bytes + itemBytes(item) >= this.#context.limits.syncChunkBytesMax) continue;
 `,
       },
     ],
@@ -234,11 +228,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/sharing.ts`,
-        find: "      const lackers = this.#lackers(held, writer, members);\n",
-        replace: `      if (writer !== this.#port.writer) continue;
-      const lackers = this.#lackers(held, writer, members);
-`,
+        file: `${CORE}/reads.ts`,
+        find: "if (lacking.length === 0) continue;",
+        replace: "if (lacking.length === 0 || author !== own) continue;",
       },
     ],
   },
@@ -249,7 +241,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/antientropy/list-comparison.ts`,
+        file: `${CORE}/repair.ts`,
         find: "entry && entry.a === digest.a && entry.b === digest.b",
         replace: "entry && entry.a === digest.a && entry.b === digest.b && !isThorough",
       },
@@ -262,7 +254,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/antientropy/freshness.ts`,
+        file: `${CORE}/reads.ts`,
         find: "deadlineMs ?? tokenDeadlineMs)",
         replace: "(deadlineMs ?? tokenDeadlineMs) * 4)",
       },
@@ -275,7 +267,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 100,
     edits: [
       {
-        file: `${CORE}/gossip/pusher.ts`,
+        file: `${CORE}/replication.ts`,
         find: "stream.inFlightBytes < pushWindowBytesMax",
         replace: "pushWindowBytesMax > 0",
       },

@@ -26,9 +26,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/local-sessions.ts`,
-        find: 'const seq = this.#port.push({ kind: "tombstone", session, ...tombstone });',
+        find: 'const seq = this.#push({ kind: "tombstone", session, ...tombstone });',
         replace:
-          'const seq = this.#port.push({ kind: "delta", session, fields: {}, commit: undefined });',
+          'const seq = this.#push({ kind: "delta", session, fields: {}, commit: undefined });',
       },
     ],
   },
@@ -53,12 +53,12 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replica.ts`,
-        find: "    this.#config = config;\n",
+        find: "    const context = createContext(config, runtime);\n",
         replace: `    config = {
       ...config,
       writer: [...config.node].reduce((sum, letter) => sum * 31 + letter.charCodeAt(0), 7) as never,
     };
-    this.#config = config;
+    const context = createContext(config, runtime);
 `,
       },
     ],
@@ -101,8 +101,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/local-sessions.ts`,
-        find: "hlcAfter(this.#port.wallMs(), this.#port.hlc(), held.hlcMax);",
-        replace: "hlcAfter(this.#port.wallMs(), this.#port.hlc());",
+        find: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc, held.hlcMax);",
+        replace: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc);",
       },
       {
         file: `${CORE}/session/document.ts`,
@@ -185,7 +185,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/retention.ts`,
+        file: `${CORE}/repair.ts`,
         find: "members?.every((member) => ",
         replace: "members?.every((member) => true || ",
       },

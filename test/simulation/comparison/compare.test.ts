@@ -10,7 +10,7 @@ test("the comparison finds no difference between two copies of core", async () =
 test.each([
   ["events", "replica.ts", '"started", node, writer }', '"started", node, writer: 1 }'],
   ["timers", "replica.ts", "* 0.75", "* 0.76"],
-  ["link", "wire/messages.ts", "PROTOCOL_MAX = 1", "PROTOCOL_MAX = 2"],
+  ["link", "messages.ts", "PROTOCOL_MAX = 1", "PROTOCOL_MAX = 2"],
 ])("the comparison finds a harmless difference in %s", async (channel, file, find, replace) => {
   const defect = { name: channel, edits: [{ file: `packages/core/src/${file}`, find, replace }] };
   expect(await compareBuilds({ ...SAME, defect })).toMatch(new RegExp(`${channel}.* before:`));

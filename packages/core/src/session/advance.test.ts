@@ -1,8 +1,7 @@
 /** A request that keeps its value after a commit writes only its new changes next time. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
+import type { Hlc, WriterId } from "../ids.js";
 import {
   advance,
   declareCounter,

@@ -1,8 +1,8 @@
 /** Coded cells: of two sets that share almost all, the first few tell what differs, and nothing else. */
 import { expect, test } from "vitest";
-import { sessionIdFrom, type SessionId, wordsOfSessionId } from "../ids.js";
-import { createPrng, type Prng } from "../prng.js";
-import { CELL_BYTES } from "../wire/messages.js";
+import { createPrng, type Prng } from "../context.js";
+import { type SessionId, sessionIdFrom, wordsOfSessionId } from "../ids.js";
+import { CELL_BYTES } from "../messages.js";
 import { CodedCells } from "./digests.js";
 
 const lanes = (random: Prng): { a: number; b: number } => ({ a: random.uint53() % 2 ** 32, b: 0 });

@@ -1,7 +1,7 @@
 /** A table that keeps its sessions as records is one that never does: same reads, envelopes, digests. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Item, ShellFields } from "../session-state.js";
+import type { Item, ShellFields } from "../messages.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 
 const SESSIONS = Array.from({ length: 6 }, (_, i) => sessionId(i * 64));

@@ -4,11 +4,10 @@
  */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import { SessionDocument, diff } from "./document.js";
+import type { Hlc, WriterId } from "../ids.js";
+import { diff, SessionDocument } from "./document.js";
 import { checkLaw } from "./model/mesh.suite.js";
-import { ACTIONS, type ActionName, type Live } from "./model/requests.suite.js";
+import { type ActionName, ACTIONS, type Live } from "./model/requests.suite.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 /** The model cannot follow moves, or tell equal elements apart. */

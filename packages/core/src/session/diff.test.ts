@@ -1,15 +1,14 @@
 /** Which values a session accepts, and which changes it detects. */
 import { describe, expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
+import type { Hlc, WriterId } from "../ids.js";
 import {
-  type Operation,
-  SessionDocument,
-  UnsupportedValueError,
   atomic,
   declareCounter,
   diff,
+  type Operation,
   resetCounter,
+  SessionDocument,
+  UnsupportedValueError,
 } from "./document.js";
 
 const LIMITS = { bytesMax: 10_000 };

@@ -5,35 +5,35 @@
  * kind of value that was hidden at its path (M12). A deletion clears only what the request had
  * read (M4).
  */
-import { assert } from "../assert.js";
+import { assert } from "../errors.js";
 import type { WriterId } from "../ids.js";
-import { ROOT_KEY, fieldKey, positionBetween, positionsBetween, rankOf, startKey } from "./keys.js";
+import { fieldKey, positionBetween, positionsBetween, rankOf, ROOT_KEY, startKey } from "./keys.js";
 import {
   type Content,
+  contentOf,
+  contentOfFields,
   type CounterIntents,
   DEPTH_MAX,
   type DiffLimits,
   type Leaf,
-  UnsupportedValueError,
-  contentOf,
-  contentOfFields,
   sizeOfContent,
   sizeOfName,
+  UnsupportedValueError,
   valueErrorText,
   wholeOfContent,
 } from "./values.js";
 import {
   type Base,
-  Fields,
-  type Snapshot,
-  type View,
   canonicalContent,
   canonicalView,
   equalsView,
+  Fields,
   isPlainObject,
   isUntouchedField,
   scalarOf,
   sizeOfView,
+  type Snapshot,
+  type View,
 } from "./view.js";
 
 /** One change to one path. Element ids and counter totals are assigned when it is committed. */

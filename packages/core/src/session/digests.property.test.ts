@@ -1,11 +1,10 @@
 /** Digests: equal for equal states, however they came about, and different for any other. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { PartitionSums, canonicalField, SessionDigester } from "./digests.js";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import type { Envelope, UnknownField } from "../session-state.js";
-import { ENVELOPE, PLAIN, SESSION, VECTOR } from "../wire/model/arbitraries.suite.js";
+import type { Hlc, WriterId } from "../ids.js";
+import type { Envelope, UnknownField } from "../messages.js";
+import { ENVELOPE, PLAIN, SESSION, VECTOR } from "../model/arbitraries.suite.js";
+import { canonicalField, PartitionSums, SessionDigester } from "./digests.js";
 import { canonical, withVersion } from "./envelope.js";
 
 const digester = new SessionDigester([1, 2]);

@@ -5,16 +5,22 @@
  * which are not canonical, and its deletions, which each node makes in its own time.
  */
 import {
-  type SessionId,
   type Millis,
   PARTITION_COUNT,
   partitionOf,
+  type SessionId,
   sessionIdFrom,
   wordsOfSessionId,
 } from "../ids.js";
-import type { Envelope, Tombstone, UnknownField, VersionVector } from "../session-state.js";
+import {
+  CELL_BYTES,
+  CELLS_MAX,
+  type Envelope,
+  type Tombstone,
+  type UnknownField,
+  type VersionVector,
+} from "../messages.js";
 import { canonical, NO_FIELDS } from "./envelope.js";
-import { CELL_BYTES, CELLS_MAX } from "../wire/messages.js";
 
 /** Nodes compare digests only if they have the same version. */
 export const DIGEST_VERSION = 2;

@@ -4,18 +4,17 @@
  * The laws on random runs are in the property tests beside this file.
  */
 import { describe, expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import type { VersionVector } from "../session-state.js";
+import type { Hlc, WriterId } from "../ids.js";
+import type { VersionVector } from "../messages.js";
 import {
-  type JsonObject,
-  type Merge,
-  SessionDocument,
-  type Snapshot,
   atomic,
   declareCounter,
   diff,
+  type JsonObject,
+  type Merge,
   resetCounter,
+  SessionDocument,
+  type Snapshot,
 } from "./document.js";
 import { EMPTY_VECTOR, withVersion } from "./envelope.js";
 import * as Y from "yjs";

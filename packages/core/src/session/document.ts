@@ -5,10 +5,9 @@
  * node drops superseded entries by itself, so deltas carry no deletions, and two documents with
  * equal state vectors show the same value.
  */
-import { assert } from "../assert.js";
-import { type Hlc, HLC_ZERO, type Stamp } from "../hlc.js";
-import type { Bytes, WriterId } from "../ids.js";
-import type { VersionVector } from "../session-state.js";
+import { assert } from "../errors.js";
+import { type Bytes, type Hlc, HLC_ZERO, type Stamp, type WriterId } from "../ids.js";
+import type { VersionVector } from "../messages.js";
 import type { Operation } from "./diff.js";
 import { Entries, type Merge } from "./entries.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "./envelope.js";
@@ -23,17 +22,16 @@ import {
 } from "./keys.js";
 import {
   type DocumentPart,
-  type StoredEntry,
-  type UpdateFormat,
   encodeAppended,
   encodeDocument,
   encodeParts,
   parseUpdate,
   rawClock,
+  type StoredEntry,
+  type UpdateFormat,
 } from "./update.js";
 import { type Content, contentPayload, leafPayload, slotPayload, totalsPayload } from "./values.js";
-import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
-
+import { readSnapshot, type Snapshot, type UpdateContext, type View } from "./view.js";
 export { advance, declareCounter, diff, keepBase, type Operation, resetCounter } from "./diff.js";
 export type { Merge } from "./entries.js";
 export {

@@ -6,25 +6,24 @@
  * higher floor of a counter wins (M8). Each rule is a maximum, so the order of arrival does not
  * matter (M11).
  */
-import { assert } from "../assert.js";
+import { assert } from "../errors.js";
 import type { Law } from "../events.js";
-import { type Hlc, type Stamp, isHlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
+import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import { isCounterWriter, versionOf } from "./envelope.js";
-import { type Path, ROOT_KEY, type Step, fieldKey, parseKey, rankOf, slotKey } from "./keys.js";
+import { fieldKey, parseKey, type Path, rankOf, ROOT_KEY, slotKey, type Step } from "./keys.js";
 import { HLC_LIMIT, type StoredEntry } from "./update.js";
 import { type Leaf, leafOf } from "./values.js";
 import {
   type CellView,
+  compareEntries,
   type CounterView,
   type Entry,
   Fields,
   type Kind,
-  type UpdateContext,
-  type View,
-  compareEntries,
   laterEntry,
   latestOf,
+  type UpdateContext,
+  type View,
 } from "./view.js";
 
 const NO_ITEMS: readonly View[] = [];

@@ -1,9 +1,8 @@
 /** The envelope is a lattice: copies merge to one, in whatever order and however often. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import type { Envelope, Join, UnknownField } from "../session-state.js";
+import type { Hlc, WriterId } from "../ids.js";
+import type { Envelope, Join, UnknownField } from "../messages.js";
 import { createEnvelope, joinEnvelopes, touchQuantum, withIdle, withTouch } from "./envelope.js";
 
 const small = fc.nat({ max: 5 });

@@ -1,13 +1,11 @@
 /** P11: what a newer version put into an envelope is joined and passed on by older versions. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { SessionId, WriterId } from "../ids.js";
-import type { Envelope, Join, UnknownField } from "../session-state.js";
-import { encodeMessage } from "../wire/codec.js";
-import { ENVELOPE } from "../wire/model/arbitraries.suite.js";
-import { decodeFrame } from "../wire/validate.js";
+import type { Hlc, SessionId, WriterId } from "../ids.js";
+import type { Envelope, Join, UnknownField } from "../messages.js";
+import { ENVELOPE } from "../model/arbitraries.suite.js";
 import { createEnvelope, joinEnvelopes } from "./envelope.js";
+import { decodeFrame, encodeMessage } from "../wire.js";
 
 const stamp = (hlc: number, writer: number) => ({ hlc: hlc as Hlc, writer: writer as WriterId });
 

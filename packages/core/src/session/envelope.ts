@@ -4,8 +4,15 @@
  * Each part has its own join, so copies merge to the same envelope in any order. No function here
  * changes its arguments, and each returns the envelope it was given when there is nothing to add.
  */
-import { compareStamps, type Hlc, HLC_ZERO, hlcToMillis, type Stamp } from "../hlc.js";
-import type { Millis, WriterId } from "../ids.js";
+import {
+  compareStamps,
+  type Hlc,
+  HLC_ZERO,
+  hlcToMillis,
+  type Millis,
+  type Stamp,
+  type WriterId,
+} from "../ids.js";
 import type {
   ChangedFields,
   Commit,
@@ -14,7 +21,7 @@ import type {
   ShellFields,
   UnknownField,
   VersionVector,
-} from "../session-state.js";
+} from "../messages.js";
 
 type Fields = Envelope["unknown"];
 

@@ -1,13 +1,13 @@
 /** P4: when a session is dead, to the millisecond, and that nothing but a touch puts it off. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ENVELOPE } from "../wire/model/arbitraries.suite.js";
+import { ENVELOPE } from "../model/arbitraries.suite.js";
 import {
-  joinEnvelopes,
-  withTouch,
   expiresAtMs,
+  joinEnvelopes,
   lifetimeAt,
   tombstoneForgottenAtMs,
+  withTouch,
 } from "./envelope.js";
 
 const DEATHS = { live: 0, "idle-expired": 1, over: 2 } as const;

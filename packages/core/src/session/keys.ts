@@ -10,8 +10,8 @@
  * In a name, `~` is written `~0` and `/` is `~1`. A lone surrogate, which UTF-8 cannot carry, is
  * `~s` and four hexadecimal digits. Every path has one spelling, and any other is invalid.
  */
-import { assert } from "../assert.js";
-import { type WriterId, isWriterId } from "../ids.js";
+import { assert } from "../errors.js";
+import { isWriterId, type WriterId } from "../ids.js";
 
 /** The key of the session itself; no entry has it. */
 export const ROOT_KEY = "";

@@ -1,15 +1,14 @@
 /** P4: a session ends after the last lifetime that it was given, however long it was to live before. */
 import { expect, test } from "vitest";
-import { hlcFromMillis } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import type { Envelope } from "../session-state.js";
+import { hlcFromMillis, type WriterId } from "../ids.js";
+import type { Envelope } from "../messages.js";
 import {
   createEnvelope,
+  expiresAtMs,
   joinEnvelopes,
   withChange,
   withTouch,
   withVagueUse,
-  expiresAtMs,
 } from "./envelope.js";
 
 const START_MS = Date.UTC(2026, 0, 1) + 1;

@@ -5,9 +5,8 @@
  */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import { SessionDocument, diff } from "./document.js";
+import type { Hlc, WriterId } from "../ids.js";
+import { diff, SessionDocument } from "./document.js";
 import { checkLaw } from "./model/mesh.suite.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];

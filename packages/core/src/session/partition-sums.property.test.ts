@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
-import { SESSION } from "../wire/model/arbitraries.suite.js";
+import { SESSION } from "../model/arbitraries.suite.js";
 import { type Digest, PartitionSums } from "./digests.js";
 
 const lane = fc.nat({ max: 0xffff_ffff });

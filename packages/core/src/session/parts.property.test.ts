@@ -1,8 +1,7 @@
 /** P14: a session of any size that merging can produce travels, in parts of the usual form. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
+import type { Hlc, WriterId } from "../ids.js";
 import { diff, readSnapshot, SessionDocument } from "./document.js";
 
 const BYTES_MAX = 2_000;

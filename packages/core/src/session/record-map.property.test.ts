@@ -1,8 +1,8 @@
 /** The map of records is a map, whatever is set, moved and cleared out, and its memory stays bounded. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { createPrng } from "../context.js";
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
-import { createPrng } from "../prng.js";
 import { sessionId } from "./model/table.suite.js";
 import { RecordMap, sessionOf } from "./records.js";
 

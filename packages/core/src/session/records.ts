@@ -2,16 +2,16 @@
  * Compact memory for sessions at rest and tombstones. A million of them are a few large buffers,
  * which give the garbage collector no work.
  */
-import { assert } from "../assert.js";
+import { assert } from "../errors.js";
 import {
   type Bytes,
+  type Millis,
   PARTITION_COUNT,
   partitionOf,
   SESSION_ID_LENGTH,
   type SessionId,
-  type Millis,
 } from "../ids.js";
-import type { Tombstone } from "../session-state.js";
+import type { Tombstone } from "../messages.js";
 import { tombstoneForgottenAtMs } from "./envelope.js";
 
 // Writing and reading a record

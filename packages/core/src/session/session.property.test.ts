@@ -1,9 +1,8 @@
 /** A session survives the round trip through its record. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import type { UnknownField } from "../session-state.js";
+import type { Hlc, WriterId } from "../ids.js";
+import type { UnknownField } from "../messages.js";
 import { SessionDigester } from "./digests.js";
 import { createEnvelope, lifetimeAt, NO_STAMP } from "./envelope.js";
 import { sessionId, TableNode } from "./model/table.suite.js";

@@ -5,9 +5,15 @@
  * peers, so a node that never reads a session rarely has to decode it.
  */
 import * as Y from "yjs";
-import { assert } from "../assert.js";
-import { HLC_ZERO, type Hlc } from "../hlc.js";
-import type { Bytes, Millis, SessionId, WriterId } from "../ids.js";
+import { assert } from "../errors.js";
+import {
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  type Millis,
+  type SessionId,
+  type WriterId,
+} from "../ids.js";
 import type {
   Commit,
   DeltaItem,
@@ -16,7 +22,7 @@ import type {
   StateItem,
   UnknownField,
   VersionVector,
-} from "../session-state.js";
+} from "../messages.js";
 import { type Digest, type FieldsDigest, type SessionDigester, withLazyDigest } from "./digests.js";
 import { type Merge, type Operation, SessionDocument } from "./document.js";
 import {

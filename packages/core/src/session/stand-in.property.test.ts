@@ -1,21 +1,20 @@
 /** P4, P9: a stand-in shows nothing of what had expired, until a copy shows that it had not. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Hlc, hlcFromMillis } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import type { Envelope } from "../session-state.js";
+import { type Hlc, hlcFromMillis, type WriterId } from "../ids.js";
+import type { Envelope } from "../messages.js";
 import {
+  authorIn,
+  beginningOf,
   createEnvelope,
+  EXACT_END,
   fieldsOfTouch,
   joinEnvelopes,
+  processOf,
+  shownSince,
   withChange,
   withFields,
   withTouch,
-  authorIn,
-  beginningOf,
-  EXACT_END,
-  processOf,
-  shownSince,
   writerIn,
 } from "./envelope.js";
 

@@ -1,7 +1,7 @@
 /** The table's invariants on random runs of three nodes whose news arrives in any order, or twice. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Item } from "../session-state.js";
+import type { Item } from "../messages.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 
 const SESSIONS = [1, 2, 3, 4, 65].map(sessionId);

@@ -1,7 +1,7 @@
 /** The table of sessions: byte counts, limits, merging and expiry. */
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { DeltaItem } from "../session-state.js";
+import type { DeltaItem } from "../messages.js";
 import { sessionId, START_MS, TableNode } from "./model/table.suite.js";
 
 const S = sessionId(1);

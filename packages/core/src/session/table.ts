@@ -13,11 +13,18 @@
  * 3. The sums include the current digest of everything that is not dirty. Reading them flushes.
  * 4. Limits refuse local growth. Merging is never refused (P14).
  */
-import { assert } from "../assert.js";
 import type { Limits } from "../config.js";
+import { assert } from "../errors.js";
 import type { EventBody } from "../events.js";
-import { compareStamps, hlcToMillis, type Hlc } from "../hlc.js";
-import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../ids.js";
+import {
+  type Bytes,
+  compareStamps,
+  type Hlc,
+  hlcToMillis,
+  type Millis,
+  PARTITION_COUNT,
+  type SessionId,
+} from "../ids.js";
 import type {
   DeltaItem,
   Envelope,
@@ -25,7 +32,7 @@ import type {
   StateItem,
   Tombstone,
   TombstoneItem,
-} from "../session-state.js";
+} from "../messages.js";
 import {
   type AuditElement,
   type Digest,
@@ -41,8 +48,8 @@ import {
   isSurelyOf,
   joinEnvelopes,
   knewIdle,
-  type Lifetimes,
   lifetimeAt,
+  type Lifetimes,
   replaced,
   usedAtMs,
   versionOf,

@@ -1,15 +1,14 @@
 /** The diff skips untouched attributes and no others. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Hlc, HLC_ZERO } from "../hlc.js";
-import type { WriterId } from "../ids.js";
+import { type Hlc, HLC_ZERO, type WriterId } from "../ids.js";
 import {
-  type JsonObject,
-  SessionDocument,
-  type Snapshot,
   declareCounter,
   diff,
+  type JsonObject,
   resetCounter,
+  SessionDocument,
+  type Snapshot,
 } from "./document.js";
 
 const LIMITS = { bytesMax: 10_000 };

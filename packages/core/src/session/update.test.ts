@@ -2,20 +2,19 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
+import type { Hlc, WriterId } from "../ids.js";
 import { SessionDocument } from "./document.js";
 import { EMPTY_VECTOR, withVersion } from "./envelope.js";
 import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
-import { ACTIONS, type ActionName } from "./model/requests.suite.js";
+import { type ActionName, ACTIONS } from "./model/requests.suite.js";
 import {
   type Appended,
-  type StoredEntry,
   encodeAppended,
   encodeDocument,
   inspectUpdate,
   parseUpdate,
   rootName,
+  type StoredEntry,
   utf8Bytes,
 } from "./update.js";
 

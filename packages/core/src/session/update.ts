@@ -11,9 +11,8 @@
  * small numbers and constants, and handles the kinds of value that this version never writes.
  */
 import * as Y from "yjs";
-import { type Hlc, HLC_ZERO, isHlc } from "../hlc.js";
-import { type Bytes, type WriterId, isWriterId } from "../ids.js";
-import type { VersionVector } from "../session-state.js";
+import { type Bytes, type Hlc, HLC_ZERO, isHlc, isWriterId, type WriterId } from "../ids.js";
+import type { VersionVector } from "../messages.js";
 import { hasLoneSurrogate } from "./keys.js";
 
 /** Yjs format 1 carries single commits, and format 2 whole documents. */

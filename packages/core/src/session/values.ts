@@ -6,9 +6,9 @@
  * and non-finite numbers become null. Unlike in JSON, bytes stay bytes, and a value that would
  * silently become `{}` is refused.
  */
+import { messageOf, type MessageValues } from "../errors.js";
 import type { Bytes } from "../ids.js";
-import { type MessageValues, messageOf } from "../message.js";
-import { type Step, STEPS_MAX, hasLoneSurrogate, isPosition } from "./keys.js";
+import { hasLoneSurrogate, isPosition, type Step, STEPS_MAX } from "./keys.js";
 import { utf8Bytes } from "./update.js";
 
 /** A value without parts. */

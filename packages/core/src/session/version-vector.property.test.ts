@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WriterId } from "../ids.js";
-import type { VersionVector } from "../session-state.js";
+import type { VersionVector } from "../messages.js";
 import { dominates, EMPTY_VECTOR, joinVectors, versionOf, withVersion } from "./envelope.js";
 
 const writer = fc.integer({ min: 1, max: 6 }).map((id) => id as WriterId);

@@ -1,10 +1,9 @@
 /** Views that were patched change by change, against views that are built at once. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Hlc } from "../hlc.js";
-import type { WriterId } from "../ids.js";
-import { SessionDocument, diff } from "./document.js";
-import { type View, readSnapshot, sizeOfView } from "./view.js";
+import type { Hlc, WriterId } from "../ids.js";
+import { diff, SessionDocument } from "./document.js";
+import { readSnapshot, sizeOfView, type View } from "./view.js";
 
 const name = fc.constantFrom(..."abcdefghijkl", "2", "10", "");
 const scalar = fc.oneof(fc.constantFrom(null, 1, 0.5, 2.5), fc.string(), fc.uint8Array());

@@ -4,18 +4,17 @@
  * A change replaces only the views on its path. A request therefore keeps the tree that it read at
  * no cost, and compares its data with that tree when it ends.
  */
-import type { Hlc } from "../hlc.js";
-import type { Bytes, WriterId } from "../ids.js";
-import type { VersionVector } from "../session-state.js";
+import type { Bytes, Hlc, WriterId } from "../ids.js";
+import type { VersionVector } from "../messages.js";
 import {
   type Content,
   type CounterIntents,
+  equalScalars,
+  equalWholes,
   type JsonObject,
   type JsonValue,
   type Leaf,
   type Scalar,
-  equalScalars,
-  equalWholes,
   setOwn,
   sizeOfContent,
   sizeOfName,

@@ -7,21 +7,20 @@
  * commits that arrived, and in the end all replicas must be equal.
  */
 import * as fc from "fast-check";
-import type { Hlc } from "../../hlc.js";
-import type { WriterId } from "../../ids.js";
-import type { VersionVector } from "../../session-state.js";
+import type { Hlc, WriterId } from "../../ids.js";
+import type { VersionVector } from "../../messages.js";
 import {
   type Base,
-  type Snapshot,
-  SessionDocument,
-  type UpdateContext,
   declareCounter,
   diff,
   resetCounter,
+  SessionDocument,
+  type Snapshot,
+  type UpdateContext,
 } from "../document.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "../envelope.js";
 import { type Fact, ModelView, type Tree } from "./laws.suite.js";
-import { ACTIONS, type ActionName, type Dice, type Live, type Request } from "./requests.suite.js";
+import { type ActionName, ACTIONS, type Dice, type Live, type Request } from "./requests.suite.js";
 
 const LIMITS = { bytesMax: 1_000_000 };
 

@@ -1,10 +1,17 @@
 /** A table of sessions for tests, which deliver its items and move its clock themselves. */
-import { PartitionSums, SessionDigester } from "../digests.js";
 import { DEFAULT_LIMITS, type Limits } from "../../config.js";
 import type { EventBody } from "../../events.js";
-import { HLC_ZERO, type Hlc, hlcAfter } from "../../hlc.js";
-import { type Millis, PARTITION_COUNT, type SessionId, type WriterId } from "../../ids.js";
-import type { DeltaItem, Item, TombstoneItem } from "../../session-state.js";
+import {
+  type Hlc,
+  HLC_ZERO,
+  hlcAfter,
+  type Millis,
+  PARTITION_COUNT,
+  type SessionId,
+  type WriterId,
+} from "../../ids.js";
+import type { DeltaItem, Item, TombstoneItem } from "../../messages.js";
+import { PartitionSums, SessionDigester } from "../digests.js";
 import { diff } from "../document.js";
 import { createEnvelope } from "../envelope.js";
 import { SessionTable } from "../table.js";

@@ -1,0 +1,219 @@
+/**
+ * A replica's only way to the world: clocks, randomness, links, timers, events and the disk.
+ *
+ * Node and the simulator each provide a {@link Runtime}. It must show the same time throughout one
+ * input, and must not call back into the replica from inside a call.
+ */
+import type { Limits, ReplicaConfig } from "./config.js";
+import type { EventBody } from "./events.js";
+import type { LinkId, Millis, NodeId, SessionId } from "./ids.js";
+import type { Message, VersionVector } from "./messages.js";
+import { encodeMessage } from "./wire.js";
+
+declare const ticketBrand: unique symbol;
+
+/** Names one answer that the caller awaits; made by the caller, settled exactly once. */
+export type Ticket = number & { readonly [ticketBrand]: "Ticket" };
+
+/** A timer as data, so that it can be logged, ordered and simulated. Stale ones are ignored. */
+export type Timer =
+  | { readonly kind: "tick" }
+  | { readonly kind: "audit" }
+  | { readonly kind: "collect" }
+  | { readonly kind: "ack-deadline" }
+  | { readonly kind: "push-flush"; readonly peer: NodeId }
+  | { readonly kind: "pull-deadline"; readonly request: number }
+  | { readonly kind: "token-deadline"; readonly ticket: Ticket }
+  | { readonly kind: "token-retry"; readonly ask: number }
+  | { readonly kind: "drain-deadline"; readonly ticket: Ticket }
+  | { readonly kind: "persist" };
+
+/** How a wait for acknowledgements ended. */
+export interface AckOutcome {
+  readonly kind: "acks";
+  /** How many peers had confirmed when the wait ended. */
+  readonly acks: number;
+  /** Fewer than asked for: too few unsuspected peers, or the deadline passed. */
+  readonly degraded: boolean;
+}
+
+/** How asking the peers for a session ended; when found, it has been integrated. */
+export interface PullOutcome {
+  readonly kind: "pull";
+  readonly status: "found" | "absent" | "unknown";
+  /** Every member that is neither left nor gone has answered. */
+  readonly isCertain: boolean;
+}
+
+/** How a wait for what a reader has seen elsewhere ended (P5). */
+export interface FreshnessOutcome {
+  readonly kind: "freshness";
+  /** `stale`: something is missing here that no peer delivered in time. */
+  readonly status: "fresh" | "stale";
+  /** What is missing here, except what was found to be lost before. */
+  readonly missing: VersionVector;
+  /** What every member lacks, found now or before: it will not be waited for again. */
+  readonly lost: VersionVector;
+}
+
+/** How a drain ended. */
+export interface DrainOutcome {
+  readonly kind: "drain";
+  /** Every unsuspected peer that is not draining confirmed everything; false when there was none. */
+  readonly confirmed: boolean;
+  readonly peers: number;
+  /** Sessions that no peer has confirmed. */
+  readonly soleHeldCount: number;
+}
+
+/** How a wait for everything to be stored ended. */
+export interface StoredOutcome {
+  readonly kind: "stored";
+  /** False where the disk failed. */
+  readonly isStored: boolean;
+}
+
+/** What a {@link Ticket} is settled with. */
+export type Outcome = AckOutcome | PullOutcome | FreshnessOutcome | DrainOutcome | StoredOutcome;
+
+/** A session as it is stored: opaque bytes under its name. */
+export interface StoredRecord {
+  readonly session: SessionId;
+  readonly bytes: Uint8Array;
+}
+
+/** What is to be stored next: all of it, in any order, over what was stored before. */
+export interface StorageBatch {
+  readonly puts: readonly StoredRecord[];
+  /** Sessions that are not held any more. */
+  readonly removals: readonly SessionId[];
+}
+
+/** What a replica may ask of the world. No call blocks, throws, or re-enters the replica. */
+export interface Runtime {
+  /** Wall clock, since 1970. May jump. */
+  wallMs(): Millis;
+  /** Monotonic clock of arbitrary origin, for waiting and silence. */
+  elapsedMs(): Millis;
+  readonly random: Prng;
+  /** Queues a frame on an open link; frames on one link arrive in order or the link closes. */
+  send(link: LinkId, frame: Uint8Array): void;
+  /** Closes a link; `linkClosed` follows as an input. */
+  closeLink(link: LinkId, reason: string): void;
+  /** Tries to open a link; `linkOpened` or `dialFailed` follows as an input. */
+  dial(address: string): void;
+  /** Fires once after the delay; without one, once the inputs that are here already have run. */
+  schedule(timer: Timer, delayMs: Millis): void;
+  settle(ticket: Ticket, outcome: Outcome): void;
+  emit(event: EventBody): void;
+  /**
+   * Stores a batch; `persisted` or `persistFailed` follows as an input, and no other batch comes
+   * before. Never called with the durability `none`.
+   */
+  persist(batch: StorageBatch): void;
+  /** A signal of another member arrived; omitted if no transport uses signals. */
+  signalled?(from: NodeId, signal: string): void;
+}
+
+/** What every machine of a replica shares: its settings, and its way to the world. */
+export interface Context extends Omit<Runtime, "send"> {
+  readonly config: ReplicaConfig;
+  readonly limits: Limits;
+  send(link: LinkId, message: Message): void;
+}
+
+export function createContext(config: ReplicaConfig, runtime: Runtime): Context {
+  // A message often goes to one peer after another, and is encoded once for all of them.
+  let last: { readonly message: Message; readonly frame: Uint8Array } | undefined;
+  return {
+    config,
+    limits: config.limits,
+    random: runtime.random,
+    wallMs: () => runtime.wallMs(),
+    elapsedMs: () => runtime.elapsedMs(),
+    send: (link, message) => {
+      if (last?.message !== message) last = { message, frame: encodeMessage(message) };
+      runtime.send(link, last.frame);
+    },
+    closeLink: (link, reason) => runtime.closeLink(link, reason),
+    dial: (address) => runtime.dial(address),
+    schedule: (timer, delayMs) => runtime.schedule(timer, delayMs),
+    settle: (ticket, outcome) => runtime.settle(ticket, outcome),
+    emit: (event) => runtime.emit(event),
+    persist: (batch) => runtime.persist(batch),
+    signalled: (from, signal) => runtime.signalled?.(from, signal),
+  };
+}
+
+/**
+ * A seeded random generator (xoshiro128**, Blackman & Vigna 2018, https://prng.di.unimi.it), so that
+ * a run is a function of its seed in every engine. Not for secrets.
+ */
+export interface Prng {
+  /** An integer in [0, 2^32). */
+  uint32(): number;
+  /** An integer in [1, 2^53), fit for a writer id. */
+  uint53(): number;
+  /** An integer in [minInclusive, maxExclusive). */
+  range(minInclusive: number, maxExclusive: number): number;
+  /** True with probability `p`. */
+  chance(p: number): boolean;
+  /** One of `items`, which must not be empty. */
+  pick<T>(items: readonly T[]): T;
+  /** A shuffled copy. */
+  shuffle<T>(items: readonly T[]): T[];
+}
+
+function splitmix32(seed: number): () => number {
+  let state = seed >>> 0;
+  return () => {
+    state = (state + 0x9e3779b9) >>> 0;
+    let z = state;
+    z = Math.imul(z ^ (z >>> 16), 0x85ebca6b);
+    z = Math.imul(z ^ (z >>> 13), 0xc2b2ae35);
+    return (z ^ (z >>> 16)) >>> 0;
+  };
+}
+
+const rotateLeft = (x: number, k: number): number => ((x << k) | (x >>> (32 - k))) >>> 0;
+
+/** Creates the generator of `seed`; equal seeds give equal sequences. Up to 53 bits of `seed` count. */
+export function createPrng(seed: number): Prng {
+  const mix = splitmix32(seed >>> 0);
+  const high = splitmix32(Math.floor(seed / 0x1_0000_0000) >>> 0);
+  const s: [number, number, number, number] = [mix(), mix() ^ high(), mix(), mix() ^ high()];
+
+  function uint32(): number {
+    const result = Math.imul(rotateLeft(Math.imul(s[1], 5) >>> 0, 7), 9) >>> 0;
+    const t = s[1] << 9;
+    s[2] ^= s[0];
+    s[3] ^= s[1];
+    s[1] ^= s[2];
+    s[0] ^= s[3];
+    s[2] ^= t;
+    s[3] = rotateLeft(s[3] >>> 0, 11);
+    return result;
+  }
+
+  const fraction = (): number => uint32() / 0x1_0000_0000;
+  const range = (minInclusive: number, maxExclusive: number): number =>
+    minInclusive + Math.floor(fraction() * (maxExclusive - minInclusive));
+
+  return {
+    uint32,
+    uint53: () => (uint32() & 0x1fffff) * 0x1_0000_0000 + uint32() || 1,
+    range,
+    chance: (p) => fraction() < p,
+    pick: (items) => items[range(0, items.length)] as (typeof items)[number],
+    shuffle(items) {
+      const copy = [...items];
+      for (let i = copy.length - 1; i > 0; i--) {
+        const j = range(0, i + 1);
+        const other = copy[j] as (typeof copy)[number];
+        copy[j] = copy[i] as (typeof copy)[number];
+        copy[i] = other;
+      }
+      return copy;
+    },
+  };
+}

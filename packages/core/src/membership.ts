@@ -1,0 +1,861 @@
+/**
+ * Membership: dials members, greets them, and suspects them when they fall silent.
+ *
+ *   A ──hello(sums)──────▶ B      both ways on every new link
+ *   A ──members(facts)───▶ B      first what B's sums show it to lack, later each change
+ *   A ──probe(C)─────────▶ B      A lost C: does B reach it?
+ *   A ◀─probe-result(C)─── B
+ *
+ * A suspect is no longer waited for. After `suspicionMs` it is down, and after `goneAfterMs` it is
+ * gone. A wrong verdict only costs repair, so suspicion is quick and giving up is slow.
+ *
+ * Invariant: a member's link is open, and its hello was seen on that link.
+ */
+import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
+import type { Context } from "./context.js";
+import type { RefusalCode } from "./events.js";
+import type { Hlc, LinkId, Millis, NodeId, WriterId } from "./ids.js";
+import {
+  type HeartbeatMessage,
+  type HelloMessage,
+  type MemberFact,
+  type Message,
+  type ProbeMessage,
+  type ProbeResultMessage,
+  PROTOCOL_MAX,
+  PROTOCOL_MIN,
+  type RefuseMessage,
+  SIGNAL_LENGTH_MAX,
+  type SignalMessage,
+} from "./messages.js";
+import {
+  Dissemination,
+  isExpected,
+  isRemembered,
+  type Member,
+  Roster,
+  supersedes,
+} from "./roster.js";
+import { DIGEST_VERSION } from "./session/digests.js";
+import type { Storage } from "./storage.js";
+
+export const TICK_MS: Millis = 250;
+
+/** How many peers are asked whether they reach a suspect. */
+const PROBES_MAX = 3;
+
+/** How long a member without a link counts as alive because others say so. */
+const HEARSAY_MS: Millis = 10_000;
+
+const REFUSALS_MAX = 32;
+
+/** Why a dial failed: no answer, or a refusal in the transport's handshake. */
+export type DialFailure =
+  | {
+      readonly code: "unreachable";
+      readonly detail: string;
+      /** The machine or DNS answered that no node is there. */
+      readonly isNobodyThere?: boolean;
+    }
+  | Omit<Refusal, "address">;
+
+/** A node that refuses this one, or is refused by it. */
+export interface Refusal {
+  readonly address: string;
+  readonly code: RefusalCode;
+  /** One line for operators, with the remedy. */
+  readonly detail: string;
+  /** The peer refused this node, and not the reverse. */
+  readonly byPeer: boolean;
+}
+
+/** A peer whose hello was accepted. */
+export interface Greeted {
+  readonly peer: NodeId;
+  readonly writer: WriterId;
+  /** The process that was linked under this name before. */
+  readonly formerWriter: WriterId | undefined;
+}
+
+interface Link {
+  readonly id: LinkId;
+  /** The address that this node dialled; undefined if it accepted the link. */
+  readonly dialled: string | undefined;
+  readonly silence: SilenceMeter;
+  /** What this node said in its hello. */
+  readonly filledForMs: Millis;
+  /** The hello of the other end, accepted or not. */
+  hello: HelloMessage | undefined;
+  /** Set once the hello is accepted. */
+  peer: NodeId | undefined;
+  /** Since when the link has been silent for too long. */
+  silentSinceMs: Millis | undefined;
+  /** True once either side has rejected the link. */
+  isRefused: boolean;
+}
+
+export class Membership {
+  readonly roster: Roster;
+  readonly #context: Context;
+  readonly #dissemination: Dissemination;
+  readonly #dialer: Dialer;
+  readonly #links = new Map<LinkId, Link>();
+  /** The process that was last linked under each name. */
+  readonly #linkedWriters = new Map<NodeId, WriterId>();
+  readonly #refusals = new Map<string, Refusal>();
+  readonly #startedAtMs: Millis;
+  #tickedAtMs: Millis;
+  #hasSeeds: boolean;
+  /** A filled peer that knew the cluster before has listed all members. */
+  #wasIntroduced = false;
+  #isClockSafe = true;
+
+  constructor(context: Context, storage: Storage) {
+    this.#context = context;
+    this.roster = new Roster(context, storage);
+    this.#dissemination = new Dissemination(context, this.roster);
+    this.#dialer = new Dialer(context);
+    this.#startedAtMs = context.elapsedMs();
+    this.#tickedAtMs = this.#startedAtMs;
+    this.#hasSeeds = context.config.seeds.length > 0;
+  }
+
+  /** Sends to a peer if it has a link. */
+  send(peer: NodeId, message: Message): void {
+    const link = this.roster.get(peer)?.link;
+    if (link !== undefined) this.#context.send(link, message);
+  }
+
+  peerOf(link: LinkId): NodeId | undefined {
+    return this.#links.get(link)?.peer;
+  }
+
+  /** Whether a linked peer computes digests as this node does. */
+  isComparable(peer: NodeId): boolean {
+    const link = this.roster.get(peer)?.link;
+    return link !== undefined && this.#links.get(link)?.hello?.digestVersion === DIGEST_VERSION;
+  }
+
+  /** Whether a member drains, or others say that a new process has replaced the linked one. */
+  isLeaving({ fact, link }: Member): boolean {
+    return (
+      fact.draining || (link !== undefined && fact.writer !== this.#linkedWriters.get(fact.node))
+    );
+  }
+
+  /** The members that may hold sessions; undefined while there may be unknown ones. */
+  expected(): readonly NodeId[] | undefined {
+    const { config, limits } = this.#context;
+    // A member from before this node's start counts as gone after `goneAfterMs`, like any other.
+    if (this.#uptimeMs < limits.goneAfterMs) {
+      const isAlone = config.isAddressNew === true && !this.#hasSeeds;
+      const isListed = this.roster.hasHeardOfAll && this.callersLeftMs === 0;
+      if (!(isAlone || isListed) || this.#dialer.hasSilentSeed(this.roster)) return undefined;
+    }
+    return this.roster.expectedNodes();
+  }
+
+  /** How long it may still take until members that knew this address dial it, or a seed answers. */
+  get callersLeftMs(): Millis {
+    const isDialling = this.#hasSeeds && !this.roster.hasHeardOfAll;
+    if (this.#wasIntroduced || (this.#context.config.isAddressNew === true && !isDialling))
+      return 0;
+    return Math.max(0, CALLERS_MS - this.#uptimeMs);
+  }
+
+  /** Whether this node may soon link to more members. */
+  get mayMeetMore(): boolean {
+    if (this.callersLeftMs > 0 || this.roster.unlinked().length > 0) return true;
+    for (const link of this.#links.values())
+      if (link.peer === undefined && !link.isRefused) return true;
+    return this.roster.linked().length > 0
+      ? !this.roster.hasHeardOfAll
+      : this.#dialer.maySeedAnswer;
+  }
+
+  /** How far the cluster's median clock is ahead of this node's. */
+  clockOffsetMs(): Millis {
+    return this.roster.clocks.offsetMs(this.#context.wallMs() - this.#context.elapsedMs());
+  }
+
+  /** How far this node's clock is ahead of the cluster's slowest. */
+  clockAheadMs(): Millis {
+    return this.roster.clocks.aheadMs(this.#context.wallMs() - this.#context.elapsedMs());
+  }
+
+  get #uptimeMs(): Millis {
+    return this.#context.elapsedMs() - this.#startedAtMs;
+  }
+
+  // Links
+
+  setSeeds(seeds: readonly string[]): void {
+    this.#hasSeeds = seeds.length > 0;
+    for (const removed of this.#dialer.setSeeds(seeds)) this.#refusals.delete(removed);
+  }
+
+  dialFailed(address: string, failure: DialFailure): void {
+    const isUnreachable = failure.code === "unreachable";
+    this.#dialer.failed(address, isUnreachable && failure.isNobodyThere === true);
+    if (isUnreachable) this.#refusals.delete(address);
+    else this.#addRefusal({ address, ...failure });
+  }
+
+  linkOpened(
+    id: LinkId,
+    dialled: string | undefined,
+    { hlc, filledForMs }: { hlc: Hlc; filledForMs: Millis },
+  ): void {
+    const { config, limits } = this.#context;
+    const { heartbeatIntervalMs: intervalMs, suspectFloorMs: floorMs } = limits;
+    this.#links.set(id, {
+      id,
+      dialled,
+      silence: new SilenceMeter(this.#context.elapsedMs(), { intervalMs, floorMs }),
+      filledForMs,
+      hello: undefined,
+      peer: undefined,
+      silentSinceMs: undefined,
+      isRefused: false,
+    });
+    if (dialled !== undefined) this.#dialer.opened(dialled);
+    this.#context.send(id, {
+      type: "hello",
+      protocolMin: PROTOCOL_MIN,
+      protocolMax: PROTOCOL_MAX,
+      digestVersion: DIGEST_VERSION,
+      cluster: config.cluster,
+      member: this.roster.self,
+      wallMs: this.#context.wallMs(),
+      hlc,
+      memberSums: this.roster.sums(),
+      adminUrl: config.adminUrl,
+      filledForMs,
+      idKeyPrints: config.idKeyPrints,
+    });
+  }
+
+  /** Returns the peer if this link leads to it from now on. */
+  onHello(id: LinkId, hello: HelloMessage): Greeted | undefined {
+    const link = this.#links.get(id);
+    if (!link || link.peer !== undefined) return undefined;
+    link.hello = hello;
+    const { roster } = this;
+    const { node, writer, address } = hello.member;
+    const former = roster.get(node)?.fact;
+    const member = this.#admit(link, hello);
+    if (!member) return undefined;
+    link.peer = node;
+    this.#refusals.delete(address);
+    if (link.dialled !== undefined) {
+      this.#dialer.answered(link.dialled, node);
+      this.#refusals.delete(link.dialled);
+    }
+    member.isFilled = hello.filledForMs !== 0;
+    member.adminUrl = hello.adminUrl;
+    roster.heardClock(member, hello.wallMs);
+
+    const isSameProcess = former?.writer === writer;
+    const older = member.link === undefined ? undefined : this.#links.get(member.link);
+    if (older && isSameProcess && keepsOlderLink(older, link, roster.self.node < node)) {
+      this.#context.closeLink(id, "a second link between the same two nodes");
+      return undefined;
+    }
+    // Both ends compare the same two hellos, so they agree on which node is the elder.
+    const leadMs = (hello.filledForMs ?? -1) - link.filledForMs;
+    member.isElder = leadMs === 0 ? node < roster.self.node : leadMs > 0;
+    roster.link(member, id);
+    if (older)
+      this.#context.closeLink(older.id, "replaced by another link between the same two nodes");
+    this.#context.emit({ type: "link-opened", peer: node, address });
+    roster.setState(member, "alive", "said hello");
+    // A new process under an old name must outbid what is still said about the old process.
+    const outdated = former && !isSameProcess ? [former] : [];
+    this.#dissemination.greet(id, { node, outdated, sums: hello.memberSums });
+    const formerWriter = this.#linkedWriters.get(node);
+    this.#linkedWriters.set(node, writer);
+    return { peer: node, writer, formerWriter };
+  }
+
+  /** Returns the member that said hello, or closes the link. */
+  #admit(link: Link, hello: HelloMessage): Member | undefined {
+    const { config } = this.#context;
+    if (hello.member.node === config.node && hello.member.writer === config.writer) {
+      if (link.dialled !== undefined) this.#dialer.answeredBySelf(link.dialled);
+      this.#context.closeLink(link.id, "this is the node itself");
+      return undefined;
+    }
+    const refusal = incompatibility(hello, config, this.#context.wallMs());
+    const member = refusal ? undefined : this.roster.meet(hello.member);
+    const detail = "the cluster has as many members as `membersMax` allows";
+    if (!member) this.refuse(link.id, refusal ?? { code: "members-full", detail });
+    return member;
+  }
+
+  /** Returns the member if this was its link. */
+  linkClosed(id: LinkId, reason: string): Member | undefined {
+    const link = this.#links.get(id);
+    if (!link) return undefined;
+    this.#links.delete(id);
+    if (link.dialled !== undefined) this.#dialer.failed(link.dialled);
+    const member = this.#memberAt(link);
+    if (member?.link !== id) return undefined;
+    this.roster.link(member, undefined);
+    this.#context.emit({ type: "link-closed", peer: member.fact.node, reason });
+    if (!link.isRefused) this.#dialer.lost(member.fact.address);
+    return member;
+  }
+
+  #memberAt(link: Link | undefined): Member | undefined {
+    return link?.peer === undefined ? undefined : this.roster.get(link.peer);
+  }
+
+  // Refusals
+
+  refusals(): Refusal[] {
+    return [...this.#refusals.values()];
+  }
+
+  refuse(id: LinkId, { code, detail }: Pick<Refusal, "code" | "detail">): void {
+    this.#markRefused(id, { code, detail, byPeer: false });
+    this.#context.send(id, { type: "refuse", code, detail });
+    this.#context.closeLink(id, `refused: ${detail}`);
+  }
+
+  onRefuse(id: LinkId, { code, detail }: RefuseMessage): void {
+    this.#markRefused(id, { code, detail, byPeer: true });
+    this.#context.closeLink(id, `refused by the peer: ${detail}`);
+  }
+
+  #markRefused(id: LinkId, refusal: Omit<Refusal, "address">): void {
+    const link = this.#links.get(id);
+    const addresses = [link?.dialled, this.#memberAt(link)?.fact.address].filter(
+      (address) => address !== undefined,
+    );
+    this.#addRefusal({ address: addresses[0] ?? link?.hello?.member.address ?? "", ...refusal });
+    if (link) link.isRefused = true;
+    for (const address of addresses) this.#dialer.refused(address);
+  }
+
+  #addRefusal(refusal: Refusal): void {
+    setNewest(this.#refusals, refusal.address, refusal, REFUSALS_MAX);
+    this.#context.emit({ type: "peer-refused", ...refusal });
+  }
+
+  // News about members
+
+  /** Returns whether the roster has changed since the last such message. */
+  onMembers(from: NodeId, facts: readonly MemberFact[]): boolean {
+    const { roster } = this;
+    const { self } = roster;
+    const sender = roster.get(from);
+    // A sender that knows only itself and this process was alone, and cannot know of other callers.
+    const isOfThirdParty = ({ node, writer }: MemberFact): boolean =>
+      node !== from && (node !== self.node || writer !== self.writer);
+    if (sender?.isFilled && facts.some(isOfThirdParty)) this.#wasIntroduced = true;
+    for (const fact of facts) {
+      if (fact.node === self.node) roster.hearOfSelf(fact, from);
+      else this.#hearOf(fact, from);
+    }
+    if (sender?.link !== undefined) roster.untold.heard(sender.link, facts);
+    roster.heardOfAll();
+    return roster.takeHasNews();
+  }
+
+  #hearOf(fact: MemberFact, from: NodeId): void {
+    const known = this.roster.get(fact.node)?.fact;
+    const isGivenUp = known
+      ? known.state === "gone"
+      : this.#uptimeMs >= this.#context.limits.goneAfterMs;
+    const isDoubt = fact.state === "suspect" || fact.state === "down";
+    if (isGivenUp && isRemembered(fact) && fact.state !== "gone") {
+      // The sender has the member only from its disk, and this node knows that it will not return.
+      this.send(from, { type: "members", members: [{ ...fact, state: "gone" }] });
+    } else if (isDoubt && known && this.roster.isTrusted(fact.node) && supersedes(fact, known)) {
+      // This node reaches the member, which must hear of the doubt to refute it.
+      this.send(fact.node, { type: "members", members: [fact] });
+    } else {
+      this.roster.hear(fact);
+    }
+  }
+
+  onHeartbeat(from: NodeId, { wallMs, isFilled }: HeartbeatMessage): void {
+    const member = this.roster.get(from);
+    if (!member) return;
+    this.roster.heardClock(member, wallMs);
+    if (isFilled === true) member.isFilled = true;
+  }
+
+  onLeave(from: NodeId): void {
+    const member = this.roster.get(from);
+    if (member) this.roster.setState(member, "left", "it said so");
+  }
+
+  startDraining(): void {
+    this.roster.startDraining();
+    const message: Message = { type: "members", members: [this.roster.self] };
+    for (const peer of this.roster.linked()) this.send(peer, message);
+  }
+
+  leave(): void {
+    for (const link of this.#links.keys()) this.#context.send(link, { type: "leave" });
+  }
+
+  // Suspicion
+
+  /** Any frame is a sign of life. Returns whether it revived a member. */
+  heard(id: LinkId): boolean {
+    const link = this.#links.get(id);
+    if (!link) return false;
+    link.silence.hear(this.#context.elapsedMs());
+    link.silentSinceMs = undefined;
+    const member = this.#memberAt(link);
+    if (member?.link !== id) return false;
+    const isRevived = member.fact.state === "suspect" || member.fact.state === "down";
+    if (isRevived) this.roster.setState(member, "alive", "heard again");
+    return isRevived;
+  }
+
+  suspectLost(member: Member, reason: string): void {
+    if (this.roster.giveUpOutlived(member)) return;
+    if (member.fact.state === "alive") this.#suspect(member, reason);
+  }
+
+  /**
+   * Suspects the peers of silent links, and returns whether there were any. A link that stays
+   * silent is closed even if others reach its peer, because a path can be cut in one direction.
+   */
+  suspectSilent(): boolean {
+    const nowMs = this.#context.elapsedMs();
+    const stallMs = nowMs - this.#tickedAtMs - TICK_MS;
+    this.#tickedAtMs = nowMs;
+    let hasSuspected = false;
+    for (const link of this.#links.values()) {
+      if (stallMs > TICK_MS) link.silence.forgive(stallMs, nowMs);
+      if (!link.silence.isSilent(nowMs)) continue;
+      const member = this.#memberAt(link);
+      const isNewlySilent = link.silentSinceMs === undefined;
+      link.silentSinceMs ??= nowMs;
+      const isOver = nowMs - link.silentSinceMs >= this.#context.limits.suspicionMs;
+      if (member?.link !== link.id || isOver) {
+        this.#context.closeLink(link.id, "silent");
+      } else if (isNewlySilent && member.fact.state === "alive") {
+        this.#suspect(member, "silent");
+        hasSuspected = true;
+      }
+    }
+    return hasSuspected;
+  }
+
+  /** Ages members, spreads news and dials. Returns the members that are now forgotten. */
+  tick(): { peer: NodeId; writer: WriterId | undefined }[] {
+    const { goneAfterMs, clockMarginMs } = this.#context.limits;
+    const nowMs = this.#context.elapsedMs();
+    const forgotten = [];
+    for (const member of this.roster.members()) {
+      const { node } = member.fact;
+      if (isExpected(member.fact)) {
+        this.#age(member, nowMs);
+      } else if (nowMs - member.sinceMs >= goneAfterMs) {
+        this.roster.forget(node);
+        forgotten.push({ peer: node, writer: this.#linkedWriters.get(node) });
+        this.#linkedWriters.delete(node);
+      }
+    }
+    this.#dissemination.tick();
+    this.#dialer.tick(this.roster);
+    const offsetMs = this.clockOffsetMs();
+    const safe = Math.abs(offsetMs) <= clockMarginMs;
+    if (safe !== this.#isClockSafe) this.#context.emit({ type: "clock-offset", offsetMs, safe });
+    this.#isClockSafe = safe;
+    return forgotten;
+  }
+
+  #age(member: Member, nowMs: Millis): void {
+    const { suspicionMs, goneAfterMs } = this.#context.limits;
+    const { state } = member.fact;
+    const reachedAtMs = Math.max(member.sinceMs, member.reachedByOthersAtMs);
+    if (state === "alive" && member.link === undefined) {
+      if (member.probedAtMs <= reachedAtMs) {
+        if (nowMs - reachedAtMs >= HEARSAY_MS) this.#probe(member);
+      } else if (nowMs - member.probedAtMs >= suspicionMs) {
+        this.#suspect(member, "reached by nobody");
+      }
+    } else if (state === "suspect" && nowMs - reachedAtMs >= suspicionMs) {
+      this.roster.setState(member, "down", "not reached in time");
+      if (member.link !== undefined) this.#context.closeLink(member.link, "its node is down");
+    } else if (state === "down" && nowMs - member.sinceMs >= goneAfterMs) {
+      this.roster.setState(member, "gone", "down for too long");
+    }
+  }
+
+  #suspect(member: Member, reason: string): void {
+    this.roster.setState(member, "suspect", reason);
+    this.#probe(member);
+  }
+
+  #probe(member: Member): void {
+    member.probedAtMs = this.#context.elapsedMs();
+    const helpers = this.#context.random.shuffle(this.roster.trusted()).slice(0, PROBES_MAX);
+    for (const { fact } of helpers) this.send(fact.node, { type: "probe", node: member.fact.node });
+  }
+
+  onProbe(from: NodeId, { node }: ProbeMessage): void {
+    this.send(from, { type: "probe-result", node, isReached: this.roster.isTrusted(node) });
+  }
+
+  onProbeResult({ node, isReached }: ProbeResultMessage): void {
+    const member = this.roster.get(node);
+    if (member && isReached) member.reachedByOthersAtMs = this.#context.elapsedMs();
+  }
+}
+
+/** Of two links, both ends keep the one that the lower name dialled. Otherwise the newer one. */
+function keepsOlderLink(older: Link, newer: Link, isLowerName: boolean): boolean {
+  const isOlderOurs = older.dialled !== undefined;
+  return isOlderOurs !== (newer.dialled !== undefined) && isOlderOurs === isLowerName;
+}
+
+/** Why a hello is refused, if it is. Digest versions may differ. */
+function incompatibility(
+  hello: HelloMessage,
+  config: ReplicaConfig,
+  wallMs: Millis,
+): { code: RefusalCode; detail: string } | undefined {
+  if (hello.member.node === config.node) {
+    return {
+      code: "node-id",
+      detail: `node id ${config.node} is taken; give each node its own \`node\``,
+    };
+  }
+  if (hello.cluster !== config.cluster) {
+    const detail = `cluster "${hello.cluster}" is not "${config.cluster}"; set \`cluster\` alike`;
+    return { code: "cluster", detail };
+  }
+  if (hello.protocolMin > PROTOCOL_MAX || hello.protocolMax < PROTOCOL_MIN) {
+    const theirs = `${hello.protocolMin} to ${hello.protocolMax}`;
+    const detail = `protocol ${theirs} has none in common with ${PROTOCOL_MIN} to ${PROTOCOL_MAX}; upgrade one version at a time`;
+    return { code: "protocol", detail };
+  }
+  const keys = [config.idKeyPrints, hello.idKeyPrints];
+  if (keys[0] && keys[1] && keys[0].exact !== keys[1].exact) {
+    const isAlmost = keys[0].plain === keys[1].plain;
+    const how = isAlmost ? " in blanks, quotes or letter case only" : "";
+    return { code: "id-key", detail: `its \`idKey\` differs from ours${how}` };
+  }
+  const aheadMs = hello.wallMs - wallMs;
+  if (aheadMs > config.limits.clockAheadMsMax) {
+    const aheadS = Math.round(aheadMs / 1_000);
+    const detail = `its clock is ${aheadS} s ahead of ours; synchronize the clocks of both machines`;
+    return { code: "clock", detail };
+  }
+  return undefined;
+}
+
+const GAIN_MEAN = 1 / 8;
+const GAIN_DEVIATION = 1 / 4;
+const DEVIATIONS = 4;
+
+/** No bound grows beyond this many floors, so that an irregular peer is noticed all the same. */
+const FLOORS_MAX = 4;
+
+/** For how long at most a link may be dead before it is closed. */
+export function silentForMsMax({ suspectFloorMs, suspicionMs }: Limits): Millis {
+  return FLOORS_MAX * suspectFloorMs + suspicionMs;
+}
+
+/**
+ * Decides when a link has been silent for too long. Like TCP's retransmission timer (RFC 6298), it
+ * allows the mean gap plus four mean deviations, plus a floor. Phi accrual would need a logarithm,
+ * whose last digits differ between engines and would break replay.
+ */
+export class SilenceMeter {
+  readonly #floorMs: Millis;
+  readonly #intervalMs: Millis;
+  #meanMs: Millis;
+  #deviationMs: Millis = 0;
+  #heardAtMs: Millis;
+
+  /** `floorMs`: silence beyond an expected gap that is always forgiven; `intervalMs`: that gap. */
+  constructor(nowMs: Millis, bounds: { floorMs: Millis; intervalMs: Millis }) {
+    this.#floorMs = bounds.floorMs;
+    this.#intervalMs = bounds.intervalMs;
+    this.#meanMs = bounds.intervalMs;
+    this.#heardAtMs = nowMs;
+  }
+
+  /** A frame arrived. */
+  hear(nowMs: Millis): void {
+    const gapMs = nowMs - this.#heardAtMs;
+    this.#heardAtMs = nowMs;
+    // Bursts say nothing about how long a healthy peer may be silent.
+    if (gapMs < this.#intervalMs / 2) return;
+    const error = gapMs - this.#meanMs;
+    this.#meanMs += GAIN_MEAN * error;
+    this.#deviationMs += GAIN_DEVIATION * (Math.abs(error) - this.#deviationMs);
+  }
+
+  /** This node itself stalled until now: the peer may have spoken meanwhile. */
+  forgive(stallMs: Millis, nowMs: Millis): void {
+    this.#heardAtMs = Math.min(nowMs, this.#heardAtMs + stallMs);
+  }
+
+  /** Whether the peer has been silent for too long. */
+  isSilent(nowMs: Millis): boolean {
+    const boundMs = this.#meanMs + DEVIATIONS * this.#deviationMs + this.#floorMs;
+    return nowMs - this.#heardAtMs > Math.min(boundMs, this.#floorMs * FLOORS_MAX);
+  }
+}
+
+const FIRST_DELAY_MS = 100;
+
+/** An absent member is dialled at least this often, since it may return without any seeds. */
+const MEMBER_PERIOD_MS = 1_000;
+
+/** How long an address is left alone at which this node met itself: others may be behind it too. */
+const OWN_DELAY_MS = 60_000;
+
+interface Attempt {
+  /** A seed is dialled as long as it is one, an address of a member as long as the member is. */
+  isSeed: boolean;
+  /** The member at this address. */
+  node: NodeId | undefined;
+  /** This node itself answered there. */
+  isOwn: boolean;
+  /** The last attempt showed that no node listens there. */
+  isEmpty: boolean;
+  isDialing: boolean;
+  delayMs: Millis;
+  nextAtMs: Millis;
+}
+
+/** Dials seeds until a member answers there, and members without a link. Attempts back off. */
+class Dialer {
+  readonly #context: Context;
+  readonly #attempts = new Map<string, Attempt>();
+
+  constructor(context: Context) {
+    this.#context = context;
+    for (const seed of context.config.seeds) this.#attempts.set(seed, newAttempt(true));
+  }
+
+  /** Whether a seed has never answered. It may be a member that is down. */
+  hasSilentSeed(roster: Roster): boolean {
+    for (const [address, { isSeed, isOwn, node }] of this.#attempts) {
+      if (isSeed && !isOwn && node === undefined && !roster.hasAddress(address)) return true;
+    }
+    return false;
+  }
+
+  /** Whether a seed has neither answered nor turned out to be empty. */
+  get maySeedAnswer(): boolean {
+    return [...this.#attempts.values()].some(
+      ({ isSeed, isOwn, isEmpty, node }) => isSeed && !isOwn && !isEmpty && node === undefined,
+    );
+  }
+
+  /** Replaces the seeds; returns those that are seeds no more. Members there are dialled as ever. */
+  setSeeds(seeds: readonly string[]): string[] {
+    const removed: string[] = [];
+    for (const [address, attempt] of this.#attempts) {
+      if (!attempt.isSeed || seeds.includes(address)) continue;
+      attempt.isSeed = false;
+      removed.push(address);
+    }
+    for (const seed of seeds) {
+      const attempt = this.#attempts.get(seed);
+      if (attempt) attempt.isSeed = true;
+      else this.#attempts.set(seed, newAttempt(true));
+    }
+    return removed;
+  }
+
+  tick(roster: Roster): void {
+    const wanted = roster.wantedAddresses();
+    for (const [address, node] of wanted) {
+      const attempt = this.#attempts.get(address) ?? newAttempt(false);
+      attempt.node = node;
+      this.#attempts.set(address, attempt);
+    }
+    for (const [address, attempt] of this.#attempts) {
+      if (!attempt.isSeed && !wanted.has(address)) {
+        this.#attempts.delete(address);
+        continue;
+      }
+      const isReached = attempt.node !== undefined && roster.isLinked(attempt.node);
+      if (!isReached) this.#dialWhenDue(address, attempt);
+    }
+  }
+
+  /** The link that was dialled is open. */
+  opened(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (attempt) attempt.isDialing = false;
+  }
+
+  /** A member answered at this address. */
+  answered(address: string, node: NodeId): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.node = node;
+    attempt.delayMs = FIRST_DELAY_MS;
+  }
+
+  /** The attempt failed, or its link was refused. */
+  failed(address: string, isEmpty = false): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isDialing = false;
+    attempt.isEmpty = isEmpty;
+  }
+
+  /** After a refusal, the address is tried rarely. */
+  refused(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isDialing = false;
+    attempt.delayMs = this.#context.limits.redialDelayMsMax;
+    attempt.nextAtMs = this.#context.elapsedMs() + attempt.delayMs;
+  }
+
+  /** A link was lost: try at once, then back off anew. */
+  lost(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.delayMs = FIRST_DELAY_MS;
+    attempt.nextAtMs = this.#context.elapsedMs();
+  }
+
+  /** This node itself answered there. */
+  answeredBySelf(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isOwn = true;
+    attempt.nextAtMs = this.#context.elapsedMs() + OWN_DELAY_MS;
+  }
+
+  #dialWhenDue(address: string, attempt: Attempt): void {
+    const nowMs = this.#context.elapsedMs();
+    const isMember = attempt.node !== undefined;
+    // Where a machine is silent, an attempt may hang for longer than it takes the member to be back.
+    if ((attempt.isDialing && !isMember) || attempt.nextAtMs > nowMs) return;
+    attempt.isDialing = true;
+    const { redialDelayMsMax } = this.#context.limits;
+    const delayMsMax = isMember
+      ? Math.min(MEMBER_PERIOD_MS / 2, redialDelayMsMax)
+      : redialDelayMsMax;
+    const delayMs = Math.min(attempt.delayMs, delayMsMax);
+    const jitterMs = this.#context.random.range(0, delayMs + 1);
+    attempt.nextAtMs = nowMs + delayMs + jitterMs;
+    attempt.delayMs = Math.min(delayMs * 2, delayMsMax);
+    this.#context.dial(address);
+  }
+}
+
+function newAttempt(isSeed: boolean): Attempt {
+  return {
+    isSeed,
+    node: undefined,
+    isOwn: false,
+    isEmpty: false,
+    isDialing: false,
+    delayMs: FIRST_DELAY_MS,
+    nextAtMs: Number.NEGATIVE_INFINITY,
+  };
+}
+
+/** How many peers are asked to relay a signal, since not every peer reaches every member. */
+const RELAYS_MAX = 3;
+
+/** Signals accepted from one peer in a period: an offer or answer for each of 64 members. */
+const SIGNALS_MAX = 64;
+const SIGNAL_PERIOD_MS: Millis = 1_000;
+
+/**
+ * Relays the texts by which two members without a link open one, such as WebRTC offers. A signal is
+ * relayed once and only for its author, so it cannot circle. It may be lost; the author retries.
+ */
+export class Signals {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #counts = new Map<NodeId, number>();
+  #countedSinceMs: Millis;
+
+  constructor(context: Context, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#countedSinceMs = context.elapsedMs();
+  }
+
+  send(to: NodeId, signal: string): boolean {
+    if (signal.length > SIGNAL_LENGTH_MAX) return false;
+    const { roster } = this.#membership;
+    const relays = this.#context.random.shuffle(roster.trusted()).slice(0, RELAYS_MAX);
+    const peers = roster.isLinked(to) ? [to] : relays.map(({ fact }) => fact.node);
+    const message: Message = { type: "signal", from: roster.self.node, to, signal };
+    for (const peer of peers) this.#membership.send(peer, message);
+    return peers.length > 0;
+  }
+
+  receive(peer: NodeId, message: SignalMessage): void {
+    const nowMs = this.#context.elapsedMs();
+    if (nowMs - this.#countedSinceMs >= SIGNAL_PERIOD_MS) {
+      this.#countedSinceMs = nowMs;
+      this.#counts.clear();
+    }
+    const count = (this.#counts.get(peer) ?? 0) + 1;
+    this.#counts.set(peer, count);
+    if (count > SIGNALS_MAX) return;
+    const { from, to, signal } = message;
+    if (to === this.#context.config.node) this.#context.signalled?.(from, signal);
+    else if (from === peer) this.#membership.send(to, message);
+  }
+}
+
+/** How many secrets a node announces. Apps have a few. */
+const PRINTS_MAX = 64;
+
+/**
+ * Warns if two nodes have no cookie secret in common, which logs users out when they change nodes.
+ * Such nodes stay linked, because secrets are rotated one node at a time.
+ */
+export class CookieSecrets {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #own = new Set<string>();
+  readonly #peers = new Map<NodeId, readonly string[]>();
+
+  constructor(context: Context, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  add(prints: readonly string[]): void {
+    const before = this.#own.size;
+    for (const print of prints) if (this.#own.size < PRINTS_MAX) this.#own.add(print);
+    if (this.#own.size === before) return;
+    for (const peer of this.#membership.roster.linked()) this.peerUp(peer);
+    for (const peer of this.#peers.keys()) this.#compare(peer);
+  }
+
+  peerUp(peer: NodeId): void {
+    if (this.#own.size === 0) return;
+    this.#membership.send(peer, { type: "cookie-secrets", prints: [...this.#own] });
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#peers.delete(peer);
+  }
+
+  onPrints(peer: NodeId, prints: readonly string[]): void {
+    this.#peers.set(peer, prints.slice(0, PRINTS_MAX));
+    this.#compare(peer);
+  }
+
+  #compare(peer: NodeId): void {
+    const prints = this.#peers.get(peer) ?? [];
+    if (prints.length === 0 || this.#own.size === 0) return;
+    if (prints.some((print) => this.#own.has(print))) return;
+    this.#context.emit({ type: "cookie-secrets-differ", peer });
+  }
+}

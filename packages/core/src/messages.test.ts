@@ -1,0 +1,29 @@
+/** What goes into a frame is measured before it is encoded, so the guess must not miss what is large. */
+import { expect, test } from "vitest";
+import type { Hlc, SessionId } from "./ids.js";
+import { type Item, itemBytes, type UnknownField } from "./messages.js";
+import { createEnvelope, NO_STAMP } from "./session/envelope.js";
+import { encodeMessage } from "./wire.js";
+
+const session = "s".repeat(22) as SessionId;
+const bytes = new Uint8Array(10_000);
+const envelope = createEnvelope({ nowMs: 1, idleMs: 60, absoluteMs: 600, stamp: NO_STAMP });
+const name: UnknownField = { join: "max", value: "n".repeat(10_000), stamp: NO_STAMP };
+const named = { ...envelope, unknown: new Map([["n", name]]) };
+const state = { kind: "state", session, hlcMax: 0 as Hlc } as const;
+const unreadable = { kind: "unreadable", session, isChange: false, isPassedOn: false } as const;
+
+test.each<[string, Item]>([
+  ["a document", { ...state, envelope, update: bytes }],
+  ["a text of the shell", { ...state, envelope: named, update: new Uint8Array(2) }],
+  ["the same in a change", { kind: "delta", session, fields: named, commit: undefined }],
+  ["a copy that cannot be read", { ...unreadable, reason: "a test", bytes }],
+])("%s counts as what it takes in a frame", (_, item) => {
+  const frame = encodeMessage({
+    type: "push",
+    fromSeqExclusive: 0,
+    toSeqInclusive: 1,
+    items: [item],
+  });
+  expect(Math.abs(frame.length - itemBytes(item))).toBeLessThan(150);
+});

@@ -1,0 +1,399 @@
+/** What nodes send each other: messages, and the items about sessions in them. See docs/PROTOCOL.md. */
+import type { KeyPrints } from "./config.js";
+import type { MemberState, RefusalCode } from "./events.js";
+import type { Bytes, Hlc, Millis, NodeId, SessionId, Stamp, WriterId } from "./ids.js";
+
+/** The oldest protocol that this build speaks. */
+export const PROTOCOL_MIN = 1;
+/** The newest protocol that this build speaks; peers settle on the newest in common. */
+export const PROTOCOL_MAX = 1;
+
+/** What one node knows of a member. */
+export interface MemberFact {
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly state: MemberState;
+  readonly draining: boolean;
+  readonly writer: WriterId;
+  readonly address: string;
+}
+
+/** A session and its digest in two 32-bit lanes; both 0 where it was changed a moment ago. */
+export interface DigestEntry {
+  readonly session: SessionId;
+  readonly a: number;
+  readonly b: number;
+}
+
+/** The first message on a link, from both ends. */
+export interface HelloMessage {
+  readonly type: "hello";
+  readonly protocolMin: number;
+  readonly protocolMax: number;
+  readonly digestVersion: number;
+  readonly cluster: string;
+  readonly member: MemberFact;
+  readonly wallMs: Millis;
+  readonly hlc: Hlc;
+  /** Sums over the sender's table of members, by parts; undefined from versions that have none. */
+  readonly memberSums?: readonly number[] | undefined;
+  /** Where people can watch the sender; undefined where it says nothing of that. */
+  readonly adminUrl?: string | undefined;
+  /**
+   * For how long the sender has held what the others held when it came; 0 while it does not yet.
+   * Undefined from versions that do not say.
+   */
+  readonly filledForMs?: Millis | undefined;
+  /** Of the key by which the sender names sessions; undefined from versions that do not say. */
+  readonly idKeyPrints?: KeyPrints | undefined;
+}
+
+/** Says how far the receiver of the link has followed the other's changes; the stream begins there. */
+export interface ResumeMessage {
+  readonly type: "resume";
+  readonly haveSeq: number;
+}
+
+/** Membership as the sender sees it. */
+export interface MembersMessage {
+  readonly type: "members";
+  readonly members: readonly MemberFact[];
+}
+
+/** A sign of life on a link that had nothing else to say; repeats the last acknowledgement. */
+export interface HeartbeatMessage {
+  readonly type: "heartbeat";
+  readonly wallMs: Millis;
+  readonly haveSeq: number;
+  /** Said once on each link, when it has become so. */
+  readonly isFilled?: boolean;
+}
+
+/** Asks a peer whether it reaches `node`. */
+export interface ProbeMessage {
+  readonly type: "probe";
+  readonly node: NodeId;
+}
+
+/** The answer to a probe. */
+export interface ProbeResultMessage {
+  readonly type: "probe-result";
+  readonly node: NodeId;
+  readonly isReached: boolean;
+}
+
+/** The sender's changes after `fromSeqExclusive` up to `toSeqInclusive`. */
+export interface PushMessage {
+  readonly type: "push";
+  readonly fromSeqExclusive: number;
+  readonly toSeqInclusive: number;
+  readonly items: readonly Item[];
+}
+
+/** Everything up to `seq` is integrated. */
+export interface AckMessage {
+  readonly type: "ack";
+  readonly seq: number;
+}
+
+/** Everything up to `seq` is integrated, and not promised: the sender's disk does not keep up. */
+export interface IntegratedMessage {
+  readonly type: "integrated";
+  readonly seq: number;
+}
+
+/** How many bytes a coded cell takes. */
+export const CELL_BYTES: Bytes = 24;
+
+/** How many coded cells a node keeps and sends at most: they tell of some 1,500 changed sessions. */
+export const CELLS_MAX = 4_096;
+
+/** Compares the sender's sum over everything, at the beginning of an audit round and within it. */
+export interface AuditMessage {
+  readonly type: "audit";
+  readonly round: number;
+  readonly a: number;
+  readonly b: number;
+  readonly count: number;
+  /** How many of its cells the receiver is to answer with where the sums differ; 0: its sums by partition. */
+  readonly cells: number;
+}
+
+/** The first coded cells of all that the sender holds. */
+export interface CellsMessage {
+  readonly type: "cells";
+  readonly round: number;
+  readonly cells: Uint8Array;
+}
+
+/** The sender's sums by partition, `[a, b, a, b, …]`; empty where the roots were equal. */
+export interface PartitionsMessage {
+  readonly type: "partitions";
+  readonly round: number;
+  readonly sums: readonly number[];
+}
+
+/** What the sender holds in some partitions: asks for what differs and is answered with `listed`. */
+export interface ListMessage {
+  readonly type: "list";
+  readonly round: number;
+  /** Compare what was changed a moment ago too. */
+  readonly isThorough: boolean;
+  readonly partitions: readonly number[];
+  readonly entries: readonly DigestEntry[];
+  /** All partitions that differ in this round, so that the receiver knows which are equal. */
+  readonly differing: readonly number[];
+  /** Sessions that the receiver holds and the sender does not, outside of the partitions listed. */
+  readonly lacking: readonly SessionId[];
+}
+
+/** The list was compared; what the lister lacks follows as `sync`. */
+export interface ListedMessage {
+  readonly type: "listed";
+  readonly round: number;
+  /** Sessions of which the sender holds another copy. */
+  readonly wanted: readonly SessionId[];
+  /** Sessions that the sender does not hold. */
+  readonly lacking: readonly SessionId[];
+}
+
+/** Whole sessions that repair a difference; confirmed by `synced`. */
+export interface SyncMessage {
+  readonly type: "sync";
+  readonly request: number;
+  readonly items: readonly WholeItem[];
+}
+
+/** The sync of this number is integrated. */
+export interface SyncedMessage {
+  readonly type: "synced";
+  readonly request: number;
+}
+
+/** Asks for one session. */
+export interface PullMessage {
+  readonly type: "pull";
+  readonly request: number;
+  readonly session: SessionId;
+}
+
+/** The answer to a pull; no item means that the sender does not hold it. */
+export interface PulledMessage {
+  readonly type: "pulled";
+  readonly request: number;
+  readonly item: WholeItem | undefined;
+}
+
+/**
+ * Asks for everything held in the partitions from `fromInclusive` to `toExclusive`, a chunk at a time
+ * and in order: by partition, then by session. `after` is where the last chunk ended, in the first of
+ * these partitions.
+ */
+export interface RangeMessage {
+  readonly type: "range";
+  readonly request: number;
+  readonly fromInclusive: number;
+  readonly toExclusive: number;
+  readonly after: SessionId | undefined;
+}
+
+/** The answer to a range. */
+export interface RangedMessage {
+  readonly type: "ranged";
+  readonly request: number;
+  /** False where the sender is joining itself and gives nothing: the receiver asks another donor. */
+  readonly isGiven: boolean;
+  /** How far the chunk reaches; undefined where it reaches the range's end. */
+  readonly last: SessionId | undefined;
+  readonly items: readonly WholeItem[];
+}
+
+/** The sender leaves for good and will not come back under this incarnation. */
+export interface LeaveMessage {
+  readonly type: "leave";
+}
+
+/** The sender rejects the receiver and closes the link. */
+export interface RefuseMessage {
+  readonly type: "refuse";
+  readonly code: RefusalCode;
+  readonly detail: string;
+}
+
+/** The longest signal: an offer with the candidates of a machine with a few dozen addresses. */
+export const SIGNAL_LENGTH_MAX = 16_384;
+
+/** A text for a node to which its author has no link; a common neighbour passes it on. */
+export interface SignalMessage {
+  readonly type: "signal";
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly signal: string;
+}
+
+/** Keyed hashes of the secrets with which the sender's apps sign cookies. */
+export interface CookieSecretsMessage {
+  readonly type: "cookie-secrets";
+  readonly prints: readonly string[];
+}
+
+/** A decoded message. */
+export type Message =
+  | HelloMessage
+  | ResumeMessage
+  | MembersMessage
+  | HeartbeatMessage
+  | ProbeMessage
+  | ProbeResultMessage
+  | PushMessage
+  | AckMessage
+  | IntegratedMessage
+  | AuditMessage
+  | CellsMessage
+  | PartitionsMessage
+  | ListMessage
+  | ListedMessage
+  | SyncMessage
+  | SyncedMessage
+  | PullMessage
+  | PulledMessage
+  | RangeMessage
+  | RangedMessage
+  | LeaveMessage
+  | RefuseMessage
+  | SignalMessage
+  | CookieSecretsMessage;
+
+// Items
+
+/** Writers ascending, each followed by its count: `[writer, count, writer, count, …]`. */
+export type VersionVector = readonly number[];
+
+/** How a field that this version does not know joins: it is kept, merged and passed on all the same. */
+export type Join = "max" | "min" | "or" | "last";
+
+/** A field of a newer version, or the shell's. `stamp` decides `last` and is zero for the other joins. */
+export interface UnknownField {
+  readonly join: Join;
+  readonly value: unknown;
+  readonly stamp: Stamp;
+}
+
+/** Fields that the shell writes with a commit, by name: core stamps and joins them, and no more. */
+export type ShellFields = ReadonlyMap<string, Pick<UnknownField, "join" | "value">>;
+
+/** The lattice beside a session's document. */
+export interface Envelope {
+  /** Immutable; the minimum where copies differ. */
+  readonly createdAtMs: Millis;
+  /** Immutable; the minimum where copies differ. After it every copy is dead. */
+  readonly absoluteExpiresAtMs: Millis;
+  /** The idle time, and its stamp: the later one wins (M10). */
+  readonly idleMs: Millis;
+  readonly idleStamp: Stamp;
+  /** The latest touch, rounded up to the next quantum: the maximum wins (M10). */
+  readonly touchedAtMs: Millis;
+  /** How many commits each writer has made. */
+  readonly revisions: VersionVector;
+  /** Fields of a newer version and the shell's, by name. */
+  readonly unknown: ReadonlyMap<string, UnknownField>;
+}
+
+/** Proof that a session was destroyed. */
+export interface Tombstone {
+  /**
+   * When every copy of the session is dead anyway. The maximum where copies differ, for a node that
+   * destroys what it does not hold can only guess.
+   */
+  readonly absoluteExpiresAtMs: Millis;
+  /**
+   * When the session was regenerated under another id, else 0; the maximum where copies differ. Only
+   * of use for seconds, so it is neither fingerprinted nor repaired.
+   */
+  readonly regeneratedAtMs: Millis;
+}
+
+/** One commit: what it adds to the document, and what its author had seen. */
+export interface Commit {
+  readonly author: WriterId;
+  /** Per-writer commit number, starting at 1. */
+  readonly rev: number;
+  /** The revisions that the author held, this commit included. */
+  readonly seen: VersionVector;
+  readonly hlc: Hlc;
+  /** A Yjs update in format 1; absent where only the envelope changed. */
+  readonly update: Uint8Array | undefined;
+}
+
+/** What one local change adds to a session: it applies only on top of all earlier ones. */
+export interface DeltaItem {
+  readonly kind: "delta";
+  readonly session: SessionId;
+  /** The fields that changed; all of them for a session that is new. */
+  readonly fields: Partial<Omit<Envelope, "revisions">>;
+  readonly commit: Commit | undefined;
+}
+
+/** The fields of a change while they are put together. */
+export type ChangedFields = {
+  -readonly [Name in keyof DeltaItem["fields"]]: DeltaItem["fields"][Name];
+};
+
+/** A whole copy of a session. */
+export interface StateItem {
+  readonly kind: "state";
+  readonly session: SessionId;
+  readonly envelope: Envelope;
+  readonly hlcMax: Hlc;
+  /** The document as a Yjs update in format 2. */
+  readonly update: Uint8Array;
+}
+
+/** The news that a session was destroyed. */
+export interface TombstoneItem extends Tombstone {
+  readonly kind: "tombstone";
+  readonly session: SessionId;
+}
+
+/**
+ * A copy of a session that this build cannot read, or, if `isChange`, a change to one: another build
+ * wrote it. It is kept and passed on as it came.
+ */
+export interface UnreadableItem {
+  readonly kind: "unreadable";
+  readonly session: SessionId;
+  readonly isChange: boolean;
+  /** It came from a node that could not read it either, and not from its writer. */
+  readonly isPassedOn: boolean;
+  /** What is wrong with it, for people. */
+  readonly reason: string;
+  /** The item as it came, in MessagePack. */
+  readonly bytes: Uint8Array;
+}
+
+/** An item that this build can read. */
+export type ReadableItem = DeltaItem | StateItem | TombstoneItem;
+
+/** A piece of news about one session. */
+export type Item = ReadableItem | UnreadableItem;
+
+/** An item that stands for itself, whatever the receiver holds. */
+export type WholeItem = StateItem | TombstoneItem | UnreadableItem;
+
+/** What an item takes on the wire beside its update and the shell's texts. Measured. */
+const ITEM_OVERHEAD_BYTES: Bytes = 110;
+
+/** About how many bytes an item takes in a frame. */
+export function itemBytes(item: Item): Bytes {
+  if (item.kind === "tombstone") return ITEM_OVERHEAD_BYTES;
+  if (item.kind === "unreadable") return ITEM_OVERHEAD_BYTES + item.bytes.length;
+  const isState = item.kind === "state";
+  const fields = isState ? item.envelope.unknown : item.fields.unknown;
+  const update = isState ? item.update : item.commit?.update;
+  let bytes = ITEM_OVERHEAD_BYTES + (update?.length ?? 0);
+  if (!fields) return bytes;
+  for (const { value } of fields.values()) {
+    if (typeof value === "string") bytes += value.length;
+  }
+  return bytes;
+}

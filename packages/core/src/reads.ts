@@ -1,0 +1,657 @@
+/**
+ * Reads that need other nodes.
+ *
+ *   A ──pull(session)──▶ every linked peer
+ *   A ◀─pulled(item)──── each
+ *
+ * {@link Pulls} asks for a session that is missing here, and decides whether it exists (P9).
+ * {@link Freshness} waits for revisions that a user has seen on another node, and {@link Sharing}
+ * says which revisions a user must carry to the next node (P5).
+ */
+import { setNewest } from "./config.js";
+import type { Context, PullOutcome, Ticket } from "./context.js";
+import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
+import { type Membership, silentForMsMax } from "./membership.js";
+import type { PulledMessage, PullMessage, VersionVector } from "./messages.js";
+import type { Retention } from "./repair.js";
+import type { Pusher } from "./replication.js";
+import { isRemembered } from "./roster.js";
+import {
+  authorIn,
+  beyond,
+  dominates,
+  type Lifetime,
+  lifetimeAt,
+  processOf,
+} from "./session/envelope.js";
+import type { Session } from "./session/session.js";
+import type { Sessions } from "./sessions.js";
+
+/** `unknown`: a member that could not be asked may hold the session. */
+export type Existence = "found" | "absent" | "unknown";
+
+/** What is known of a session and of the members that may hold it. */
+export interface Evidence {
+  /** The local copy, after all answers were merged. */
+  readonly copy: Lifetime | "destroyed" | undefined;
+  /** Members that did not answer; undefined until a peer has listed all members. */
+  readonly missing: readonly NodeId[] | undefined;
+  /** When the session's id was made, if the id says so. */
+  readonly bornAtMs: Millis | undefined;
+  /** When this node and a member last had the same sessions; 0 for never. */
+  readonly comparedAtMs: (member: NodeId) => Millis;
+  /** The possible error of these times. */
+  readonly marginMs: Millis;
+}
+
+/** The one rule for Express, `MeshStore`, the sidecar and Tomcat. */
+export function existenceOf(evidence: Evidence): Existence {
+  const { copy, missing, bornAtMs, comparedAtMs, marginMs } = evidence;
+  if (copy === "live") return "found";
+  if (copy === "destroyed" || copy === "over") return "absent";
+  if (!missing) return "unknown";
+  if (missing.length === 0) return "absent";
+  // A missing member may have a touch that revives an expired copy.
+  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";
+  const isOlder = missing.every((member) => comparedAtMs(member) > bornAtMs + marginMs);
+  return isOlder ? "absent" : "unknown";
+}
+
+export interface PullOptions {
+  /** Wait for all peers, so that every earlier write is here afterwards. */
+  readonly thorough?: boolean | undefined;
+  /** When the session's id was made. This can prove that no missing member holds it. */
+  readonly bornAtMs?: Millis | undefined;
+}
+
+/** How a question to all peers ended. */
+interface PullEnd {
+  /** Every peer answered or lost its link before the deadline. */
+  readonly isComplete: boolean;
+  /** Every expected member answered. */
+  readonly isCertain: boolean;
+}
+
+interface Pull {
+  readonly request: number;
+  readonly session: SessionId;
+  readonly options: PullOptions;
+  readonly startedAtMs: Millis;
+  readonly waitingFor: Set<NodeId>;
+  readonly answered: Set<NodeId>;
+  tickets: readonly Ticket[];
+  /** Requests that came while the pull was running. An answer may be too old for them. */
+  readonly lateTickets: Ticket[];
+  /** Called in place of settling tickets. */
+  onEnd: ((end: PullEnd) => void) | undefined;
+}
+
+const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false };
+
+/** Asks peers for single sessions. The first live copy ends a wait; later ones are merged too. */
+export class Pulls {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: Sessions;
+  readonly #retention: Retention;
+  readonly #pulls = new Map<number, Pull>();
+  /** The pulls that later requests can share. */
+  readonly #bySession = new Map<SessionId, Pull>();
+  /** Fetches for gaps in pushes. The peer's window bounds them, and they end with its link. */
+  readonly #gaps = new Map<number, { readonly peer: NodeId; readonly session: SessionId }>();
+  #requestCount = 0;
+
+  constructor(context: Context, membership: Membership, sessions: Sessions, retention: Retention) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#retention = retention;
+  }
+
+  get count(): number {
+    return this.#pulls.size;
+  }
+
+  pull(ticket: Ticket, session: SessionId, options: PullOptions): void {
+    const running = options.thorough ? undefined : this.#bySession.get(session);
+    if (running) running.lateTickets.push(ticket);
+    else this.#pullFor([ticket], session, options);
+  }
+
+  #pullFor(tickets: readonly Ticket[], session: SessionId, options: PullOptions): void {
+    // A node that has just started also waits for the members that are about to dial it.
+    const deadlineMs = Math.max(
+      this.#context.limits.pullDeadlineMs,
+      this.#membership.callersLeftMs,
+    );
+    const pull = this.#start(session, options, deadlineMs);
+    if (!pull) {
+      for (const ticket of tickets) this.#context.settle(ticket, UNKNOWN);
+      return;
+    }
+    pull.tickets = tickets;
+    if (!options.thorough) this.#bySession.set(session, pull);
+    if (this.#hasAllAnswers(pull)) this.finish(pull.request);
+  }
+
+  /** Asks every linked peer and calls `onEnd` once, perhaps at once. Returns the request number. */
+  askAll(session: SessionId, onEnd: (end: PullEnd) => void): number {
+    const pull = this.#start(session, { thorough: true }, this.#context.limits.pullDeadlineMs);
+    if (!pull) {
+      onEnd({ isComplete: true, isCertain: false });
+      return 0;
+    }
+    pull.onEnd = onEnd;
+    if (pull.waitingFor.size === 0) this.finish(pull.request);
+    return pull.request;
+  }
+
+  /** Asks the peers again that have answered. Returns their count, or undefined if the pull is over. */
+  askAgain(request: number): number | undefined {
+    const pull = this.#pulls.get(request);
+    if (!pull) return undefined;
+    const peers = this.#membership.roster.linked().filter((peer) => !pull.waitingFor.has(peer));
+    for (const peer of peers) {
+      pull.answered.delete(peer);
+      this.#ask(peer, pull);
+    }
+    return peers.length;
+  }
+
+  /** Asks one peer for a session that its push built on. */
+  fetch(peer: NodeId, session: SessionId): void {
+    this.#requestCount += 1;
+    this.#gaps.set(this.#requestCount, { peer, session });
+    this.#membership.send(peer, { type: "pull", request: this.#requestCount, session });
+  }
+
+  onPull(peer: NodeId, { request, session }: PullMessage): void {
+    this.#sessions.send(peer, { type: "pulled", request, item: this.#sessions.wholeItem(session) });
+  }
+
+  /** A late answer is welcome, but an awaited one must be about the session that was asked for. */
+  accepts(peer: NodeId, request: number, session: SessionId): boolean {
+    const gap = this.#gaps.get(request);
+    if (gap?.peer === peer) return gap.session === session;
+    const pull = this.#pulls.get(request);
+    return !pull?.waitingFor.has(peer) || pull.session === session;
+  }
+
+  /** Accounts for an answer that has been merged. Returns its session if it fills a gap. */
+  onPulled(peer: NodeId, { request, item }: PulledMessage): SessionId | undefined {
+    const gap = this.#gaps.get(request);
+    if (gap?.peer === peer) {
+      this.#gaps.delete(request);
+      return gap.session;
+    }
+    const pull = this.#pulls.get(request);
+    if (!pull?.waitingFor.delete(peer)) return undefined;
+    const { session, answered, options } = pull;
+    answered.add(peer);
+    const isDecided =
+      item &&
+      !options.thorough &&
+      this.judge(session, answered, options.bornAtMs).status !== "unknown";
+    if (isDecided || this.#hasAllAnswers(pull)) this.finish(request);
+    return undefined;
+  }
+
+  peerUp(peer: NodeId): void {
+    this.#dropGaps(peer);
+    for (const pull of this.#pulls.values()) this.#ask(peer, pull);
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#dropGaps(peer);
+    for (const pull of this.#pulls.values()) {
+      if (pull.waitingFor.delete(peer) && this.#hasAllAnswers(pull)) this.finish(pull.request);
+    }
+  }
+
+  /** Ends a pull with the answers that it has. */
+  finish(request: number): void {
+    const pull = this.#pulls.get(request);
+    if (!pull) return;
+    const { session, answered, waitingFor, lateTickets, options } = pull;
+    this.#pulls.delete(request);
+    if (this.#bySession.get(session) === pull) this.#bySession.delete(session);
+    const outcome = this.judge(session, answered, options.bornAtMs);
+    const { status, isCertain } = outcome;
+    if (pull.onEnd) return pull.onEnd({ isComplete: waitingFor.size === 0, isCertain });
+    const tookMs = this.#context.elapsedMs() - pull.startedAtMs;
+    const asked = answered.size + waitingFor.size;
+    this.#context.emit({ type: "pull-finished", session, outcome: status, asked, tookMs });
+    for (const ticket of pull.tickets) this.#context.settle(ticket, outcome);
+    if (status === "absent" && lateTickets.length > 0) this.#pullFor(lateTickets, session, options);
+    else for (const ticket of lateTickets) this.#context.settle(ticket, outcome);
+  }
+
+  /** Collects the evidence and applies the rule. */
+  judge(session: SessionId, answered: ReadonlySet<NodeId>, bornAtMs?: Millis): PullOutcome {
+    const { clockMarginMs, auditDeadlineMs } = this.#context.limits;
+    const { table, unreadable } = this.#sessions;
+    const missing = this.#membership.expected()?.filter((member) => !answered.has(member));
+    const local = table.get(session);
+    const copy = local
+      ? lifetimeAt(local.envelope, this.#sessions.nowMs())
+      : table.tombstone(session) && "destroyed";
+    const status = existenceOf({
+      copy,
+      missing,
+      bornAtMs,
+      comparedAtMs: (member) => this.#retention.comparedAtMs(member, session),
+      // The sums that were compared may have been on their way for a while.
+      marginMs: clockMarginMs + auditDeadlineMs,
+    });
+    if (status === "absent" && copy !== "destroyed" && unreadable.has(session)) return UNKNOWN;
+    return { kind: "pull", status, isCertain: missing?.length === 0 };
+  }
+
+  /** Returns undefined at `pullsMax`. */
+  #start(session: SessionId, options: PullOptions, deadlineMs: Millis): Pull | undefined {
+    if (this.count >= this.#context.limits.pullsMax) {
+      this.#context.emit({ type: "limit-refused", limit: "pullsMax", value: this.count });
+      return undefined;
+    }
+    this.#requestCount += 1;
+    const request = this.#requestCount;
+    const pull: Pull = {
+      request,
+      session,
+      options,
+      startedAtMs: this.#context.elapsedMs(),
+      waitingFor: new Set(),
+      answered: new Set(),
+      tickets: [],
+      lateTickets: [],
+      onEnd: undefined,
+    };
+    this.#pulls.set(request, pull);
+    for (const peer of this.#membership.roster.linked()) this.#ask(peer, pull);
+    this.#context.schedule({ kind: "pull-deadline", request }, deadlineMs);
+    return pull;
+  }
+
+  #ask(peer: NodeId, { request, session, waitingFor }: Pull): void {
+    waitingFor.add(peer);
+    this.#membership.send(peer, { type: "pull", request, session });
+  }
+
+  #hasAllAnswers({ waitingFor }: Pull): boolean {
+    return waitingFor.size === 0 && this.#membership.callersLeftMs === 0;
+  }
+
+  #dropGaps(peer: NodeId): void {
+    for (const [request, gap] of this.#gaps) if (gap.peer === peer) this.#gaps.delete(request);
+  }
+}
+
+/** What a user has seen. */
+export interface WantedRevisions {
+  readonly revisions: VersionVector;
+  /** How long to wait at most. Default: `tokenDeadlineMs`. */
+  readonly deadlineMs?: Millis | undefined;
+}
+
+interface Waiter {
+  readonly ticket: Ticket;
+  readonly session: SessionId;
+  readonly wanted: VersionVector;
+  /** Revisions that the user has seen, and that were known to be lost before this wait. */
+  readonly lost: VersionVector;
+  readonly startedAtMs: Millis;
+  search: Search | undefined;
+}
+
+/** Repeated pulls for some revisions, shared by all waiters that want no more than these. */
+interface Search {
+  readonly number: number;
+  readonly session: SessionId;
+  readonly wanted: VersionVector;
+  readonly waiters: Set<Waiter>;
+  isAnswered: boolean;
+  /** The latest pull. */
+  request: number;
+  retryDelayMs: Millis;
+}
+
+/** A round trip between neighbouring data centres. Nearer peers answer before the first retry. */
+const FIRST_RETRY_MS: Millis = 10;
+
+/**
+ * Waits until this node has the revisions that a user has seen elsewhere. A peer may get them at
+ * any moment, so peers are asked again after pauses that double. A wait also ends when all linked
+ * peers lack them and no other member is likely to reconnect.
+ */
+export class Freshness {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: Sessions;
+  readonly #pulls: Pulls;
+  readonly #unreached: UnreachedRevisions;
+  readonly #searches = new Map<SessionId, Search[]>();
+  readonly #waiters = new Map<Ticket, Waiter>();
+  #searchCount = 0;
+
+  constructor(context: Context, membership: Membership, sessions: Sessions, pulls: Pulls) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#pulls = pulls;
+    this.#unreached = new UnreachedRevisions(context.limits.unreachedRevisionsMax);
+  }
+
+  get waiterCount(): number {
+    return this.#waiters.size;
+  }
+
+  wait(ticket: Ticket, session: SessionId, { revisions, deadlineMs }: WantedRevisions): void {
+    const { lost, wanted } = this.#unreached.split(session, this.#missing(session, revisions));
+    const startedAtMs = this.#context.elapsedMs();
+    const waiter: Waiter = { ticket, session, wanted, lost, startedAtMs, search: undefined };
+    const { tokenWaitersMax, tokenDeadlineMs } = this.#context.limits;
+    if (wanted.length === 0) {
+      this.#context.settle(ticket, { kind: "freshness", status: "fresh", missing: wanted, lost });
+    } else if (this.waiterCount >= tokenWaitersMax) {
+      this.#context.emit({
+        type: "limit-refused",
+        limit: "tokenWaitersMax",
+        value: this.waiterCount,
+      });
+      this.#end(waiter, wanted);
+    } else {
+      this.#waiters.set(ticket, waiter);
+      this.#context.schedule({ kind: "token-deadline", ticket }, deadlineMs ?? tokenDeadlineMs);
+      this.#search(waiter);
+    }
+  }
+
+  /** An item of this session was merged, whichever message brought it. */
+  arrived(session: SessionId): void {
+    if (this.#searches.size === 0) return;
+    for (const { waiters } of this.#searches.get(session) ?? []) {
+      for (const waiter of waiters) {
+        const missing = this.#missing(session, waiter.wanted);
+        if (missing.length === 0) this.#end(waiter, missing);
+      }
+    }
+  }
+
+  fireDeadline(ticket: Ticket): void {
+    const waiter = this.#waiters.get(ticket);
+    if (!waiter) return;
+    const missing = this.#missing(waiter.session, waiter.wanted);
+    this.#unreached.add(waiter.session, missing, { isLost: false });
+    this.#end(waiter, missing);
+  }
+
+  fireRetry(number: number): void {
+    const search = [...this.#searches.values()].flat().find((each) => each.number === number);
+    if (!search) return;
+    const askedCount = this.#pulls.askAgain(search.request);
+    if (askedCount === undefined) this.#pull(search);
+    if (askedCount !== 0) search.retryDelayMs *= 2;
+    this.#context.schedule({ kind: "token-retry", ask: number }, search.retryDelayMs);
+  }
+
+  peerUp(): void {
+    this.#unreached.peerUp();
+    for (const search of [...this.#searches.values()].flat())
+      if (search.isAnswered) this.#pull(search);
+  }
+
+  #missing(session: SessionId, wanted: VersionVector): VersionVector {
+    const { table } = this.#sessions;
+    if (table.tombstone(session)) return [];
+    return beyond(wanted, table.get(session)?.envelope.revisions ?? []);
+  }
+
+  #search(waiter: Waiter): void {
+    const { session, wanted } = waiter;
+    const searches = this.#searches.get(session) ?? [];
+    waiter.search = searches.find((each) => !each.isAnswered && dominates(each.wanted, wanted));
+    if (waiter.search) {
+      waiter.search.waiters.add(waiter);
+      return;
+    }
+    this.#searchCount += 1;
+    waiter.search = {
+      number: this.#searchCount,
+      session,
+      wanted,
+      waiters: new Set([waiter]),
+      isAnswered: false,
+      request: 0,
+      retryDelayMs: FIRST_RETRY_MS,
+    };
+    this.#searches.set(session, [...searches, waiter.search]);
+    this.#context.schedule({ kind: "token-retry", ask: this.#searchCount }, FIRST_RETRY_MS);
+    this.#pull(waiter.search);
+  }
+
+  #pull(search: Search): void {
+    search.isAnswered = false;
+    search.request = this.#pulls.askAll(search.session, (end) => this.#answered(search, end));
+  }
+
+  #answered(search: Search, { isCertain, isComplete }: PullEnd): void {
+    const { session } = search;
+    search.isAnswered = true;
+    const { mayReconnect } = this.#membership.roster;
+    for (const waiter of search.waiters) {
+      const missing = this.#missing(session, waiter.wanted);
+      const mayArrive =
+        !isComplete || (mayReconnect && !this.#unreached.wasWaitedFor(session, missing));
+      if (!isCertain && mayArrive) continue;
+      this.#unreached.add(session, missing, { isLost: isCertain });
+      this.#end(waiter, missing);
+    }
+  }
+
+  #end(waiter: Waiter, missing: VersionVector): void {
+    const { search, session, ticket } = waiter;
+    search?.waiters.delete(waiter);
+    if (search?.waiters.size === 0) {
+      const others = (this.#searches.get(session) ?? []).filter((each) => each !== search);
+      if (others.length === 0) this.#searches.delete(session);
+      else this.#searches.set(session, others);
+    }
+    this.#waiters.delete(ticket);
+    const outcome = missing.length === 0 ? "fresh" : "stale";
+    const lost = [...waiter.lost, ...this.#unreached.split(session, missing).lost];
+    this.#context.settle(ticket, { kind: "freshness", status: outcome, missing, lost });
+    this.#context.emit({
+      type: "token-waited",
+      session,
+      outcome,
+      missingCount: missing.length / 2,
+      lostCount: lost.length / 2,
+      waitedMs: this.#context.elapsedMs() - waiter.startedAtMs,
+    });
+  }
+}
+
+interface Unreached {
+  /** Up to this revision. */
+  readonly rev: number;
+  /** Up to this one every member that is neither left nor gone lacked it; 0 for none. */
+  readonly lostRev: number;
+  /** How many links had come up when it was last waited for. */
+  readonly linkCount: number;
+}
+
+/**
+ * Revisions that were waited for in vain. A write that died with its writer then costs one wait,
+ * and not one for each request of its user.
+ */
+export class UnreachedRevisions {
+  readonly #max: number;
+  readonly #byWriter = new Map<string, Unreached>();
+  #linkCount = 0;
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  /** Notes that `missing` was waited for in vain. */
+  add(session: SessionId, missing: VersionVector, { isLost }: { isLost: boolean }): void {
+    for (let i = 0; i < missing.length; i += 2) {
+      const key = keyOf(session, missing[i] as WriterId);
+      const knownLostRev = this.#byWriter.get(key)?.lostRev ?? 0;
+      const rev = missing[i + 1] as number;
+      // That an earlier one is lost says nothing about this one.
+      const lostRev = isLost ? Math.max(rev, knownLostRev) : knownLostRev;
+      setNewest(this.#byWriter, key, { rev, lostRev, linkCount: this.#linkCount }, this.#max);
+    }
+  }
+
+  /** Separates lost revisions from those that are worth waiting for. */
+  split(
+    session: SessionId,
+    missing: VersionVector,
+  ): { lost: VersionVector; wanted: VersionVector } {
+    const lost: number[] = [];
+    const wanted: number[] = [];
+    for (let i = 0; i < missing.length; i += 2) {
+      const [writer, rev] = [missing[i] as WriterId, missing[i + 1] as number];
+      const known = this.#byWriter.get(keyOf(session, writer));
+      (known && rev <= known.lostRev ? lost : wanted).push(writer, rev);
+    }
+    return { lost, wanted };
+  }
+
+  /** Whether all of `missing` was waited for in vain since the last link came up. */
+  wasWaitedFor(session: SessionId, missing: VersionVector): boolean {
+    for (let i = 0; i < missing.length; i += 2) {
+      const known = this.#byWriter.get(keyOf(session, missing[i] as WriterId));
+      if (known?.linkCount !== this.#linkCount || known.rev < (missing[i + 1] as number)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A new peer may have what was missing. */
+  peerUp(): void {
+    this.#linkCount += 1;
+  }
+}
+
+function keyOf(session: SessionId, writer: WriterId): string {
+  return `${session} ${writer}`;
+}
+
+/** The revisions of a session that some member may lack. */
+export interface Unshared {
+  readonly revisions: VersionVector;
+  /** This node's writer in that session. */
+  readonly writer: WriterId;
+  /** The last local change to the session. Its revision is shared once all have acknowledged it. */
+  readonly seq: number;
+  /** A member that may lack something is suspected or unreachable. */
+  readonly isCut: boolean;
+}
+
+/** After this many of its periodic audits, a node has caught up on everything. */
+const AUDITS_TO_SETTLE = 6;
+
+/**
+ * Decides which revisions go into a user's version cookie.
+ *
+ * A member has what it wrote itself and what it has acknowledged. This node cannot see what other
+ * writers pushed to it, so their revisions count as shared once the member has been linked for
+ * several audits since they arrived here.
+ */
+export class Sharing {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #pusher: Pusher;
+  readonly #links = new Map<NodeId, { readonly upAtMs: Millis; downAtMs: Millis | undefined }>();
+  /** When each process ended. Its last writes may have reached only some members. */
+  readonly #endedWriters = new Map<WriterId, Millis>();
+  readonly #startedAtMs: Millis;
+  /** Includes the time for which a link can be dead without being closed. */
+  readonly #settlingMs: Millis;
+
+  constructor(context: Context, membership: Membership, pusher: Pusher) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#pusher = pusher;
+    this.#startedAtMs = context.elapsedMs();
+    const { limits } = context;
+    this.#settlingMs = AUDITS_TO_SETTLE * limits.auditIntervalMs + silentForMsMax(limits);
+  }
+
+  unshared(session: Session | undefined, revisions: VersionVector): Unshared {
+    const own = this.#context.config.writer;
+    if (!session) return { revisions: [], writer: own, seq: 0, isCut: false };
+    const writer = authorIn(session.envelope, own);
+    const seq = session.pushedSeq;
+    const members = this.#membership.expected();
+    if (!members) return { revisions, writer, seq, isCut: true };
+    const unshared: number[] = [];
+    let isCut = false;
+    for (let i = 0; i < revisions.length; i += 2) {
+      const author = revisions[i] as WriterId;
+      const lacking = this.#membersLacking(session, author, members);
+      if (lacking.length === 0) continue;
+      unshared.push(author, revisions[i + 1] as number);
+      isCut ||= !lacking.every((member) => this.#membership.roster.isTrusted(member));
+    }
+    return { revisions: unshared, writer, seq, isCut };
+  }
+
+  peerUp(peer: NodeId): void {
+    this.#links.set(peer, { upAtMs: this.#context.elapsedMs(), downAtMs: undefined });
+  }
+
+  peerDown(peer: NodeId): void {
+    const link = this.#links.get(peer);
+    if (link) link.downAtMs = this.#context.elapsedMs();
+  }
+
+  processEnded(peer: NodeId, writer: WriterId): void {
+    this.#links.delete(peer);
+    this.#endedWriters.set(writer, this.#context.elapsedMs());
+    for (const [ended, atMs] of this.#endedWriters) {
+      if (!this.#isStillSpreading(atMs)) this.#endedWriters.delete(ended);
+    }
+  }
+
+  #membersLacking(session: Session, author: WriterId, members: readonly NodeId[]): NodeId[] {
+    const { roster } = this.#membership;
+    const own = this.#context.config.writer;
+    const writer = processOf(session.envelope, author, (each) => {
+      return each === own || roster.hasWriter(each) || this.#endedWriters.has(each);
+    });
+    if (writer === own) {
+      return members.filter((member) => {
+        const isAcked = this.#pusher.hasAcked(member, session.pushedSeq);
+        return !isAcked && !this.#hasCaughtUp(member, session.changedAtMs);
+      });
+    }
+    // A writer that this process never met may have ended just before this one started.
+    const endedAtMs = this.#endedWriters.get(writer) ?? this.#startedAtMs;
+    if (!roster.hasWriter(writer) && !this.#isStillSpreading(endedAtMs)) return [];
+    return members.filter((member) => {
+      const fact = roster.get(member)?.fact;
+      // A remembered member returns as a new process, which may lack the writes of the old one.
+      const isAuthor = fact?.writer === writer && !isRemembered(fact);
+      return !isAuthor && !this.#hasCaughtUp(member, session.heardAtMs);
+    });
+  }
+
+  /** Whether a member that was away when a process ended may still be expected back. */
+  #isStillSpreading(endedAtMs: Millis): boolean {
+    return (
+      this.#context.elapsedMs() - endedAtMs <= this.#context.limits.goneAfterMs + this.#settlingMs
+    );
+  }
+
+  #hasCaughtUp(member: NodeId, sinceMs: Millis): boolean {
+    const link = this.#links.get(member);
+    if (!link) return false;
+    const untilMs = link.downAtMs ?? this.#context.elapsedMs();
+    return untilMs - Math.max(link.upAtMs, sinceMs) >= this.#settlingMs;
+  }
+}

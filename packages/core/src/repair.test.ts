@@ -1,0 +1,332 @@
+/** Audits between two real replicas whose pushes are lost. */
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import type { Limits } from "./config.js";
+import { type NodeId, partitionOf } from "./ids.js";
+import type { Message } from "./messages.js";
+import { connect, dropping, settle, TestNode, TestRuntime } from "./model/node.suite.js";
+import { sessionId, START_MS } from "./session/model/table.suite.js";
+
+const NO_PUSH = dropping("push");
+const countOf = (messages: Message[], type: string) =>
+  messages.filter((each) => each.type === type).length;
+const syncedOf = (messages: Message[]) =>
+  messages.flatMap((each) => (each.type === "sync" ? each.items : []));
+
+/** Periodic rounds start only when a test fires them. */
+const MANUAL = { auditIntervalMs: 1e9 };
+
+function pair(shared = 0, limits: Partial<Limits> = {}) {
+  const nodes = ["a", "b"].map((name) => new TestNode(name, { limits: { ...MANUAL, ...limits } }));
+  const [a, b] = nodes as [TestNode, TestNode];
+  connect(a, b);
+  settle(nodes);
+  for (let i = 0; i < shared; i++) a.write(i, {});
+  // After a complete audit of some data, a new link starts no bulk join.
+  a.write(99_999, {}, { idleMs: 1e9 });
+  settle(nodes);
+  for (const node of nodes) node.replica.fire({ kind: "audit" });
+  settle(nodes);
+  a.events.length = 0;
+  const pass = (ms: number): void => {
+    for (const node of nodes) node.pass(ms);
+    settle(nodes, dropping("push", "heartbeat"));
+  };
+  const periodic = (wire = NO_PUSH): Message[] => {
+    a.replica.fire({ kind: "audit" });
+    return settle(nodes, wire);
+  };
+  /** Each new link starts with a thorough round. */
+  const thorough = (wire = NO_PUSH): Message[] => {
+    connect(a, b);
+    return settle(nodes, wire);
+  };
+  return { a, b, pass, periodic, thorough };
+}
+
+describe("a thorough round", () => {
+  test("P8: makes any two nodes equal, and sends only what differs", () => {
+    const some = fc.uniqueArray(fc.nat(60), { maxLength: 40, size: "max" });
+    const property = fc.property(some, some, (left, right) => {
+      const { a, b, thorough } = pair(30, { syncChunkBytesMax: 500 });
+      for (const n of left) a.write(n, { a: 1 });
+      for (const n of right) b.write(n, { b: 1 });
+      const differing = new Set([...left, ...right].map(sessionId));
+      const synced = syncedOf(thorough());
+      expect(a.fingerprint).toBe(b.fingerprint);
+      expect(new Set(synced.map(({ session }) => session))).toEqual(differing);
+      expect(synced.length).toBeLessThanOrEqual(differing.size * 2);
+      expect(a.eventsOf("audit-finished")).toMatchObject([
+        { outcome: differing.size > 0 ? "repaired" : "equal" },
+      ]);
+    });
+    fc.assert(property);
+  });
+
+  test("uses several lists when more differs than cells can name", () => {
+    const { a, b, thorough } = pair(3_000);
+    for (let i = 3_000; i < 11_000; i++) a.write(i, {});
+    const sent = thorough();
+    expect(countOf(sent, "list")).toBeGreaterThan(1);
+    expect([countOf(sent, "listed"), a.fingerprint]).toEqual([
+      countOf(sent, "list"),
+      b.fingerprint,
+    ]);
+  });
+
+  test("P11: falls back to lists when the peer has no cells", () => {
+    const { a, b, thorough } = pair(11_000);
+    a.write(5);
+    const sent = thorough((each, ...ends) =>
+      each.type === "audit" ? { ...each, cells: 0 } : NO_PUSH(each, ...ends),
+    );
+    expect(["audit", "cells", "list"].map((type) => countOf(sent, type))).toEqual([2, 0, 1]);
+    expect(b.read(5)).toEqual({ n: 5 });
+  });
+
+  test("P11: sends everything once when the peer has other digests", () => {
+    const { a, b, thorough, periodic } = pair();
+    a.write(1);
+    b.write(2);
+    thorough((each, ...ends) =>
+      each.type === "hello" ? { ...each, digestVersion: 9 } : NO_PUSH(each, ...ends),
+    );
+    expect(a.fingerprint).toBe(b.fingerprint);
+    expect(periodic()).toEqual([]);
+    expect(a.eventsOf("audit-finished")).toMatchObject([
+      { rung: "everything" },
+      { outcome: "incomparable" },
+    ]);
+  });
+
+  test("keeps writes that are made while it runs", () => {
+    const { a, b, thorough } = pair(50);
+    let n = 0;
+    thorough((each, ...ends) => {
+      if (n < 20) for (const node of [a, b]) node.write(n++);
+      return NO_PUSH(each, ...ends);
+    });
+    thorough();
+    expect([a.fingerprint, b.read(18), a.read(19)]).toEqual([b.fingerprint, { n: 18 }, { n: 19 }]);
+  });
+});
+
+describe("a periodic round", () => {
+  test("finds new, changed and destroyed sessions on both sides by cells", () => {
+    const { a, b, pass, periodic } = pair(11_000, { hotSessionsMax: 10 });
+    for (let i = 1; i < 11_000; i += 100) {
+      a.write(i, { a: i });
+      b.write(i, { b: i });
+      a.replica.destroy(sessionId(i + 1));
+      b.replica.destroy(sessionId(i + 2));
+      b.write(20_000 + i);
+    }
+    pass(3_000);
+    periodic();
+    expect([a.fingerprint, a.read(1), a.read(3)]).toEqual([
+      b.fingerprint,
+      { a: 1, b: 1 },
+      "destroyed",
+    ]);
+    expect(periodic().map(({ type }) => type)).toEqual(["audit", "partitions"]);
+    expect(a.eventsOf("audit-finished")).toMatchObject([
+      { rung: "cells", sent: 330 },
+      { outcome: "equal", bytes: 0 },
+    ]);
+  });
+
+  test("skips sessions whose push may still be in flight", () => {
+    const { a, b, pass, periodic } = pair(2);
+    a.write(1);
+    b.write(2);
+    expect(syncedOf(periodic())).toEqual([]);
+    pass(3_000);
+    periodic();
+    expect(a.fingerprint).toBe(b.fingerprint);
+  });
+
+  test("repairs while the peer runs a round of its own", () => {
+    const { a, b, pass, periodic } = pair();
+    for (let i = 0; i < 300; i++) [a, b].forEach((node, side) => node.write(i + side * 150));
+    pass(3_000);
+    b.replica.fire({ kind: "audit" });
+    periodic();
+    expect(a.fingerprint).toBe(b.fingerprint);
+  });
+
+  test("P4: does not send expired sessions to a peer that lacks them, and lets both drop theirs", () => {
+    const { a, b, pass, periodic } = pair(0, { idleMs: 1_000 });
+    a.write(1);
+    b.write(2);
+    pass(300_000);
+    expect(a.read(1)).toBe("expired");
+    expect(syncedOf(periodic())).toEqual([]);
+    pass(300_000);
+    expect([a.read(1), b.read(2)]).toEqual(["absent", "absent"]);
+  });
+
+  test("P7: leaves expired sessions to a thorough round", () => {
+    const { a, b, pass, thorough } = pair(0, { idleMs: 1_000 });
+    a.write(1);
+    b.write(2);
+    pass(70_000);
+    expect(syncedOf(thorough())).toHaveLength(2);
+  });
+
+  test("P4: revives a copy that expired here and was used there", () => {
+    const { a, b, pass, periodic } = pair(1, { idleMs: 10_000 });
+    pass(80_000);
+    b.replica.touch(sessionId(0));
+    pass(3_000);
+    periodic();
+    expect(a.read(0)).toEqual({});
+  });
+
+  test("P4: lets both nodes drop an expired session from an equal partition", () => {
+    const { a, b, pass, periodic } = pair(1, { idleMs: 1_000 });
+    pass(70_000);
+    a.write(1);
+    periodic();
+    pass(300_000);
+    expect([a.read(0), b.read(0), a.read(1)]).toEqual(["absent", "absent", "expired"]);
+  });
+});
+
+describe("the audit queue", () => {
+  const PEERS = [..."bcdef"];
+  function audited() {
+    const node = new TestNode("a", { limits: MANUAL });
+    for (const peer of PEERS) node.meet(peer);
+    node.events.length = 0;
+    const finish = (): string[] => {
+      while (PEERS.some((peer) => node.answerAudit(peer)));
+      return node.eventsOf("audit-finished").map(({ peer }) => peer);
+    };
+    return { node, finish, fire: () => node.replica.fire({ kind: "audit" }) };
+  }
+
+  test("P8: audits every peer once before any twice, one at a time", () => {
+    const { node, finish, fire } = audited();
+    for (const from of [0, 5, 10]) {
+      PEERS.forEach(fire);
+      expect(node.sent.filter(({ message }) => message.type === "audit")).toHaveLength(1);
+      expect(finish().slice(from).sort()).toEqual(PEERS);
+    }
+  });
+
+  test("audits two other peers when one is lost", () => {
+    const { node, finish } = audited();
+    node.lose("b");
+    expect(new Set(finish()).size).toBe(2);
+  });
+
+  test("skips peers that left while they waited", () => {
+    const { node, finish, fire } = audited();
+    PEERS.forEach(fire);
+    for (const peer of PEERS) node.hear(peer, { type: "leave" });
+    expect(finish()).toHaveLength(1);
+  });
+
+  test("keeps a waiting round thorough when a periodic one is requested too", () => {
+    const { a, b } = pair();
+    a.write(1);
+    a.replica.fire({ kind: "audit" });
+    a.wait((ticket) => a.replica.drain(ticket, 1_000));
+    a.replica.fire({ kind: "audit" });
+    const lists = settle([a, b], NO_PUSH).filter(({ type }) => type === "list");
+    expect(lists).toMatchObject([{ isThorough: false }, { isThorough: true }]);
+  });
+
+  test("abandons a round when its peer does not answer or is lost", () => {
+    const node = new TestNode("a", { limits: MANUAL }).meet("b");
+    node.events.length = 0;
+    node.replica.fire({ kind: "audit" });
+    const { round } = node.take("b", "audit")[0]!;
+    node.hear("b", { type: "partitions", round: round + 7, sums: [] });
+    node.meet("c").hear("c", { type: "partitions", round, sums: [] });
+    node.pass(5_250);
+    node.lose("c");
+    expect(node.eventsOf("audit-finished")).toMatchObject([
+      { peer: "b", outcome: "abandoned" },
+      { peer: "c", outcome: "abandoned" },
+    ]);
+  });
+});
+
+describe("whole sessions", () => {
+  /** Peer b says that it lacks sessions 0 to 9, each of which fills a chunk. */
+  function offering() {
+    const node = new TestNode("a", { limits: { syncChunkBytesMax: 1 } }).meet("b").meet("c");
+    const lacking = Array.from({ length: 10 }, (_, n) => sessionId(n));
+    lacking.forEach((_, n) => node.write(n));
+    node.hear("b", {
+      type: "list",
+      round: 1,
+      isThorough: true,
+      partitions: [],
+      entries: [],
+      differing: [],
+      lacking,
+    });
+    return { node, lacking, chunks: node.take("b", "sync") };
+  }
+
+  test("go four chunks at a time, each session once and in its latest state", () => {
+    const { node, lacking, chunks } = offering();
+    expect(chunks).toHaveLength(4);
+    node.replica.destroy(sessionId(9));
+    for (const { request } of chunks) {
+      node.hear("b", { type: "synced", request });
+      chunks.push(...node.take("b", "sync"));
+    }
+    expect(syncedOf(chunks).map(({ session }) => session)).toEqual(lacking);
+    expect(syncedOf(chunks).at(-1)?.kind).toBe("tombstone");
+  });
+
+  test("do not advance on a confirmation that is foreign, unknown or repeated", () => {
+    const { node, chunks } = offering();
+    node.hear("c", { type: "synced", request: chunks[1]!.request });
+    for (const request of [999, chunks[0]!.request, chunks[0]!.request])
+      node.hear("b", { type: "synced", request });
+    expect(node.take("b", "sync")).toHaveLength(1);
+  });
+
+  test("stop when their link is lost", () => {
+    const { node, chunks } = offering();
+    node.meet("b").hear("b", { type: "synced", request: chunks[0]!.request });
+    expect(node.take("b", "sync")).toEqual([]);
+  });
+
+  test("P12: are compared once when a list repeats their partition", () => {
+    const node = new TestNode().meet("b");
+    node.write(1);
+    const session = sessionId(1);
+    const { a, b } = node.replica.describe(session)!.digest;
+    const partitions = Array.from({ length: 100_000 }, () => partitionOf(session));
+    node.hear("b", {
+      type: "list",
+      round: 1,
+      isThorough: true,
+      partitions,
+      entries: [{ session, a, b }],
+      differing: [],
+      lacking: [],
+    });
+    expect([node.take("b", "listed").length, node.take("b", "sync")]).toEqual([1, []]);
+  });
+});
+
+test("P4: retention knows when each partition was last equal, until the peer restarts", () => {
+  const runtime = new TestRuntime();
+  const { retention } = runtime.machines();
+  const peer = "b" as NodeId;
+  const sessions = [1, 2, 3].map(sessionId);
+  const times = () => sessions.map((session) => retention.comparedAtMs(peer, session));
+  for (const differing of [1, 3, 2]) {
+    runtime.nowMs += 1;
+    retention.compared(peer, sessions.slice(0, differing).map(partitionOf));
+  }
+  expect(times()).toEqual([0, START_MS + 1, START_MS + 3]);
+  retention.forget(peer);
+  expect(times()).toEqual([0, 0, 0]);
+});

@@ -1,0 +1,742 @@
+/**
+ * Replication: every node pushes its own changes to every peer, and the peers acknowledge them.
+ *
+ *   B ──resume(have)───────────▶ A    A's stream to B starts where B left off
+ *   B ◀─push(from, to, items)─── A    in order, within a window of unacknowledged bytes
+ *   B ──ack(to)────────────────▶ A    everything up to there is merged, and stored if need be
+ *
+ * Nothing is relayed. If a node dies halfway through a push, audits repair the rest.
+ *
+ * {@link Pusher} sends from the {@link ChangeLog}, {@link Follower} acknowledges, and {@link Acks}
+ * holds responses until enough peers have done so (P1).
+ */
+import { type Limits, setNewest } from "./config.js";
+import type { AckOutcome, Context, Ticket } from "./context.js";
+import { assert } from "./errors.js";
+import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
+import type { Membership } from "./membership.js";
+import { type Item, itemBytes, type PushMessage } from "./messages.js";
+import type { Audits } from "./repair.js";
+import type { Sessions } from "./sessions.js";
+import type { Storage } from "./storage.js";
+
+/** Whole sessions replace their changes only from this many changes in all, and per session. */
+const CHANGES_MIN = 16;
+const CHANGES_PER_SESSION_MIN = 4;
+
+/** A peer that takes longer than this to merge a change is reported as behind. */
+const BEHIND_AFTER_MS: Millis = 5_000;
+
+/** Per-process records outlive links. This many are kept for each of `membersMax`. */
+const PROCESSES_PER_MEMBER_MAX = 4;
+
+/** A new node that would get more whole sessions than this from the log gets them in bulk (P9). */
+const NEWCOMER_STATES_MAX = 1_000;
+
+/** One peer's position in the change log. `sentSeq ≥ mergedSeq ≥ ackedSeq`. */
+export interface Stream {
+  readonly peer: NodeId;
+  sentSeq: number;
+  /** The peer has merged everything up to here, which frees the window. */
+  mergedSeq: number;
+  /** The peer has promised everything up to here. It is -1 before the peer's `resume`. */
+  ackedSeq: number;
+  /** The peer missed a deadline and has acknowledged nothing since. */
+  isLate: boolean;
+  readonly inFlight: { readonly toSeq: number; readonly bytes: Bytes }[];
+  inFlightBytes: Bytes;
+  /** The shortest delay of a flush that is scheduled. */
+  flushDelayMs: Millis;
+  /** Changes up to this one go as whole sessions. */
+  wholesToSeq: number;
+  /** Sessions that went whole, each with the last change that its copy included. */
+  readonly wholes: Map<SessionId, number>;
+  /** When the log reaches this number, copies and changes are weighed again. */
+  weighAgainAtSeq: number;
+}
+
+/** Changes that fell out of the log before a peer had them. No acknowledgement covers them (P1). */
+interface Skipped {
+  readonly fromSeqExclusive: number;
+  readonly toSeqInclusive: number;
+}
+
+/** A peer as a wait for acknowledgements sees it. */
+interface Acker {
+  readonly stream: Stream;
+  readonly skipped: Skipped | undefined;
+  /** Not suspected, and linked or about to be. */
+  readonly isTrusted: boolean;
+  /** It drains, or another process has taken its name, so its copy protects nothing. */
+  readonly isLeaving: boolean;
+}
+
+/** Sends this process's changes to every peer. */
+export class Pusher {
+  readonly log: ChangeLog;
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: Sessions;
+  readonly #audits: Audits;
+  readonly #streams = new Map<NodeId, Stream>();
+  /** Live members that have no link or sent no `resume` yet. A logout must wait for them too. */
+  readonly #pending = new Map<NodeId, Stream>();
+  #isPendingStale = false;
+  /** Outlives links, because a peer that reconnects resumes beyond what was skipped. */
+  readonly #skipped = new Map<NodeId, Skipped>();
+  /** For each peer, a change that it is expected to merge soon. */
+  readonly #lagMarks = new Map<NodeId, { seq: number; atMs: Millis; isBehind: boolean }>();
+  /** Peers that keep pace share one push, which is encoded once. */
+  #lastPush: PushMessage | undefined;
+  #lastPushHeadSeq = 0;
+
+  constructor(context: Context, membership: Membership, sessions: Sessions, audits: Audits) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#audits = audits;
+    this.log = new ChangeLog(context.limits);
+  }
+
+  /**
+   * Adds a local change and returns its number. On an idle link, the changes of one turn leave
+   * together at its end. Otherwise they gather until an ack, `pushDelayMs` or a full batch.
+   */
+  push(item: Item): number {
+    const { pushBatchBytesMax, pushDelayMs } = this.#context.limits;
+    const seq = this.log.append(item);
+    for (const stream of this.#streams.values()) {
+      const delayMs = stream.inFlight.length === 0 ? 0 : pushDelayMs;
+      if (this.log.bytesAfter(stream.sentSeq) >= pushBatchBytesMax) {
+        this.flush(stream.peer);
+      } else if (delayMs < stream.flushDelayMs) {
+        stream.flushDelayMs = delayMs;
+        this.#context.schedule({ kind: "push-flush", peer: stream.peer }, delayMs);
+      }
+    }
+    return seq;
+  }
+
+  fireFlush(peer: NodeId): void {
+    const stream = this.#streams.get(peer);
+    if (stream) stream.flushDelayMs = Number.POSITIVE_INFINITY;
+    this.flush(peer);
+  }
+
+  flushAll(): void {
+    for (const peer of this.#streams.keys()) this.flush(peer);
+  }
+
+  /** Sends what fits into the peer's window. */
+  flush(peer: NodeId): void {
+    const stream = this.#streams.get(peer);
+    if (!stream) return;
+    const { log } = this;
+    const { pushWindowBytesMax } = this.#context.limits;
+    while (stream.sentSeq < log.headSeq && stream.inFlightBytes < pushWindowBytesMax) {
+      const isBehind = log.bytesAfter(stream.sentSeq) > pushWindowBytesMax;
+      if (isBehind && log.headSeq >= stream.weighAgainAtSeq) {
+        this.#preferCopiesIfSmaller(stream, Math.max(stream.sentSeq, log.floorSeq));
+      }
+      const batch = this.#nextBatch(stream);
+      assert(batch.toSeqInclusive > stream.sentSeq, "a batch made no progress", peer);
+      let bytes = 0;
+      for (const item of batch.items) bytes += itemBytes(item);
+      this.#sessions.send(peer, batch);
+      stream.sentSeq = batch.toSeqInclusive;
+      stream.inFlight.push({ toSeq: batch.toSeqInclusive, bytes });
+      stream.inFlightBytes += bytes;
+    }
+  }
+
+  /** Returns whether the acknowledgement is new. */
+  onAck(peer: NodeId, seq: number): boolean {
+    const stream = this.#streams.get(peer);
+    if (!stream || seq > stream.sentSeq || seq <= stream.ackedSeq) return false;
+    stream.isLate = false;
+    stream.ackedSeq = seq;
+    freeWindow(stream, seq);
+    return true;
+  }
+
+  /** The peer has merged the changes but promises nothing, because its disk does not keep up. */
+  onIntegrated(peer: NodeId, seq: number): void {
+    const stream = this.#streams.get(peer);
+    if (stream && freeWindow(stream, seq)) this.flush(peer);
+  }
+
+  onResume(peer: NodeId, haveSeq: number): void {
+    const { headSeq, deltaFloorSeq } = this.log;
+    const fromSeq = Math.min(haveSeq, headSeq);
+    const floorSeq = this.log.floorFor(fromSeq);
+    const stream = createStream(peer, fromSeq);
+    this.#pending.delete(peer);
+    this.#streams.set(peer, stream);
+    if (fromSeq < headSeq) {
+      this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
+      const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
+      const rung = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";
+      this.#context.emit({ type: "catch-up-started", peer, fromSeq, toSeq: headSeq, rung });
+    }
+    this.flush(peer);
+  }
+
+  peerUp(peer: NodeId): void {
+    this.#streams.delete(peer);
+    this.#pending.set(peer, createStream(peer, -1));
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#streams.delete(peer);
+    this.#pending.delete(peer);
+  }
+
+  /** Only noted here: the update is linear in members, and is made when a response waits. */
+  trustChanged(): void {
+    this.#isPendingStale = true;
+  }
+
+  streamTo(peer: NodeId): Readonly<Stream> | undefined {
+    return this.#streams.get(peer);
+  }
+
+  hasAcked(peer: NodeId, seq: number): boolean {
+    const stream = this.#streams.get(peer);
+    return stream !== undefined && isAcked(stream, this.#skipped.get(peer), seq);
+  }
+
+  /** The peers that a response may wait for. */
+  ackers(): Acker[] {
+    if (this.#isPendingStale) this.#updatePending();
+    const ackers: Acker[] = [];
+    for (const stream of this.#streams.values()) ackers.push(this.#ackerOf(stream));
+    for (const stream of this.#pending.values()) ackers.push(this.#ackerOf(stream));
+    return ackers;
+  }
+
+  isBehind(peer: NodeId): boolean {
+    return this.#lagMarks.get(peer)?.isBehind === true;
+  }
+
+  /** Reports peers that are linked but merge nothing. Their users see old sessions. */
+  tick(): void {
+    const nowMs = this.#context.elapsedMs();
+    const { roster } = this.#membership;
+    const { headSeq } = this.log;
+    for (const peer of this.#lagMarks.keys())
+      if (!roster.isLinked(peer)) this.#lagMarks.delete(peer);
+    for (const peer of roster.linked()) {
+      const mark = this.#lagMarks.get(peer);
+      const mergedSeq = this.#streams.get(peer)?.mergedSeq;
+      const changes = headSeq - (mergedSeq ?? 0);
+      if (!mark || (mergedSeq ?? -1) >= mark.seq) {
+        this.#lagMarks.set(peer, { seq: headSeq, atMs: nowMs, isBehind: false });
+        if (mark?.isBehind)
+          this.#context.emit({ type: "peer-behind", peer, isBehind: false, changes });
+      } else if (!mark.isBehind && nowMs - mark.atMs > BEHIND_AFTER_MS) {
+        mark.isBehind = true;
+        this.#context.emit({ type: "peer-behind", peer, isBehind: true, changes });
+      }
+    }
+  }
+
+  /** The further a peer is behind, the coarser the batch: changes, whole sessions, or an audit. */
+  #nextBatch(stream: Stream): PushMessage {
+    const { peer, sentSeq } = stream;
+    const floorSeq = this.log.floorFor(sentSeq);
+    if (sentSeq < floorSeq) {
+      this.#leaveToAudit(peer, sentSeq, floorSeq);
+      return { type: "push", fromSeqExclusive: sentSeq, toSeqInclusive: floorSeq, items: [] };
+    }
+    const wholesToSeq = Math.max(stream.wholesToSeq, this.log.deltaFloorSeq);
+    if (sentSeq < wholesToSeq) return this.#batchOfSessions(stream, wholesToSeq);
+    if (stream.wholes.size > 0) stream.wholes.clear();
+    return this.#batchOfChanges(sentSeq);
+  }
+
+  #batchOfChanges(fromSeqExclusive: number): PushMessage {
+    const { headSeq } = this.log;
+    const last = this.#lastPush;
+    if (this.#lastPushHeadSeq === headSeq && last?.fromSeqExclusive === fromSeqExclusive)
+      return last;
+    const items: Item[] = [];
+    let bytes = 0;
+    let seq = fromSeqExclusive;
+    while (seq < headSeq && bytes < this.#context.limits.pushBatchBytesMax) {
+      seq += 1;
+      const item = this.log.itemAt(seq);
+      assert(item !== undefined, "a change lost its delta above the floor", seq);
+      // The session may have expired, and another one may have its id by now.
+      if (!this.#sessions.table.isCurrent(seq, item)) continue;
+      items.push(item);
+      bytes += itemBytes(item);
+    }
+    this.#lastPushHeadSeq = headSeq;
+    this.#lastPush = { type: "push", fromSeqExclusive, toSeqInclusive: seq, items };
+    return this.#lastPush;
+  }
+
+  #batchOfSessions({ sentSeq, wholes }: Stream, toSeq: number): PushMessage {
+    const items: Item[] = [];
+    let bytes = 0;
+    let seq = sentSeq;
+    while (seq < toSeq && bytes < this.#context.limits.syncChunkBytesMax) {
+      seq += 1;
+      const session = this.log.sessionAt(seq);
+      if (session === undefined || (wholes.get(session) ?? 0) >= seq) continue;
+      const item = this.#sessions.wholeItem(session);
+      if (!item) continue;
+      wholes.set(session, this.log.headSeq);
+      items.push(item);
+      bytes += itemBytes(item);
+    }
+    return { type: "push", fromSeqExclusive: sentSeq, toSeqInclusive: seq, items };
+  }
+
+  /** A peer has one skipped range, so changes between two ranges count as skipped too. */
+  #leaveToAudit(peer: NodeId, fromSeq: number, toSeqInclusive: number): void {
+    const fromSeqExclusive = Math.min(
+      fromSeq,
+      this.#skipped.get(peer)?.fromSeqExclusive ?? fromSeq,
+    );
+    const sizeMax = this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX;
+    setNewest(this.#skipped, peer, { fromSeqExclusive, toSeqInclusive }, sizeMax);
+    this.#audits.request(peer, { thorough: true });
+  }
+
+  /**
+   * Many changes to few sessions take more bytes than a copy of each. The check is linear in the
+   * changes, so it is repeated only when their number has doubled.
+   */
+  #preferCopiesIfSmaller(stream: Stream, fromSeq: number): void {
+    const { headSeq, deltaFloorSeq } = this.log;
+    const count = headSeq - fromSeq;
+    stream.weighAgainAtSeq = headSeq + count;
+    if (count < CHANGES_MIN) return;
+    let savedBytes = this.log.bytesAfter(Math.max(fromSeq, deltaFloorSeq));
+    const sessions = new Set<SessionId>();
+    for (let seq = fromSeq + 1; seq <= headSeq; seq++) {
+      const session = this.log.sessionAt(seq);
+      if (session === undefined || sessions.has(session)) continue;
+      sessions.add(session);
+      savedBytes -= this.#sessions.table.get(session)?.takenBytes ?? 0;
+      if (savedBytes < 0 || sessions.size * CHANGES_PER_SESSION_MIN > count) return;
+    }
+    stream.wholesToSeq = headSeq;
+  }
+
+  #ackerOf(stream: Stream): Acker {
+    const member = this.#membership.roster.get(stream.peer);
+    return {
+      stream,
+      skipped: this.#skipped.get(stream.peer),
+      isTrusted: member?.fact.state === "alive",
+      isLeaving: member !== undefined && this.#membership.isLeaving(member),
+    };
+  }
+
+  #updatePending(): void {
+    const { roster } = this.#membership;
+    this.#isPendingStale = false;
+    for (const peer of this.#pending.keys()) {
+      if (roster.get(peer)?.fact.state !== "alive") this.#pending.delete(peer);
+    }
+    for (const peer of roster.unlinked()) {
+      if (!this.#pending.has(peer)) this.#pending.set(peer, createStream(peer, -1));
+    }
+  }
+}
+
+function createStream(peer: NodeId, haveSeq: number): Stream {
+  return {
+    peer,
+    sentSeq: haveSeq,
+    mergedSeq: haveSeq,
+    ackedSeq: haveSeq,
+    isLate: false,
+    inFlight: [],
+    inFlightBytes: 0,
+    flushDelayMs: Number.POSITIVE_INFINITY,
+    wholesToSeq: 0,
+    wholes: new Map(),
+    weighAgainAtSeq: 0,
+  };
+}
+
+/** Returns whether `seq` moved the stream on. */
+function freeWindow(stream: Stream, seq: number): boolean {
+  if (seq > stream.sentSeq || seq <= stream.mergedSeq) return false;
+  stream.mergedSeq = seq;
+  while (stream.inFlight[0] && stream.inFlight[0].toSeq <= seq) {
+    stream.inFlightBytes -= stream.inFlight[0].bytes;
+    stream.inFlight.shift();
+  }
+  return true;
+}
+
+function isAcked(stream: Stream, skipped: Skipped | undefined, seq: number): boolean {
+  if (seq > stream.ackedSeq) return false;
+  return !skipped || seq <= skipped.fromSeqExclusive || seq > skipped.toSeqInclusive;
+}
+
+/** This node's position in one peer's changes, on the current link. */
+interface Following {
+  readonly peer: NodeId;
+  readonly writer: WriterId;
+  /** The last change that arrived in order. */
+  receivedSeq: number;
+  /** Sessions that are being fetched whole. */
+  readonly gaps: Set<SessionId>;
+  /** Merged changes that wait for the disk: the last one of each point. */
+  readonly unacked: { seq: number; readonly point: number }[];
+  /** The last number sent in an `ack` or `integrated`. */
+  reportedSeq: number;
+  /** False once an item had to be dropped. Acknowledgements are cumulative and would cover it. */
+  mayAck: boolean;
+}
+
+/** Acknowledges the changes of peers, once they are merged without a gap and are durable. */
+export class Follower {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #storage: Storage;
+  readonly #followings = new Map<NodeId, Following>();
+  /** The last acknowledged change of each process. Outlives links. */
+  readonly #ackedSeqs = new Map<WriterId, number>();
+  #heartbeatAtMs: Millis;
+
+  constructor(context: Context, membership: Membership, storage: Storage) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#storage = storage;
+    this.#heartbeatAtMs = context.elapsedMs();
+  }
+
+  /** Returns whether a push continues the stream. If not, asks the peer to resume. */
+  accept(peer: NodeId, push: PushMessage): boolean {
+    const following = this.#followings.get(peer);
+    if (!following) return false;
+    if (push.fromSeqExclusive <= following.receivedSeq) return true;
+    following.receivedSeq = this.#ackedSeqs.get(following.writer) ?? 0;
+    following.gaps.clear();
+    following.unacked.length = 0;
+    this.#membership.send(peer, { type: "resume", haveSeq: following.receivedSeq });
+    return false;
+  }
+
+  /** Returns whether the gap is new, so that the session must be fetched. */
+  addGap(peer: NodeId, session: SessionId): boolean {
+    this.#context.emit({ type: "gap-found", session, peer });
+    const gaps = this.#followings.get(peer)?.gaps;
+    if (!gaps || gaps.has(session)) return false;
+    gaps.add(session);
+    return true;
+  }
+
+  /** The session arrived, or the peer no longer has it. */
+  gapFilled(peer: NodeId, session: SessionId): void {
+    const following = this.#followings.get(peer);
+    if (following?.gaps.delete(session)) this.acknowledge(peer, following.receivedSeq);
+  }
+
+  /** Acknowledges the changes up to `toSeq` as soon as gaps and the disk allow. */
+  acknowledge(peer: NodeId, toSeq: number): void {
+    const following = this.#followings.get(peer);
+    if (!following) return;
+    following.receivedSeq = Math.max(following.receivedSeq, toSeq);
+    const { gaps, unacked, receivedSeq: seq } = following;
+    if (gaps.size > 0) return;
+    const point = this.#storage.ackPoint;
+    const last = unacked.at(-1);
+    if (last?.point === point) last.seq = seq;
+    else unacked.push({ seq, point });
+    this.#sendAck(following);
+  }
+
+  sendDueAcks(): void {
+    for (const following of this.#followings.values()) this.#sendAck(following);
+  }
+
+  stopAcknowledging(peer: NodeId): void {
+    const following = this.#followings.get(peer);
+    if (following) following.mayAck = false;
+  }
+
+  peerUp(peer: NodeId, writer: WriterId): void {
+    const haveSeq = this.#ackedSeqs.get(writer) ?? 0;
+    this.#followings.set(peer, {
+      peer,
+      writer,
+      receivedSeq: haveSeq,
+      gaps: new Set(),
+      unacked: [],
+      reportedSeq: haveSeq,
+      mayAck: true,
+    });
+    this.#membership.send(peer, { type: "resume", haveSeq });
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#followings.delete(peer);
+  }
+
+  tick(): void {
+    this.sendDueAcks();
+    const nowMs = this.#context.elapsedMs();
+    if (nowMs - this.#heartbeatAtMs < this.#context.limits.heartbeatIntervalMs) return;
+    this.#heartbeatAtMs = nowMs;
+    this.sendHeartbeats({ isFilled: false });
+  }
+
+  /** A heartbeat carries this node's clock and repeats its last acknowledgement. */
+  sendHeartbeats({ isFilled }: { isFilled: boolean }): void {
+    const wallMs = this.#context.wallMs();
+    for (const peer of this.#membership.roster.linked()) {
+      const following = this.#followings.get(peer);
+      const haveSeq = (following && this.#ackedSeqs.get(following.writer)) ?? 0;
+      this.#membership.send(peer, { type: "heartbeat", wallMs, haveSeq, isFilled });
+    }
+  }
+
+  #sendAck(following: Following): void {
+    const { peer, writer, unacked, mayAck } = following;
+    if (!mayAck) unacked.splice(0, unacked.length - 1);
+    let seq: number | undefined;
+    while (mayAck && unacked[0] && this.#storage.isDurable(unacked[0].point)) {
+      seq = unacked.shift()?.seq;
+    }
+    if (seq !== undefined) {
+      following.reportedSeq = seq;
+      const sizeMax = this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX;
+      setNewest(this.#ackedSeqs, writer, seq, sizeMax);
+      return this.#membership.send(peer, { type: "ack", seq });
+    }
+    // If no acknowledgement is in sight, free the peer's window without promising anything.
+    const mergedSeq = unacked.at(-1)?.seq ?? 0;
+    if (mergedSeq <= following.reportedSeq || (mayAck && !this.#storage.isStuck)) return;
+    following.reportedSeq = mergedSeq;
+    this.#membership.send(peer, { type: "integrated", seq: mergedSeq });
+  }
+}
+
+/** What a response waits for. */
+export interface WantedAcks {
+  readonly seq: number;
+  readonly acks: number | "all";
+  readonly deadlineMs?: Millis | undefined;
+}
+
+interface Waiter {
+  readonly ticket: Ticket;
+  readonly wanted: WantedAcks;
+  readonly startedAtMs: Millis;
+  readonly deadlineAtMs: Millis;
+}
+
+/**
+ * Waits for acknowledgements. A wait ends when the change is stored here and enough peers have
+ * acknowledged it, when too few peers are left, or at its deadline. A peer or disk that missed a
+ * deadline is not waited for again until it answers.
+ */
+export class Acks {
+  readonly #context: Context;
+  readonly #pusher: Pusher;
+  readonly #storage: Storage;
+  #waiters: Waiter[] = [];
+  #isDiskLate = false;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+
+  constructor(context: Context, pusher: Pusher, storage: Storage) {
+    this.#context = context;
+    this.#pusher = pusher;
+    this.#storage = storage;
+  }
+
+  get waiterCount(): number {
+    return this.#waiters.length;
+  }
+
+  outcomeOf(wanted: WantedAcks): AckOutcome | undefined {
+    return this.#storage.isStored(wanted.seq)
+      ? countAcks(wanted, this.#pusher.ackers())
+      : undefined;
+  }
+
+  wait(ticket: Ticket, wanted: WantedAcks): void {
+    const { ackDeadlineMs, ackWaitersMax } = this.#context.limits;
+    const startedAtMs = this.#context.elapsedMs();
+    const deadlineAtMs = startedAtMs + (wanted.deadlineMs ?? ackDeadlineMs);
+    const waiter: Waiter = { ticket, wanted, startedAtMs, deadlineAtMs };
+    const ackers = this.#pusher.ackers();
+    if (this.#trySettle(waiter, ackers)) return;
+    if (this.waiterCount >= ackWaitersMax) {
+      this.#context.emit({
+        type: "limit-refused",
+        limit: "ackWaitersMax",
+        value: this.waiterCount,
+      });
+      return this.#giveUp(waiter, ackers);
+    }
+    this.#waiters.push(waiter);
+    this.#scheduleFor(deadlineAtMs);
+  }
+
+  /** A peer acknowledged, or the set of peers changed. */
+  review(): void {
+    if (this.#waiters.length === 0) return;
+    const ackers = this.#pusher.ackers();
+    this.#waiters = this.#waiters.filter((waiter) => !this.#trySettle(waiter, ackers));
+  }
+
+  /** The disk finished a batch. */
+  stored(): void {
+    this.#isDiskLate = false;
+    this.review();
+  }
+
+  fireDeadline(): void {
+    const nowMs = this.#context.elapsedMs();
+    this.#timerAtMs = Number.POSITIVE_INFINITY;
+    const overdue = this.#waiters.filter(({ deadlineAtMs }) => deadlineAtMs <= nowMs);
+    this.#waiters = this.#waiters.filter(({ deadlineAtMs }) => deadlineAtMs > nowMs);
+    const ackers = this.#pusher.ackers();
+    for (const waiter of overdue) {
+      const { seq } = waiter.wanted;
+      if (!this.#storage.isStored(seq)) this.#isDiskLate = true;
+      for (const { stream, skipped, isTrusted } of ackers) {
+        if (!isTrusted || isAcked(stream, skipped, seq)) continue;
+        // A peer that has acknowledged all it was sent owes no answer.
+        stream.isLate = stream.ackedSeq < 0 || stream.ackedSeq < stream.sentSeq;
+      }
+      this.#giveUp(waiter, ackers);
+    }
+    this.review();
+    let nextAtMs = Number.POSITIVE_INFINITY;
+    for (const { deadlineAtMs } of this.#waiters) nextAtMs = Math.min(nextAtMs, deadlineAtMs);
+    this.#scheduleFor(nextAtMs);
+  }
+
+  #trySettle(waiter: Waiter, ackers: readonly Acker[]): boolean {
+    if (!this.#storage.isStored(waiter.wanted.seq)) {
+      if (this.#isDiskLate) this.#giveUp(waiter, ackers);
+      return this.#isDiskLate;
+    }
+    const outcome = countAcks(waiter.wanted, ackers);
+    if (outcome) this.#settle(waiter, outcome);
+    return outcome !== undefined;
+  }
+
+  #giveUp(waiter: Waiter, ackers: readonly Acker[]): void {
+    const { seq } = waiter.wanted;
+    const acked = ackers.filter(
+      (each) => !each.isLeaving && isAcked(each.stream, each.skipped, seq),
+    );
+    this.#settle(waiter, { kind: "acks", acks: acked.length, degraded: true });
+  }
+
+  #settle({ ticket, wanted, startedAtMs }: Waiter, outcome: AckOutcome): void {
+    const { acks: got, degraded } = outcome;
+    const waitedMs = this.#context.elapsedMs() - startedAtMs;
+    this.#context.settle(ticket, outcome);
+    this.#context.emit({ type: "acks-settled", wanted: wanted.acks, got, degraded, waitedMs });
+  }
+
+  #scheduleFor(atMs: Millis): void {
+    if (atMs >= this.#timerAtMs) return;
+    this.#timerAtMs = atMs;
+    this.#context.schedule({ kind: "ack-deadline" }, Math.max(0, atMs - this.#context.elapsedMs()));
+  }
+}
+
+/** Returns undefined while waiting can still help. */
+function countAcks({ seq, acks }: WantedAcks, ackers: readonly Acker[]): AckOutcome | undefined {
+  let acked = 0;
+  let awaited = 0;
+  let late = 0;
+  for (const { stream, skipped, isTrusted, isLeaving } of ackers) {
+    if (isAcked(stream, skipped, seq)) {
+      if (!isLeaving) acked += 1;
+    } else if (isTrusted && (acks === "all" || !isLeaving)) {
+      if (stream.isLate) late += 1;
+      else awaited += 1;
+    }
+  }
+  const isOpen = acks === "all" ? awaited > 0 : acked < acks && acked + awaited >= acks;
+  if (isOpen) return undefined;
+  return { kind: "acks", acks: acked, degraded: acks === "all" ? late > 0 : acked < acks };
+}
+
+/**
+ * This process's changes, numbered from 1. All peers share the log, so one bound holds for all.
+ * The newest changes keep their deltas, and older ones only the id of their session.
+ */
+export class ChangeLog {
+  /** The newest change; 0 if there is none. */
+  headSeq = 0;
+  /** Changes up to this one have lost their deltas. */
+  deltaFloorSeq = 0;
+  /** Changes up to this one are forgotten. */
+  floorSeq = 0;
+  readonly #limits: Limits;
+  // Three rings and not one of objects: a change then leaves nothing for the garbage collector.
+  readonly #items: (Item | undefined)[] = [undefined];
+  readonly #sessions: (SessionId | undefined)[] = [undefined];
+  /** The bytes of each change and all before it. */
+  readonly #totals: Bytes[] = [0];
+  #totalBytes: Bytes = 0;
+
+  constructor(limits: Limits) {
+    this.#limits = limits;
+  }
+
+  append(item: Item): number {
+    const { changeLogEntriesMax, changeLogBytesMax } = this.#limits;
+    this.headSeq += 1;
+    this.#totalBytes += itemBytes(item);
+    const slot = this.#slot(this.headSeq);
+    this.#items[slot] = item;
+    this.#sessions[slot] = item.session;
+    this.#totals[slot] = this.#totalBytes;
+    this.floorSeq = Math.max(0, this.headSeq - changeLogEntriesMax);
+    while (
+      this.deltaFloorSeq < this.floorSeq ||
+      this.bytesAfter(this.deltaFloorSeq) > changeLogBytesMax
+    ) {
+      this.deltaFloorSeq += 1;
+      this.#items[this.#slot(this.deltaFloorSeq)] = undefined;
+    }
+    return this.headSeq;
+  }
+
+  itemAt(seq: number): Item | undefined {
+    return seq > this.deltaFloorSeq ? this.#items[this.#slot(seq)] : undefined;
+  }
+
+  sessionAt(seq: number): SessionId | undefined {
+    return seq > this.floorSeq ? this.#sessions[this.#slot(seq)] : undefined;
+  }
+
+  /** The bytes of all changes after this one; infinite if some have lost their deltas. */
+  bytesAfter(seq: number): Bytes {
+    if (seq < this.deltaFloorSeq) return Number.POSITIVE_INFINITY;
+    return this.#totalBytes - (this.#totals[this.#slot(seq)] ?? 0);
+  }
+
+  /** The changes up to the result are left to an audit for a peer that resumes at `haveSeq`. */
+  floorFor(haveSeq: number): number {
+    const isNewcomer = haveSeq === 0 && this.deltaFloorSeq > NEWCOMER_STATES_MAX;
+    return isNewcomer ? this.deltaFloorSeq : this.floorSeq;
+  }
+
+  /** How full the log is, each from 0 to 1. */
+  get fill(): { entries: number; bytes: number } {
+    return {
+      entries: (this.headSeq - this.floorSeq) / this.#limits.changeLogEntriesMax,
+      bytes: this.bytesAfter(this.deltaFloorSeq) / this.#limits.changeLogBytesMax,
+    };
+  }
+
+  #slot(seq: number): number {
+    return seq % (this.#limits.changeLogEntriesMax + 1);
+  }
+}

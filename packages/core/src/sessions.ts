@@ -1,0 +1,453 @@
+/**
+ * The sessions of a node, as its peers and its disk see them: what is merged, what is sent, and
+ * what is stored. Data from the disk is trusted no more than data from a peer.
+ */
+import type { Context, StoredRecord } from "./context.js";
+import {
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  hlcFromMillis,
+  hlcToMillis,
+  type Millis,
+  type NodeId,
+  type SessionId,
+} from "./ids.js";
+import type { Membership } from "./membership.js";
+import type {
+  DeltaItem,
+  Item,
+  MemberFact,
+  Message,
+  PulledMessage,
+  PushMessage,
+  RangedMessage,
+  StateItem,
+  SyncMessage,
+  UnreadableItem,
+  WholeItem,
+} from "./messages.js";
+import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes, outlived } from "./session/envelope.js";
+import { SessionTable } from "./session/table.js";
+import type { Storage } from "./storage.js";
+import {
+  decodeMembers,
+  decodeRecord,
+  decodeUnreadable,
+  encodeMembers,
+  encodeRecord,
+  encodeUnreadable,
+  MEMBERS_RECORD,
+  nameOfUnreadable,
+  packItem,
+  sessionOfUnreadable,
+} from "./wire.js";
+
+/** How an item arrived. */
+export type MergePath = "push" | "catch-up" | "audit" | "pull" | "join";
+
+/** What happened to an item. */
+export type MergeVerdict =
+  /** Merged, known already, or expired. */
+  | "ok"
+  /** It builds on a change that is missing here. */
+  | "gap"
+  /** The session has a tombstone, which the peer must be sent. */
+  | "destroyed"
+  /** It is unreadable, and there is no room to keep it. */
+  | "dropped"
+  /** The peer's clock is too far ahead. Its link is being closed. */
+  | "refused";
+
+/** What the stored records contained. */
+export interface Restored {
+  readonly sessions: number;
+  readonly tombstones: number;
+  /** Torn, altered, or of another cluster: skipped. */
+  readonly damaged: number;
+  /** Of a newer version: skipped, and left on the disk. */
+  readonly newer: number;
+}
+
+const NOTHING_RESTORED: Restored = { sessions: 0, tombstones: 0, damaged: 0, newer: 0 };
+
+/** The request number of a `sync` whose answer is not awaited. */
+export const UNASKED = 0;
+
+export class Sessions {
+  readonly table: SessionTable;
+  readonly unreadable: UnreadableCopies;
+  /** The highest clock that this node has made or followed. */
+  hlc: Hlc = HLC_ZERO;
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #storage: Storage;
+  #restored: Restored | undefined;
+  #restoredMembers: readonly MemberFact[] = [];
+  /** Records of unreadable copies that this version can read. */
+  #outdatedRecords: SessionId[] = [];
+
+  constructor(context: Context, membership: Membership, storage: Storage) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#storage = storage;
+    this.table = new SessionTable(context, context.config.digestKey, (id) => storage.changed(id));
+    this.unreadable = new UnreadableCopies(context, storage);
+  }
+
+  /** The cluster's time, by which sessions expire (P4). Not cached: any clock may be set at any time. */
+  nowMs(): Millis {
+    return this.#context.wallMs() + this.#membership.clockOffsetMs();
+  }
+
+  /** Follows a clock within the margin. One further ahead only raises the sessions it wrote to. */
+  sawClock(hlc: Hlc): void {
+    const bound = hlcFromMillis(this.#context.wallMs() + this.#context.limits.clockMarginMs);
+    if (hlc > this.hlc && hlc <= bound) this.hlc = hlc;
+  }
+
+  // From peers
+
+  merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
+    const { table } = this;
+    const { session } = item;
+    if (item.kind === "unreadable") return this.#keepUnreadable(peer, item);
+    if (item.kind === "tombstone") {
+      this.unreadable.drop(session);
+      const isNew = table.destroy(session, item);
+      const law = item.regeneratedAtMs > 0 ? "M13" : "M9";
+      if (isNew) this.#context.emit({ type: "session-destroyed", session, origin: peer, law });
+      return "ok";
+    }
+    if (!this.#acceptClock(peer, item)) return "refused";
+    if (table.tombstone(session)) return "destroyed";
+    // What had expired by then has expired by every clock within the margin.
+    const deadMs = this.nowMs() - this.#context.limits.clockMarginMs;
+    if (this.#isOver(item, deadMs) || this.#isOfFormerSession(item, deadMs)) return "ok";
+    if (item.kind === "state" && path !== "audit" && this.#hasAllRevisions(item)) return "ok";
+
+    const isChange = item.kind === "delta";
+    const { verdict, merges, digest } = isChange
+      ? table.mergeDelta(item, deadMs)
+      : table.mergeState(item, deadMs);
+    if (verdict === "gap") return "gap";
+    if (verdict === "rejected") {
+      return this.#keepUnreadable(peer, {
+        kind: "unreadable",
+        session,
+        isChange,
+        isPassedOn: false,
+        reason: `a malformed ${item.kind}`,
+        bytes: packItem(item),
+      });
+    }
+    this.unreadable.dropFrom(peer, session);
+    for (const { law, key, winner, loser } of merges) {
+      const pathHash = table.digester.ofPath(session, key);
+      this.#context.emit({ type: "merged", session, law, pathHash, winner, loser });
+    }
+    if (verdict === "applied" && digest) {
+      const commit = isChange ? item.commit : undefined;
+      const lagMs = commit ? Math.max(0, this.#context.wallMs() - hlcToMillis(commit.hlc)) : 0;
+      this.#context.emit({
+        type: "session-integrated",
+        session,
+        digest,
+        origin: peer,
+        path,
+        lagMs,
+      });
+    }
+    return "ok";
+  }
+
+  /** Follows the item's clock, or refuses the peer if that clock is too far ahead. */
+  #acceptClock(peer: NodeId, item: DeltaItem | StateItem): boolean {
+    const inDocument = item.kind === "state" ? item.hlcMax : (item.commit?.hlc ?? HLC_ZERO);
+    const inEnvelope = envelopeHlcMax(item.kind === "state" ? item.envelope : item.fields);
+    const hlc = inDocument > inEnvelope ? inDocument : inEnvelope;
+    const aheadMs = hlcToMillis(hlc) - this.#context.wallMs();
+    if (hlc === HLC_ZERO || aheadMs <= this.#context.limits.clockAheadMsMax) {
+      this.sawClock(hlc);
+      return true;
+    }
+    const reason = `its clock is ${Math.round(aheadMs / 1000)} s ahead of ours`;
+    this.#context.emit({ type: "update-refused", peer, session: item.session, reason });
+    const link = this.#membership.roster.get(peer)?.link;
+    const detail = `${reason}; synchronize the clocks of both machines`;
+    if (link !== undefined) this.#membership.refuse(link, { code: "clock", detail });
+    return false;
+  }
+
+  /** Once a tombstone is collected, only this keeps a late item from creating its session again. */
+  #isOver(item: DeltaItem | StateItem, deadMs: Millis): boolean {
+    const isCopy = item.kind === "state";
+    const { absoluteExpiresAtMs } = isCopy ? item.envelope : item.fields;
+    if (absoluteExpiresAtMs === undefined || (!isCopy && this.table.has(item.session)))
+      return false;
+    return absoluteExpiresAtMs <= deadMs;
+  }
+
+  /** Clients may reuse an id after expiry. If the local copy is the former session, it is dropped. */
+  #isOfFormerSession(item: DeltaItem | StateItem, deadMs: Millis): boolean {
+    const other = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
+    const local = other && this.table.get(item.session);
+    const former = local && outlived(local.envelope, other, deadMs);
+    if (former === "own") this.table.drop(item.session, "idle");
+    return former === "other";
+  }
+
+  /** A joining node gets most sessions twice. Audits repair what differs despite equal revisions. */
+  #hasAllRevisions({ session, envelope }: StateItem): boolean {
+    const local = this.table.get(session)?.envelope;
+    return local !== undefined && joinEnvelopes(local, envelope) === local;
+  }
+
+  /** An unreadable change is a gap, since the whole session may be readable. */
+  #keepUnreadable(peer: NodeId, item: UnreadableItem): MergeVerdict {
+    const { session, reason, isChange } = item;
+    if (this.table.tombstone(session)) return "destroyed";
+    const outcome = isChange ? undefined : this.unreadable.keep(peer, item);
+    if (outcome !== "known") this.#context.emit({ type: "update-refused", peer, session, reason });
+    if (isChange) return "gap";
+    return outcome === "full" ? "dropped" : "ok";
+  }
+
+  // To peers
+
+  wholeItem(session: SessionId): WholeItem | undefined {
+    return this.table.toItem(session) ?? this.unreadable.of(session)[0];
+  }
+
+  /**
+   * Sends a message that carries sessions. Merging can make a session larger than a frame (P14).
+   * Such a session goes ahead in parts, and the message carries the last part. A part claims a
+   * writer's revisions only with that writer's last entry, so a lost link leaves a visible gap.
+   */
+  send(peer: NodeId, message: PushMessage | SyncMessage | RangedMessage | PulledMessage): void {
+    const membership = this.#membership;
+    if (!membership.roster.isLinked(peer)) return;
+    if (message.type === "pulled") {
+      const item = message.item && this.#sendPartsAhead(peer, message.item);
+      membership.send(peer, { type: "pulled", request: message.request, item });
+    } else if (message.items.some((item) => this.#isLarge(item))) {
+      const items = message.items.flatMap((item) => this.#sendPartsAhead(peer, item) ?? []);
+      membership.send(peer, { ...message, items } as Message);
+    } else {
+      membership.send(peer, message);
+    }
+  }
+
+  /** Returns what is left to send: the item, its last part, or nothing if the session is gone. */
+  #sendPartsAhead<T extends Item>(peer: NodeId, item: T): T | StateItem | undefined {
+    if (!this.#isLarge(item)) return item;
+    const parts = this.table.toParts(item.session, this.#partBytesMax);
+    for (const part of parts.slice(0, -1)) {
+      this.#membership.send(peer, { type: "sync", request: UNASKED, items: [part] });
+    }
+    return parts.at(-1);
+  }
+
+  #isLarge(item: Item): boolean {
+    if (item.kind === "tombstone" || item.kind === "unreadable") return false;
+    const update = item.kind === "state" ? item.update : item.commit?.update;
+    return update !== undefined && update.length > this.#partBytesMax;
+  }
+
+  get #partBytesMax(): Bytes {
+    return Math.floor(this.#context.limits.frameBytesMax / 2);
+  }
+
+  /** A new peer may be able to read them. */
+  offerUnreadable(peer: NodeId): void {
+    for (const items of this.unreadable.chunks()) {
+      this.#membership.send(peer, { type: "sync", request: UNASKED, items });
+    }
+  }
+
+  // The disk
+
+  recordOf(name: SessionId): Uint8Array | undefined {
+    const key = this.#context.config.digestKey;
+    if (name === MEMBERS_RECORD) {
+      const members = this.#membership.roster.expected();
+      return members.length > 0 ? encodeMembers(members, key) : undefined;
+    }
+    const session = sessionOfUnreadable(name);
+    if (session !== undefined) {
+      const copies = this.unreadable.of(session);
+      return copies.length > 0 ? encodeUnreadable(copies, key) : undefined;
+    }
+    const item = this.table.toItem(name);
+    return item && encodeRecord(item, key);
+  }
+
+  restore(records: Iterable<StoredRecord>): Restored {
+    const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
+    this.#storage.isRestoring = true;
+    for (const record of records) {
+      const kind = this.#restoreRecord(record);
+      if (kind === "members") continue;
+      counts[kind] += 1;
+      this.#restored = counts;
+    }
+    this.#storage.isRestoring = false;
+    return counts;
+  }
+
+  finishRestore(): void {
+    if (this.#restored) this.#context.emit({ type: "restored", ...this.#restored });
+    this.#membership.roster.remember(this.#restoredMembers);
+    for (const name of this.#outdatedRecords) this.#storage.changed(name);
+    this.#restoredMembers = [];
+    this.#outdatedRecords = [];
+  }
+
+  #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "members" {
+    const key = this.#context.config.digestKey;
+    if (name === MEMBERS_RECORD) {
+      const members = decodeMembers(bytes, key);
+      if (typeof members === "string") return members;
+      this.#restoredMembers = members;
+      return "members";
+    }
+    const session = sessionOfUnreadable(name);
+    if (session !== undefined) {
+      const copies = decodeUnreadable(bytes, { session, key });
+      return typeof copies === "string" ? copies : this.#restoreCopies(name, copies);
+    }
+    const item = decodeRecord(bytes, { session: name, key });
+    if (typeof item === "string") return item;
+    if (item.kind === "tombstone") {
+      this.table.destroy(name, item);
+      return "tombstones";
+    }
+    const { verdict } = this.table.mergeState(item);
+    if (verdict === "gap" || verdict === "rejected") return "damaged";
+    this.sawClock(item.hlcMax);
+    return "sessions";
+  }
+
+  #restoreCopies(name: SessionId, copies: readonly Item[]): keyof Restored {
+    for (const copy of copies) {
+      if (copy.kind === "state") this.table.mergeState(copy);
+      else if (copy.kind === "tombstone") this.table.destroy(copy.session, copy);
+      else if (copy.kind === "unreadable") this.unreadable.keep(undefined, copy);
+    }
+    if (copies.some(({ kind }) => kind === "unreadable")) return "newer";
+    this.#outdatedRecords.push(name);
+    return "sessions";
+  }
+}
+
+/** Enough for thousands of sessions. Beyond it, the sender gets no acknowledgements. */
+const UNREADABLE_BYTES_MAX: Bytes = 16 * 1024 * 1024;
+
+/** The approximate memory of a copy beside its bytes. */
+const COPY_OVERHEAD_BYTES: Bytes = 300;
+
+interface UnreadableCopy {
+  readonly item: UnreadableItem;
+  /** The node that can read it; undefined if that is not known. */
+  readonly from: NodeId | undefined;
+  readonly sinceMs: Millis;
+}
+
+/**
+ * Copies of sessions that this version cannot read, kept as they came. A bad record then costs that
+ * record and not the link, and a node that can read it gets it back (P1, P8).
+ */
+class UnreadableCopies {
+  readonly #context: Context;
+  readonly #storage: Storage;
+  readonly #copies = new Map<SessionId, readonly UnreadableCopy[]>();
+  #bytes: Bytes = 0;
+
+  constructor(context: Context, storage: Storage) {
+    this.#context = context;
+    this.#storage = storage;
+  }
+
+  get count(): number {
+    return this.#copies.size;
+  }
+
+  sessions(): SessionId[] {
+    return [...this.#copies.keys()];
+  }
+
+  has(session: SessionId): boolean {
+    return this.#copies.has(session);
+  }
+
+  of(session: SessionId): readonly UnreadableItem[] {
+    return (this.#copies.get(session) ?? []).map(({ item }) => item);
+  }
+
+  /** Keeps a copy in place of the last one from the same node. */
+  keep(sender: NodeId | undefined, item: UnreadableItem): "kept" | "known" | "full" {
+    const from = item.isPassedOn ? undefined : sender;
+    const before = this.#copies.get(item.session) ?? [];
+    if (before.some((copy) => hasSameBytes(copy.item, item))) return "known";
+    const after = before.filter((copy) => from === undefined || copy.from !== from);
+    after.push({ item, from, sinceMs: this.#context.elapsedMs() });
+    if (this.#bytes + bytesOf(after) - bytesOf(before) > UNREADABLE_BYTES_MAX) return "full";
+    this.#set(item.session, after);
+    return "kept";
+  }
+
+  drop(session: SessionId): void {
+    if (this.has(session)) this.#set(session, []);
+  }
+
+  /** The peer sent a readable copy, which supersedes its earlier one. */
+  dropFrom(peer: NodeId, session: SessionId): void {
+    if (this.count > 0) this.#retain(session, ({ from }) => from !== peer);
+  }
+
+  /** Drops copies whose sessions have ended by any clock. */
+  collect(): void {
+    const { absoluteMs, clockMarginMs } = this.#context.limits;
+    const untilMs = this.#context.elapsedMs() - absoluteMs - clockMarginMs;
+    for (const session of this.#copies.keys())
+      this.#retain(session, ({ sinceMs }) => sinceMs >= untilMs);
+  }
+
+  *chunks(): Iterable<UnreadableItem[]> {
+    let chunk: UnreadableItem[] = [];
+    let bytes = 0;
+    for (const copy of [...this.#copies.values()].flat()) {
+      const size = bytesOf([copy]);
+      if (chunk.length > 0 && bytes + size > this.#context.limits.syncChunkBytesMax) {
+        yield chunk;
+        [chunk, bytes] = [[], 0];
+      }
+      chunk.push(copy.item);
+      bytes += size;
+    }
+    if (chunk.length > 0) yield chunk;
+  }
+
+  #retain(session: SessionId, isNeeded: (copy: UnreadableCopy) => boolean): void {
+    const copies = this.#copies.get(session) ?? [];
+    if (!copies.every(isNeeded)) this.#set(session, copies.filter(isNeeded));
+  }
+
+  #set(session: SessionId, copies: readonly UnreadableCopy[]): void {
+    this.#bytes += bytesOf(copies) - bytesOf(this.#copies.get(session) ?? []);
+    if (copies.length > 0) this.#copies.set(session, copies);
+    else this.#copies.delete(session);
+    const name = nameOfUnreadable(session);
+    this.#storage.changed(name);
+    // The sender may be waiting for its acknowledgement.
+    this.#storage.urge(name);
+  }
+}
+
+function bytesOf(copies: readonly UnreadableCopy[]): Bytes {
+  return copies.reduce((sum, { item }) => sum + item.bytes.length + COPY_OVERHEAD_BYTES, 0);
+}
+
+function hasSameBytes({ bytes: one }: UnreadableItem, { bytes: other }: UnreadableItem): boolean {
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
+}

@@ -1,0 +1,895 @@
+/**
+ * The only place where messages and stored records become bytes, and bytes become them again.
+ *
+ * A message is a MessagePack array that starts with the number of its type. Fields are positional,
+ * and `null` if absent. A newer version appends fields, which older ones ignore. Decoding validates
+ * every field, so no later code checks a shape again.
+ */
+import { Packr, Unpackr } from "msgpackr";
+import { type KeyPrints, LIFE_MS_MAX } from "./config.js";
+import { assert } from "./errors.js";
+import type { MemberState, RefusalCode } from "./events.js";
+import {
+  type Hlc,
+  isHlc,
+  isNodeId,
+  isSessionId,
+  isWriterId,
+  type NodeId,
+  PARTITION_COUNT,
+  type SessionId,
+  type Stamp,
+  type WriterId,
+} from "./ids.js";
+import {
+  CELL_BYTES,
+  CELLS_MAX,
+  type ChangedFields,
+  type Commit,
+  type DeltaItem,
+  type DigestEntry,
+  type Envelope,
+  type Item,
+  type Join,
+  type ListMessage,
+  type MemberFact,
+  type Message,
+  type ReadableItem,
+  SIGNAL_LENGTH_MAX,
+  type StateItem,
+  type TombstoneItem,
+  type UnknownField,
+  type UnreadableItem,
+  type WholeItem,
+} from "./messages.js";
+
+/** The number of each message type on the wire. Numbers are never reused. */
+export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
+  hello: 1,
+  resume: 2,
+  members: 3,
+  heartbeat: 4,
+  probe: 5,
+  "probe-result": 6,
+  push: 7,
+  ack: 8,
+  audit: 9,
+  partitions: 10,
+  list: 11,
+  listed: 12,
+  sync: 13,
+  synced: 14,
+  pull: 15,
+  pulled: 16,
+  leave: 17,
+  refuse: 18,
+  range: 19,
+  ranged: 20,
+  integrated: 21,
+  cells: 22,
+  signal: 23,
+  "cookie-secrets": 24,
+};
+
+/** The number of each kind of item on the wire. */
+const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
+  tombstone: 0,
+  state: 1,
+  delta: 2,
+  // 3 is the record of members.
+  unreadable: 4,
+};
+
+/** The order in which member states are numbered on the wire. */
+const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
+
+type Wire = readonly unknown[];
+
+const packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
+
+// Bytes are copied, or a few of them would keep their whole frame or record alive.
+const unpackr = new Unpackr({ useRecords: false, copyBuffers: true });
+
+// Encoding
+
+export function encodeMessage(message: Message): Uint8Array {
+  const frame = packr.pack([MESSAGE_CODES[message.type], ...fieldsOf(message)]);
+  assert(frame.length > 0, "a message encoded to nothing", message.type);
+  return frame;
+}
+
+function fieldsOf(message: Message): Wire {
+  switch (message.type) {
+    case "hello": {
+      const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
+      const wire = [protocolMin, protocolMax, digestVersion, cluster, memberToWire(member)];
+      const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
+      const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
+      return withoutTail([...wire, wallMs, hlc, memberSums, adminUrl, filledForMs, prints]);
+    }
+    case "resume":
+      return [message.haveSeq];
+    case "members":
+      return [message.members.map(memberToWire)];
+    case "heartbeat":
+      return message.isFilled === true
+        ? [message.wallMs, message.haveSeq, true]
+        : [message.wallMs, message.haveSeq];
+    case "probe":
+      return [message.node];
+    case "probe-result":
+      return [message.node, message.isReached];
+    case "push":
+      return [message.fromSeqExclusive, message.toSeqInclusive, message.items.map(itemToWire)];
+    case "ack":
+    case "integrated":
+      return [message.seq];
+    case "audit":
+      return [message.round, message.a, message.b, message.count, message.cells];
+    case "cells":
+      return [message.round, message.cells];
+    case "partitions":
+      return [message.round, message.sums];
+    case "list":
+      return listToWire(message);
+    case "listed":
+      return [message.round, message.wanted, message.lacking];
+    case "sync":
+      return [message.request, message.items.map(itemToWire)];
+    case "synced":
+      return [message.request];
+    case "pull":
+      return [message.request, message.session];
+    case "pulled":
+      return [message.request, message.item ? itemToWire(message.item) : null];
+    case "range":
+      return [message.request, message.fromInclusive, message.toExclusive, message.after ?? null];
+    case "ranged":
+      return [
+        message.request,
+        message.isGiven,
+        message.last ?? null,
+        message.items.map(itemToWire),
+      ];
+    case "leave":
+      return [];
+    case "refuse":
+      return [message.code, message.detail];
+    case "signal":
+      return [message.from, message.to, message.signal];
+    case "cookie-secrets":
+      return [message.prints];
+  }
+}
+
+function listToWire(list: ListMessage): Wire {
+  const { round, partitions, isThorough, differing, lacking } = list;
+  const entries = list.entries.map(({ session, a, b }) => [session, a, b]);
+  return [round, partitions, entries, isThorough, differing, lacking];
+}
+
+function memberToWire(member: MemberFact): Wire {
+  const state = MEMBER_STATES.indexOf(member.state);
+  const { node, incarnation, draining, writer, address } = member;
+  return [node, incarnation, state, draining, writer, address];
+}
+
+function itemToWire(item: Item): Wire {
+  const code = ITEM_CODES[item.kind];
+  switch (item.kind) {
+    case "tombstone":
+      return [item.session, code, item.absoluteExpiresAtMs, item.regeneratedAtMs];
+    case "state":
+      return [item.session, code, envelopeToWire(item.envelope), item.hlcMax, item.update];
+    case "delta": {
+      const commit = item.commit ? commitToWire(item.commit) : null;
+      return [item.session, code, envelopeToWire(item.fields), commit];
+    }
+    case "unreadable":
+      return [item.session, code, item.reason, item.bytes];
+  }
+}
+
+/** An item by itself, as it would stand in a message. */
+export function packItem(item: Item): Uint8Array {
+  return new Uint8Array(packr.pack(itemToWire(item)));
+}
+
+const EMPTY: Wire = [];
+
+function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>): Wire {
+  // Most changes move nothing in the envelope but its revisions, which stand with the commit.
+  if (Object.keys(fields).length === 0) return EMPTY;
+  return withoutTail([
+    fields.createdAtMs ?? null,
+    fields.absoluteExpiresAtMs ?? null,
+    fields.idleMs ?? null,
+    fields.idleStamp?.hlc ?? null,
+    fields.idleStamp?.writer ?? null,
+    fields.touchedAtMs ?? null,
+    fields.revisions ?? null,
+    fields.unknown && fields.unknown.size > 0 ? unknownToWire(fields.unknown) : null,
+  ]);
+}
+
+/** Absent fields at the end are not sent. */
+function withoutTail(wire: unknown[]): Wire {
+  while (wire.length > 0 && wire.at(-1) === null) wire.pop();
+  return wire;
+}
+
+function unknownToWire(unknown: Envelope["unknown"]): Wire {
+  return [...unknown].map(([name, { join, value, stamp }]) => [
+    name,
+    join,
+    value,
+    stamp.hlc,
+    stamp.writer,
+  ]);
+}
+
+function commitToWire(commit: Commit): Wire {
+  return [commit.author, commit.rev, commit.seen, commit.hlc, commit.update ?? null];
+}
+
+// Decoding. Each `read…` returns a value of its type, or throws `Malformed`.
+
+/** Why a frame is no message. `unknown`: a type of a newer version, to be ignored. */
+export interface DecodeError {
+  readonly type: "decode-error";
+  readonly reason: string;
+  /** The number of a message type that this version does not know. */
+  readonly unknownType: number | undefined;
+}
+
+/** Decodes a frame; never throws. */
+export function decodeFrame(frame: Uint8Array): Message | DecodeError {
+  if (!isWellFormed(frame)) return failure("not one well-formed MessagePack value");
+  try {
+    // A plain view: a Buffer would make its copies Buffers too.
+    const bytes = new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength);
+    const wire = readArray(unpackr.unpack(bytes), "message");
+    const [code] = wire;
+    const decode = typeof code === "number" ? DECODERS.get(code) : undefined;
+    if (decode) return decode(wire);
+    if (!isCount(code)) return failure("a message must begin with its type's number");
+    return { type: "decode-error", reason: `unknown message type ${code}`, unknownType: code };
+  } catch (error) {
+    return failure(error instanceof Error ? error.message : "undecodable");
+  }
+}
+
+function failure(reason: string): DecodeError {
+  return { type: "decode-error", reason, unknownType: undefined };
+}
+
+const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new Map([
+  [MESSAGE_CODES.hello, readHello],
+  [MESSAGE_CODES.resume, (w) => ({ type: "resume", haveSeq: readCount(w[1], "haveSeq") })],
+  [
+    MESSAGE_CODES.members,
+    (w) => ({ type: "members", members: readArray(w[1], "members").map(readMemberFact) }),
+  ],
+  [
+    MESSAGE_CODES.heartbeat,
+    (w) => {
+      const life = { wallMs: readTime(w[1], "wallMs"), haveSeq: readCount(w[2], "haveSeq") };
+      return { type: "heartbeat", ...life, ...(w[3] === true && { isFilled: true }) };
+    },
+  ],
+  [MESSAGE_CODES.probe, (w) => ({ type: "probe", node: readNode(w[1]) })],
+  [
+    MESSAGE_CODES["probe-result"],
+    (w) => ({ type: "probe-result", node: readNode(w[1]), isReached: w[2] === true }),
+  ],
+  [MESSAGE_CODES.push, readPush],
+  [MESSAGE_CODES.ack, (w) => ({ type: "ack", seq: readCount(w[1], "seq") })],
+  [MESSAGE_CODES.integrated, (w) => ({ type: "integrated", seq: readCount(w[1], "seq") })],
+  [MESSAGE_CODES.audit, readAudit],
+  [
+    MESSAGE_CODES.cells,
+    (w) => ({ type: "cells", round: readCount(w[1], "round"), cells: readCells(w[2]) }),
+  ],
+  [
+    MESSAGE_CODES.partitions,
+    (w) => ({
+      type: "partitions",
+      round: readCount(w[1], "round"),
+      sums: readCounts(w[2], "sums"),
+    }),
+  ],
+  [MESSAGE_CODES.list, readList],
+  [
+    MESSAGE_CODES.listed,
+    (w) => ({
+      type: "listed",
+      round: readCount(w[1], "round"),
+      wanted: readArray(w[2], "wanted").map(readSession),
+      lacking: readArray(w[3], "lacking").map(readSession),
+    }),
+  ],
+  [
+    MESSAGE_CODES.sync,
+    (w) => ({ type: "sync", request: readCount(w[1], "request"), items: readWholeItems(w[2]) }),
+  ],
+  [MESSAGE_CODES.synced, (w) => ({ type: "synced", request: readCount(w[1], "request") })],
+  [
+    MESSAGE_CODES.pull,
+    (w) => ({ type: "pull", request: readCount(w[1], "request"), session: readSession(w[2]) }),
+  ],
+  [MESSAGE_CODES.pulled, readPulled],
+  [MESSAGE_CODES.range, readRange],
+  [
+    MESSAGE_CODES.ranged,
+    (w) => ({
+      type: "ranged",
+      request: readCount(w[1], "request"),
+      isGiven: w[2] === true,
+      last: w[3] === null ? undefined : readSession(w[3]),
+      items: readWholeItems(w[4]),
+    }),
+  ],
+  [MESSAGE_CODES.leave, () => ({ type: "leave" })],
+  [MESSAGE_CODES.refuse, readRefuse],
+  [
+    MESSAGE_CODES.signal,
+    (w) => ({
+      type: "signal",
+      from: readNode(w[1]),
+      to: readNode(w[2]),
+      signal: readText(w[3], "signal", SIGNAL_LENGTH_MAX),
+    }),
+  ],
+  [
+    MESSAGE_CODES["cookie-secrets"],
+    (w) => ({
+      type: "cookie-secrets",
+      prints: readArray(w[1], "prints").map((print) => readText(print, "print")),
+    }),
+  ],
+] satisfies [number, (wire: readonly unknown[]) => Message][]);
+
+function readHello(w: readonly unknown[]): Message {
+  return {
+    type: "hello",
+    protocolMin: readCount(w[1], "protocolMin"),
+    protocolMax: readCount(w[2], "protocolMax"),
+    digestVersion: readCount(w[3], "digestVersion"),
+    cluster: readText(w[4], "cluster"),
+    member: readMemberFact(w[5]),
+    wallMs: readTime(w[6], "wallMs"),
+    hlc: readHlc(w[7]),
+    memberSums: isPresent(w[8]) ? readMemberSums(w[8]) : undefined,
+    adminUrl: isPresent(w[9]) ? readText(w[9], "adminUrl") : undefined,
+    filledForMs: isPresent(w[10]) ? readTime(w[10], "filledForMs") : undefined,
+    idKeyPrints: isPresent(w[11]) ? readKeyPrints(w[11]) : undefined,
+  };
+}
+
+function readKeyPrints(value: unknown): KeyPrints {
+  const [exact, plain] = readArray(value, "idKeyPrints");
+  return { exact: readText(exact, "print"), plain: readText(plain, "print") };
+}
+
+function readPush(w: readonly unknown[]): Message {
+  const fromSeqExclusive = readCount(w[1], "fromSeq");
+  const toSeqInclusive = readCount(w[2], "toSeq");
+  if (toSeqInclusive < fromSeqExclusive) throw new Malformed("push ends before it begins");
+  return { type: "push", fromSeqExclusive, toSeqInclusive, items: readItems(w[3]) };
+}
+
+function readAudit(w: readonly unknown[]): Message {
+  return {
+    type: "audit",
+    round: readCount(w[1], "round"),
+    a: readCount(w[2], "a"),
+    b: readCount(w[3], "b"),
+    count: readCount(w[4], "count"),
+    // The first builds of version 1 know of no cells, and ask for none.
+    cells: isPresent(w[5]) ? readCount(w[5], "cells") : 0,
+  };
+}
+
+function readCells(value: unknown): Uint8Array {
+  const coded = readBytes(value);
+  const isWhole = coded.length % CELL_BYTES === 0 && coded.length <= CELLS_MAX * CELL_BYTES;
+  if (!isWhole) throw new Malformed(`cells have ${CELL_BYTES} bytes, and are ${CELLS_MAX} at most`);
+  return coded;
+}
+
+function readList(w: readonly unknown[]): Message {
+  const entries = readArray(w[3], "entries").map((value): DigestEntry => {
+    const [id, a, b] = readArray(value, "entry");
+    return { session: readSession(id), a: readCount(a, "a"), b: readCount(b, "b") };
+  });
+  return {
+    type: "list",
+    round: readCount(w[1], "round"),
+    partitions: readCounts(w[2], "partitions"),
+    entries,
+    isThorough: w[4] === true,
+    differing: readCounts(w[5], "differing"),
+    lacking: isPresent(w[6]) ? readArray(w[6], "lacking").map(readSession) : [],
+  };
+}
+
+function readRange(w: readonly unknown[]): Message {
+  const fromInclusive = readCount(w[2], "from");
+  const toExclusive = readCount(w[3], "to");
+  if (toExclusive > PARTITION_COUNT) throw new Malformed("there are not so many partitions");
+  const after = w[4] === null ? undefined : readSession(w[4]);
+  return { type: "range", request: readCount(w[1], "request"), fromInclusive, toExclusive, after };
+}
+
+function readPulled(w: readonly unknown[]): Message {
+  const found = w[2] === null ? undefined : readItem(w[2]);
+  if (found && !isWhole(found)) throw new Malformed("a pull is answered with a whole copy");
+  return { type: "pulled", request: readCount(w[1], "request"), item: found };
+}
+
+function readRefuse(w: readonly unknown[]): Message {
+  return {
+    type: "refuse",
+    code: readText(w[1], "code") as RefusalCode,
+    detail: readText(w[2], "detail"),
+  };
+}
+
+/** How many parts another version may divide its table into; a hello stays small. */
+const MEMBER_SUMS_MAX = 1_024;
+
+function readMemberSums(value: unknown): readonly number[] {
+  const sums = readCounts(value, "memberSums");
+  const isSums = sums.length <= MEMBER_SUMS_MAX && sums.every((sum) => sum <= 0xffff_ffff);
+  if (!isSums) throw new Malformed("memberSums must be at most 1,024 integers below 2^32");
+  return sums;
+}
+
+function readMemberFact(value: unknown): MemberFact {
+  const w = readArray(value, "member");
+  const state = MEMBER_STATES[readCount(w[2], "state")];
+  if (!state) throw new Malformed("unknown member state");
+  return {
+    node: readNode(w[0]),
+    incarnation: readCount(w[1], "incarnation"),
+    state,
+    draining: w[3] === true,
+    writer: readWriter(w[4]),
+    address: readText(w[5], "address"),
+  };
+}
+
+/** Items of a kind that this version does not know are left out. */
+function readItems(value: unknown): Item[] {
+  return readArray(value, "items")
+    .map(readItem)
+    .filter((known) => known !== undefined);
+}
+
+/** Skips deltas as well. */
+function readWholeItems(value: unknown): WholeItem[] {
+  return readItems(value).filter(isWhole);
+}
+
+function isWhole(item: Item): item is WholeItem {
+  return item.kind === "unreadable" ? !item.isChange : item.kind !== "delta";
+}
+
+/** Returns undefined for an unknown kind. A malformed item costs only its own session. */
+function readItem(value: unknown): Item | undefined {
+  const w = readArray(value, "item");
+  const id = readSession(w[0]);
+  if (w[1] === ITEM_CODES.unreadable) return readPassedOn(id, w);
+  try {
+    return readableItem(id, w);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : "undecodable";
+    const isChange = w[1] === ITEM_CODES.delta;
+    const kind = { kind: "unreadable", isChange, isPassedOn: false } as const;
+    return { ...kind, session: id, reason, bytes: new Uint8Array(packr.pack(w)) };
+  }
+}
+
+/** An item that another node could not read. This one may be able to. */
+function readPassedOn(id: SessionId, [, , reason, inner]: readonly unknown[]): Item {
+  const packed = readBytes(inner);
+  const unreadable: UnreadableItem = {
+    kind: "unreadable",
+    session: id,
+    isChange: false,
+    isPassedOn: true,
+    reason: readText(reason, "reason"),
+    bytes: packed,
+  };
+  if (!isWellFormed(packed)) return unreadable;
+  try {
+    // Another view of the bytes: the decoder leaves its own property on what it reads.
+    const w = readArray(unpackr.unpack(packed.subarray()), "item");
+    return (w[0] === id ? readableItem(id, w) : undefined) ?? unreadable;
+  } catch {
+    return unreadable;
+  }
+}
+
+function readableItem(id: SessionId, w: readonly unknown[]): ReadableItem | undefined {
+  switch (w[1]) {
+    case ITEM_CODES.tombstone: {
+      const absoluteExpiresAtMs = readTime(w[2], "absoluteExpiresAt");
+      const regeneratedAtMs = readTime(w[3], "regeneratedAt");
+      return { kind: "tombstone", session: id, absoluteExpiresAtMs, regeneratedAtMs };
+    }
+    case ITEM_CODES.state: {
+      const envelope = readWholeEnvelope(w[2]);
+      return {
+        kind: "state",
+        session: id,
+        envelope,
+        hlcMax: readHlc(w[3]),
+        update: readBytes(w[4]),
+      };
+    }
+    case ITEM_CODES.delta: {
+      const commit = w[3] === null ? undefined : readCommit(w[3]);
+      return { kind: "delta", session: id, fields: readEnvelopeFields(w[2]), commit };
+    }
+    default:
+      return undefined;
+  }
+}
+
+const NO_FIELDS: DeltaItem["fields"] = {};
+
+function readEnvelopeFields(value: unknown): DeltaItem["fields"] {
+  const w = readArray(value, "envelope");
+  if (w.length === 0) return NO_FIELDS;
+  const [createdAt, absoluteExpiresAt, idle, idleHlc, idleWriter, touchedAt, , unknown] = w;
+  // One after the other: objects that were spread are each of a kind of their own to V8.
+  const fields: ChangedFields = {};
+  if (isPresent(createdAt)) fields.createdAtMs = readTime(createdAt, "createdAt");
+  if (isPresent(absoluteExpiresAt)) {
+    fields.absoluteExpiresAtMs = readTime(absoluteExpiresAt, "absoluteExpiresAt");
+  }
+  if (isPresent(idle)) {
+    fields.idleMs = readIdleTime(idle);
+    fields.idleStamp = readStamp(idleHlc, idleWriter);
+  }
+  if (isPresent(touchedAt)) fields.touchedAtMs = readTime(touchedAt, "touchedAt");
+  if (isPresent(unknown)) fields.unknown = readUnknownFields(unknown);
+  return fields;
+}
+
+function readWholeEnvelope(value: unknown): Envelope {
+  const w = readArray(value, "envelope");
+  return {
+    createdAtMs: readTime(w[0], "createdAt"),
+    absoluteExpiresAtMs: readTime(w[1], "absoluteExpiresAt"),
+    idleMs: readIdleTime(w[2]),
+    idleStamp: readStamp(w[3], w[4]),
+    touchedAtMs: readTime(w[5], "touchedAt"),
+    revisions: readVector(w[6]),
+    unknown: isPresent(w[7]) ? readUnknownFields(w[7]) : new Map(),
+  };
+}
+
+/** Release b2f7650 sends what an app gave it, including Infinity and NaN. */
+function readIdleTime(value: unknown): number {
+  return Number.isNaN(value) || value === Infinity ? LIFE_MS_MAX : readTime(value, "idle");
+}
+
+const JOINS: readonly Join[] = ["max", "min", "or", "last"];
+
+function readUnknownFields(value: unknown): ReadonlyMap<string, UnknownField> {
+  return new Map(
+    readArray(value, "unknown fields").map((field): [string, UnknownField] => {
+      const [name, join, inner, fieldHlc, fieldWriter] = readArray(field, "unknown field");
+      const known = JOINS.find((candidate) => candidate === join);
+      if (!known) throw new Malformed("an unknown field has an unknown join");
+      return [
+        readText(name, "field name"),
+        { join: known, value: inner, stamp: readStamp(fieldHlc, fieldWriter) },
+      ];
+    }),
+  );
+}
+
+function readCommit(value: unknown): Commit {
+  const [author, rev, seen, commitHlc, update] = readArray(value, "commit");
+  return {
+    author: readWriter(author),
+    rev: readCount(rev, "rev"),
+    seen: readVector(seen),
+    hlc: readHlc(commitHlc),
+    update: update === null ? undefined : readBytes(update),
+  };
+}
+
+/** Longest address, detail or field name in a message. */
+const TEXT_LENGTH_MAX = 1_024;
+
+/** An untrusted value did not have the shape that its message needs. */
+class Malformed extends Error {}
+
+/** A version vector: sorted pairs of writer and count. */
+function readVector(value: unknown): readonly number[] {
+  const flat = readCounts(value, "vector");
+  if (flat.length % 2 !== 0) throw new Malformed("a version vector has pairs");
+  for (let i = 0; i < flat.length; i += 2) {
+    const isAscending = i === 0 || (flat[i] as number) > (flat[i - 2] as number);
+    if (!isWriterId(flat[i]) || !isAscending) throw new Malformed("a version vector is sorted");
+    // Nothing counted 0 times: two copies that say the same must be the same.
+    if (flat[i + 1] === 0) throw new Malformed("a version vector counts from 1");
+  }
+  return flat;
+}
+
+/** The zero stamp is allowed, since only the join `last` needs one. */
+function readStamp(hlcValue: unknown, writerValue: unknown): Stamp {
+  if (hlcValue === 0 && writerValue === 0) return { hlc: 0 as Hlc, writer: 0 as WriterId };
+  return { hlc: readHlc(hlcValue), writer: readWriter(writerValue) };
+}
+
+const isPresent = (value: unknown): boolean => value !== null && value !== undefined;
+
+const isCount = (value: unknown): value is number =>
+  Number.isSafeInteger(value) && (value as number) >= 0;
+
+function readArray(value: unknown, what: string): readonly unknown[] {
+  if (!Array.isArray(value)) throw new Malformed(`${what} must be an array`);
+  return value;
+}
+
+function readCount(value: unknown, what: string): number {
+  if (!isCount(value)) throw new Malformed(`${what} must be an integer from 0`);
+  return value;
+}
+
+function readCounts(value: unknown, what: string): readonly number[] {
+  const all = readArray(value, what);
+  for (const each of all) readCount(each, what);
+  return all as readonly number[];
+}
+
+/** Milliseconds, finite and from 0. */
+function readTime(value: unknown, what: string): number {
+  const isTime = typeof value === "number" && Number.isFinite(value) && value >= 0;
+  if (!isTime) throw new Malformed(`${what} must be a time in milliseconds`);
+  return value;
+}
+
+function readText(value: unknown, what: string, lengthMax: number = TEXT_LENGTH_MAX): string {
+  const isText = typeof value === "string" && value.length <= lengthMax;
+  if (!isText) throw new Malformed(`${what} must be a text of at most ${lengthMax}`);
+  return value;
+}
+
+function readBytes(value: unknown): Uint8Array {
+  if (!(value instanceof Uint8Array)) throw new Malformed("an update must be bytes");
+  return value;
+}
+
+function readSession(value: unknown): SessionId {
+  if (!isSessionId(value)) throw new Malformed("not a session id");
+  return value;
+}
+
+function readNode(value: unknown): NodeId {
+  if (!isNodeId(value)) throw new Malformed("not a node id");
+  return value;
+}
+
+function readWriter(value: unknown): WriterId {
+  if (!isWriterId(value)) throw new Malformed("not a writer id");
+  return value;
+}
+
+function readHlc(value: unknown): Hlc {
+  if (!isHlc(value)) throw new Malformed("not a hybrid logical clock");
+  return value;
+}
+
+/** How deeply arrays and maps may nest. */
+export const NESTING_MAX = 32;
+
+/** For each open array or map, the values that remain in its parent. Reused between calls. */
+const outerCounts = new Float64Array(NESTING_MAX);
+
+/**
+ * Whether `bytes` are exactly one MessagePack value without extensions. This runs before decoding,
+ * so that a false length cannot make the decoder allocate.
+ * Format: https://github.com/msgpack/msgpack/blob/master/spec.md
+ */
+export function isWellFormed(bytes: Uint8Array): boolean {
+  let depth = 0;
+  let remaining = 1;
+  let at = 0;
+  while (at < bytes.length) {
+    const code = bytes[at++] as number;
+    let children = 0;
+    if (code <= 0x7f || code >= 0xe0 || code === 0xc0 || code === 0xc2 || code === 0xc3) {
+      // A small integer, nil or a boolean: the code is the value.
+    } else if (code <= 0x8f) children = (code & 0x0f) * 2; // fixmap
+    else if (code <= 0x9f) children = code & 0x0f; // fixarray
+    else if (code <= 0xbf) at += code & 0x1f; // fixstr
+    else if (code >= 0xca && code <= 0xd3) at += 1 << (code & 3); // float, uint, int
+    else if (code >= 0xdc) {
+      // array 16 and 32, map 16 and 32
+      const size = 2 << (code & 1);
+      children = unsigned(bytes, at, size) * (code >= 0xde ? 2 : 1);
+      at += size;
+    } else if (code >= 0xd9 || (code >= 0xc4 && code <= 0xc6)) {
+      // str and bin 8, 16 and 32
+      const size = 1 << (code - (code >= 0xd9 ? 0xd9 : 0xc4));
+      at += size + unsigned(bytes, at, size);
+    } else return false;
+    remaining -= 1;
+    if (children > 0) {
+      outerCounts[depth++] = remaining;
+      if (depth >= NESTING_MAX) return false;
+      remaining = children;
+    }
+    while (remaining === 0) {
+      if (depth === 0) return at === bytes.length;
+      remaining = outerCounts[--depth] as number;
+    }
+  }
+  return false;
+}
+
+function unsigned(bytes: Uint8Array, at: number, size: number): number {
+  let value = 0;
+  for (let i = 0; i < size; i++) value = value * 256 + (bytes[at + i] ?? 0);
+  return value;
+}
+
+// Stored records: `version[1] checksum[8] body`. The body is an item as on the wire, the members, or
+// a session's unreadable copies. The checksum is keyed, so records of another cluster fail it.
+
+/** The version that this build writes. Fields appended to items need no new one. */
+const RECORD_VERSION = 1;
+
+/** What keys the checksum: the cluster's digest key. */
+export type RecordKey = readonly [number, number];
+
+/**
+ * Why a record is not taken. `damaged`: torn, altered, or of another cluster. `newer`: a version or
+ * a kind of item that this build does not know.
+ */
+export type RecordProblem = "damaged" | "newer";
+
+const HEADER_BYTES = 9;
+
+/** The record of a whole copy or of a tombstone. */
+export function encodeRecord(item: StateItem | TombstoneItem, key: RecordKey): Uint8Array {
+  return packRecord(itemToWire(item), key);
+}
+
+export function packRecord(body: readonly unknown[], key: RecordKey): Uint8Array {
+  const packed = packr.pack(body);
+  assert(packed.length > 0, "a record encoded to nothing", String(body[0]));
+  return sealRecord(packed, { version: RECORD_VERSION, key });
+}
+
+/** Puts version and checksum before a body: this header is the same in every version. */
+export function sealRecord(
+  body: Uint8Array,
+  { version, key }: { version: number; key: RecordKey },
+): Uint8Array {
+  const record = new Uint8Array(HEADER_BYTES + body.length);
+  record.set(body, HEADER_BYTES);
+  record[0] = version;
+  const view = new DataView(record.buffer);
+  const [a, b] = checksum(record, key);
+  view.setUint32(1, a);
+  view.setUint32(5, b);
+  return record;
+}
+
+/** The item in a record that was stored under `session`; never throws. */
+export function decodeRecord(
+  record: Uint8Array,
+  { session, key }: { session: SessionId; key: RecordKey },
+): StateItem | TombstoneItem | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const item = readItem(body);
+    if (!item) return "newer";
+    const isOwn = item.session === session;
+    return isOwn && item.kind !== "delta" && item.kind !== "unreadable" ? item : "damaged";
+  });
+}
+
+/** Checks a record and passes its body to `read`. If that throws, the record is damaged. */
+function openRecord<T>(
+  record: Uint8Array,
+  key: RecordKey,
+  read: (body: unknown) => T | RecordProblem,
+): T | RecordProblem {
+  // A plain view: a Buffer would make its copies Buffers too.
+  const bytes = new Uint8Array(record.buffer, record.byteOffset, record.byteLength);
+  if (bytes.length <= HEADER_BYTES) return "damaged";
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const [a, b] = checksum(bytes, key);
+  if (view.getUint32(1) !== a || view.getUint32(5) !== b) return "damaged";
+  const version = bytes[0] as number;
+  if (version > RECORD_VERSION) return "newer";
+  const body = bytes.subarray(HEADER_BYTES);
+  if (version !== RECORD_VERSION || !isWellFormed(body)) return "damaged";
+  try {
+    return read(unpackr.unpack(body));
+  } catch {
+    return "damaged";
+  }
+}
+
+/** A keyed 64-bit hash. It detects accidents, not forgery. */
+function checksum(record: Uint8Array, key: RecordKey): readonly [number, number] {
+  const size = record.length;
+  let a = (key[0] ^ size) | 0;
+  let b = (key[1] + (record[0] ?? 0)) | 0;
+  for (let i = HEADER_BYTES; i < size; i += 4) {
+    const low = (record[i] ?? 0) | ((record[i + 1] ?? 0) << 8);
+    const word = low | ((record[i + 2] ?? 0) << 16) | ((record[i + 3] ?? 0) << 24);
+    a = Math.imul(a ^ word, 0xcc9e2d51);
+    a = (a << 15) | (a >>> 17);
+    b = Math.imul((b + word) ^ (a >>> 16), 0x85ebca6b);
+    b ^= b >>> 13;
+  }
+  return [scramble(a) >>> 0, scramble(b ^ a) >>> 0];
+}
+
+function scramble(x: number): number {
+  let z = x | 0;
+  z = Math.imul(z ^ (z >>> 16), 0x85ebca6b);
+  z = Math.imul(z ^ (z >>> 13), 0xc2b2ae35);
+  return z ^ (z >>> 16);
+}
+
+/** The name of the record of members. Session ids are hashes, so none equals it. */
+export const MEMBERS_RECORD = "members_______________" as SessionId;
+
+/** No item has this code, so older versions leave the record alone. */
+const MEMBERS_CODE = 3;
+
+export function encodeMembers(members: readonly MemberFact[], key: RecordKey): Uint8Array {
+  return packRecord([MEMBERS_RECORD, MEMBERS_CODE, members.map(memberToWire)], key);
+}
+
+/** The members in the record; never throws. */
+export function decodeMembers(
+  record: Uint8Array,
+  key: RecordKey,
+): readonly MemberFact[] | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const [name, code, members] = readArray(body, "members");
+    if (name !== MEMBERS_RECORD) throw new Malformed("another record");
+    return code === MEMBERS_CODE ? readArray(members, "members").map(readMemberFact) : "newer";
+  });
+}
+
+/** Occurs in no session id. */
+const MARK = "!";
+
+/** The name of the record with a session's unreadable copies. */
+export function nameOfUnreadable(session: SessionId): SessionId {
+  return `${MARK}${session}` as SessionId;
+}
+
+/** The reverse; undefined for other records. */
+export function sessionOfUnreadable(name: SessionId): SessionId | undefined {
+  return name.startsWith(MARK) ? (name.slice(MARK.length) as SessionId) : undefined;
+}
+
+export function encodeUnreadable(copies: readonly UnreadableItem[], key: RecordKey): Uint8Array {
+  return packRecord([copies[0]?.session, ITEM_CODES.unreadable, copies.map(itemToWire)], key);
+}
+
+/** Copies that this version can read come back as ordinary items. Never throws. */
+export function decodeUnreadable(
+  record: Uint8Array,
+  { session, key }: { session: SessionId; key: RecordKey },
+): readonly Item[] | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const [name, code, copies] = readArray(body, "unreadable");
+    if (name !== session) throw new Malformed("another record");
+    return code === ITEM_CODES.unreadable ? readItems(copies) : "newer";
+  });
+}
