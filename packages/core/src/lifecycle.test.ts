@@ -330,7 +330,7 @@ describe("P7: a drain", () => {
   });
 
   test("is confirmed only when the peer has everything, whatever restarts and writes interfere", () => {
-    const steps = fc.array(fc.constantFrom(..."aaaaaaaabbbbbbbbwt"), {
+    const steps = fc.array(fc.constantFrom(..."aaaaaaaabbbbbbbbwrt"), {
       maxLength: 80,
       size: "max",
     });

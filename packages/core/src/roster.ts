@@ -135,9 +135,12 @@ export class Roster {
     return displaced.length === 0 ? this.#expectedNodes : [...this.#expectedNodes, ...displaced];
   }
 
-  /** Whether a member is suspected that was not about to leave. */
+  /** Whether a member that was not about to leave is suspected, or has just lost its link. */
   get hasSuspects(): boolean {
-    return this.#where(({ fact }) => fact.state === "suspect" && !fact.draining).length > 0;
+    return this.#where(({ fact }) => !fact.draining).some((member) => {
+      const wasLinked = Number.isFinite(member.greetedAtMs);
+      return member.fact.state === "suspect" || (wasLinked && isUnlinked(member));
+    });
   }
 
   /** Whether a member without a link is not down yet. */
