@@ -7,10 +7,11 @@ import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterEach, describe, expect, test } from "vitest";
 import { allLinked } from "../security/nodes.js";
+import { buildRelease } from "./build-release.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 import { Rollout } from "./rollout.js";
 
-const RELEASES = [["b2f7650", b2f7650]] as const;
+const RELEASES = [["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650]] as const;
 
 const cleanUps: (() => unknown)[] = [];
 afterEach(async () => {

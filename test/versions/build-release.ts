@@ -1,0 +1,40 @@
+/** Builds a released commit from the repository's history. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import { ROOT } from "../tidy/sources.js";
+
+type Release = typeof import("./releases/b2f7650.mjs");
+
+const ENTRY = `
+  export * from "./packages/session-mesh/src/index.js";
+  export { createLmdbStorage } from "./packages/session-mesh/src/storage/lmdb.js";
+  export * as core from "./packages/core/src/index.js";`;
+
+/** Returns undefined where the commit is missing, as in a shallow clone or a source archive. */
+export async function buildRelease(commit: string): Promise<Release | undefined> {
+  if (spawnSync("git", ["cat-file", "-e", commit], { cwd: ROOT }).status !== 0) return undefined;
+  // From there, the build finds the dependencies that the tests have installed.
+  const cache = join(ROOT, "test/node_modules/.cache");
+  mkdirSync(cache, { recursive: true });
+  const folder = mkdtempSync(join(cache, `${commit}-`));
+  try {
+    const [archive, outfile] = [join(folder, "source.tar"), join(folder, "release.mjs")];
+    execFileSync("git", ["archive", "-o", archive, commit, "packages"], { cwd: ROOT });
+    execFileSync("tar", ["-xf", archive, "-C", folder]);
+    await build({
+      stdin: { contents: ENTRY, resolveDir: folder },
+      alias: { "@session-mesh/core": join(folder, "packages/core/src/index.ts") },
+      outfile,
+      bundle: true,
+      packages: "external",
+      platform: "node",
+      format: "esm",
+    });
+    return (await import(pathToFileURL(outfile).href)) as Release;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
