@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the packed files under each version of Node that the README names, and runs the main job and
+# Builds the package and installs the packed files under each version of Node that the README names, and runs the main job and
 # the sidecar there. The versions come from conda-forge; without micromamba nothing is tried.
 set -eu
 cd "$(dirname "$0")/../.."
@@ -28,13 +28,14 @@ for version in $versions; do
   micromamba create --yes --quiet --prefix "$node" --channel conda-forge "nodejs=$version" >/dev/null
   mkdir "$folder/app-$version"
   (
-    cd "$folder/app-$version"
     PATH="$node/bin:$PATH"
+    node packages/session-mesh/bundle.js --force
+    cd "$folder/app-$version"
     echo '{ "name": "app", "version": "1.0.0", "type": "module" }' >package.json
     npm install --silent --no-audit --no-fund ../*.tgz express@5 yjs@13
     cp "$OLDPWD"/test/package/*-job.mjs .
     check "main job" "1 2 function" node main-job.mjs
     check "sidecar" "+OK \$5 hello :1 0" node sidecar-job.mjs
-    echo "Node $(node --version): installed, main job and sidecar run"
+    echo "Node $(node --version): built, installed, main job and sidecar run"
   )
 done
