@@ -56,7 +56,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
   },
   {
     name: "forgotten-members",
-    says: "who comes back on his disk expects nobody whom he knew before",
+    says: "a node that restarts from its disk expects none of its former members",
     checkers: ["P9"],
     seedsMax: 120,
     override: {
@@ -123,7 +123,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
   },
   {
     name: "no-pull",
-    says: "what is missed is called absent, and nobody is asked",
+    says: "a missing session is called absent without asking the peers",
     checkers: ["P9", "P5"],
     seedsMax: 60,
     edits: [
@@ -137,7 +137,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
   },
   {
     name: "no-refutation",
-    says: "who is suspected once is never believed again",
+    says: "a suspected node is never trusted again",
     checkers: ["P8"],
     seedsMax: 60,
     edits: [
@@ -236,7 +236,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
   },
   {
     name: "wasted-repair",
-    says: "who compares lists sends what both hold alike, too",
+    says: "an audit also sends sessions that both nodes have",
     checkers: ["repair in proportion"],
     seedsMax: 60,
     edits: [
