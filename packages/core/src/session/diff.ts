@@ -102,13 +102,14 @@ function touchedFields(
     return { contents, deleted: root?.fields.names.filter((name) => !contents.has(name)) ?? [] };
   }
   const { fields } = root;
+  const sorted = fields.names;
   const names = Object.keys(value);
   const values = Object.values(value);
   const touched: string[] = [];
   // Attributes are handed out in sorted order, and mostly stay in it.
   for (let i = 0, at = -1; i < names.length; i++) {
     const name = names[i] as string;
-    at = fields.indexOf(name, at + 1);
+    if (++at >= sorted.length || sorted[at] !== name) at = fields.indexOf(name);
     const isSame = at >= 0 && isUntouchedField(fields, at, values[i]);
     if (!isSame || intents?.parts?.has(name)) touched.push(name);
   }
@@ -610,15 +611,16 @@ export function keepBase(
   const { fields } = root;
   const before = base.root?.fields ?? Fields.EMPTY;
   const isAligned = before.names === fields.names;
-  for (let i = 0; i < fields.size; i++) {
-    const name = fields.names[i] as string;
-    const view = fields.views[i] as View;
+  const { names, views, primitives } = fields;
+  for (let i = 0; i < views.length; i++) {
+    const name = names[i] as string;
+    const view = views[i] as View;
     // The diff has just compared the attributes whose view is unchanged.
     if (view !== (isAligned ? before.views[i] : before.get(name))) {
       if (!Object.hasOwn(value, name) || !isUntouchedField(fields, i, value[name]))
         return undefined;
     }
-    if (fields.primitives[i] !== undefined || !holdsElements(view)) continue;
+    if (primitives[i] !== undefined || !holdsElements(view)) continue;
     if (!areKnown(view, value[name], identities)) return undefined;
   }
   return { root, identities, handedOut, intents: undefined };

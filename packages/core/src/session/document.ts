@@ -55,10 +55,6 @@ interface ApplyResult {
 /** How many merges one update reports. */
 const MERGES_MAX = 16;
 
-/** Measured heap use of a document that has been read, without its values. */
-const DOCUMENT_BYTES = 1_800;
-const ENTRY_BYTES = 950;
-
 /** A document in memory. */
 export class SessionDocument {
   readonly #entries = new Entries();
@@ -91,7 +87,7 @@ export class SessionDocument {
 
   /** An estimate of the document's memory, without its values. */
   get overheadBytes(): Bytes {
-    return DOCUMENT_BYTES + this.#entries.size * ENTRY_BYTES;
+    return this.#entries.overheadBytes;
   }
 
   /** The highest clock of any entry since the document was loaded. */

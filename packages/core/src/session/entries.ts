@@ -12,7 +12,7 @@ import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import { isCounterWriter, versionOf } from "./envelope.js";
 import { fieldKey, parseKey, type Path, rankOf, ROOT_KEY, slotKey, type Step } from "./keys.js";
 import { HLC_LIMIT, type StoredEntry } from "./update.js";
-import { type Leaf, leafOf } from "./values.js";
+import { type Leaf, equalWholes, leafOf, leafPayload } from "./values.js";
 import {
   type CellView,
   compareEntries,
@@ -25,6 +25,11 @@ import {
   type UpdateContext,
   type View,
 } from "./view.js";
+
+/** Measured heap use after a read. An object, list or list element adds `BRANCH_BYTES`. */
+const DOCUMENT_BYTES = 1_000;
+const ENTRY_BYTES = 340;
+const BRANCH_BYTES = 450;
 
 const NO_ITEMS: readonly View[] = [];
 
@@ -43,7 +48,7 @@ class ParsedEntry {
   readonly leaf: Leaf;
   readonly context: UpdateContext | undefined;
   memo: View["memo"];
-  /** Undefined if the other fields reproduce it exactly. */
+  /** Undefined if the other fields reproduce it. */
   readonly #raw: unknown;
 
   constructor(path: Path, stored: StoredEntry, context: UpdateContext | undefined) {
@@ -55,13 +60,14 @@ class ParsedEntry {
     this.clock = stored.clock;
     this.leaf = leaf;
     this.context = context;
-    const isScalar = raw.length === 3 && leaf.kind === "scalar" && Object.is(leaf.value, raw[2]);
-    this.#raw = isScalar || raw.length === 2 ? undefined : raw;
+    const isExact =
+      raw.length === 2 || (raw.length === 3 && equalWholes(leafPayload(leaf), raw[2]));
+    this.#raw = isExact ? undefined : raw;
   }
 
   get raw(): unknown {
     const { key, hlc, leaf } = this;
-    return this.#raw ?? (leaf.kind === "scalar" ? [key, hlc, leaf.value] : [key, hlc]);
+    return this.#raw ?? (leaf.kind === "cleared" ? [key, hlc] : [key, hlc, leafPayload(leaf)]);
   }
 
   get shown(): Kind {
@@ -147,17 +153,24 @@ class Children {
 
 /** The entries of one document that have not been superseded. */
 export class Entries {
-  /** How many entries are kept. */
-  size = 0;
   /** How many entries were superseded. */
   droppedCount = 0;
+  #keptCount = 0;
+  /** How many places began with something other than a scalar. Some may be gone since. */
+  #branchCount = 0;
   readonly #root = new Place(ROOT_KEY);
   /** Entries that this version does not understand. They are kept and never shown (P11). */
   #unknown: StoredEntry[] | undefined;
 
+  /** An estimate of the memory in use, without the values. */
+  get overheadBytes(): number {
+    const branches = Math.min(this.#branchCount, this.#keptCount);
+    return DOCUMENT_BYTES + this.#keptCount * ENTRY_BYTES + branches * BRANCH_BYTES;
+  }
+
   /** Adds an entry. With a `context`, returns the concurrent write that it met, if any. */
   add(stored: StoredEntry, context?: UpdateContext): Merge | undefined {
-    this.size += 1;
+    this.#keptCount += 1;
     const path = pathOf(stored);
     if (!path) {
       (this.#unknown ??= []).push(stored);
@@ -174,6 +187,7 @@ export class Entries {
       place = place.descend(step, step === last ? path.key : undefined);
     }
     const rival = place.own;
+    if (!rival && place.step === last && entry.leaf.kind !== "scalar") this.#branchCount += 1;
     if (this.#settle(place, last, entry)) markStale(place);
     return mergeOf(entry, last, place, rival);
   }
@@ -255,7 +269,7 @@ export class Entries {
   }
 
   #drop(count: number): void {
-    this.size -= count;
+    this.#keptCount -= count;
     this.droppedCount += count;
   }
 }

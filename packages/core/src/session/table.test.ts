@@ -62,7 +62,7 @@ describe("bytes", () => {
   });
 
   test("evicts hot sessions at hotBytesMax, except the one in use", () => {
-    const node = new TableNode(11, { hotBytesMax: 30_000 });
+    const node = new TableNode(11, { hotBytesMax: 15_000 });
     const fill = (count: number): void => {
       for (let i = 0; i < 20; i++) {
         const attributes = Array.from({ length: count }, (_, at) => [`a${at}`, i]);
@@ -72,8 +72,8 @@ describe("bytes", () => {
     fill(1);
     expect(node.table.counts).toMatchObject({ hot: 10, cold: 10 });
     fill(9);
-    expect(node.table.counts).toMatchObject({ hot: 2, cold: 18 });
-    expect(node.table.counts.hotBytes).toBeLessThan(30_000);
+    expect(node.table.counts).toMatchObject({ hot: 3, cold: 17 });
+    expect(node.table.counts.hotBytes).toBeLessThan(15_000);
     fill(50);
     expect(node.table.counts).toMatchObject({ hot: 1, cold: 19 });
     expect(Object.keys(node.read(sessionId(3)) as object)).toHaveLength(50);

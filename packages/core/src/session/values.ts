@@ -318,6 +318,8 @@ const TOTALS = 6;
 const TEXT = 8;
 
 const CLEARED: Leaf = { kind: "cleared" };
+const OBJECT_MARKER: Leaf = { kind: "object" };
+const LIST_MARKER: Leaf = { kind: "list" };
 const UNKNOWN: Leaf = { kind: "unknown" };
 
 /** The payload of a slot at `position` with the payload `content`. */
@@ -346,7 +348,7 @@ export function contentPayload(content: Content): unknown {
   }
 }
 
-/** Encodes the content of a list element again, for a move. */
+/** Encodes a decoded value, marker or list element again. */
 export function leafPayload(leaf: Leaf): unknown {
   switch (leaf.kind) {
     case "scalar":
@@ -355,6 +357,8 @@ export function leafPayload(leaf: Leaf): unknown {
       return [ATOMIC, leaf.whole];
     case "object":
       return [OBJECT];
+    case "slot":
+      return slotPayload(leaf.position, leafPayload(leaf.content));
     default:
       return [LIST];
   }
@@ -415,9 +419,9 @@ function contentLeaf(payload: unknown): Leaf {
   if (!Array.isArray(payload)) return UNKNOWN;
   switch (payload[0]) {
     case OBJECT:
-      return { kind: "object" };
+      return OBJECT_MARKER;
     case LIST:
-      return { kind: "list" };
+      return LIST_MARKER;
     case ATOMIC:
       return isWhole(payload[1], 0) ? { kind: "atomic", whole: payload[1] } : UNKNOWN;
     default:
@@ -499,6 +503,7 @@ export function setOwn(object: object, name: string, value: unknown): void {
 
 /** Whether the bodies of two atomic values are equal. */
 export function equalWholes(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
   if (Array.isArray(a) && Array.isArray(b)) {
     return a.length === b.length && a.every((part, i) => equalWholes(part, b[i]));
   }
