@@ -38,6 +38,7 @@ async function read(mesh: Mesh, id: string): Promise<unknown> {
 describe.each(RELEASES)("P11: %s", (_, released) => {
   const dialect: Dialect = {
     Replica: released.core.Replica as NonNullable<Dialect["Replica"]>,
+    diff: released.core.diff as NonNullable<Dialect["diff"]>,
     said: (frame) => [frame],
     heard: (frame) => frame,
   };

@@ -147,7 +147,8 @@ export class Scenario {
   #commit(draft: Draft, change: Change, birth: Birth): this {
     const { snapshot } = draft;
     change(snapshot.value as Record<string, never>);
-    const operations = diff(snapshot.base, snapshot.value, { bytesMax: BYTES_MAX });
+    const diffOfNode = this.#run(draft.node).dialect?.diff ?? diff;
+    const operations = diffOfNode(snapshot.base, snapshot.value, { bytesMax: BYTES_MAX });
     const commit = { operations, birth };
     this.last = this.#run(draft.node).input((replica) =>
       replica.commit(sessionIdOf(draft.session), commit),

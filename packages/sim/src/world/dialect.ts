@@ -5,12 +5,14 @@
  * Not here: any such version; tests make theirs up.
  */
 
-import type { Replica, ReplicaConfig, Runtime } from "@session-mesh/core";
+import type { diff, Replica, ReplicaConfig, Runtime } from "@session-mesh/core";
 
 /** The speech of one node. */
 export interface Dialect {
   /** Its replica. @default that of this build */
   readonly Replica?: new (config: ReplicaConfig, runtime: Runtime) => Replica;
+  /** Its `diff`, which scenarios need for what its replica reads. @default that of this build */
+  readonly diff?: typeof diff;
   /** Its way to compute digests. @default 1, that of this build */
   readonly digestVersion?: number;
   /** What goes out, in this order, in place of one frame of its replica. */
