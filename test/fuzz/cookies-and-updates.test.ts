@@ -8,11 +8,11 @@ import { createPrng, type Prng } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
 import { SessionDocument } from "../../packages/core/src/session/document.js";
 import { inspectUpdate } from "../../packages/core/src/session/update.js";
-import { requestCookies } from "../../packages/session-mesh/src/adapters/request-cookies.js";
+import { requestCookies } from "../../packages/session-mesh/src/adapters/cookie-headers.js";
 import {
   decodeToken,
   encodeToken,
-} from "../../packages/session-mesh/src/adapters/version-token.js";
+} from "../../packages/session-mesh/src/adapters/version-tokens.js";
 import { changeBytes, noise } from "./hostile-frames.js";
 import { fuzzSeeds } from "./seeds.js";
 

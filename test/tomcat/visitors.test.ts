@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { TOMCATS } from "@session-mesh/tomcat";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { RawIds } from "../../packages/session-mesh/src/raw-ids.js";
+import { RawIds } from "../../packages/session-mesh/src/session-ids.js";
 import { ask, COMPARED_MS, LinkedSidecars } from "../interop/linked-sidecars.js";
 import type { Sidecar } from "../interop/sidecars.js";
 import { Browser } from "./browser.js";

@@ -72,7 +72,7 @@ function acknowledgingEarly(sessions: Sessions): Sessions {
     return Promise.resolve(outcome);
   };
   const write = (handle: SessionHandle, ...args: Parameters<SessionHandle["write"]>) => {
-    if (handle.isNew) return handle.write(...args);
+    if (handle.isNew || !handle.hasChanged()) return handle.write(...args);
     return { status: "committed", acknowledged: commit(handle, ...args) } as const;
   };
   return handing(sessions, (handle) =>

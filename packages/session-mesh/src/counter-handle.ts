@@ -1,9 +1,8 @@
 /**
- * A counter within a session, by the path where its number lives.
- *
- * The number in the session's plain data and this handle show the same; what makes it a counter is
- * that the difference is committed as increments, which add up (M8), and not as a value.
+ * Counters in a session. A counter is a plain number whose changes are committed as increments, so
+ * concurrent changes add up (M8).
  */
+import { declareCounter, resetCounter, type Snapshot } from "@session-mesh/core";
 import { errorText } from "./errors.js";
 
 /** A counter; its changes are committed with the session's. */
@@ -18,32 +17,25 @@ export interface CounterHandle {
   reset(): void;
 }
 
-/** What a counter needs of its session. */
-export interface CounterPort {
-  root(): Record<string, unknown>;
-  declare(): void;
-  reset(): void;
-}
-
 /** The counter at `path`; objects on the way to it are made when it is first changed. */
-export function counterAt(path: readonly string[], port: CounterPort): CounterHandle {
+export function counterAt(path: readonly string[], snapshot: () => Snapshot): CounterHandle {
   if (path.length === 0 || path.some((part) => typeof part !== "string")) {
     throw new TypeError(errorText("SM_COUNTER_PATH", {}));
   }
   const name = path.at(-1) as string;
   const read = (): number => {
-    const value = ownProperty(parentOf(port.root(), path, false), name);
+    const value = ownProperty(parentOf(snapshot().value, path, false), name);
     return typeof value === "number" ? value : 0;
   };
   const write = (value: number): number => {
-    setOwn(parentOf(port.root(), path, true) as object, name, value);
+    setOwn(parentOf(snapshot().value, path, true) as object, name, value);
     return value;
   };
   const add = (by: number): number => {
     if (!Number.isFinite(by)) {
       throw new TypeError(errorText("SM_COUNTER_AMOUNT", { amount: String(by) }));
     }
-    port.declare();
+    declareCounter(snapshot(), path);
     return write(read() + by);
   };
   return {
@@ -53,7 +45,7 @@ export function counterAt(path: readonly string[], port: CounterPort): CounterHa
     increment: (by = 1) => add(by),
     decrement: (by = 1) => add(-by),
     reset() {
-      port.reset();
+      resetCounter(snapshot(), path);
       write(0);
     },
   };
@@ -80,8 +72,8 @@ function ownProperty(parent: object | undefined, name: string): unknown {
   return (parent as Record<string, unknown>)[name];
 }
 
-/** Also for names such as `__proto__`, which are data. */
-function setOwn(parent: object, name: string, value: unknown): void {
+/** Sets an own property, even one called `__proto__`. */
+export function setOwn(parent: object, name: string, value: unknown): void {
   Object.defineProperty(parent, name, {
     value,
     writable: true,

@@ -10,9 +10,8 @@ import type { NodeId, WriterId } from "@session-mesh/core";
 import { Discovery } from "./discovery.js";
 import { createNameLookup } from "./discovery-lookup.js";
 import { Mesh } from "./mesh.js";
-import { type CheckedOptions, checkOptions, type MeshOptions } from "./options.js";
+import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 import { deriveNamingKeys } from "./naming-keys.js";
-import { checkPlacement } from "./placement.js";
 import { openDevelopmentStorage } from "./storage/development-storage.js";
 import { createCredentials } from "./transports/handshake.js";
 import { SEAL_BYTES } from "./transports/link-crypto.js";
@@ -57,8 +56,17 @@ async function assemble(given: CheckedOptions, opened: Server | undefined): Prom
   return new Mesh({
     options: checked,
     config: {
-      ...{ cluster, node, writer: createWriter(), seeds, digestKey, limits, durability, adminUrl },
-      ...{ joinGraceMs: checked.joinGraceMs, isAddressNew: isAddressNew(checked), idKeyPrints },
+      cluster,
+      node,
+      writer: createWriter(),
+      seeds,
+      digestKey,
+      limits,
+      durability,
+      adminUrl,
+      joinGraceMs: checked.joinGraceMs,
+      isAddressNew: isAddressNew(checked),
+      idKeyPrints,
     },
     credentials: createCredentials(cluster, checked.secrets, nodeCrypto),
     idKey,

@@ -34,12 +34,22 @@ export type { CloseOptions, Mesh } from "./mesh.js";
 export { MeshError, type MeshErrorCode } from "./mesh-error.js";
 export type { ListenOptions, MeshOptions } from "./options.js";
 export type { Readiness } from "./readiness.js";
-export type { CommitOptions, CommitOutcome, SessionHandle } from "./session-handle.js";
-export type { AckResult, DestroyOptions } from "./session-port.js";
-export type { LoadOptions, LoadResult, OpenResult, Sessions } from "./sessions.js";
-export type { Staleness } from "./session-finder.js";
+export type {
+  AckResult,
+  CommitOptions,
+  CommitOutcome,
+  DestroyOptions,
+  LoadOptions,
+  LoadResult,
+  OpenResult,
+  RevokeOptions,
+  RevokeResult,
+  SessionHandle,
+  Sessions,
+  Staleness,
+  UserSession,
+} from "./sessions.js";
 export type { DialTls, ListenTls } from "./tls-options.js";
-export type { RevokeOptions, RevokeResult, UserSession } from "./user-sessions.js";
 export { createMemoryStorage } from "./storage/memory.js";
 export type { OpenStorage, SessionStorage } from "./storage/session-storage.js";
 export { createMemoryNetwork, type MemoryNetwork } from "./transports/memory.js";

@@ -11,7 +11,7 @@ import { WebSocket } from "ws";
 import { createMesh } from "./create-mesh.js";
 import type { Mesh } from "./mesh.js";
 import type { MeshOptions } from "./options.js";
-import type { SessionHandle } from "./session-handle.js";
+import type { SessionHandle } from "./sessions.js";
 import { createCredentials, Handshake } from "./transports/handshake.js";
 import { nodeCrypto } from "./transports/node-crypto.js";
 import type { Transport } from "./transports/transport.js";

@@ -5,6 +5,7 @@
  * adapters, which need nothing but this.
  */
 import { createHmac, randomBytes } from "node:crypto";
+import { EventEmitter } from "node:events";
 import {
   createPrng,
   type DrainOutcome,
@@ -18,11 +19,10 @@ import {
 } from "@session-mesh/core";
 import type { Discovery } from "./discovery.js";
 import { meshError } from "./errors.js";
-import { MeshEvents } from "./mesh-events.js";
 import { OperatorLog } from "./operator-log.js";
 import type { CheckedOptions } from "./options.js";
 import { isStaying } from "./others.js";
-import { RawIds, rawIdKeys } from "./raw-ids.js";
+import { rawIdHasher, RawIds, rawIdKeys } from "./session-ids.js";
 import { judgeReadiness, type Readiness } from "./readiness.js";
 import { SessionRecords } from "./session-records.js";
 import { Sessions } from "./sessions.js";
@@ -40,6 +40,9 @@ const DRAIN_DEADLINE_MS: Millis = 25_000;
 
 /** A link may fall this many of the largest frames behind before it is cut. */
 const SEND_BUFFER_FRAMES_MAX = 4;
+
+/** How many events of the start are kept. A normal start emits a handful. */
+const BEGINNING_MAX = 100;
 
 /** How to close a mesh. */
 export interface CloseOptions {
@@ -86,7 +89,8 @@ export class Mesh {
   /** For `createObservers`: short texts to other members, linked or not. */
   readonly signalling: MeshSignalling;
   readonly #parts: MeshParts;
-  readonly #events: MeshEvents;
+  readonly #events = new EventEmitter<{ event: [Event] }>();
+  readonly #beginning: Event[] = [];
   readonly #runtime: SystemRuntime;
   readonly #users: Users | undefined;
   readonly #links: Links;
@@ -94,6 +98,7 @@ export class Mesh {
   readonly #log: OperatorLog;
   #replica: Replica | undefined;
   #address = "";
+  #isStarted = false;
   #isLeaving = false;
   #failure: unknown;
   #closing: Promise<CloseOutcome> | undefined;
@@ -107,8 +112,7 @@ export class Mesh {
     this.node = config.node;
     this.limits = config.limits;
     this.#log = new OperatorLog(this.node, options.log);
-    this.#events = new MeshEvents((error) => this.#log.listenerFailed(error));
-    if (options.onEvent) this.#events.on(options.onEvent);
+    if (options.onEvent) this.#events.on("event", options.onEvent);
     this.#runtime = new SystemRuntime(
       {
         send: (link, frame) => this.#links.send(link, frame),
@@ -131,15 +135,21 @@ export class Mesh {
       limits: { sendBufferBytesMax: SEND_BUFFER_FRAMES_MAX * config.limits.frameBytesMax },
     });
     this.#stored = new StoredSessions({
-      ...{ storage: options.storage, owner: { cluster: config.cluster, idKey } },
-      ...{ runtime: this.#runtime, log: this.#log.say },
+      storage: options.storage,
+      owner: { cluster: config.cluster, idKey },
+      runtime: this.#runtime,
+      log: this.#log.say,
     });
     const own = { runtime: this.#runtime, idKey, limits: config.limits, emit: this.#emitNow };
     this.#users = options.userPath && new Users({ ...own, path: options.userPath });
     this.records = new SessionRecords({ ...own, ids });
     this.sessions = new Sessions({
-      ...{ ...own, ids, users: this.#users },
-      ...{ acks: options.acks, isStorageAwaited: options.durability === "disk" },
+      ...own,
+      ids,
+      users: this.#users,
+      nameOf: rawIdHasher(idKey),
+      acks: options.acks,
+      isStorageAwaited: options.durability === "disk",
     });
   }
 
@@ -168,39 +178,35 @@ export class Mesh {
     this.#parts.discovery.start(this.#address, (found) =>
       this.#runtime.feed((replica) => replica.setSeeds(found)),
     );
-    this.#events.begun();
+    this.#isStarted = true;
   }
 
-  /** The events of its start, which nobody but `onEvent` could hear; the first of them, if many. */
+  /** The first events, emitted before a listener could be added with `on`. */
   get beginning(): readonly Event[] {
-    return this.#events.beginning;
+    return this.#beginning;
   }
 
   /** Hears every event. What a listener throws is logged. */
   on(name: "event", listener: (event: Event) => void): this {
-    this.#events.on(listener);
+    this.#events.on("event", listener);
     return this;
   }
 
   /** Stops a listener of {@link Mesh.on}. */
   off(name: "event", listener: (event: Event) => void): this {
-    this.#events.off(listener);
+    this.#events.off("event", listener);
     return this;
   }
 
   /**
-   * For adapters: has an event emitted about a session in a request. It changed after the response's
-   * headers went, was served perhaps behind what its user has seen (P5), or may live where nobody
-   * could be asked (P9).
+   * For adapters: reports that a session changed after the headers were sent, may be stale (P5), or
+   * may live on an unreachable node (P9).
    */
   note(type: "changed-after-headers" | "stale-served" | "miss-incomplete", id: string): void {
     this.#emit({ type, session: this.sessions.nameOf(id) }, Date.now());
   }
 
-  /**
-   * For adapters: the secrets with which an app signs cookies. Nodes that have none in common log it,
-   * since users who change nodes are logged out.
-   */
+  /** For adapters: the app's cookie secrets. Nodes that share none log a warning. */
   noteCookieSecrets(secrets: readonly string[]): void {
     const prints = secrets.map((secret) => printOfSecret(secret, this.#parts.idKey));
     this.#runtime.feed((replica) => replica.addCookieSecrets(prints));
@@ -305,7 +311,15 @@ export class Mesh {
 
   #emit(body: EventBody, atMs: Millis): void {
     this.#log.hear(body);
-    this.#events.emit(body, atMs);
+    const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
+    if (!isKept && this.#events.listenerCount("event") === 0) return;
+    const event = { atMs, ...body };
+    if (isKept) this.#beginning.push(event);
+    try {
+      this.#events.emit("event", event);
+    } catch (error) {
+      this.#log.listenerFailed(error);
+    }
   }
 
   #fail(error: unknown): void {

@@ -1,13 +1,6 @@
-/**
- * What a node logs: the few things on which someone must act, each line with the node's name.
- *
- * Not here: the lines about refusals (refusal-log.ts) and silent peers (peer-trouble-log.ts). Everything
- * else that happens is an event; there is no log level and no logger here.
- */
+/** Turns the few events on which an operator must act into log lines, at a bounded rate. */
 import type { DialFailure, EventBody, Millis } from "@session-mesh/core";
-import { logLine } from "./log-lines.js";
-import { PeerTroubleLog } from "./peer-trouble-log.js";
-import { createRefusalLog } from "./refusal-log.js";
+import { logLine, REFUSAL_REMEDIES } from "./log-lines.js";
 
 /** How many addresses the line about a node that is alone names. */
 const ADDRESSES_SHOWN_MAX = 3;
@@ -18,7 +11,7 @@ const PEERS_MAX = 256;
 /** Characters that end a line or steer a terminal. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu;
 
-/** What is shown of a reason: some are written by whoever answered, and some end their line. */
+/** Reasons can come from the remote end, so their length is bounded. */
 const REASON_LENGTH_MAX = 200;
 
 /** Writes a node's lines. */
@@ -27,7 +20,7 @@ export class OperatorLog {
   readonly #write: (line: string) => void;
   readonly #logRefusal: ReturnType<typeof createRefusalLog>;
   readonly #troubles: PeerTroubleLog;
-  /** Why each address did not answer, until somebody was met or it was looked at. */
+  /** Why each address did not answer. Dropped at the first link, or once it is logged. */
   #unreached: Map<string, string> | undefined = new Map();
   #isClockSafe = true;
   #hasFailingListener = false;
@@ -85,8 +78,8 @@ export class OperatorLog {
   }
 
   /**
-   * Says once, after a while, that nobody was reached, and why. A wrong address or a closed port looks
-   * to the app like being the first of a cluster: all goes well until the node is stopped.
+   * Logs once if no seed was reached. Otherwise a wrong address would go unnoticed until the node
+   * stops.
    */
   lookForPeers(afterMs: Millis, isLeaving: () => boolean): void {
     const look = (): void => {
@@ -98,4 +91,133 @@ export class OperatorLog {
     };
     setTimeout(look, afterMs).unref();
   }
+}
+
+const TROUBLE_REPEAT_MS: Millis = 600_000;
+
+/** How many troubles are remembered: a few for each member of a large cluster. */
+const TROUBLES_MAX = 1_024;
+
+/** What is shown of a reason that a peer caused. */
+const PEER_REASON_LENGTH_MAX = 120;
+
+interface Trouble {
+  readonly saidAtMs: Millis;
+  isOver: boolean;
+}
+
+/** Logs when replication to a peer stops and when it resumes, at most every ten minutes. */
+export class PeerTroubleLog {
+  readonly #say: (line: string) => void;
+  readonly #nowMs: () => Millis;
+  readonly #troubles = new Map<string, Trouble>();
+
+  constructor(say: (line: string) => void, nowMs: () => Millis) {
+    this.#say = say;
+    this.#nowMs = nowMs;
+  }
+
+  /** Writes a line if the event is such a trouble, or its end. */
+  hear(event: EventBody): void {
+    switch (event.type) {
+      case "member-changed": {
+        const { member, to } = event;
+        if (to === "down") {
+          this.#begin(`down ${member}`, logLine("SM_NODE_DOWN", { peer: member }));
+        } else if (to !== "suspect") {
+          this.#end(`down ${member}`, to === "alive" ? `${member} is back.` : undefined);
+        }
+        return;
+      }
+      case "peer-behind": {
+        const { peer, changes } = event;
+        const line = logLine("SM_NODE_BEHIND", { peer, changes });
+        if (event.isBehind) this.#begin(`behind ${peer}`, line);
+        else this.#end(`behind ${peer}`, `${peer} accepts changes again.`);
+        return;
+      }
+      case "frame-rejected": {
+        const { peer, reason } = event;
+        if (peer === undefined) return;
+        const line = logLine("SM_INVALID_MESSAGE", { peer, reason: short(reason) });
+        this.#begin(`frame ${peer}`, line);
+        return;
+      }
+      case "update-refused": {
+        const { peer, reason } = event;
+        const line = logLine("SM_UNREADABLE_SESSION", { peer, reason: short(reason) });
+        this.#begin(`session ${peer}`, line);
+        return;
+      }
+      default:
+        return;
+    }
+  }
+
+  #begin(key: string, line: string): void {
+    const nowMs = this.#nowMs();
+    const known = this.#troubles.get(key);
+    if (known && nowMs - known.saidAtMs < TROUBLE_REPEAT_MS) return;
+    if (!known && this.#troubles.size >= TROUBLES_MAX) this.#forget(nowMs);
+    if (!known && this.#troubles.size >= TROUBLES_MAX) return;
+    this.#troubles.set(key, { saidAtMs: nowMs, isOver: false });
+    this.#say(line);
+  }
+
+  /** Says that it is over, where it was said that it began; without a line it is no news. */
+  #end(key: string, line: string | undefined): void {
+    const trouble = this.#troubles.get(key);
+    if (!trouble || trouble.isOver) return;
+    trouble.isOver = true;
+    if (line !== undefined) this.#say(line);
+  }
+
+  #forget(nowMs: Millis): void {
+    for (const [key, { saidAtMs }] of this.#troubles) {
+      if (nowMs - saidAtMs >= TROUBLE_REPEAT_MS) this.#troubles.delete(key);
+    }
+  }
+}
+
+const short = (reason: string): string => reason.slice(0, PEER_REASON_LENGTH_MAX);
+
+const REFUSAL_REPEAT_MS: Millis = 10_000;
+
+/** How many different refusals are told within that time; strangers could make up any number. */
+const REFUSALS_MAX = 64;
+
+/** What is told: a refusal, or that two live nodes have one name and replace each other's links. */
+export type RefusalEvent = Extract<EventBody, { type: "peer-refused" | "node-name-taken" }>;
+
+/** Creates what turns refusals into lines, at a bounded rate. */
+export function createRefusalLog(
+  log: (line: string) => void,
+  nowMs: () => Millis,
+): (event: RefusalEvent) => void {
+  const quietUntilMs = new Map<string, Millis>();
+  return (event) => {
+    const key = keyOf(event);
+    const now = nowMs();
+    if (now < (quietUntilMs.get(key) ?? 0)) return;
+    for (const [other, untilMs] of quietUntilMs) if (untilMs <= now) quietUntilMs.delete(other);
+    if (quietUntilMs.size >= REFUSALS_MAX) return;
+    quietUntilMs.set(key, now + REFUSAL_REPEAT_MS);
+    log(lineOf(event));
+  };
+}
+
+function keyOf(event: RefusalEvent): string {
+  if (event.type === "node-name-taken") return event.member;
+  // An incoming connection has a different port every time.
+  return `${event.code} ${event.byPeer} ${event.address.replace(/:\d+$/, "")}`;
+}
+
+function lineOf(event: RefusalEvent): string {
+  if (event.type === "node-name-taken") {
+    return logLine("SM_NODE_NAME_TAKEN", { name: event.member, address: event.address });
+  }
+  const { address, code, byPeer, detail } = event;
+  const peer = address === "" ? "a peer" : address;
+  const id = byPeer ? "SM_REFUSED_BY_PEER" : "SM_PEER_REFUSED";
+  return logLine(id, { peer, code, detail, remedy: REFUSAL_REMEDIES[code] });
 }

@@ -4,8 +4,7 @@ import { createServer } from "node:http";
 import { describe, expect, test } from "vitest";
 import { createMesh } from "./create-mesh.js";
 import { MeshError } from "./mesh-error.js";
-import { checkOptions, type MeshOptions } from "./options.js";
-import { checkPlacement } from "./placement.js";
+import { checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 
 const SECRET = "a secret for the tests";
 

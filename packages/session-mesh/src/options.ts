@@ -1,11 +1,9 @@
 /**
- * What `createMesh` accepts, and the checks that every option passes before anything is opened.
- *
- * One table says of each option what is wrong with a value; what concerns several options at once is
- * checked after it. Every refusal names the option and the remedy.
- *
- * Not here: the options of cookies and requests, which belong to the framework adapters.
+ * The options of `createMesh`, and the checks that they pass before anything is opened. Every error
+ * names the option and the remedy.
  */
+import cluster from "node:cluster";
+import { Resolver } from "node:dns";
 import type { Server } from "node:http";
 import {
   DEFAULT_LIMITS,
@@ -14,33 +12,31 @@ import {
   type Limits,
   type Millis,
 } from "@session-mesh/core";
-import { DEFAULT_PATH, type Scheme } from "./addresses.js";
+import {
+  DEFAULT_PATH,
+  hostOf,
+  isLoopbackAddress,
+  isLoopbackHost,
+  isWildcardHost,
+  parseAddress,
+  type Scheme,
+} from "./addresses.js";
 import type { DiscoveryOptions } from "./discovery.js";
-import { limitsProblem } from "./limit-options.js";
 import { meshError } from "./errors.js";
 import { requireOptions } from "./required.js";
-import {
-  adminUrl,
-  advertise,
-  canonicalOf,
-  type Check,
-  discovery,
-  durationMs,
-  listen,
-  seeds,
-} from "./place-options.js";
-import { key, secret } from "./secret-options.js";
+import type { SessionStorage } from "./storage/session-storage.js";
 import {
   type DialTls,
   dialTlsFrom,
   dialTlsProblem,
   isTlsServer,
   type ListenTls,
+  listenTlsProblem,
 } from "./tls-options.js";
-import type { SessionStorage } from "./storage/session-storage.js";
+import { SECRETS_MAX } from "./transports/handshake.js";
 import type { Transport } from "./transports/transport.js";
+import { userAttributeProblem, type UserPath, userPathOf } from "./users.js";
 import type { WebRtc } from "./webrtc/mesh-links.js";
-import { userAttributeProblem, type UserPath, userPathOf } from "./user-attribute.js";
 
 /** Where a node listens: on a port of its own, or on the app's HTTP server by upgrade path. */
 export type ListenOptions =
@@ -205,6 +201,189 @@ const storage: Check = (value) =>
 const durability: Check = (value) =>
   value === "disk" || value === "memory" ? undefined : 'must be "disk" or "memory"';
 
+/** Every peer keeps it. */
+const ADMIN_URL_LENGTH_MAX = 256;
+
+/** What may stand before a seed to say that it is a name. */
+const DNS_PREFIX = /^dns:(?!\/\/)/i;
+
+/** What is wrong with a value, with the remedy; undefined when nothing is. */
+type Check = (value: unknown) => string | undefined;
+
+/** Above 0 and finite. */
+const durationMs: Check = (value) =>
+  typeof value === "number" && Number.isFinite(value) && value > 0
+    ? undefined
+    : "must be a finite number of milliseconds above 0";
+
+const address: Check = (value) => {
+  const parsed = parseAddress(value);
+  return parsed.ok
+    ? undefined
+    : `${JSON.stringify(value)} ${parsed.problem}; write "10.0.0.6:7946"`;
+};
+
+const advertise: Check = (value) => {
+  const parsed = parseAddress(value);
+  if (!parsed.ok) return address(value);
+  if (!isWildcardHost(hostOf(parsed.address))) return undefined;
+  return "is a wildcard, which other nodes cannot dial; set the address of this machine";
+};
+
+const seeds: Check = (value) =>
+  Array.isArray(value)
+    ? firstProblem(value, (seed) => address(withoutPrefix(seed)))
+    : 'must be a list of addresses, such as ["10.0.0.6:7946"]';
+
+const discovery: Check = (value) => {
+  if (typeof value !== "object" || value === null)
+    return "must be an object, such as { intervalMs: 5000 }";
+  const { servers, intervalMs, ...others } = value as Record<string, unknown>;
+  const unknown = Object.keys(others)[0];
+  if (unknown !== undefined)
+    return `has no property \`${unknown}\`; valid properties: servers, intervalMs`;
+  if (intervalMs !== undefined && durationMs(intervalMs) !== undefined)
+    return `has an invalid \`intervalMs\`: it ${durationMs(intervalMs)}`;
+  return servers === undefined ? undefined : serversProblem(servers);
+};
+
+function serversProblem(servers: unknown): string | undefined {
+  try {
+    if (Array.isArray(servers) && servers.length > 0) {
+      new Resolver().setServers(servers as string[]);
+      return undefined;
+    }
+  } catch {
+    // Said below.
+  }
+  return 'needs `servers` to be a list of IP addresses of DNS servers, such as ["10.0.0.10"]';
+}
+
+const adminUrl: Check = (value) => {
+  const url = typeof value === "string" && URL.canParse(value) ? new URL(value) : undefined;
+  const isPlain =
+    url && /^https?:$/.test(url.protocol) && !url.username && !url.search && !url.hash;
+  if (isPlain && url.href.length <= ADMIN_URL_LENGTH_MAX) return undefined;
+  return 'must be the URL of the admin server without a token, such as "http://10.0.0.5:9464"';
+};
+
+const listen: Check = (value) => {
+  if (typeof value !== "object" || value === null)
+    return "must be an object, such as { port: 7946 }";
+  if ("server" in value) return sharedPlaceProblem(value);
+  const { port = 0, host = "127.0.0.1", tls, ...others } = value as Record<string, unknown>;
+  const unknown = Object.keys(others)[0];
+  if (unknown !== undefined)
+    return `has no property \`${unknown}\`; set { port, host, tls } or { server, path }`;
+  const isNumber = typeof port === "string" ? /^\s*\d+\s*$/.test(port) : Number.isSafeInteger(port);
+  const isPort = isNumber && Number(port) >= 0 && Number(port) <= 65_535;
+  if (!isPort) return "needs a `port` from 0 (any free port) to 65535";
+  if (typeof host !== "string" || host === "")
+    return "needs a `host` that is a host name or an IP address";
+  const tlsProblem = tls === undefined ? undefined : listenTlsProblem(tls);
+  return tlsProblem === undefined ? undefined : `has a \`tls\` that ${tlsProblem}`;
+};
+
+function sharedPlaceProblem(value: object): string | undefined {
+  const { server, path = "/", ...others } = value as Record<string, unknown>;
+  if (Object.keys(others).length > 0) return "can have only `path` beside `server`";
+  const isServer = typeof (server as Partial<Server> | null)?.on === "function";
+  if (!isServer) return "needs a `server` that http.createServer() returned";
+  const isPath = typeof path === "string" && /^\/[^?#\s]*$/.test(path);
+  if (!isPath) return 'needs a `path` that begins with a slash, such as "/session-mesh"';
+  return undefined;
+}
+
+function withoutPrefix(seed: unknown): unknown {
+  return typeof seed === "string" ? seed.replace(DNS_PREFIX, "") : seed;
+}
+
+/** The canonical spelling of an address that was checked. */
+function canonicalOf(seed: string, scheme: Scheme): string {
+  const text = seed.replace(DNS_PREFIX, "");
+  const parsed = parseAddress(text, scheme);
+  return parsed.ok ? parsed.address : text;
+}
+
+/** The problem of the first value that has one. */
+function firstProblem(values: readonly unknown[], check: Check): string | undefined {
+  for (const value of values) {
+    const problem = check(value);
+    if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+const SECRET_LENGTH_MIN = 16;
+
+/** Checks one secret or key. */
+const key: Check = (value) => {
+  if (typeof value !== "string")
+    return "must be a string; if it comes from an environment variable, check that it is set";
+  if (value.length >= SECRET_LENGTH_MIN) return undefined;
+  return `must have at least ${SECRET_LENGTH_MIN} characters; make one with \`openssl rand -hex 32\``;
+};
+
+/** Checks `secret`: one, or several while it is rotated. */
+const secret: Check = (value) => {
+  if (!Array.isArray(value)) return key(value);
+  const isCountBad = value.length === 0 || value.length > SECRETS_MAX;
+  if (isCountBad) return `must contain 1 to ${SECRETS_MAX} secrets; two are enough to replace one`;
+  return firstProblem(value, key);
+};
+
+/** Largest value that anything counted in bytes, entries or milliseconds may take. */
+const VALUE_MAX = 2 ** 48;
+
+/** What a frame holds beside its sessions. */
+const OVERHEAD_BYTES = 4_096;
+
+/** What must hold between two limits: the first is at least the second, or the reason applies. */
+const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
+  ["suspectFloorMs", "heartbeatIntervalMs", "or every idle node would be suspected"],
+  ["frameBytesMax", "pushBatchBytesMax", "or a batch could not be sent"],
+  ["frameBytesMax", "syncChunkBytesMax", "or a repair could not be sent"],
+  ["frameBytesMax", "rangeChunkBytesMax", "or a new node could not get its sessions"],
+  ["pushWindowBytesMax", "pushBatchBytesMax", "or no batch would ever fit"],
+  ["clockAheadMsMax", "clockMarginMs", "or clocks within the margin would be refused"],
+];
+
+/** What is wrong with `value` as a set of limits; undefined when nothing is. */
+function limitsProblem(value: unknown): string | undefined {
+  if (typeof value !== "object" || value === null)
+    return "must be an object, such as { sessionsMax: 1000 }";
+  for (const [limit, amount] of Object.entries(value)) {
+    if (!Object.hasOwn(DEFAULT_LIMITS, limit)) {
+      return `has no limit \`${limit}\`; valid limits: ${Object.keys(DEFAULT_LIMITS).join(", ")}`;
+    }
+    const problem = amountProblem(limit, amount);
+    if (problem !== undefined) return `has an invalid \`${limit}\`: ${problem}`;
+  }
+  const limits: Limits = { ...DEFAULT_LIMITS, ...value };
+  for (const [larger, smaller, reason] of ORDERED) {
+    if (limits[larger] >= limits[smaller]) continue;
+    return `need \`${larger}\` (${limits[larger]}) to be at least \`${smaller}\` (${limits[smaller]}), ${reason}`;
+  }
+  const { sessionBytesMax, syncChunkBytesMax, rangeChunkBytesMax, pushBatchBytesMax } = limits;
+  const besideBytes = Math.max(syncChunkBytesMax, rangeChunkBytesMax, pushBatchBytesMax);
+  const neededBytes = sessionBytesMax + besideBytes + OVERHEAD_BYTES;
+  if (limits.frameBytesMax >= neededBytes) return undefined;
+  return (
+    `need a \`frameBytesMax\` (${limits.frameBytesMax}) with room for \`sessionBytesMax\` ` +
+    `(${sessionBytesMax}) and a chunk, or a large session could not be sent; set at least ${neededBytes}`
+  );
+}
+
+function amountProblem(limit: string, amount: unknown): string | undefined {
+  if (typeof amount !== "number" || !Number.isFinite(amount)) return "set a finite number";
+  const isCount = !limit.includes("Ms");
+  if (isCount && !Number.isSafeInteger(amount)) return "set a whole number";
+  const mayBeZero = limit === "pushDelayMs" || limit === "persistDelayMs";
+  if (amount <= 0 && !mayBeZero) return "set a number above 0";
+  if (amount < 0) return "set 0 or more";
+  return amount <= VALUE_MAX ? undefined : `set at most ${VALUE_MAX}`;
+}
+
 /** Every option and what is wrong with a value of it. */
 const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
   listen,
@@ -299,4 +478,43 @@ function withLifetimes({
     absoluteMs: lifetimeMs ?? merged.absoluteMs,
     ackDeadlineMs: ackDeadlineMs ?? merged.ackDeadlineMs,
   };
+}
+
+/** Throws a MeshError that says what to change; nothing is opened. */
+export function checkPlacement(options: CheckedOptions): void {
+  if (options.transport === undefined) {
+    checkSharedServer(options);
+    checkReachable(options);
+  }
+  checkSecret(options);
+}
+
+function checkSharedServer({ listen }: CheckedOptions): void {
+  if (!("server" in listen) || !cluster.isWorker) return;
+  throw meshError("SM_SERVER_SHARED_BY_WORKERS", {});
+}
+
+function checkReachable({ listen, advertise, webRtc }: CheckedOptions): void {
+  if (advertise !== undefined || webRtc) return;
+  const host = listenHost(listen);
+  if (host === undefined) throw meshError("SM_SERVER_NOT_LISTENING", {});
+  if (isWildcardHost(host)) throw meshError("SM_ADVERTISE_REQUIRED", { host: host || "::" });
+}
+
+function checkSecret(options: CheckedOptions): void {
+  const { secrets, listen, advertise, seeds, transport, webRtc } = options;
+  if (secrets.length > 0) return;
+  const isPlaceLoopback = transport?.isLoopback ?? isLoopbackHost(listenHost(listen) ?? "");
+  const dialled = advertise === undefined ? seeds : [advertise, ...seeds];
+  const outside = dialled.find((address) => !isLoopbackAddress(address));
+  if (isPlaceLoopback && outside === undefined && !webRtc) return;
+  const place = webRtc ? "a WebRTC connection" : listenHost(listen) || "the wildcard address";
+  throw meshError("SM_SECRET_REQUIRED", { place: outside ?? place });
+}
+
+/** Undefined for a server that does not listen yet. */
+function listenHost(listen: CheckedOptions["listen"]): string | undefined {
+  if ("host" in listen) return listen.host;
+  const bound = listen.server.address();
+  return bound === null || typeof bound === "string" ? undefined : bound.address;
 }

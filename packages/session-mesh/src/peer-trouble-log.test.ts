@@ -1,7 +1,7 @@
 /** What an operator reads of peers that sessions do not reach. */
 import type { EventBody, MemberState, NodeId, SessionId } from "@session-mesh/core";
 import { expect, test } from "vitest";
-import { PeerTroubleLog } from "./peer-trouble-log.js";
+import { PeerTroubleLog } from "./operator-log.js";
 
 const peer = "b" as NodeId;
 const MINUTE = 60_000;
@@ -21,8 +21,13 @@ function bench(): {
 }
 
 const became = (to: MemberState): EventBody => ({
-  ...{ type: "member-changed", member: peer, to, from: "alive" },
-  ...{ incarnation: 1, draining: false, reason: "" },
+  type: "member-changed",
+  member: peer,
+  to,
+  from: "alive",
+  incarnation: 1,
+  draining: false,
+  reason: "",
 });
 
 test("a peer that does not answer is one line, and its return another", () => {

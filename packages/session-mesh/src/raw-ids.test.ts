@@ -1,6 +1,6 @@
 /** Ids that say when they were made, and by whom. */
 import { expect, test } from "vitest";
-import { RawIds, rawIdKeys } from "./raw-ids.js";
+import { RawIds, rawIdKeys } from "./session-ids.js";
 
 const ID_KEY = new Uint8Array(32).fill(7);
 const ids = new RawIds(rawIdKeys(ID_KEY, ["an old secret of the cluster"]));

@@ -17,7 +17,8 @@ const status = {
 };
 const peer = { isLinked: true } as ReplicaStatus["members"][number];
 const fillingTo = (share: number, graceLeftMs: number) => ({
-  ...{ ...status, filling: { isFilled: false, share, graceLeftMs } },
+  ...status,
+  filling: { isFilled: false, share, graceLeftMs },
 });
 const facts: ReadinessFacts = {
   isAlive: true,
@@ -34,7 +35,10 @@ const refused = {
 
 test("a node that holds what the others held is ready", () => {
   expect(judgeReadiness(status, facts)).toEqual({
-    ...{ ready: true, reasons: [], warnings: [], filled: 1 },
+    ready: true,
+    reasons: [],
+    warnings: [],
+    filled: 1,
   });
 });
 

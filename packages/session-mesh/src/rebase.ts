@@ -10,6 +10,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Base, Snapshot } from "@session-mesh/core";
+import { setOwn } from "./counter-handle.js";
 
 type View = NonNullable<Base["root"]>;
 type PlainObject = Record<string, unknown>;
@@ -88,7 +89,7 @@ class Rebaser {
     if (changed.length === 0 && extra.length === 0) return live;
     const target = this.#handedOut.has(live) ? live : this.#own({ ...live });
     for (const name of extra) delete target[name];
-    for (const [name, part] of changed) define(target, name, part);
+    for (const [name, part] of changed) setOwn(target, name, part);
     return target;
   }
 
@@ -144,14 +145,4 @@ function isSameLeaf(live: unknown, fresh: unknown): boolean {
   }
   const toJson = isContainer(live) ? live.toJSON : undefined;
   return typeof toJson === "function" && toJson.call(live) === fresh;
-}
-
-/** Sets a property of its own, whatever its name: `__proto__` is data. */
-function define(target: PlainObject, name: string, value: unknown): void {
-  Object.defineProperty(target, name, {
-    value,
-    writable: true,
-    enumerable: true,
-    configurable: true,
-  });
 }

@@ -26,5 +26,11 @@ export {
 } from "@session-mesh/core";
 export { RecentMap } from "./recent-map.js";
 export type { SessionRecords } from "./session-records.js";
-export { isTokenName, type TokenCookie, TokenSlots } from "./adapters/token-slots.js";
-export { type IssuedTokens, type Shown, VersionTokens } from "./adapters/version-tokens.js";
+export {
+  type IssuedTokens,
+  isTokenName,
+  type Shown,
+  type TokenCookie,
+  TokenSlots,
+  VersionTokens,
+} from "./adapters/version-tokens.js";

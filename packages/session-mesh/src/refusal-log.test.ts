@@ -1,6 +1,6 @@
 /** Lines for operators: each names the remedy, and none can be made to flood the log. */
 import { expect, test } from "vitest";
-import { createRefusalLog, type RefusalEvent } from "./refusal-log.js";
+import { createRefusalLog, type RefusalEvent } from "./operator-log.js";
 
 function setUp() {
   const lines: string[] = [];

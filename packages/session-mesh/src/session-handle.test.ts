@@ -7,7 +7,7 @@ import { UnsupportedValueError } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { createMesh } from "./create-mesh.js";
 import type { Mesh } from "./mesh.js";
-import type { SessionHandle } from "./session-handle.js";
+import type { SessionHandle } from "./sessions.js";
 import { createMemoryNetwork } from "./transports/memory.js";
 
 let mesh: Mesh;

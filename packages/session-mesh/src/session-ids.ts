@@ -1,10 +1,76 @@
 /**
- * What raw session ids turn into at the door: a raw id lives in the user's cookie and in this process,
- * and only its keyed hash is stored, sent, or shown (P12).
+ * Session ids. A raw id exists only in the user's cookie and in this process. The mesh stores,
+ * sends and shows only its keyed hash, the session's name (P12).
+ *
+ *   raw id = base64url( 24 random bytes ‖ 4 bytes: seconds since 1970 ‖ 8 bytes: HMAC-SHA256 of both )
+ *
+ * The time can prove that an unreachable member does not hold the session. The HMAC tells our ids
+ * from invented ones where cookies are not signed.
  */
-import { createHmac } from "node:crypto";
-import type { SessionId } from "@session-mesh/core";
+import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
+import type { Millis, SessionId } from "@session-mesh/core";
 import { RecentMap } from "./recent-map.js";
+
+/** 192 bits: enough to rule out guessing and collisions. */
+const RANDOM_BYTES = 24;
+const BODY_BYTES = RANDOM_BYTES + 4;
+const PROOF_BYTES = 8;
+
+/** The length of an id as text. */
+const ID_LENGTH = ((BODY_BYTES + PROOF_BYTES) * 4) / 3;
+
+const MILLIS_PER_SECOND = 1_000;
+
+/** The keys of a cluster's ids: the first makes them, each is recognized. */
+export function rawIdKeys(idKey: Uint8Array, secrets: readonly string[]): Uint8Array[] {
+  const each = secrets.length > 0 ? secrets : [""];
+  return each.map((secret) => {
+    return new Uint8Array(hkdfSync("sha256", idKey, secret, "session-mesh raw ids 1", 32));
+  });
+}
+
+/** Makes ids and recognizes them. */
+export class RawIds {
+  readonly #keys: readonly Uint8Array[];
+
+  constructor(keys: readonly Uint8Array[]) {
+    this.#keys = keys;
+  }
+
+  /** What another process needs to make ids of its own. */
+  get key(): Uint8Array {
+    return this.#keys[0] as Uint8Array;
+  }
+
+  /** A new id, fit for a cookie. */
+  create(nowMs: Millis): string {
+    const body = Buffer.allocUnsafe(BODY_BYTES);
+    randomBytes(RANDOM_BYTES).copy(body);
+    body.writeUInt32BE(Math.floor(nowMs / MILLIS_PER_SECOND), RANDOM_BYTES);
+    return Buffer.concat([body, proofOf(body, this.key)]).toString("base64url");
+  }
+
+  /** Whether this cluster made an id. */
+  isOwn(id: string): boolean {
+    return id.length === ID_LENGTH && this.bornAtMs(id) !== undefined;
+  }
+
+  /**
+   * When an id was made, whatever a store put before it; undefined for one that this cluster did not
+   * make.
+   */
+  bornAtMs(id: string): Millis | undefined {
+    const bytes = Buffer.from(id.slice(-ID_LENGTH), "base64url");
+    if (bytes.length !== BODY_BYTES + PROOF_BYTES) return undefined;
+    const [body, proof] = [bytes.subarray(0, BODY_BYTES), bytes.subarray(BODY_BYTES)];
+    const isOurs = this.#keys.some((key) => timingSafeEqual(proofOf(body, key), proof));
+    return isOurs ? body.readUInt32BE(RANDOM_BYTES) * MILLIS_PER_SECOND : undefined;
+  }
+}
+
+function proofOf(body: Uint8Array, key: Uint8Array): Buffer {
+  return createHmac("sha256", key).update(body).digest().subarray(0, PROOF_BYTES);
+}
 
 /** Longest raw id that is looked up; a longer one was not made here. */
 export const RAW_ID_LENGTH_MAX = 128;

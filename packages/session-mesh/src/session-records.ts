@@ -27,10 +27,9 @@ import type {
   WantedAcks,
 } from "@session-mesh/core";
 import { isAlone } from "./others.js";
-import type { RawIds } from "./raw-ids.js";
+import { type RawIds, SESSION_ID_LENGTH } from "./session-ids.js";
 import { SessionChanges } from "./session-changes.js";
-import type { AckResult } from "./session-port.js";
-import { SESSION_ID_LENGTH } from "./session-ids.js";
+import type { AckResult } from "./sessions.js";
 import type { SystemRuntime } from "./system-runtime.js";
 
 /** What the records need of their mesh. */

@@ -1,34 +1,107 @@
 /**
- * The sessions of a mesh as an application sees them: made, found and destroyed by raw id.
+ * Sessions as an application uses them. {@link Sessions} finds one by its raw id and returns a
+ * {@link SessionHandle}: a private copy as plain data.
  *
- * Not here: what a request does with one (session-handle.ts), cookies (adapters).
+ *   open / load ─▶ value.x = 1 ─▶ commit / write: diff ─▶ replica.commit ─▶ replica.awaitAcks
+ *
+ * Only the difference is written, so the changes of concurrent requests merge.
  */
 import {
   type AckOutcome,
+  advance,
+  beyond,
+  type CommitResult,
+  diff,
   type EventBody,
+  type FreshnessOutcome,
+  keepBase,
+  LIFE_MS_MAX,
   type Limits,
   type Millis,
+  type Operation,
+  type PullOutcome,
   type ReadResult,
+  readSnapshot,
   type SessionId,
+  type Snapshot,
+  type Unshared,
+  UnsupportedValueError,
+  type VersionVector,
   type WantedAcks,
 } from "@session-mesh/core";
-import { abortable } from "./abortable.js";
-import type { RawIds } from "./raw-ids.js";
-import { RAW_ID_LENGTH_MAX, rawIdHasher } from "./session-ids.js";
-import { SessionHandle, type SessionValue } from "./session-handle.js";
-import type { AckResult, DestroyOptions, SessionPort } from "./session-port.js";
+import { counterAt, type CounterHandle } from "./counter-handle.js";
+import { errorText, meshError } from "./errors.js";
 import { isLinkedPeer, isStaying } from "./others.js";
-import { type Seen, SessionFinder, type Staleness } from "./session-finder.js";
-import { checkLifetimes } from "./session-lifetimes.js";
+import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
+import { type HandedOut, rebase } from "./rebase.js";
 import type { SystemRuntime } from "./system-runtime.js";
-import type { Users } from "./users.js";
-import {
-  knownUsers,
-  type RevokeOptions,
-  type RevokeResult,
-  type UserSession,
-  userSessionOf,
-} from "./user-sessions.js";
+import type { Revoked, Users } from "./users.js";
+
+/** How many peers confirmed. */
+export interface AckResult {
+  readonly acks: number;
+  /**
+   * Fewer than requested. After a logout, also true if none confirmed although other members
+   * remain.
+   */
+  readonly degraded: boolean;
+}
+
+/** How to destroy a session. */
+export interface DestroyOptions {
+  /** The user continues under a new id. Requests with the old id get a grace period (M13). */
+  readonly regenerated?: boolean;
+  /** How long to wait for all unsuspected peers. Default: the `ackDeadlineMs` of the mesh. */
+  readonly deadlineMs?: Millis;
+}
+
+/** What the user has seen on other nodes and this copy lacks. */
+export interface Staleness {
+  /** Revisions that cannot be fetched now. May be incomplete with `hasSeenMore`. */
+  readonly missing: VersionVector;
+  /** Missing revisions that no member has. They are not requested again. */
+  readonly lost: VersionVector;
+}
+
+/** What a reader has seen of a session on other nodes. */
+export interface Seen {
+  /** Waited for, `tokenDeadlineMs` at most. */
+  readonly seen?: VersionVector;
+  /** The reader has seen further, unknown revisions, so every member must be asked. */
+  readonly hasSeenMore?: boolean;
+  /** The session's raw id, which may say when it was made. */
+  readonly id?: string;
+}
+
+/** Options of {@link Sessions.revoke}. */
+export interface RevokeOptions {
+  /** The value of `userAttribute`; 7 and "7" are the same user. */
+  readonly user: string | number;
+  /** How long to wait for all unsuspected peers. Default: the `ackDeadlineMs` of the mesh. */
+  readonly deadlineMs?: Millis;
+}
+
+/** The result of a revoke. `acks` counts the peers that already have it. */
+export interface RevokeResult extends AckResult, Omit<Revoked, "seq"> {}
+
+/** A live session of a user. It has no raw id, because those are not stored. */
+export interface UserSession {
+  /** The keyed hash of its raw id; see `sessions.nameOf`. */
+  readonly name: SessionId;
+  readonly createdAtMs: Millis;
+  /** When it was given this user. */
+  readonly loggedInAtMs: Millis;
+  readonly expiresAtMs: Millis;
+  /** Ends it for good on every node (M9); waits for all unsuspected peers. */
+  destroy(options?: DestroyOptions): Promise<AckResult>;
+}
+
+interface Lifetimes {
+  readonly createdAtMs: Millis;
+  readonly expiresAtMs: Millis;
+  readonly absoluteExpiresAtMs: Millis;
+  readonly idleMs: Millis;
+}
 
 /** What was found under an id. */
 export type OpenResult<Value extends object = SessionValue> =
@@ -49,47 +122,33 @@ export interface LoadOptions extends Seen {
   readonly signal?: AbortSignal;
 }
 
-/** What was found; no `staleness` where all that was seen before is in it. */
+/** `staleness` is set if the copy may lack something that the reader has seen. */
 export type LoadResult<Value extends object = SessionValue> = OpenResult<Value> & {
   readonly staleness?: Staleness;
 };
 
-/** What the sessions need of their mesh. */
-export interface SessionsParts {
+/** What sessions use of their mesh. */
+export interface SessionContext {
   readonly runtime: SystemRuntime;
-  /** Undefined where nobody said which attribute names a session's user. */
+  /** Undefined without the option `userAttribute`. */
   readonly users: Users | undefined;
-  readonly idKey: Uint8Array;
   readonly ids: RawIds;
   readonly limits: Limits;
   readonly acks: number | "all";
+  /** A commit waits for this node's disk, even with `acks: 0`. */
   readonly isStorageAwaited: boolean;
-  emit(event: EventBody): void;
+  readonly nameOf: (rawId: string) => SessionId;
+  readonly emit: (event: EventBody) => void;
 }
 
 /** The sessions of a mesh. Every call throws, or rejects with, a MeshError once the mesh is closed. */
 export class Sessions {
+  readonly #context: SessionContext;
   readonly #runtime: SystemRuntime;
-  readonly #users: Users | undefined;
-  readonly #port: SessionPort;
-  readonly #finder: SessionFinder;
-  readonly #ids: RawIds;
 
-  constructor({ idKey, ids, ...parts }: SessionsParts) {
-    const { runtime, users } = parts;
-    this.#runtime = runtime;
-    this.#users = users;
-    this.#ids = ids;
-    this.#finder = new SessionFinder(runtime, { limits: parts.limits, ids });
-    this.#port = {
-      ...parts,
-      hash: rawIdHasher(idKey),
-      destroy: (session, options) => this.#destroy(session, options),
-      isAwaited: (acks) => acks !== 0 || parts.isStorageAwaited,
-      awaitAcks: (wanted) => this.#awaitAcks(wanted),
-      markOf: (session) => users?.markOf(session),
-      reread: async (session) => (await this.#finder.find(session)).result,
-    };
+  constructor(context: SessionContext) {
+    this.#context = context;
+    this.#runtime = context.runtime;
   }
 
   /** A new session under a new random id; nothing is stored before its first commit. */
@@ -97,23 +156,23 @@ export class Sessions {
     options: { readonly idleMs?: Millis; readonly absoluteMs?: Millis } = {},
   ): SessionHandle<Value> {
     checkLifetimes(options);
-    this.#users?.checkLifetime(options.absoluteMs);
-    return new SessionHandle(this.#port, this.createId(), { birth: options });
+    this.#context.users?.checkLifetime(options.absoluteMs);
+    const id = this.createId();
+    return new SessionHandle(this.#context, id, this.nameOf(id), { status: "new", birth: options });
   }
 
   /**
-   * A new random id that says when it was made: after a crash it proves that a session has ended which
-   * the crashed node cannot hold. For express-session: `genid: () => mesh.sessions.createId()`.
+   * A new random id that contains its creation time, which can prove that an unreachable node does
+   * not hold the session. For express-session: `genid: () => mesh.sessions.createId()`.
    */
   createId(): string {
-    return this.#ids.create(this.#runtime.run((replica) => replica.nowMs()));
+    return this.#context.ids.create(this.#runtime.run((replica) => replica.nowMs()));
   }
 
   /**
-   * An empty session under an id that came from a client and that `load` called "unknown", for
-   * adapters alone: what is written merges with the session that may live under it elsewhere. Only
-   * for ids that a signature, or {@link Sessions.isOwnId}, proves to be the cluster's. `isNew`: the id
-   * was made for this session just now.
+   * For adapters: an empty session under an id that `load` reported as "unknown". Its writes merge
+   * with the original, if there is one. Use it only for ids that are signed or pass {@link
+   * Sessions.isOwnId}. Set `isNew` if the id was just generated.
    */
   createUnder(
     id: string,
@@ -126,37 +185,34 @@ export class Sessions {
     const { isNew = false, ...lifetimes } = options;
     // An id that was given before must not show what has expired under it.
     const isUsed = (): boolean =>
-      this.#runtime.run((replica) => replica.describe(this.#port.hash(id))) !== undefined;
+      this.#runtime.run((replica) => replica.describe(this.nameOf(id))) !== undefined;
     const birth = { ...lifetimes, isStandIn: !isNew || isUsed() };
-    return new SessionHandle(this.#port, id, { birth });
+    return new SessionHandle(this.#context, id, this.nameOf(id), { status: "new", birth });
   }
 
   /** Whether this cluster made an id. */
   isOwnId(id: string): boolean {
-    return this.#ids.isOwn(id);
+    return this.#context.ids.isOwn(id);
   }
 
   /** How long a request with a regenerated id is answered with an empty session and no cookie. */
   get regenerateGraceMs(): Millis {
-    return this.#port.limits.regenerateGraceMs;
+    return this.#context.limits.regenerateGraceMs;
   }
 
-  /** What is held on this node, at once. `unknown`: peers may hold it; `load` asks them. */
+  /** Reads this node's copy synchronously. If the status is `unknown`, `load` can ask the peers. */
   open<Value extends object = SessionValue>(id: string): LoadResult<Value> {
     if (!isRawId(id)) return { status: "absent" };
-    const session = this.#port.hash(id);
-    const [result, miss] = this.#runtime.run((replica) => {
-      const read = replica.read(session);
-      const isMiss = read.status === "absent" || read.status === "expired";
-      return [read, isMiss ? replica.existence(session) : "absent"] as const;
-    });
-    return this.#toLoadResult(id, result, miss === "unknown" ? miss : "absent");
+    const name = this.nameOf(id);
+    const result = read(this.#context, name);
+    const isUnknown =
+      isMiss(result) && this.#runtime.run((replica) => replica.existence(name)) === "unknown";
+    return isUnknown ? { status: "unknown" } : this.#handOut(id, name, result);
   }
 
   /**
-   * What the mesh holds: this node's copy, else what the peers have, within `pullDeadlineMs`; with
-   * what was `seen` elsewhere in it, if it can be had in time (P5).
-   * Rejects with the signal's reason when it is aborted; nothing is changed by that.
+   * Reads this node's copy, or fetches one from the peers within `pullDeadlineMs`. Waits for the
+   * revisions in `seen` (P5). An aborted signal rejects the call and changes nothing.
    */
   async load<Value extends object = SessionValue>(
     id: string,
@@ -165,22 +221,20 @@ export class Sessions {
     const { signal } = options;
     signal?.throwIfAborted();
     if (!isRawId(id)) return { status: "absent" };
-    const reading = this.#finder.find(this.#port.hash(id), { ...options, id });
-    const { result, miss, staleness } = await abortable(reading, signal);
-    const opened = this.#toLoadResult<Value>(id, result, miss);
+    const name = this.nameOf(id);
+    const { result, staleness } = await abortable(find(this.#context, id, options), signal);
+    const opened = this.#handOut<Value>(id, name, result);
     return staleness === undefined ? opened : { ...opened, staleness };
   }
 
   /**
-   * Like `load`, but asks the peers even for what is held here, and waits for all of them: what any
-   * had written when it was asked is in it, unless it stayed silent for `pullDeadlineMs`.
+   * Like `load`, but always asks every peer and merges the answers that arrive within
+   * `pullDeadlineMs`.
    */
   async refresh<Value extends object = SessionValue>(id: string): Promise<OpenResult<Value>> {
     if (!isRawId(id)) return { status: "absent" };
-    const session = this.#port.hash(id);
-    const { miss } = await this.#finder.pull(session, { thorough: true, id });
-    const result = this.#runtime.run((replica) => replica.read(session));
-    return this.#toOpenResult(id, result, miss);
+    const { result } = await pull(this.#context, id, { thorough: true });
+    return this.#handOut(id, this.nameOf(id), result);
   }
 
   /** Whether any peer is linked that could be asked. */
@@ -188,112 +242,477 @@ export class Sessions {
     return this.#runtime.run((replica) => replica.status()).members.some(isLinkedPeer);
   }
 
-  /**
-   * The names of the sessions held here, for adapters that list them: raw ids are nowhere known.
-   * Linear in their number.
-   */
+  /** The names of all sessions on this node. Takes linear time. */
   names(): SessionId[] {
     const names = this.#runtime.run((replica) => replica.held());
-    const users = this.#users;
+    const { users } = this.#context;
     return users ? names.filter((name) => !users.isHolder(name)) : names;
   }
 
   /** The name under which the mesh knows the session of a raw id: its keyed hash. */
   nameOf(id: string): SessionId {
-    return this.#port.hash(id);
+    return this.#context.nameOf(id);
   }
 
-  /** The session of a name, if it is held here and alive; to read, since it has no raw id. */
+  /** Reads a live session on this node by name. The result cannot be committed. */
   peek(name: SessionId): Extract<ReadResult, { status: "found" }> | undefined {
-    const result = this.#runtime.run((replica) => replica.read(name));
+    const result = read(this.#context, name);
     return result.status === "found" ? result : undefined;
   }
 
   /** {@link Sessions.destroy} by name. */
   destroyNamed(name: SessionId): Promise<AckResult> {
-    return this.#destroy(name, {});
+    return destroy(this.#context, name, {});
   }
 
   /** Ends a session for good on every node (M9), held here or not; waits for all unsuspected peers. */
   async destroy(id: string, options: DestroyOptions = {}): Promise<AckResult> {
     if (!isRawId(id)) return { acks: 0, degraded: false };
-    return this.#destroy(this.#port.hash(id), options);
+    return destroy(this.#context, this.nameOf(id), options);
   }
 
   /**
-   * Logs a user out everywhere (P13): every session that he was logged in to until now is destroyed,
-   * at once where it is known, and wherever else it is as soon as the news and it meet. Logins from
-   * now on live. Waits for all unsuspected peers. Rejects with a MeshError, nothing changed, when
-   * `userAttribute` is not set or `user` cannot be one.
+   * Logs a user out everywhere (P13) and waits for all unsuspected peers. Unreachable nodes follow
+   * when they reconnect. Later logins are not affected. Rejects with a MeshError if `userAttribute`
+   * is not set or `user` is invalid.
    */
   async revoke({ user, deadlineMs }: RevokeOptions): Promise<RevokeResult> {
-    const { seq, ...revoked } = knownUsers(this.#users).revoke(user);
-    return { ...revoked, ...(await this.#awaitAll(seq, deadlineMs)) };
+    const { seq, ...revoked } = this.#requireUsers().revoke(user);
+    return { ...revoked, ...(await awaitAll(this.#context, seq, deadlineMs)) };
+  }
+
+  /** The user's live sessions on this node, latest login first. Fails like `revoke`. */
+  ofUser(user: string | number): UserSession[] {
+    return this.#requireUsers()
+      .loginsOf(user)
+      .map(({ session, createdAtMs, sinceMs, expiresAtMs }) => ({
+        name: session,
+        createdAtMs,
+        loggedInAtMs: sinceMs,
+        expiresAtMs,
+        destroy: (options = {}) => destroy(this.#context, session, options),
+      }));
+  }
+
+  #requireUsers(): Users {
+    const { users } = this.#context;
+    if (users) return users;
+    throw meshError("SM_USER_ATTRIBUTE_REQUIRED", {});
+  }
+
+  /** Wraps a live session in a handle. */
+  #handOut<Value extends object>(id: string, name: SessionId, result: Lookup): LoadResult<Value> {
+    if (result.status !== "found") return result;
+    if (this.#context.users?.isCutOff(name, result) === true) {
+      this.#runtime.run((replica) => replica.destroy(name));
+      return { status: "destroyed", regeneratedAtMs: 0 };
+    }
+    const session = new SessionHandle<Value>(this.#context, id, name, result);
+    // A stand-in may lack what the user has seen of the original on an unreachable node.
+    if (result.isStandIn && this.#runtime.run((replica) => replica.isAnyoneMissing)) {
+      return { status: "found", session, staleness: { missing: [], lost: [] } };
+    }
+    return { status: "found", session };
+  }
+}
+
+/** The result of {@link SessionHandle.commit}. */
+export interface CommitOutcome extends AckResult {
+  /**
+   * `unchanged`: there was nothing to commit. `gone`: the session was destroyed or ended meanwhile,
+   * and the change dies with it (M9). `full`: a limit refuses growth, nothing was changed.
+   */
+  readonly status: "committed" | "unchanged" | "gone" | "full";
+  /** The limit that refused. */
+  readonly limit?: string;
+}
+
+/** How to commit. */
+export interface CommitOptions {
+  /** How many peers to wait for. Default: the `acks` of the mesh. */
+  readonly acks?: number | "all" | undefined;
+  /** How long to wait for them. Default: the `ackDeadlineMs` of the mesh. */
+  readonly deadlineMs?: Millis;
+  /** A new idle time for this session. */
+  readonly idleMs?: Millis | undefined;
+  /** Say that the session was used now, even if nothing changed. */
+  readonly touch?: boolean;
+  /** If `value` is unchanged, neither create the session nor set `idleMs`. */
+  readonly onlyIfChanged?: boolean;
+}
+
+/** The result of {@link SessionHandle.write}. */
+export interface Written extends Pick<CommitOutcome, "status" | "limit"> {
+  /** The acknowledgements of what was committed; undefined where there are none to wait for. */
+  readonly acknowledged: Promise<AckResult> | undefined;
+}
+
+/** How a session that is not stored yet begins. */
+export interface SessionBirth {
+  readonly idleMs?: Millis;
+  readonly absoluteMs?: Millis;
+  /** An unreachable node may hold a session with the same id. */
+  readonly isStandIn?: boolean;
+}
+
+type Found = Extract<ReadResult, { status: "found" }>;
+type Root = Snapshot["base"]["root"];
+
+const NO_ACKS: AckResult = { acks: 0, degraded: false };
+
+/** What a session holds, unless its reader says otherwise. */
+export type SessionValue = Record<string, unknown>;
+
+/** A session, held by one request. `Value` says what it holds; nothing checks that. */
+export class SessionHandle<Value extends object = SessionValue> {
+  /** The raw id, which leaves this process only in its user's cookie. */
+  readonly id: string;
+  readonly #context: SessionContext;
+  readonly #name: SessionId;
+  /** The user as of the last read or commit. */
+  #user: string | undefined;
+  #snapshot: Snapshot;
+  /** Created by the first rebase. */
+  #handedOut: HandedOut | undefined;
+  #lifetimes: Lifetimes;
+  #revisions: VersionVector;
+  /** How the session is to be created; undefined once it is stored. */
+  #birth: SessionBirth | undefined;
+  #isDestroyed = false;
+
+  /** Applications get handles from {@link Sessions}. */
+  constructor(
+    context: SessionContext,
+    id: string,
+    name: SessionId,
+    origin: Found | { readonly status: "new"; readonly birth: SessionBirth },
+  ) {
+    this.#context = context;
+    this.id = id;
+    this.#name = name;
+    if (origin.status === "found") {
+      this.#snapshot = origin;
+      this.#lifetimes = origin;
+      this.#revisions = origin.revisions;
+    } else {
+      this.#birth = origin.birth;
+      this.#snapshot = context.runtime.run((replica) => replica.blank());
+      this.#lifetimes = lifetimesAtBirth(origin.birth, context.limits);
+      this.#revisions = [];
+    }
+    this.#user = this.#context.users?.userIn(this.value);
+  }
+
+  /** Nothing of it is stored yet: the first commit creates it. */
+  get isNew(): boolean {
+    return this.#birth !== undefined;
+  }
+
+  /** It was destroyed through this handle, or a commit or reload found that it is gone. */
+  get isDestroyed(): boolean {
+    return this.#isDestroyed;
+  }
+
+  /** The session as plain data: change it in place, or assign another object. */
+  get value(): Value {
+    return this.#snapshot.value as Value;
+  }
+
+  set value(value: Value) {
+    this.#snapshot = { base: this.#snapshot.base, value: value as Snapshot["value"] };
+  }
+
+  /** As of the last read or commit; of a new session, as if it were committed now. */
+  get createdAtMs(): Millis {
+    return this.#lifetimes.createdAtMs;
+  }
+
+  get expiresAtMs(): Millis {
+    return this.#lifetimes.expiresAtMs;
+  }
+
+  get absoluteExpiresAtMs(): Millis {
+    return this.#lifetimes.absoluteExpiresAtMs;
+  }
+
+  get idleMs(): Millis {
+    return this.#lifetimes.idleMs;
+  }
+
+  /** Each writer's commits in it, as of the last read or commit. */
+  get revisions(): VersionVector {
+    return this.#revisions;
+  }
+
+  /** The revisions that some member may lack. They go into the user's version cookies. */
+  unshared(): Unshared {
+    return this.#context.runtime.run((replica) => replica.unshared(this.#name, this.#revisions));
+  }
+
+  /** Waits until every unsuspected peer holds this node's change of that number. */
+  share({ seq }: Unshared): Promise<AckResult> {
+    return this.#awaitAcks(seq, { acks: "all" });
+  }
+
+  /** Whether a commit would write. Throws UnsupportedValueError for what a session cannot hold. */
+  hasChanged(): boolean {
+    return this.#difference().length > 0;
+  }
+
+  /** A counter at a path of property names: increments on several nodes add up (M8). */
+  counter(...path: readonly string[]): CounterHandle {
+    return counterAt(path, () => this.#snapshot);
   }
 
   /**
-   * The live sessions of a user that are known here, the latest login first; of peers that cannot be
-   * reached there may be more. Throws what `revoke` rejects with.
+   * Writes what was changed since the read or the last commit, and waits for acknowledgements.
+   * Rejects with UnsupportedValueError, nothing changed, for what a session cannot hold; with a
+   * MeshError when the mesh is closed. May be called again.
    */
-  ofUser(user: string | number): UserSession[] {
-    const logins = knownUsers(this.#users).loginsOf(user);
-    return logins.map((login) => userSessionOf(login, this.#port.destroy));
+  async commit(options: CommitOptions = {}): Promise<CommitOutcome> {
+    const result = this.#commit(options, "rebase");
+    if (result.status !== "committed") return { ...NO_ACKS, ...result };
+    const { acks, degraded } = await this.#awaitAcks(result.seq, options);
+    return { status: "committed", acks, degraded };
   }
 
-  async #destroy(session: SessionId, options: DestroyOptions): Promise<AckResult> {
-    const { regenerated = false, deadlineMs } = options;
-    const seq = this.#runtime.run((replica) => {
-      const result = replica.destroy(session, { regenerated });
-      // It was destroyed before; whoever asks again wants to know that all know.
-      return result.status === "committed" ? result.seq : replica.status().seq;
-    });
-    return this.#awaitAll(seq, deadlineMs);
-  }
-
-  /** Waits for all unsuspected peers. Where there is none, though members that stay exist, nobody knows. */
-  async #awaitAll(seq: number, deadlineMs: Millis | undefined): Promise<AckResult> {
-    const { acks, degraded } = await this.#awaitAcks({ seq, acks: "all", deadlineMs });
-    if (acks > 0 || degraded) return { acks, degraded };
+  /**
+   * A synchronous {@link SessionHandle.commit} for adapters. It leaves `value` alone: the changes
+   * of other requests neither appear in it nor are undone by a later write.
+   */
+  write(options: CommitOptions = {}): Written {
+    const result = this.#commit(options, "advance");
+    if (result.status === "full") return { ...result, acknowledged: undefined };
+    const { acks, isStorageAwaited } = this.#context;
+    const isAwaited =
+      result.status === "committed" && ((options.acks ?? acks) !== 0 || isStorageAwaited);
     return {
-      acks,
-      degraded: this.#runtime.run((replica) => replica.status()).members.some(isStaying),
+      status: result.status,
+      acknowledged: isAwaited ? this.#awaitAcks(result.seq, options) : undefined,
     };
   }
 
-  #awaitAcks(wanted: WantedAcks): Promise<AckResult> {
-    return this.#runtime.ask<AckOutcome>("acks", (replica, ticket) => {
-      replica.awaitAcks(ticket, wanted);
+  /** Restarts the idle time. Peers are told in the background. */
+  touch(): void {
+    if (this.isNew || this.#isDestroyed) return;
+    this.#context.runtime.run((replica) => {
+      const { status } = replica.touch(this.#name);
+      if (status === "gone") this.#isDestroyed = true;
+      if (status === "committed") this.#lifetimes = replica.describe(this.#name) ?? this.#lifetimes;
     });
   }
 
-  /** A session that stands in for one which may live elsewhere may lack what its user has seen there. */
-  #toLoadResult<Value extends object>(
-    id: string,
-    result: ReadResult,
-    miss: "absent" | "unknown",
-  ): LoadResult<Value> {
-    const opened = this.#toOpenResult<Value>(id, result, miss);
-    const isStandIn = result.status === "found" && result.isStandIn && opened.status === "found";
-    if (!isStandIn || !this.#runtime.run((replica) => replica.isAnyoneMissing)) return opened;
-    return { ...opened, staleness: { missing: [], lost: [] } };
+  /** Reads again and drops what was not committed. False when the session is not found any more. */
+  async reload(): Promise<boolean> {
+    const { result } = await find(this.#context, this.id, {});
+    if (result.status === "destroyed") this.#isDestroyed = true;
+    if (result.status !== "found") return false;
+    this.#hold(result, result);
+    this.#birth = undefined;
+    this.#handedOut = undefined;
+    return true;
   }
 
-  #toOpenResult<Value extends object>(
-    id: string,
-    result: ReadResult,
-    miss: "absent" | "unknown",
-  ): OpenResult<Value> {
-    const isMiss = result.status === "absent" || result.status === "expired";
-    if (isMiss && miss === "unknown") return { status: "unknown" };
-    if (result.status !== "found") return result;
-    if (this.#users?.isCutOff(() => this.#port.hash(id), result) === true) {
-      this.#runtime.run((replica) => replica.destroy(this.#port.hash(id)));
-      return { status: "destroyed", regeneratedAtMs: 0 };
-    }
-    return { status: "found", session: new SessionHandle(this.#port, id, { found: result }) };
+  /** Ends the session for good on every node (M9), and waits for all unsuspected peers. */
+  async destroy(options: DestroyOptions = {}): Promise<AckResult> {
+    const wasNew = this.isNew;
+    this.#isDestroyed = true;
+    if (wasNew) return NO_ACKS;
+    return destroy(this.#context, this.#name, options);
   }
+
+  #difference(): Operation[] {
+    const { base, value } = this.#snapshot;
+    try {
+      return diff(base, value, { bytesMax: this.#context.limits.sessionBytesMax });
+    } catch (error) {
+      const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
+      const refusal = { type: "limit-refused", limit: "sessionBytesMax" } as const;
+      if (size !== undefined) this.#context.emit({ ...refusal, value: size });
+      throw error;
+    }
+  }
+
+  /**
+   * Hands the difference to the replica, then sets the base of the next difference. Other requests may
+   * have written since the read: `rebase` brings their changes into `value`, `advance` leaves it alone.
+   */
+  #commit(options: CommitOptions, mode: "rebase" | "advance"): CommitResult {
+    if (this.#isDestroyed) return { status: "gone" };
+    const { runtime, users } = this.#context;
+    const { idleMs } = options;
+    const operations = this.#difference();
+    const isForced = options.onlyIfChanged !== true && (this.isNew || idleMs !== undefined);
+    if (operations.length === 0 && !isForced) {
+      if (options.touch === true) this.touch();
+      return { status: this.#isDestroyed ? "gone" : "unchanged" };
+    }
+    const change = {
+      operations,
+      isShrinking: operations.every(({ kind }) => kind === "clear"),
+      idleMs,
+      fields: users?.fieldsFor(this.#name, this.#user, this),
+      birth: this.#birth && idleMs !== undefined ? { ...this.#birth, idleMs } : this.#birth,
+    };
+    const { result, fresh } = runtime.run((replica) => {
+      const result = replica.commit(this.#name, change);
+      return {
+        result,
+        fresh: result.status === "committed" ? replica.look(this.#name) : undefined,
+      };
+    });
+    if (result.status === "gone") this.#isDestroyed = true;
+    if (result.status === "committed") this.#birth = undefined;
+    if (fresh?.status === "held") {
+      const snapshot = this.#snapshot;
+      let base = keepBase(snapshot, operations, fresh.root);
+      if (mode === "advance") base ??= advance(snapshot, fresh.root);
+      this.#hold(base ? { value: snapshot.value, base } : this.#rebase(fresh.root), fresh);
+    }
+    return result;
+  }
+
+  #rebase(root: Root): Snapshot {
+    this.#handedOut ??= new Set(this.#snapshot.base.handedOut);
+    const held = { snapshot: this.#snapshot, handedOut: this.#handedOut };
+    return rebase(held, readSnapshot(root));
+  }
+
+  #hold(snapshot: Snapshot, found: Lifetimes & Pick<Found, "revisions">): void {
+    this.#snapshot = snapshot;
+    this.#lifetimes = found;
+    this.#revisions = found.revisions;
+    this.#user = this.#context.users?.userIn(this.value);
+  }
+
+  #awaitAcks(seq: number, options: CommitOptions): Promise<AckResult> {
+    const { acks = this.#context.acks, deadlineMs } = options;
+    return awaitAcks(this.#context, { seq, acks, deadlineMs });
+  }
+}
+
+/** A read, or the admission that an unreachable member may hold the session. */
+type Lookup = ReadResult | { readonly status: "unknown" };
+
+/** Reads this node's copy. Every other way to get a session ends here. */
+function read({ runtime }: SessionContext, name: SessionId): ReadResult {
+  return runtime.run((replica) => replica.read(name));
+}
+
+function isMiss({ status }: ReadResult): boolean {
+  return status === "absent" || status === "expired";
+}
+
+/** Asks the peers until one has the session or, if `thorough`, until all have answered. Then reads. */
+async function pull(
+  context: SessionContext,
+  id: string,
+  { thorough }: { readonly thorough: boolean },
+): Promise<{ result: Lookup; copy: ReadResult }> {
+  const name = context.nameOf(id);
+  const bornAtMs = context.ids.bornAtMs(id);
+  const { status } = await context.runtime.ask<PullOutcome>("pull", (replica, ticket) =>
+    replica.pull(ticket, name, { thorough, bornAtMs }),
+  );
+  const copy = read(context, name);
+  return { result: isMiss(copy) && status !== "absent" ? { status: "unknown" } : copy, copy };
+}
+
+/** Reads, fetches a missing session from the peers (P9), and waits for what the user has seen (P5). */
+async function find(
+  context: SessionContext,
+  id: string,
+  { seen = [], hasSeenMore }: Seen,
+): Promise<{ result: Lookup; staleness: Staleness | undefined }> {
+  const { runtime, limits } = context;
+  const name = context.nameOf(id);
+  const readOrPull = async (): ReturnType<typeof pull> => {
+    const copy = read(context, name);
+    return isMiss(copy) ? pull(context, id, { thorough: false }) : { result: copy, copy };
+  };
+  let staleness: Staleness | undefined;
+  if (hasSeenMore === true) {
+    const { isCertain } = await runtime.ask<PullOutcome>("pull", (replica, ticket) =>
+      replica.pull(ticket, name, { thorough: true }),
+    );
+    if (!isCertain) staleness = { missing: [], lost: [] };
+  }
+  const deadlineAtMs = performance.now() + limits.tokenDeadlineMs;
+  const { result, copy } = await readOrPull();
+  if (copy.status === "absent" && seen.length > 0) staleness = { missing: seen, lost: [] };
+  if (copy.status !== "found" || beyond(seen, copy.revisions).length === 0)
+    return { result, staleness };
+  const wanted = { revisions: seen, deadlineMs: Math.max(1, deadlineAtMs - performance.now()) };
+  const { missing, lost } = await runtime.ask<FreshnessOutcome>("freshness", (replica, ticket) =>
+    replica.awaitRevisions(ticket, name, wanted),
+  );
+  if (missing.length > 0) staleness = { missing, lost };
+  // The session may have expired here during the wait, and still live elsewhere.
+  return { result: (await readOrPull()).result, staleness };
+}
+
+async function destroy(
+  context: SessionContext,
+  name: SessionId,
+  { regenerated = false, deadlineMs }: DestroyOptions,
+): Promise<AckResult> {
+  const seq = context.runtime.run((replica) => {
+    const result = replica.destroy(name, { regenerated });
+    // A repeated logout still waits until the peers have the first one.
+    return result.status === "committed" ? result.seq : replica.status().seq;
+  });
+  return awaitAll(context, seq, deadlineMs);
+}
+
+function awaitAcks({ runtime }: SessionContext, wanted: WantedAcks): Promise<AckResult> {
+  return runtime.ask<AckOutcome>("acks", (replica, ticket) => replica.awaitAcks(ticket, wanted));
+}
+
+/** Waits for all unsuspected peers. Degraded if none confirmed although other members remain. */
+async function awaitAll(
+  context: SessionContext,
+  seq: number,
+  deadlineMs: Millis | undefined,
+): Promise<AckResult> {
+  const { acks, degraded } = await awaitAcks(context, { seq, acks: "all", deadlineMs });
+  if (acks > 0 || degraded) return { acks, degraded };
+  const { members } = context.runtime.run((replica) => replica.status());
+  return { acks, degraded: members.some(isStaying) };
 }
 
 function isRawId(id: unknown): id is string {
   return typeof id === "string" && id.length > 0 && id.length <= RAW_ID_LENGTH_MAX;
+}
+
+/** The lifetimes that a new session would get if it were committed now. */
+function lifetimesAtBirth(
+  birth: { readonly idleMs?: Millis; readonly absoluteMs?: Millis },
+  limits: Limits,
+): Lifetimes {
+  const createdAtMs = Date.now();
+  const idleMs = Math.min(birth.idleMs ?? limits.idleMs, LIFE_MS_MAX);
+  const absoluteMs = Math.min(birth.absoluteMs ?? limits.absoluteMs, LIFE_MS_MAX);
+  const absoluteExpiresAtMs = createdAtMs + absoluteMs;
+  const expiresAtMs = Math.min(createdAtMs + idleMs, absoluteExpiresAtMs);
+  return { createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs };
+}
+
+/** Throws a RangeError for an invalid lifetime. Infinity is allowed and means a century. */
+function checkLifetimes(lifetimes: Readonly<Record<string, unknown>>): void {
+  for (const name of ["idleMs", "absoluteMs"]) {
+    const value = lifetimes[name];
+    const isFine = value === undefined || (typeof value === "number" && value > 0);
+    if (isFine) continue;
+    throw new RangeError(errorText("SM_SESSION_LIFETIME", { name }));
+  }
+}
+
+/** Settles as `promise` does, or rejects with the signal's reason when that is aborted first. */
+function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (!signal) return promise;
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    signal.addEventListener("abort", abort, { once: true });
+    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
+  });
 }

@@ -1,14 +1,10 @@
 /**
- * Runs a replica on this machine: real clock, real timers, randomness from the system.
+ * Runs a replica with real clocks, timers and randomness.
  *
- * An input runs to completion before anything it caused leaves: sends, settled tickets and events
- * are delivered after it, in order, so nothing ever re-enters the replica. Whoever is told may come
- * back with an input of his own at once.
+ * An input runs to completion first. Its sends, answers and events are delivered afterwards, in
+ * order, so nothing re-enters the replica, and a listener may start another input at once.
  *
- * Crash-only: whatever is thrown out of a replica is a bug, after which its state means nothing. The
- * runtime then stops for good, and says so to `failed`.
- *
- * Not here: sockets (transports/), and what the replica decides.
+ * Any exception from the replica is a bug. The runtime then stops for good and calls `failed`.
  */
 import {
   assert,
@@ -25,13 +21,12 @@ import {
 } from "@session-mesh/core";
 import { meshError } from "./errors.js";
 import { MeshError } from "./mesh-error.js";
-import { Tickets } from "./tickets.js";
 import { after, soon } from "./timers.js";
 
 /** The longest delay that a timer can take. */
 const TIMER_MS_MAX: Millis = 2_147_483_647;
 
-/** Timers that someone waits for: the process must not end before they fire. */
+/** Timers that a caller waits for. They keep the process alive. */
 const AWAITED: ReadonlySet<Timer["kind"]> = new Set([
   "ack-deadline",
   "pull-deadline",
@@ -47,7 +42,7 @@ export interface RuntimeOutputs {
   emit(event: EventBody, atMs: Millis): void;
   /** `persisted` or `persistFailed` must follow as an input. */
   persist(batch: StorageBatch): void;
-  /** Another member sent a signal; left out where nobody could do anything with it. */
+  /** Another member sent a WebRTC signal. */
   signalled?(from: string, signal: string): void;
   /** A bug was met, and the replica will not run again. */
   failed(error: unknown): void;
@@ -110,7 +105,7 @@ export class SystemRuntime implements Runtime {
     try {
       this.run(input);
     } catch (error) {
-      // A failure was told to `failed`; whoever fed this cannot do anything about it.
+      // `failed` has already been called.
       if (!(error instanceof MeshError)) throw error;
     }
   }
@@ -125,13 +120,13 @@ export class SystemRuntime implements Runtime {
       try {
         this.run((replica) => input(replica, ticket));
       } catch (error) {
-        // A bug has rejected everyone who waits, this one included.
+        // After a bug the ticket has already been rejected.
         this.#tickets.take(ticket)?.reject(error as MeshError);
       }
     });
   }
 
-  /** Takes no more inputs; whoever waits hears `reason`. */
+  /** Stops taking inputs, and rejects every pending call with `reason`. */
   end(reason: MeshError): void {
     if (this.#ended) return;
     this.#ended = reason;
@@ -217,5 +212,53 @@ export class SystemRuntime implements Runtime {
     this.end(error);
     this.#outputs.failed(cause);
     return error;
+  }
+}
+
+/** The bound on pending calls. The replica's own limits are far lower. */
+const PLACES_MAX = 2 ** 20;
+
+/** Together with a place it fits into a number exactly. */
+const NUMBERS_MAX = 2 ** 32;
+
+interface OpenTicket<T> {
+  readonly ticket: Ticket;
+  readonly waiting: T;
+}
+
+/**
+ * Pending calls by ticket. An array with reused places, because a Map with this turnover rebuilds
+ * its table constantly and keeps finished requests in memory until a full collection.
+ */
+export class Tickets<T> {
+  readonly #places: (OpenTicket<T> | undefined)[] = [];
+  readonly #free: number[] = [];
+  #last = 0;
+
+  /** A new ticket for `waiting`. */
+  open(waiting: T): Ticket {
+    this.#last = (this.#last + 1) % NUMBERS_MAX;
+    const place = this.#free.pop() ?? this.#places.length;
+    assert(place < PLACES_MAX, "more wait than there are places for");
+    const ticket = (this.#last * PLACES_MAX + place) as Ticket;
+    this.#places[place] = { ticket, waiting };
+    return ticket;
+  }
+
+  /** Removes and returns the pending call of a ticket. */
+  take(ticket: Ticket): T | undefined {
+    const place = ticket % PLACES_MAX;
+    const held = this.#places[place];
+    if (held?.ticket !== ticket) return undefined;
+    this.#places[place] = undefined;
+    this.#free.push(place);
+    return held.waiting;
+  }
+
+  /** Removes and returns all pending calls, oldest first. */
+  takeAll(): T[] {
+    const held = this.#places.filter((each) => each !== undefined);
+    held.sort((a, b) => a.ticket - b.ticket);
+    return held.flatMap(({ ticket }) => this.take(ticket) ?? []);
   }
 }

@@ -1,7 +1,7 @@
 import type { Ticket } from "@session-mesh/core";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Tickets } from "./tickets.js";
+import { Tickets } from "./system-runtime.js";
 
 describe("Tickets", () => {
   it("finds who waits for a ticket once, whoever came and went meanwhile", () => {

@@ -1,8 +1,14 @@
 /** What envelopes say of users, as far as it is believed. */
 import type { SessionDescription } from "@session-mesh/core";
 import { expect, test } from "vitest";
-import { cutoffIn, fieldsOfCutoff, fieldsOfLogin, isMarked, loginIn } from "./user-fields.js";
-import type { UserName } from "./user-names.js";
+import {
+  cutoffIn,
+  fieldsOfCutoff,
+  fieldsOfLogin,
+  isMarked,
+  loginIn,
+  type UserName,
+} from "./users.js";
 
 type Fields = SessionDescription["fields"];
 

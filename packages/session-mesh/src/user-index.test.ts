@@ -2,8 +2,7 @@
 import type { SessionId } from "@session-mesh/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { UserIndex } from "./user-index.js";
-import type { UserName } from "./user-names.js";
+import { UserIndex, type UserName } from "./users.js";
 
 const session = fc.constantFrom("s1", "s2", "s3", "s4") as fc.Arbitrary<SessionId>;
 const user = fc.constantFrom("ada", "bob") as fc.Arbitrary<UserName>;

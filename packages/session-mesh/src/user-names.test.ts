@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { deriveNamingKeys } from "./naming-keys.js";
 import { hashRawId } from "./session-ids.js";
 import { nodeCrypto } from "./transports/node-crypto.js";
-import { isUserName, UserNames } from "./user-names.js";
+import { isUserName, UserNames } from "./users.js";
 
 const { idKey } = deriveNamingKeys("default", undefined, nodeCrypto);
 

@@ -3,8 +3,8 @@
  * SvelteKit's `event.cookies`.
  */
 import { parseSetCookie } from "cookie";
-import type { RequestCookies } from "./request-cookies.js";
-import { isTokenName, type TokenSlots } from "./token-slots.js";
+import type { RequestCookies } from "./cookie-headers.js";
+import { isTokenName, type TokenSlots } from "./version-tokens.js";
 
 /** What a jar is told of a cookie, as the package `cookie` names it; `maxAge` in seconds. */
 export interface JarAttributes {

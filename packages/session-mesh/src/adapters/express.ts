@@ -9,17 +9,18 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Mesh } from "../mesh.js";
-import { serveSession } from "./node-session.js";
+import { serveSession } from "./hold-response.js";
 import type { Session } from "./request-session.js";
-import { SessionAdapter } from "./session-adapter.js";
-import type { SessionOptions } from "./session-settings.js";
+import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
 import { errorText } from "../errors.js";
 
-export type { SubstituteAnswer } from "./hold-response.js";
+export {
+  type SessionFailure,
+  SessionWriteError,
+  type SubstituteAnswer,
+} from "./session-adapter.js";
 export type { Callback, Session } from "./request-session.js";
 export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
-export { SessionWriteError } from "./session-failure.js";
-export type { SessionFailure } from "./session-settings.js";
 
 /**
  * The attributes of your sessions. Add yours by
@@ -69,9 +70,10 @@ export function meshSession(mesh: Mesh, options: MeshSessionOptions): SessionMid
       loading = serveSession(adapter, {
         req,
         res,
+        isOneObject: false,
         isSecure: () => !proxy && req.secure === true,
         publish: (session) => publish(req, session),
-        shown: () => req.session,
+        published: () => req.session,
         answerTo: (failure) => adapter.answerTo(failure, req),
       });
     } catch (error) {

@@ -5,16 +5,17 @@
  */
 import type { FastifyPluginCallback, FastifyRequest } from "fastify";
 import type { Mesh } from "../mesh.js";
-import { serveSession } from "./node-session.js";
+import { serveSession } from "./hold-response.js";
 import type { Session } from "./request-session.js";
-import { SessionAdapter } from "./session-adapter.js";
-import type { SessionOptions } from "./session-settings.js";
+import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
 
-export type { SubstituteAnswer } from "./hold-response.js";
+export {
+  type SessionFailure,
+  SessionWriteError,
+  type SubstituteAnswer,
+} from "./session-adapter.js";
 export type { Callback, Session } from "./request-session.js";
 export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
-export { SessionWriteError } from "./session-failure.js";
-export type { SessionFailure } from "./session-settings.js";
 
 /**
  * The attributes of your sessions. Add yours by
@@ -57,7 +58,7 @@ export const meshSession: FastifyPluginCallback<MeshSessionOptions> = (app, opti
         isOneObject: true,
         isSecure: () => request.protocol === "https",
         publish: (shown) => void (request.session = shown as RequestSession),
-        shown: () => request.session,
+        published: () => request.session,
         answerTo: (failure) =>
           adapter.answerTo(failure, request, (error) => request.log.error(error)),
       });

@@ -8,21 +8,20 @@
 import { errorText } from "../errors.js";
 import type { Mesh } from "../mesh.js";
 import { type CookieJar, cookiesIn, setIn } from "./cookie-jar.js";
-import { requestCookies } from "./request-cookies.js";
-import type { Session } from "./request-session.js";
-import { SessionAdapter } from "./session-adapter.js";
+import { addCookies, requestCookies } from "./cookie-headers.js";
+import { type SessionHost, type Session, HttpSession } from "./request-session.js";
+import { SessionAdapter, type SessionFailure, type SessionOptions } from "./session-adapter.js";
 import { SessionCookie } from "./session-cookie.js";
-import { type ExchangeHost, SessionExchange } from "./session-exchange.js";
-import type { SessionFailure, SessionOptions } from "./session-settings.js";
-import { addCookies } from "./shared-caches.js";
-import { TokenSlots } from "./token-slots.js";
+import { TokenSlots } from "./version-tokens.js";
 
 export type { CookieJar, JarAttributes } from "./cookie-jar.js";
-export type { SubstituteAnswer } from "./hold-response.js";
+export {
+  type SessionFailure,
+  SessionWriteError,
+  type SubstituteAnswer,
+} from "./session-adapter.js";
 export type { Callback, Session } from "./request-session.js";
 export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
-export { SessionWriteError } from "./session-failure.js";
-export type { SessionFailure } from "./session-settings.js";
 
 /**
  * The attributes of your sessions. Add yours by
@@ -96,12 +95,12 @@ function isResponse(value: unknown): value is Response {
 }
 
 /** One handler's session, and what is known of its response. */
-class Visit implements ExchangeHost {
+class Visit implements SessionHost {
   readonly isOneObject = true;
-  readonly cookies: ExchangeHost["cookies"];
+  readonly cookies: SessionHost["cookies"];
   readonly slots: TokenSlots;
   readonly isSecure: () => boolean;
-  readonly answerTo: ExchangeHost["answerTo"];
+  readonly answerTo: SessionHost["answerTo"];
   response: Response | undefined;
   isStale = false;
   isOver = false;
@@ -118,7 +117,7 @@ class Visit implements ExchangeHost {
     this.#session = session;
   }
 
-  shown(): unknown {
+  published(): unknown {
     return this.#session;
   }
 
@@ -151,11 +150,11 @@ async function serveRequest(
       }),
     answerTo: (failure) => adapter.answerTo(failure, request),
   });
-  const exchange = new SessionExchange(adapter, visit);
+  const exchange = new HttpSession(adapter, visit);
   await exchange.load();
   let response: unknown;
   try {
-    response = await handle(visit.shown() as RequestSession);
+    response = await handle(visit.published() as RequestSession);
     if (!isResponse(response)) {
       throw new TypeError(errorText("SM_NO_RESPONSE", {}));
     }
@@ -170,7 +169,7 @@ async function serveRequest(
 
 /** `response` with its cookies, or what takes its place when the session could not be written. */
 async function answered(
-  exchange: SessionExchange,
+  exchange: HttpSession,
   visit: Visit,
   response: Response,
 ): Promise<Response> {
@@ -216,12 +215,12 @@ async function serveJar(
     isSecure: () => isSecure,
     answerTo: (failed) => adapter.answerTo((failure = failed), jar),
   });
-  const exchange = new SessionExchange(adapter, visit);
+  const exchange = new HttpSession(adapter, visit);
   await exchange.load();
   let result: unknown;
   let thrown: { readonly error: unknown } | undefined;
   try {
-    result = await handle(visit.shown() as RequestSession);
+    result = await handle(visit.published() as RequestSession);
   } catch (error) {
     // Next's `redirect()` throws, and its response has the cookies that were set before.
     thrown = { error };

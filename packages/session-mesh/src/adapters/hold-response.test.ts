@@ -8,7 +8,8 @@ import { connect, type AddressInfo, type Socket } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { afterEach, expect, test } from "vitest";
-import { holdResponse, type HeadVerdict } from "./hold-response.js";
+import { holdResponse } from "./hold-response.js";
+import type { HeadVerdict } from "./request-session.js";
 
 type Handler = (res: ServerResponse, req: IncomingMessage) => unknown;
 

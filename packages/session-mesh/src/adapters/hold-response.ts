@@ -1,56 +1,73 @@
 /**
- * Holds a response back until what it reports is safe: the first of writeHead, write, flushHeaders
- * and end asks a gate, and no byte leaves before the gate has answered (P1).
+ * Connects a session to a response of Node's servers, on which Express, Koa and Fastify run. The
+ * first writeHead, write, flushHeaders or end calls `beforeHead`, and no byte leaves before it has
+ * answered (P1). Informational responses (1xx) are not held.
  *
- *   handler ──end(body)──▶ gate ──▶ commit … acknowledged ──▶ Set-Cookie, head, body
- *                            └────▶ nothing to wait for: straight through, in the same call
- *
- * While a response is held it looks to its handler as Node shows it: `headersSent` is true, setHeader
- * and a second writeHead throw, `writableEnded` is true after end, write returns false beyond the
- * bound and 'drain' follows. Two things are deliberately late: `finished` (deprecated) and the
- * 'finish' event tell of bytes handed over. Node closes a connection as idle when `finished` is true,
- * so a server that stops would cut held responses off.
- *
- * Informational responses (100, 102, 103) carry no session and are not held.
- * Not here: what is waited for, and what a session or a cookie is (session-exchange.ts).
+ * To its handler, a held response looks sent: `headersSent` is true, setHeader throws,
+ * `writableEnded` is true after end, and write signals back-pressure. Only `finished` and the
+ * 'finish' event come late, because a closing server drops finished connections as idle.
  */
-import type { ServerResponse } from "node:http";
-import { HeldCalls } from "./held-calls.js";
-import { isHttp2, shadow, type Shadow, showHead, showHeadSent, unshadow } from "./held-shadow.js";
-import { applyHead, isBadChunk, isBadHead, writeArguments } from "./response-arguments.js";
-import { NodeFields } from "./node-fields.js";
-import { addCookies } from "./shared-caches.js";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { TLSSocket } from "node:tls";
+import { errorText } from "../errors.js";
+import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
+import { type HeadVerdict, HttpSession, type SessionHost } from "./request-session.js";
+import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";
+
+/** What is left to the framework. */
+export interface FrameworkHost extends Pick<
+  SessionHost,
+  "publish" | "published" | "answerTo" | "isOneObject"
+> {
+  readonly req: IncomingMessage;
+  readonly res: ServerResponse;
+  /** Whether the framework takes the connection for secure, by its own trust in a proxy. */
+  isSecure(): boolean;
+}
+
+/**
+ * Publishes the request's session, and holds its response until what the handler changed is
+ * acknowledged (P1). Undefined when no peer had to be asked. Throws when the mesh is closed or failed.
+ */
+export function serveSession(
+  adapter: Omit<SessionAdapter<never>, "answerTo">,
+  host: FrameworkHost,
+): undefined | Promise<void> {
+  const { req, res } = host;
+  const session = new HttpSession(adapter, {
+    cookies: requestCookies(req.headers.cookie, adapter.settings.name),
+    isSecure: () =>
+      adapter.isSecure({
+        isSecure: (req.socket as Partial<TLSSocket>).encrypted === true || host.isSecure(),
+        forwardedProto: req.headers["x-forwarded-proto"],
+      }),
+    publish: host.publish,
+    published: host.published,
+    isOneObject: host.isOneObject,
+    isHeadOpen: () => res.headersSent === false,
+    fields: () => new NodeFields(res),
+    markStale: () => markStale(res),
+    answerTo: host.answerTo,
+  });
+  const loading = session.load();
+  if (loading !== undefined) return loading.then(() => holdResponse(res, session));
+  holdResponse(res, session);
+  return undefined;
+}
+
+/** On a WebSocket's upgrade `{}` may stand for the response. */
+function markStale(res: Partial<Pick<ServerResponse, "setHeader">>): void {
+  res.setHeader?.("Session-Mesh-Stale", "1");
+}
 
 /** Held bytes from which on `write` returns false; what is written in spite of it is kept, as Node does. */
 const HELD_BYTES_MAX = 65_536;
 
-/** A response that takes the place of the one that was held, whose bytes are dropped. */
-export interface SubstituteAnswer {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array;
-}
-
-/** What becomes of a response at its head. */
-export type HeadVerdict =
-  | { readonly send: true; readonly setCookies: readonly string[] }
-  | { readonly send: false; readonly answer: SubstituteAnswer };
-
-/** What is asked of a response on its way out. Neither may throw or reject. */
-export interface ResponseGates {
-  /** Asked once, before the first header or byte. A promise holds the response until it settles. */
-  beforeHead(): HeadVerdict | Promise<HeadVerdict>;
-  /**
-   * Asked when a response ends whose head went (or was held) in an earlier call, and when its client
-   * goes away before that; so perhaps twice. A promise holds the end until it settles.
-   */
-  beforeEnd(): undefined | Promise<void>;
-}
-
+type ResponseGates = Pick<HttpSession, "beforeHead" | "beforeEnd">;
 type Method = "writeHead" | "write" | "flushHeaders" | "end";
 type AnyMethod = (...args: readonly unknown[]) => unknown;
 
-/** Puts the gates before the response. Affects this response only. */
+/** Patches this one response, so that it waits for `gates`. */
 export function holdResponse(
   res: ServerResponse,
   gates: ResponseGates,
@@ -67,7 +84,7 @@ export function holdResponse(
  * 2. While `#waits` is not zero nothing reaches the response beneath; calls leave in their order.
  * 3. After a substitute answer no call of the handler reaches the response beneath.
  */
-class ResponseHold implements Shadow {
+class ResponseHold {
   readonly #res: ServerResponse;
   readonly #gates: ResponseGates;
   /** The methods as found, which may be another middleware's. */
@@ -142,7 +159,7 @@ class ResponseHold implements Shadow {
     return this.#waits > 0 ? this.#res : result;
   }
 
-  /** Asks for the head if nobody has, then holds the call or lets it through. */
+  /** Calls `beforeHead` the first time, then holds the call or lets it through. */
   #pass(method: Method, args: readonly unknown[]): unknown {
     if (!this.#isHeadAsked) this.#askHead(method);
     if (this.#isSubstituted) return this.#swallow(method, args);
@@ -203,7 +220,7 @@ class ResponseHold implements Shadow {
     this.#appendCookies();
     let isFlowing = true;
     for (const { method, args } of calls) {
-      const result = this.#toBeneath(method as Method, args);
+      const result = this.#toBeneath(method, args);
       if (method === "write") isFlowing = result !== false;
     }
     // A response beneath that is full says 'drain' by itself.
@@ -217,7 +234,7 @@ class ResponseHold implements Shadow {
       addCookies(new NodeFields(this.#res), cookies);
   }
 
-  #substitute(dropped: readonly { method: string; args: readonly unknown[] }[]): void {
+  #substitute(dropped: readonly HeldCall[]): void {
     const { status, headers, body } = this.#answer as SubstituteAnswer;
     for (const name of this.#res.getHeaderNames()) this.#res.removeHeader(name);
     for (const [name, value] of Object.entries(headers)) this.#res.setHeader(name, value);
@@ -225,7 +242,7 @@ class ResponseHold implements Shadow {
     this.#res.statusCode = status;
     this.#beneath.end.call(this.#res, body);
     this.#isSubstituted = true;
-    for (const { method, args } of dropped) this.#swallow(method as Method, args);
+    for (const { method, args } of dropped) this.#swallow(method, args);
     this.#drain();
   }
 
@@ -259,5 +276,232 @@ class ResponseHold implements Shadow {
 
   #toBeneath(method: Method, args: readonly unknown[]): unknown {
     return this.#beneath[method].apply(this.#res, args as unknown[]);
+  }
+}
+
+/** One call as it was made. */
+interface HeldCall {
+  readonly method: Method;
+  readonly args: readonly unknown[];
+}
+
+/** A queue of calls that signals back-pressure from `bytesMax` held bytes on. */
+class HeldCalls {
+  readonly #bytesMax: number;
+  #calls: HeldCall[] = [];
+  #bytes = 0;
+  #owesDrain = false;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  /** Bytes of all held chunks. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Whether a write was answered with false, and its 'drain' is still to come. */
+  get owesDrain(): boolean {
+    return this.#owesDrain;
+  }
+
+  /** Queues a call; false when the writer should wait for 'drain'. */
+  add(method: Method, args: readonly unknown[]): boolean {
+    this.#calls.push({ method, args });
+    const { chunk, encoding } = writeArguments(args);
+    if (method !== "writeHead") this.#bytes += chunkBytes(chunk, encoding);
+    const isFull = this.#bytes >= this.#bytesMax;
+    if (isFull && method === "write") this.#owesDrain = true;
+    return !isFull;
+  }
+
+  /** Empties the queue. */
+  take(): readonly HeldCall[] {
+    const calls = this.#calls;
+    this.#calls = [];
+    this.#bytes = 0;
+    return calls;
+  }
+
+  /** Whether a 'drain' was owed; it no longer is. */
+  takeOwedDrain(): boolean {
+    const owed = this.#owesDrain;
+    this.#owesDrain = false;
+    return owed;
+  }
+}
+
+function chunkBytes(chunk: unknown, encoding: BufferEncoding | undefined): number {
+  if (typeof chunk === "string") return Buffer.byteLength(chunk, encoding);
+  return chunk instanceof Uint8Array ? chunk.byteLength : 0;
+}
+
+/**
+ * The state that a held response reports. All responses share the accessors: a closure would become
+ * part of the hidden class and keep the request in memory until a full collection.
+ */
+type Shadow = Pick<ServerResponse, "writableEnded" | "writableLength" | "writableNeedDrain">;
+
+const SHADOW: unique symbol = Symbol("held by session-mesh");
+
+interface Shadowed {
+  [SHADOW]?: Shadow | undefined;
+}
+
+const ACCESSORS: readonly (readonly [keyof Shadow, PropertyDescriptor])[] = [
+  ["writableEnded", { configurable: true, get: writableEnded }],
+  ["writableLength", { configurable: true, get: writableLength }],
+  ["writableNeedDrain", { configurable: true, get: writableNeedDrain }],
+];
+
+/** Undone in this order a response gets its former hidden class back. */
+const REVERSED: readonly (keyof Shadow)[] = ACCESSORS.map(([name]) => name).reverse();
+
+/** Read by `headersSent`, setHeader and writeHead of HTTP/1; of HTTP/2's responses it can only be read. */
+interface NodeHead {
+  _header: string | boolean | null;
+}
+
+const PLACEHOLDER = "held by session-mesh";
+
+/** Whether this is a response of HTTP/2's compatibility API. */
+function isHttp2(res: ServerResponse): boolean {
+  return typeof (res as ServerResponse & NodeHead)._header === "boolean";
+}
+
+/** Shows the head as sent until {@link showHead}. */
+function showHeadSent(res: ServerResponse): void {
+  if (!isHttp2(res)) (res as ServerResponse & NodeHead)._header = PLACEHOLDER;
+  else Object.defineProperty(res, "headersSent", { configurable: true, value: true });
+}
+
+/** Shows whether the head was sent. */
+function showHead(res: ServerResponse): void {
+  const head = res as ServerResponse & NodeHead;
+  if (isHttp2(res)) Reflect.deleteProperty(res, "headersSent");
+  else if (head._header === PLACEHOLDER) head._header = null;
+}
+
+/** Shows `shown` until {@link unshadow}. */
+function shadow(res: ServerResponse & Shadowed, shown: Shadow): void {
+  res[SHADOW] = shown;
+  for (const [name, accessor] of ACCESSORS) Object.defineProperty(res, name, accessor);
+}
+
+/** Shows the response's own state again. */
+function unshadow(res: ServerResponse & Shadowed): void {
+  for (const name of REVERSED) Reflect.deleteProperty(res, name);
+  res[SHADOW] = undefined;
+}
+
+function writableEnded(this: Shadowed): boolean | undefined {
+  return this[SHADOW]?.writableEnded;
+}
+
+function writableLength(this: Shadowed): number | undefined {
+  return this[SHADOW]?.writableLength;
+}
+
+function writableNeedDrain(this: Shadowed): boolean | undefined {
+  return this[SHADOW]?.writableNeedDrain;
+}
+
+/** What write and end were called with; callbacks and encodings may be left out. */
+interface WriteArguments {
+  readonly chunk: unknown;
+  readonly encoding: BufferEncoding | undefined;
+  readonly callback: (() => void) | undefined;
+}
+
+/** Reads `(chunk?, encoding?, callback?)` with any of them left out. */
+function writeArguments(args: readonly unknown[]): WriteArguments {
+  const callback = args.find((arg) => typeof arg === "function") as (() => void) | undefined;
+  const [chunk, encoding] = args;
+  return {
+    chunk: typeof chunk === "function" ? undefined : chunk,
+    encoding: typeof encoding === "string" ? (encoding as BufferEncoding) : undefined,
+    callback,
+  };
+}
+
+/** Whether Node refuses this chunk with an error at once. */
+function isBadChunk(chunk: unknown): boolean {
+  return typeof chunk !== "string" && !(chunk instanceof Uint8Array);
+}
+
+const BAD_REASON = /[^\t\x20-\x7e\x80-\xff]/;
+
+/** Whether Node refuses this status code or reason of writeHead with an error at once. */
+function isBadHead(args: readonly unknown[]): boolean {
+  const [status, reason] = args;
+  const code = Number(status) | 0;
+  return code < 100 || code > 999 || (typeof reason === "string" && BAD_REASON.test(reason));
+}
+
+/**
+ * Moves the headers of a writeHead call onto the response, where a cookie can join them and a
+ * substitute can remove them. Returns the arguments that are left. Throws what setHeader throws.
+ */
+function applyHead(res: ServerResponse, args: readonly unknown[]): readonly unknown[] {
+  const [status, reason, fields] = args;
+  const hasReason = typeof reason === "string";
+  const headers = fields ?? (hasReason ? undefined : reason);
+  if (Array.isArray(headers)) applyList(res, headers);
+  else if (headers) {
+    for (const [name, value] of Object.entries(headers as Record<string, string>)) {
+      if (name) res.setHeader(name, value);
+    }
+  }
+  const code = Number(status) | 0;
+  res.statusCode = code;
+  if (!hasReason) return [code];
+  res.statusMessage = reason;
+  return [code, reason];
+}
+
+/** `[name, value, name, value]` or `[[name, value]]`; a name that comes twice stays twice. */
+function applyList(res: ServerResponse, list: readonly unknown[]): void {
+  const pairs = (Array.isArray(list[0]) ? list : pairsOf(list)) as [string, string][];
+  for (const [name] of pairs) if (name) res.removeHeader(name);
+  for (const [name, value] of pairs) if (name) res.appendHeader(name, value);
+}
+
+function pairsOf(list: readonly unknown[]): readonly (readonly unknown[])[] {
+  if (list.length % 2 !== 0) {
+    throw new TypeError(errorText("SM_WRITE_HEAD_PAIRS", {}));
+  }
+  return Array.from({ length: list.length / 2 }, (_, index) =>
+    list.slice(index * 2, index * 2 + 2),
+  );
+}
+
+/** The headers of a Node response, with the methods of fetch's `Headers`. */
+class NodeFields implements ResponseFields {
+  readonly #res: ServerResponse;
+
+  constructor(res: ServerResponse) {
+    this.#res = res;
+  }
+
+  keys(): readonly string[] {
+    return this.#res.getHeaderNames();
+  }
+
+  get(name: string): string | null {
+    const value = this.#res.getHeader(name);
+    return value === undefined ? null : String(value);
+  }
+
+  set(name: string, value: string): void {
+    this.#res.setHeader(name, value);
+  }
+
+  append(name: string, value: string): void {
+    this.#res.appendHeader(name, value);
+  }
+
+  delete(name: string): void {
+    this.#res.removeHeader(name);
   }
 }

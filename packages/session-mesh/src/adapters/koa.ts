@@ -5,16 +5,17 @@
  */
 import type { DefaultState, Middleware, ParameterizedContext } from "koa";
 import type { Mesh } from "../mesh.js";
-import { serveSession } from "./node-session.js";
+import { serveSession } from "./hold-response.js";
 import { replaceAttributes, type Session } from "./request-session.js";
-import { SessionAdapter } from "./session-adapter.js";
-import type { SessionOptions } from "./session-settings.js";
+import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
 
-export type { SubstituteAnswer } from "./hold-response.js";
+export {
+  type SessionFailure,
+  SessionWriteError,
+  type SubstituteAnswer,
+} from "./session-adapter.js";
 export type { Callback, Session } from "./request-session.js";
 export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
-export { SessionWriteError } from "./session-failure.js";
-export type { SessionFailure } from "./session-settings.js";
 
 /**
  * The attributes of your sessions. Add yours by
@@ -66,7 +67,7 @@ export function meshSession(
       isOneObject: true,
       isSecure: () => ctx.secure,
       publish: (session) => void (holder[SESSION] = session),
-      shown: () => holder[SESSION],
+      published: () => holder[SESSION],
       answerTo: (failure) =>
         adapter.answerTo(failure, ctx, (error) => void ctx.app.emit("error", error, ctx)),
     });

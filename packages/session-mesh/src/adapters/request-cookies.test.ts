@@ -2,8 +2,8 @@
 import { parseCookie } from "cookie";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { requestCookies } from "./request-cookies.js";
-import { isTokenName } from "./token-slots.js";
+import { requestCookies } from "./cookie-headers.js";
+import { isTokenName } from "./version-tokens.js";
 
 const NAME = "sid";
 

@@ -1,23 +1,233 @@
 /**
- * What all requests of one app have in common, whatever its framework: the mesh, the checked options,
- * the signing of cookies, and what is said when something goes wrong.
- *
- * An adapter makes one, and for each request a {@link SessionExchange} from it:
- *
- *   request's Cookie header ─▶ exchange.load() ─▶ session ─▶ exchange.beforeHead() ─▶ Set-Cookie
+ * What all requests of one app share, in any framework: the checked options, cookie signing, and
+ * the answer to a failed write.
  */
+import { type IncomingMessage, STATUS_CODES } from "node:http";
+import { UnsupportedValueError } from "@session-mesh/core";
+import { errorText, meshError } from "../errors.js";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
-import type { SubstituteAnswer } from "./hold-response.js";
-import { plainAnswer } from "./session-failure.js";
+import { requireOptions } from "../required.js";
 import {
-  type SessionFailure,
-  type SessionOptions,
-  type SessionSettings,
-  sessionSettings,
-} from "./session-settings.js";
-import { SignedIds } from "./signed-id.js";
-import { TokenSlots } from "./token-slots.js";
+  type CookieAttributes,
+  DEFAULT_COOKIE,
+  IS_VALID,
+  SessionCookie,
+} from "./session-cookie.js";
+import { SignedIds } from "./cookie-headers.js";
+import { TokenSlots } from "./version-tokens.js";
+
+/** A response that replaces the handler's. */
+export interface SubstituteAnswer {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | Uint8Array;
+}
+
+/** Why a session could not be written as asked. */
+export interface SessionFailure {
+  /**
+   * `degraded`: fewer acknowledgements than asked for, and `onDegraded` is "fail"; the write may stand.
+   * `full`: the mesh is at its limit of sessions or bytes; nothing was written (P14).
+   * `unsupported-value`: the session holds what cannot be stored; nothing was written.
+   * `unexpected`: anything else, such as a mesh that was closed.
+   */
+  readonly code: "degraded" | "full" | "unsupported-value" | "unexpected";
+  /** What the client is answered, unless its headers have gone. */
+  readonly status: 500 | 503;
+  /** Names the cause and the remedy. Meant for logs: it may name attributes of the session. */
+  readonly error: Error;
+  /** Whether the response's headers had gone, so that the client cannot be told. */
+  readonly isTooLate: boolean;
+}
+
+/** Options that all HTTP adapters share; `Incoming` is what the framework calls a request. */
+export interface SessionOptions<Incoming = IncomingMessage> {
+  /** Signs the cookie. Of several, the first signs and any verifies: put a new one in front to rotate. */
+  readonly secret: string | readonly string[];
+  /** The cookie's name. @default "sm.sid" */
+  readonly name?: string;
+  /** The cookie's attributes, see {@link CookieAttributes}; `maxAge` is the session's idle time too. */
+  readonly cookie?: Partial<CookieAttributes>;
+  /** How many peers must hold a write before its response's headers go. @default the mesh's `acks` */
+  readonly acks?: number | "all";
+  /**
+   * What a client gets when fewer acknowledged: its response all the same, or a 503, although the
+   * write may stand. @default "serve"
+   */
+  readonly onDegraded?: "serve" | "fail";
+  /** Sets the cookie on every response that has a session, to count `maxAge` from it. @default false */
+  readonly rolling?: boolean;
+  /** Stores sessions that nothing was put into, and sets their cookie. @default false */
+  readonly saveUninitialized?: boolean;
+  /** Believes `X-Forwarded-Proto`. Under Express leave it out and set `trust proxy`. @default false */
+  readonly proxy?: boolean;
+  /**
+   * Told of every failure to write a session. What it returns is the answer; without it, and when it
+   * returns nothing, the client gets a plain one, and failures with status 500 go to `console.error`.
+   */
+  readonly onFailure?: (failure: SessionFailure, req: Incoming) => SubstituteAnswer | void;
+}
+
+/** Checked options, with their defaults. */
+export interface SessionSettings extends Required<
+  Omit<SessionOptions, "secret" | "cookie" | "acks" | "onFailure">
+> {
+  readonly secrets: readonly string[];
+  readonly cookie: CookieAttributes;
+  readonly acks: number | "all" | undefined;
+}
+
+// RFC 6265: a cookie's name is a token.
+const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/;
+
+/** Shorter ones can be guessed. */
+const SECRET_LENGTH_MIN = 16;
+
+const OPTIONS: readonly (keyof SessionOptions)[] = [
+  "secret",
+  "name",
+  "cookie",
+  "acks",
+  "onDegraded",
+  "rolling",
+  "saveUninitialized",
+  "proxy",
+  "onFailure",
+];
+
+/** What the values of `cookie` are. */
+const ATTRIBUTES: Readonly<Record<keyof CookieAttributes, string>> = {
+  maxAge: "a positive number of milliseconds or null",
+  path: 'a text that begins with "/"',
+  domain: "a host name",
+  httpOnly: "true or false",
+  secure: 'true, false or "auto"',
+  sameSite: '"lax", "strict", "none", true or false',
+  partitioned: "true or false",
+  priority: '"low", "medium" or "high"',
+};
+
+/** Checks and completes. Throws a {@link MeshError} with the remedy. */
+function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSettings {
+  requireOptions(options, OPTIONS, "meshSession");
+  const { name = "sm.sid", acks, onDegraded = "serve", onFailure } = options;
+  const { rolling = false, saveUninitialized = false, proxy = false } = options;
+  const secrets = typeof options.secret === "string" ? [options.secret] : (options.secret ?? []);
+  const isSecret = (secret: unknown): boolean => typeof secret === "string" && secret !== "";
+  check(
+    Array.isArray(secrets) && secrets.length > 0 && secrets.every(isSecret),
+    "secret",
+    "must be a random text, the same on every node; if it comes from an environment variable, check " +
+      "that it is set",
+  );
+  warnOfShort(secrets[0] as string);
+  check(
+    typeof name === "string" && TOKEN.test(name),
+    "name",
+    "must be a cookie name: letters, digits, - . _",
+  );
+  check(
+    acks === undefined || acks === "all" || (Number.isInteger(acks) && acks >= 0),
+    "acks",
+    'must be "all" or a whole number of at least 0',
+  );
+  check(onDegraded === "serve" || onDegraded === "fail", "onDegraded", 'must be "serve" or "fail"');
+  for (const flag of ["rolling", "saveUninitialized", "proxy"] as const) {
+    const value = options[flag];
+    check(value === undefined || typeof value === "boolean", flag, "must be true or false");
+  }
+  check(
+    onFailure === undefined || typeof onFailure === "function",
+    "onFailure",
+    "must be a function",
+  );
+  requireOptions(options.cookie ?? {}, Object.keys(ATTRIBUTES), "`cookie`");
+  const cookie = { ...DEFAULT_COOKIE, ...definedOnly(options.cookie ?? {}) };
+  checkCookie(cookie);
+  const flags = { onDegraded, rolling, saveUninitialized, proxy } as const;
+  return { name, secrets, cookie, acks, ...flags };
+}
+
+/** Only a warning, because existing cookies may depend on the secret. */
+function warnOfShort(secret: string): void {
+  if (secret.length >= SECRET_LENGTH_MIN) return;
+  process.emitWarning(
+    `The \`secret\` that signs session cookies has only ${secret.length} characters. Make one of at ` +
+      `least ${SECRET_LENGTH_MIN} with \`openssl rand -hex 32\`, and put it first in a list, followed ` +
+      "by the old one until the old cookies have expired.",
+    { type: "SessionMeshWarning", code: "SESSION_MESH_SHORT_SECRET" },
+  );
+}
+
+function checkCookie(cookie: CookieAttributes): void {
+  const { maxAge, path, secure, sameSite } = cookie;
+  for (const [name, form] of Object.entries(ATTRIBUTES) as [keyof CookieAttributes, string][]) {
+    const value = cookie[name];
+    const isFine = value === undefined || name === "domain" || IS_VALID[name](value);
+    check(isFine, `cookie.${name}`, `must be ${form}`);
+  }
+  check(maxAge === null || maxAge > 0, "cookie.maxAge", `must be ${ATTRIBUTES.maxAge}`);
+  check(path.startsWith("/"), "cookie.path", `must be ${ATTRIBUTES.path}`);
+  check(
+    sameSite !== "none" || secure !== false,
+    "cookie.sameSite",
+    'cannot be "none" without `cookie.secure`: browsers would reject the cookie',
+  );
+  try {
+    new SessionCookie(cookie).clearingHeader("any", true);
+  } catch (error) {
+    check(false, "cookie", `is not valid: ${String(error)}`);
+  }
+}
+
+function definedOnly<T extends object>(options: T): Partial<T> {
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Partial<T>;
+}
+
+function check(isRight: boolean, option: string, problem: string): void {
+  if (!isRight) throw meshError("SM_INVALID_OPTION", { option, problem });
+}
+
+/** Thrown by `save()`, and told to `onFailure`. Its text names the remedy. */
+export class SessionWriteError extends Error {
+  override readonly name = "SessionWriteError";
+  readonly code: "degraded" | "full";
+
+  private constructor(code: "degraded" | "full", message: string) {
+    super(message);
+    this.code = code;
+  }
+
+  /** The mesh is at a limit (P14). Nothing was written. */
+  static full(limit: string): SessionWriteError {
+    return new SessionWriteError("full", errorText("SM_SESSION_LIMIT", { limit }));
+  }
+
+  /** Fewer acknowledged than asked for. The write may stand. */
+  static degraded(acks: number): SessionWriteError {
+    return new SessionWriteError("degraded", errorText("SM_WRITE_DEGRADED", { acks }));
+  }
+}
+
+/** What `thrown` means for the response. */
+export function failureOf(thrown: unknown, isTooLate: boolean): SessionFailure {
+  const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+  let code: SessionFailure["code"] = "unexpected";
+  if (error instanceof SessionWriteError) code = error.code;
+  else if (error instanceof UnsupportedValueError) code = "unsupported-value";
+  return { code, status: code === "degraded" ? 503 : 500, error, isTooLate };
+}
+
+/** Says no more than the status, since an error may name attributes of the session. */
+function plainAnswer(status: 500 | 503): SubstituteAnswer {
+  return {
+    status,
+    headers: { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store" },
+    body: `${STATUS_CODES[status]}\n`,
+  };
+}
 
 /** What an adapter knows of a request's connection. */
 export interface Connection {
@@ -27,7 +237,7 @@ export interface Connection {
   readonly forwardedProto: string | readonly string[] | null | undefined;
 }
 
-/** See the file's comment. `Incoming` is what the framework calls a request. */
+/** One for each call of `meshSession`. `Incoming` is the framework's request type. */
 export class SessionAdapter<Incoming> {
   readonly mesh: Mesh;
   readonly settings: SessionSettings;

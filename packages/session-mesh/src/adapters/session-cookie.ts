@@ -40,9 +40,21 @@ const MILLIS_PER_SECOND = 1_000;
 /** A century: a longer life is cut, since dates have an end. */
 const MAX_AGE_MS_MAX = 36_500 * 86_400_000;
 
+/** The formatted attributes of version cookies, which are the same for most responses. */
+const companions = new WeakMap<
+  CookieAttributes,
+  { isSecure: boolean; lifeMs: number; text: string }
+>();
+
 /** The attributes that are assigned as they are. */
 const PLAIN = [
-  ...["path", "domain", "httpOnly", "secure", "sameSite", "partitioned", "priority"],
+  "path",
+  "domain",
+  "httpOnly",
+  "secure",
+  "sameSite",
+  "partitioned",
+  "priority",
 ] as Exclude<keyof CookieAttributes, "maxAge">[];
 
 /**
@@ -57,8 +69,8 @@ export class SessionCookie {
   declare sameSite: boolean | "lax" | "strict" | "none";
   declare partitioned: boolean;
   declare priority: "low" | "medium" | "high" | undefined;
-  readonly #plain: Record<string, unknown> = {};
-  #originalMaxAge: number | null = null;
+  /** Never changed in place: most cookies share the object of the app's options. */
+  #attributes: CookieAttributes;
   #expires: Date | null = null;
 
   static {
@@ -66,7 +78,7 @@ export class SessionCookie {
       Object.defineProperty(SessionCookie.prototype, name, {
         enumerable: true,
         get(this: SessionCookie) {
-          return this.#plain[name];
+          return this.#attributes[name];
         },
         set(this: SessionCookie, given: unknown) {
           const value = name === "domain" ? hostOf(given) : given;
@@ -74,26 +86,23 @@ export class SessionCookie {
             const shown = JSON.stringify(given) ?? String(given);
             throw new TypeError(errorText("SM_COOKIE_VALUE", { name, value: shown }));
           }
-          this.#plain[name] = value;
+          if (value !== this.#attributes[name])
+            this.#attributes = { ...this.#attributes, [name]: value };
         },
       });
     }
   }
 
   constructor(attributes: CookieAttributes) {
-    this.path = attributes.path;
-    this.domain = attributes.domain;
-    this.httpOnly = attributes.httpOnly;
-    this.secure = attributes.secure;
-    this.sameSite = attributes.sameSite;
-    this.partitioned = attributes.partitioned;
-    this.priority = attributes.priority;
+    this.#attributes = attributes;
+    // These two setters normalize their values.
+    if (attributes.domain !== undefined) this.domain = attributes.domain;
     this.maxAge = attributes.maxAge;
   }
 
   /** How long this cookie, and the session when idle, live from each request on; null: see `maxAge`. */
   get originalMaxAge(): number | null {
-    return this.#originalMaxAge;
+    return this.#attributes.maxAge;
   }
 
   set originalMaxAge(maxAge: number | null) {
@@ -122,19 +131,21 @@ export class SessionCookie {
       throw new TypeError(errorText("SM_COOKIE_VALUE", { name: "maxAge", value: String(maxAge) }));
     }
     const lifeMs = maxAge ?? null;
-    this.#originalMaxAge = lifeMs && Math.max(Math.min(lifeMs, MAX_AGE_MS_MAX), -MAX_AGE_MS_MAX);
+    const boundedMs = lifeMs && Math.max(Math.min(lifeMs, MAX_AGE_MS_MAX), -MAX_AGE_MS_MAX);
+    if (boundedMs !== this.#attributes.maxAge)
+      this.#attributes = { ...this.#attributes, maxAge: boundedMs };
     this.renew();
   }
 
   /** Counts `maxAge` from now. */
   renew(): void {
-    const lifeMs = this.#originalMaxAge;
+    const lifeMs = this.#attributes.maxAge;
     this.#expires = lifeMs === null ? null : new Date(Date.now() + lifeMs);
   }
 
   /** Whether it was told to end at once, and the session with it. */
   get isOver(): boolean {
-    return this.#originalMaxAge !== null && this.#originalMaxAge <= 0;
+    return this.#attributes.maxAge !== null && this.#attributes.maxAge <= 0;
   }
 
   /** Whether browsers drop this cookie when it comes over plain HTTP. */
@@ -145,9 +156,16 @@ export class SessionCookie {
 
   /** The attributes as they stand. */
   attributes(): CookieAttributes {
-    const { path, domain, httpOnly, secure, sameSite, partitioned, priority } = this;
-    const maxAge = this.#originalMaxAge;
-    return { maxAge, path, domain, httpOnly, secure, sameSite, partitioned, priority };
+    return { ...this.#attributes };
+  }
+
+  /** Whether the cookie has exactly these attributes. */
+  has(attributes: CookieAttributes): boolean {
+    const own = this.#attributes;
+    if (own === attributes) return true;
+    return (
+      own.maxAge === attributes.maxAge && PLAIN.every((name) => own[name] === attributes[name])
+    );
   }
 
   /** The Set-Cookie header that gives the client `value`. `isSecure` decides what `"auto"` means. */
@@ -172,8 +190,14 @@ export class SessionCookie {
     { name, value }: { readonly name: string; readonly value: string },
     { isSecure, lifeMs }: { readonly isSecure: boolean; readonly lifeMs: number },
   ): string {
-    const maxAge = Math.ceil(lifeMs / MILLIS_PER_SECOND);
-    return stringifySetCookie({ ...this.#scope(name, isSecure), httpOnly: true, value, maxAge });
+    let known = companions.get(this.#attributes);
+    if (known?.isSecure !== isSecure || known.lifeMs !== lifeMs) {
+      const maxAge = Math.ceil(lifeMs / MILLIS_PER_SECOND);
+      const empty = { ...this.#scope(name, isSecure), httpOnly: true, value: "", maxAge };
+      known = { isSecure, lifeMs, text: stringifySetCookie(empty).slice(name.length + 1) };
+      companions.set(this.#attributes, known);
+    }
+    return `${name}=${encodeURIComponent(value)}${known.text}`;
   }
 
   /** For logs and `JSON.stringify`, as express-session shows it. */
@@ -183,7 +207,7 @@ export class SessionCookie {
   }
 
   #scope(name: string, isSecure: boolean) {
-    const { path, domain, httpOnly, sameSite, partitioned, priority } = this;
+    const { path, domain, httpOnly, sameSite, partitioned, priority } = this.#attributes;
     const secure = this.secure === "auto" ? isSecure : this.secure;
     const optional = { ...(domain && { domain }), ...(priority && { priority }) };
     return { name, path, httpOnly, secure, sameSite, partitioned, ...optional };
@@ -192,20 +216,6 @@ export class SessionCookie {
 
 /** What is stored of a cookie: the attributes that differ from the options, under their names. */
 export type StoredCookie = Readonly<Record<string, unknown>>;
-
-/** Whether the attributes of `cookie` are these. Makes nothing, since it is asked for every request. */
-export function hasAttributes(cookie: SessionCookie, attributes: CookieAttributes): boolean {
-  return (
-    cookie.originalMaxAge === attributes.maxAge &&
-    cookie.path === attributes.path &&
-    cookie.domain === attributes.domain &&
-    cookie.httpOnly === attributes.httpOnly &&
-    cookie.secure === attributes.secure &&
-    cookie.sameSite === attributes.sameSite &&
-    cookie.partitioned === attributes.partitioned &&
-    cookie.priority === attributes.priority
-  );
-}
 
 /** The cookie of a stored session. Values of the wrong type, which no adapter wrote, are ignored. */
 export function cookieFromStored(stored: unknown, defaults: CookieAttributes): SessionCookie {
@@ -226,7 +236,7 @@ export function storedFromCookie(
   stored: unknown,
   defaults: CookieAttributes,
 ): StoredCookie | undefined {
-  if (stored === undefined && hasAttributes(cookie, defaults)) return undefined;
+  if (stored === undefined && cookie.has(defaults)) return undefined;
   const attributes = cookie.attributes();
   const result: Record<string, unknown> = {
     ...(typeof stored === "object" && stored !== null ? stored : {}),

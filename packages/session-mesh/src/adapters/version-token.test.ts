@@ -1,7 +1,7 @@
 /** Tokens as text: what comes back of them, and what is refused. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decodeToken, encodeToken } from "./version-token.js";
+import { decodeToken, encodeToken } from "./version-tokens.js";
 
 const ID = "an id";
 const SECRETS = ["new", "old"];

@@ -1,10 +1,8 @@
 /** What a request's tokens say, and what its response gives its user to take along. */
 import type { Unshared, VersionVector, WriterId } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
-import { requestCookies } from "./request-cookies.js";
-import { TokenSlots } from "./token-slots.js";
-import { decodeToken } from "./version-token.js";
-import { type Shown, VersionTokens } from "./version-tokens.js";
+import { requestCookies } from "./cookie-headers.js";
+import { decodeToken, type Shown, TokenSlots, VersionTokens } from "./version-tokens.js";
 
 const ID = "an id";
 const NAME = "sid";

@@ -1,9 +1,14 @@
 /**
- * The tokens of one request: what its user has seen, as the cookies that came say, and the cookies
- * that go, if its response wrote or read something that another node may lack (P5).
+ * Version cookies (P5). A response that shows revisions which another node may lack gives the user
+ * a token. The next node waits until it has those revisions.
  *
- * Not here: waiting for what was seen (the mesh), and when the response goes (session-exchange.ts).
+ *   token    = base64url(mac ‖ revision*)     mac: the first 10 bytes of HMAC-SHA256
+ *   revision = writer, 7 bytes ‖ count, LEB128
+ *
+ * The MAC covers the session id. A forged token could only make its sender wait, so 80 bits
+ * suffice.
  */
+import { createHmac, randomInt, timingSafeEqual } from "node:crypto";
 import {
   beyond,
   joinVectors,
@@ -11,22 +16,19 @@ import {
   type Unshared,
   type VersionVector,
 } from "@session-mesh/core";
-import type { TokenCookie, TokenSlots } from "./token-slots.js";
-import { decodeToken, encodeToken, type VersionToken } from "./version-token.js";
 
 /** How long a client keeps a token: what it tells of has reached all nodes that can be reached by then. */
 export const TOKEN_LIFE_MS: Millis = 60_000;
 
 const NOTHING: VersionVector = [];
-const NO_TOKENS: readonly VersionToken[] = [];
 
 /** What a response shows of its session. */
 export interface Shown {
-  /** What of it some member may lack. */
+  /** The revisions that some member may lack. */
   readonly unshared: Unshared;
-  /** All of it. */
+  /** All revisions of the session. */
   readonly revisions: VersionVector;
-  /** What its user has seen once and nobody will see again. */
+  /** Revisions that the user has seen and no member has. */
   readonly lost: VersionVector;
 }
 
@@ -34,18 +36,18 @@ export interface Shown {
 export interface IssuedTokens {
   readonly cookies: readonly TokenCookie[];
   /**
-   * Whether that is all, or the client knows that there is more. If not, what is left is this node's
-   * own, and the response can wait until all peers have it, or go with {@link VersionTokens.more}.
+   * False if a revision of this node found no cookie. The response then waits until all peers have
+   * it, or sets {@link VersionTokens.more}.
    */
   readonly isWhole: boolean;
 }
 
-/** See the file's comment. */
+/** The tokens that one request brought, and those that its response sets. */
 export class VersionTokens {
   readonly #secrets: readonly string[];
   readonly #slots: TokenSlots;
   readonly #came: ReadonlyMap<string, string>;
-  readonly #tokens: readonly VersionToken[];
+  readonly #tokens: VersionToken[] = [];
   #verified: { readonly id: string; readonly revisions: VersionVector } | undefined;
 
   /** `came`: the tokens that the request brought, by name. */
@@ -56,7 +58,10 @@ export class VersionTokens {
     this.#secrets = options.secrets;
     this.#slots = options.slots;
     this.#came = came;
-    this.#tokens = came.size === 0 ? NO_TOKENS : decodeTokens(came.values());
+    for (const value of came.values()) {
+      const token = decodeToken(value);
+      if (token) this.#tokens.push(token);
+    }
   }
 
   /** The client has seen more than its tokens tell. */
@@ -71,12 +76,12 @@ export class VersionTokens {
 
   /** What the user has seen of session `id` beyond what is `held`. */
   seenBeyond(id: string, held: VersionVector): VersionVector {
-    // Most of what comes is held here: a token that says no more need not even be genuine.
+    // A token that claims nothing new needs no verification.
     const isMore = this.#tokens.some((token) => beyond(token.revisions, held).length > 0);
     return isMore ? beyond(this.#seen(id), held) : NOTHING;
   }
 
-  /** The cookies that let the user take along what of session `id` other nodes may lack. */
+  /** The cookies for the revisions that other nodes may lack. */
   issue(id: string, shown: Shown): IssuedTokens {
     const { unshared } = shown;
     const news = unshared.revisions.length === 0 ? NOTHING : this.#newsOf(id, unshared);
@@ -92,7 +97,7 @@ export class VersionTokens {
       else untold.push(...part);
     }
     if (untold.length === 0) return { cookies, isWhole: true };
-    // What others wrote, or who is cut off lacks, is not there sooner for waiting.
+    // Waiting helps only for this node's own writes, and only if all peers are reachable.
     const canWait = untold.length === 2 && untold[0] === unshared.writer && !unshared.isCut;
     return canWait
       ? { cookies, isWhole: false }
@@ -107,13 +112,13 @@ export class VersionTokens {
     return isClaimed ? beyond(revisions, this.#seen(id)) : revisions;
   }
 
-  /** What an older token says beyond `news`, without what all have by now or nobody has. */
+  /** The revisions of a replaced token that are still needed. */
   #keptOf(
     value: string,
     { id, news, shown }: { id: string; news: VersionVector; shown: Shown },
   ): VersionVector {
-    const token = decodeToken(value);
-    if (!token) return NOTHING;
+    const token = this.#tokens.find((each) => each.value === value);
+    if (!token || beyond(token.revisions, news).length === 0) return NOTHING;
     const far = beyond(beyond(token.revisions, shown.revisions), shown.lost);
     const kept: number[] = [];
     for (let i = 0; i < token.revisions.length; i += 2) {
@@ -138,18 +143,9 @@ export class VersionTokens {
   }
 }
 
-/** Those of `values` that can be tokens. */
-function decodeTokens(values: Iterable<string>): readonly VersionToken[] {
-  const tokens: VersionToken[] = [];
-  for (const value of values) {
-    const token = decodeToken(value);
-    if (token) tokens.push(token);
-  }
-  return tokens;
-}
-
 /** Revisions in parts that fit into a token each, the writer's own first. */
 function parts(revisions: VersionVector, own: number): VersionVector[] {
+  if (revisions.length === 2) return [revisions];
   const pairs: (readonly [number, number])[] = [];
   for (let i = 0; i < revisions.length; i += 2) {
     const pair = [revisions[i] as number, revisions[i + 1] as number] as const;
@@ -161,4 +157,231 @@ function parts(revisions: VersionVector, own: number): VersionVector[] {
     result.push(pairs.slice(i, i + 2).reduce<VersionVector>((a, b) => joinVectors(a, b), NOTHING));
   }
   return result;
+}
+
+/** How many tokens one process may have with one client. */
+const SLOTS = 4;
+
+/** A request that brings as many cookies as this gets no further name. */
+export const TOKEN_COOKIES_MAX = 8;
+
+/** A response that went out longer ago than this is not expected to arrive any more. */
+const UNDER_WAY_MS_MAX: Millis = 60_000;
+
+/** How many sessions are remembered at once; a further one gets no token until one is forgotten. */
+const SESSIONS_MAX = 65_536;
+
+/**
+ * After the session cookie's name: the client has seen more than its tokens tell. Every process sets
+ * the same value under it, so no response can undo another's.
+ */
+const MORE_TAG = "-more";
+
+const TAG = /^-(?:[0-3][0-9a-z]{6}|more)$/;
+
+/** What went out lately under one name. */
+interface Issued extends TokenCookie {
+  readonly untilMs: Millis;
+}
+
+/** A cookie to set. */
+export interface TokenCookie {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Whether a cookie's name is one for the tokens of the session cookie `sessionCookie`. */
+export function isTokenName(name: string, sessionCookie: string): boolean {
+  return name.startsWith(sessionCookie) && TAG.test(name.slice(sessionCookie.length));
+}
+
+/**
+ * Chooses the cookie name of each token, so that no response undoes another.
+ *
+ * Responses can overtake each other, and the last cookie of a name wins. A name therefore belongs
+ * to one process and one session, and is reused only if the request brought its latest value.
+ * Overlapping responses get other names, up to `SLOTS`.
+ */
+export class TokenSlots {
+  /** The cookie of a client that has seen more than its tokens tell. */
+  readonly more: TokenCookie;
+  readonly #sessionCookie: string;
+  readonly #seed = randomInt(2 ** 32);
+  /** By session, then by slot; in the order in which the sessions can be forgotten. */
+  readonly #sessions = new Map<string, (Issued | undefined)[]>();
+  readonly #sessionsMax: number;
+  readonly #nowMs: () => Millis;
+  /** No session can be forgotten before this time. */
+  #sweepAtMs: Millis = 0;
+
+  constructor(
+    sessionCookie: string,
+    options: { readonly sessionsMax?: number; readonly nowMs?: () => Millis } = {},
+  ) {
+    this.more = { name: sessionCookie + MORE_TAG, value: "1" };
+    this.#sessionCookie = sessionCookie;
+    this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
+    this.#nowMs = options.nowMs ?? (() => performance.now());
+  }
+
+  /**
+   * A cookie for a token of session `id`, for the response to a request that brought the cookies
+   * `came`; undefined when there is no safe name. `make` makes the value, and is told the one that it
+   * will replace, which it has to include; undefined where it cannot.
+   */
+  issue(
+    id: string,
+    came: ReadonlyMap<string, string>,
+    make: (replaced: string | undefined) => string | undefined,
+  ): TokenCookie | undefined {
+    const nowMs = this.#nowMs();
+    if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
+    const known = this.#sessions.get(id);
+    if (!known && this.#sessions.size >= this.#sessionsMax) return undefined;
+    const slots = known ?? [];
+    const chosen = this.#choose({ id, slots, nowMs }, came, make);
+    if (!chosen) return undefined;
+    const { index, value } = chosen;
+    const name = slots[index]?.name ?? this.#nameOf(id, index);
+    slots[index] = { name, value, untilMs: nowMs + UNDER_WAY_MS_MAX };
+    this.#sessions.delete(id);
+    this.#sessions.set(id, slots);
+    return { name, value };
+  }
+
+  /** Prefers a cookie that the request brought, then one with the same value, then a new name. */
+  #choose(
+    { id, slots, nowMs }: { id: string; slots: readonly (Issued | undefined)[]; nowMs: Millis },
+    came: ReadonlyMap<string, string>,
+    make: (replaced: string | undefined) => string | undefined,
+  ): { index: number; value: string } | undefined {
+    const underWay: (string | undefined)[] = [];
+    let free: number | undefined;
+    for (let index = 0; index < SLOTS; index += 1) {
+      const slot = slots[index];
+      const last = slot && slot.untilMs > nowMs ? slot.value : undefined;
+      const replaced = came.size > 0 ? came.get(slot?.name ?? this.#nameOf(id, index)) : undefined;
+      const isSafe = replaced !== undefined && (last === undefined || last === replaced);
+      const value = isSafe ? make(replaced) : undefined;
+      if (value !== undefined) return { index, value };
+      if (last === undefined && replaced === undefined) free ??= index;
+      underWay.push(last);
+    }
+    const value = make(undefined);
+    if (value === undefined) return undefined;
+    if (underWay.includes(value)) return { index: underWay.indexOf(value), value };
+    return free === undefined || came.size >= TOKEN_COOKIES_MAX
+      ? undefined
+      : { index: free, value };
+  }
+
+  /** Forgets the sessions that have no response under way. */
+  #sweep(nowMs: Millis): void {
+    for (const [id, slots] of this.#sessions) {
+      this.#sweepAtMs = slots.reduce((latest, slot) => Math.max(latest, slot?.untilMs ?? 0), 0);
+      if (this.#sweepAtMs > nowMs) return;
+      this.#sessions.delete(id);
+    }
+  }
+
+  /** Differs between processes and between sessions. */
+  #nameOf(id: string, slot: number): string {
+    let hash = this.#seed;
+    for (let i = 0; i < id.length; i += 1) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
+    const tag = (hash >>> 2).toString(36).padStart(6, "0");
+    return `${this.#sessionCookie}-${slot}${tag}`;
+  }
+}
+
+const MAC_BYTES = 10;
+const WRITER_BYTES = 7;
+/** A safe integer takes up to 8 bytes as LEB128. */
+const REVISION_BYTES_MAX = WRITER_BYTES + 8;
+
+/** With this, a cookie's name and its usual attributes a Set-Cookie line has at most 120 bytes. */
+const TOKEN_BYTES_MAX = 37;
+
+/** No token that was made here is longer. */
+const TOKEN_LENGTH_MAX = Math.ceil((TOKEN_BYTES_MAX * 4) / 3);
+
+/** A token that came, not verified yet. */
+export interface VersionToken {
+  readonly value: string;
+  readonly revisions: VersionVector;
+  /** Whether one of the secrets signed it for this session. */
+  isSignedFor(id: string, secrets: readonly string[]): boolean;
+}
+
+/** Signs with the first secret. Undefined for more than fits. */
+export function encodeToken(
+  revisions: VersionVector,
+  id: string,
+  secrets: readonly string[],
+): string | undefined {
+  const bytes = Buffer.allocUnsafe(MAC_BYTES + (revisions.length / 2) * REVISION_BYTES_MAX);
+  let end = MAC_BYTES;
+  for (let i = 0; i < revisions.length; i += 2) {
+    const writer = revisions[i] as number;
+    bytes[end] = Math.floor(writer / 2 ** 48);
+    end = bytes.writeUIntBE(writer % 2 ** 48, end + 1, WRITER_BYTES - 1);
+    let count = revisions[i + 1] as number;
+    for (; count >= 0x80; count = Math.floor(count / 0x80)) bytes[end++] = (count % 0x80) + 0x80;
+    bytes[end++] = count;
+  }
+  if (end > TOKEN_BYTES_MAX) return undefined;
+  bytes.write(macOf(bytes.subarray(MAC_BYTES, end), id, secrets[0] as string), "latin1");
+  return bytes.toString("base64url", 0, end);
+}
+
+/** Reads a token; undefined for what cannot be one. */
+export function decodeToken(value: string): VersionToken | undefined {
+  if (value.length > TOKEN_LENGTH_MAX) return undefined;
+  const bytes = Buffer.from(value, "base64url");
+  const revisions = readRevisions(bytes);
+  if (revisions === undefined) return undefined;
+  const isSignedFor = (id: string, secrets: readonly string[]): boolean => {
+    const mac = bytes.subarray(0, MAC_BYTES);
+    const body = bytes.subarray(MAC_BYTES);
+    return secrets.some((secret) =>
+      timingSafeEqual(mac, Buffer.from(macOf(body, id, secret), "latin1")),
+    );
+  };
+  return { value, revisions, isSignedFor };
+}
+
+/** As latin1 text, because a Buffer from `digest()` costs an allocation outside the heap. */
+function macOf(body: Uint8Array, id: string, secret: string): string {
+  const hmac = createHmac("sha256", secret).update(`session-mesh token 1\0${id}\0`).update(body);
+  return hmac.digest("binary").slice(0, MAC_BYTES);
+}
+
+function readRevisions(body: Buffer): VersionVector | undefined {
+  const revisions: number[] = [];
+  let writerBefore = 0;
+  let at = MAC_BYTES;
+  while (at < body.length) {
+    if (at + WRITER_BYTES >= body.length) return undefined;
+    const writer = body.readUIntBE(at, 1) * 2 ** 48 + body.readUIntBE(at + 1, WRITER_BYTES - 1);
+    const count = readCount(body, at + WRITER_BYTES);
+    if (count === undefined || !Number.isSafeInteger(writer) || writer <= writerBefore) {
+      return undefined;
+    }
+    revisions.push(writer, count.value);
+    writerBefore = writer;
+    at = count.end;
+  }
+  return revisions.length > 0 ? revisions : undefined;
+}
+
+function readCount(body: Buffer, start: number): { value: number; end: number } | undefined {
+  let value = 0;
+  let scale = 1;
+  for (let at = start; at < body.length; at += 1) {
+    const byte = body[at] as number;
+    value += (byte & 0x7f) * scale;
+    if (!Number.isSafeInteger(value)) return undefined;
+    if (byte < 0x80) return value > 0 ? { value, end: at + 1 } : undefined;
+    scale *= 0x80;
+  }
+  return undefined;
 }

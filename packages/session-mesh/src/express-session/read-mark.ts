@@ -2,7 +2,7 @@
  * What a store read, found again in a copy of it. @fastify/session and koa-session hand each request a
  * copy of what the store answered, made by `for … in`, which takes enumerable inherited properties along.
  */
-import type { SessionHandle } from "../session-handle.js";
+import type { SessionHandle } from "../sessions.js";
 
 const NAME = "\0read";
 

@@ -8,9 +8,7 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
-import type { SessionHandle, Written } from "../session-handle.js";
-import type { AckResult } from "../session-port.js";
-import type { OpenResult, Sessions } from "../sessions.js";
+import type { AckResult, OpenResult, SessionHandle, Sessions, Written } from "../sessions.js";
 import { destroyedError, fullError, rawIdOf, type StoreSettings } from "./store-options.js";
 import {
   changedFields,

@@ -54,7 +54,9 @@ export class RoomRelay {
   readonly #nowMs: () => Millis;
   readonly #rooms = new Map<string, Set<Guest>>();
   readonly #door = new WebSocketServer({
-    ...{ noServer: true, clientTracking: false, perMessageDeflate: false },
+    noServer: true,
+    clientTracking: false,
+    perMessageDeflate: false,
     maxPayload: TEXT_BYTES_MAX,
   });
   #pinging: ReturnType<typeof setInterval> | undefined;
@@ -83,8 +85,10 @@ export class RoomRelay {
 
   #admit(place: string, socket: WebSocket): void {
     const guest: Guest = {
-      ...{ socket, hasAnswered: true },
-      ...{ budgetBytes: BUDGET_BYTES_MAX, spentAtMs: this.#nowMs() },
+      socket,
+      hasAnswered: true,
+      budgetBytes: BUDGET_BYTES_MAX,
+      spentAtMs: this.#nowMs(),
     };
     const room = this.#rooms.get(place) ?? new Set();
     this.#rooms.set(place, room.add(guest));

@@ -25,8 +25,20 @@ export interface StoredSessionsParts {
 
 /** What a disk says that is full, read-only, broken or gone, by name and by number (Linux). */
 const DISK_TROUBLES: ReadonlySet<unknown> = new Set([
-  ...["ENOSPC", "EROFS", "EDQUOT", "EIO", "ESTALE", "ENODEV", "ENXIO"],
-  ...[28, 30, 122, 5, 116, 19, 6],
+  "ENOSPC",
+  "EROFS",
+  "EDQUOT",
+  "EIO",
+  "ESTALE",
+  "ENODEV",
+  "ENXIO",
+  28,
+  30,
+  122,
+  5,
+  116,
+  19,
+  6,
 ]);
 
 /** Whether an error comes from the disk, and not from a wrong place. */

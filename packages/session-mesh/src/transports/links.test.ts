@@ -3,8 +3,7 @@ import type { LinkId } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { createCredentials, Handshake } from "./handshake.js";
 import { nodeCrypto } from "./node-crypto.js";
-import { Links } from "./links.js";
-import { proveConnection } from "./proving.js";
+import { Links, proveConnection } from "./links.js";
 import { createMemoryNetwork, type MemoryNetwork } from "./memory.js";
 import type { Connection, Transport } from "./transport.js";
 

@@ -1,23 +1,22 @@
 /**
- * From connections to links: the secret is proved on every connection before its first frame reaches
- * the replica, whichever transport carries it.
+ * Turns connections into links. On every transport, the peer proves the secret before its first
+ * frame reaches the replica.
  *
  *   connection ──handshake──▶ link ──frames──▶ replica
- *        └─ refused, malformed, too slow, one stranger too many: closed, and told to the observer
+ *        └─ refused, malformed, too slow or too many: closed and reported
  *
- * Invariants: 1. The observer hears of a link only after the proof, and of its end exactly once.
- * 2. At most `UNPROVEN_MAX` accepted connections have not proved the secret; at the brim the oldest
- * goes, so that strangers who keep connections open do not keep members out. 3. At most `LINKS_MAX`
- * links are open. 4. With a secret, what passes after the proof is sealed, and a frame that does not
- * open ends its link.
- *
- * Not here: which addresses to dial, and which of two links to a member stays (the replica).
+ * Invariants:
+ * 1. The observer learns of a link only after the proof, and of its end exactly once.
+ * 2. At most `UNPROVEN_MAX` connections await their proof. The oldest is closed first, so idle
+ * strangers cannot keep members out.
+ * 3. At most `LINKS_MAX` links are open.
+ * 4. With a secret, every later frame is sealed, and one that does not open ends its link.
  */
-import type { DialFailure, LinkId, RefusalCode } from "@session-mesh/core";
-import type { Credentials, Role } from "./handshake.js";
-import { type ProvingFailure, proveConnection } from "./proving.js";
+import type { DialFailure, LinkId, Millis, RefusalCode } from "@session-mesh/core";
+import { after } from "../timers.js";
+import { type Credentials, Handshake, type HandshakeStep, type Role } from "./handshake.js";
 import { Seal } from "./seal.js";
-import type { Connection, ConnectionListener, Transport } from "./transport.js";
+import type { Closing, Connection, ConnectionListener, Transport } from "./transport.js";
 
 /** Accepted connections that may wait for their proof at once: above the size of a mesh. */
 const UNPROVEN_MAX = 256;
@@ -36,15 +35,15 @@ export interface Refusal {
   readonly detail: string;
 }
 
-/** Who hears of links. Never called from inside a call on {@link Links}. */
+/** Receives link events. Never called from inside a call on {@link Links}. */
 export interface LinksObserver {
   opened(link: LinkId, dialled: string | undefined): void;
   received(link: LinkId, frame: Uint8Array): void;
   closed(link: LinkId, reason: string): void;
   dialFailed(address: string, failure: DialFailure): void;
-  /** Someone who dialled this node was refused. */
+  /** An incoming connection was refused. */
   refused(refusal: Refusal): void;
-  /** Someone sent what no peer sends. */
+  /** The remote end violated the protocol. */
   misbehaved(remote: string, reason: string): void;
 }
 
@@ -197,4 +196,78 @@ export class Links {
     const { code, byPeer } = failure;
     this.#observer.dialFailed(address, { code, byPeer, detail });
   }
+}
+
+/** How long a handshake may take. */
+const HANDSHAKE_DEADLINE_MS: Millis = 3_000;
+
+/** Why a connection did not become a link. */
+type ProvingFailure =
+  | {
+      readonly kind: "refused";
+      readonly code: RefusalCode;
+      readonly byPeer: boolean;
+      readonly detail: string;
+    }
+  | { readonly kind: "misbehaved"; readonly detail: string }
+  | { readonly kind: "lost"; readonly detail: string };
+
+/** Runs the handshake on a new connection, then hands its frames to the listener from `proved`. */
+export function proveConnection(
+  connection: Connection,
+  identity: { readonly role: Role; readonly credentials: Credentials },
+  observer: {
+    proved(keyMaterial: Uint8Array): ConnectionListener;
+    failed(failure: ProvingFailure): void;
+  },
+): ConnectionListener {
+  // Undefined once it is over: a link lives long, and its key share must not live as long.
+  let handshake: Handshake | undefined = new Handshake(identity.role, identity.credentials);
+  let next: ConnectionListener | undefined;
+
+  const end = (): void => {
+    handshake = undefined;
+    cancelDeadline();
+  };
+  const fail = (failure: ProvingFailure): void => {
+    end();
+    connection.close(failure.detail);
+    observer.failed(failure);
+  };
+  const cancelDeadline = after(HANDSHAKE_DEADLINE_MS, () => {
+    fail({ kind: "misbehaved", detail: "no proof of the secret in time" });
+  });
+
+  const onStep = (step: HandshakeStep): void => {
+    if (step.status === "malformed") {
+      fail({ kind: "misbehaved", detail: step.reason });
+      return;
+    }
+    if (step.reply) connection.send(step.reply);
+    if (step.status === "refused") {
+      const { code, byPeer, detail } = step;
+      fail({ kind: "refused", code, byPeer, detail });
+    } else if (step.status === "proved") {
+      end();
+      connection.trust();
+      next = observer.proved(step.keyMaterial);
+    }
+  };
+
+  const first = handshake.start();
+  if (first) connection.send(first);
+  return {
+    received(frame) {
+      if (next) next.received(frame);
+      else if (handshake) onStep(handshake.receive(frame));
+    },
+    closed(closing) {
+      if (next) next.closed(closing);
+      else if (handshake) fail(toFailure(closing));
+    },
+  };
+}
+
+function toFailure({ reason, isPeerFault }: Closing): ProvingFailure {
+  return { kind: isPeerFault ? "misbehaved" : "lost", detail: reason };
 }

@@ -15,8 +15,8 @@ const CLOSE_CODE = 4_000;
 const REASON_BYTES_MAX = 123;
 
 /**
- * So much is taken of one peer, and then everybody else has a turn. Node itself reads on for 2 MB while
- * more keeps coming, as it does when a node joins: a third of a second in which no request is answered.
+ * Bytes read from one peer before other work gets a turn. Node alone would read 2 MB when a node
+ * joins, and answer no request for a third of a second.
  */
 const TURN_BYTES_MAX = 32 * 1024;
 
@@ -86,18 +86,19 @@ export function adoptSocket(
   });
 }
 
-/** Takes the sizes of what a socket received, and lets it wait when that is enough for a turn. */
+/** Counts received bytes, and pauses the socket for one turn after every `TURN_BYTES_MAX`. */
 function turnsOf(socket: WebSocket): (bytes: number) => void {
   let turnBytes = 0;
   const nextTurn = (): void => {
-    if (turnBytes >= TURN_BYTES_MAX) socket.resume();
     turnBytes = 0;
+    socket.resume();
   };
   return (bytes) => {
-    if (turnBytes === 0) soon(nextTurn);
-    const isOver = turnBytes < TURN_BYTES_MAX && turnBytes + bytes >= TURN_BYTES_MAX;
+    if (turnBytes >= TURN_BYTES_MAX) return;
     turnBytes += bytes;
-    if (isOver) socket.pause();
+    if (turnBytes < TURN_BYTES_MAX) return;
+    socket.pause();
+    soon(nextTurn);
   };
 }
 
