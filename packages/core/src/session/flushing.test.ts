@@ -1,4 +1,4 @@
-/** Digests, sums and records are made after a change, and no caller can tell. */
+/** When the table computes digests and packs sessions. */
 import { expect, test, vi } from "vitest";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import { DIRTY_SESSIONS_MAX } from "./table.js";
@@ -50,4 +50,61 @@ test("P1: refuses an outdated object, which would lose a peer's write", () => {
   const outdated = peer.table.get(S);
   peer.integrate(writer.write(S, (value) => (value["n"] = 2)));
   expect(() => outdated && peer.table.use(outdated)).toThrow("outdated object");
+});
+
+test("packs idle sessions, except those that a user or a peer still writes", () => {
+  const limits = { hotBytesMax: 100_000, coldDeltasMax: 0 };
+  const nodes = [new TableNode(11, limits), new TableNode(22, limits)] as const;
+  const [writer, peer] = nodes;
+  const write = (i: number): unknown =>
+    peer.integrate(writer.write(sessionId(i), (value) => (value["at"] = writer.nowMs)));
+  const hotAfter = (ms: number): number[] =>
+    nodes.map((node) => {
+      node.nowMs += ms;
+      node.table.tick();
+      return node.table.counts.hot;
+    });
+  for (let i = 0; i < 20; i++) write(i);
+  expect(hotAfter(9_000)).toEqual([20, 20]);
+  for (let i = 0; i < 5; i++) write(i);
+  expect(hotAfter(1_000)).toEqual([5, 5]);
+  expect(writer.read(sessionId(9))).toEqual({ at: writer.nowMs - 10_000 });
+  expect(writer.table.inspect().faults).toEqual([]);
+});
+
+test("keeps idle sessions hot while they take little memory", () => {
+  const node = new TableNode(11);
+  node.write(S, (value) => (value["n"] = 1));
+  node.nowMs += 60_000;
+  node.table.tick();
+  expect(node.table.counts.hot).toBe(1);
+});
+
+test("keeps most sessions hot when slightly more take turns than fit", () => {
+  const node = new TableNode(11, { hotSessionsMax: 2_000 });
+  const evictionsOf = (from: number, count: number, n: number): number => {
+    node.events.length = 0;
+    for (let i = from; i < from + count; i++) node.write(sessionId(i), (value) => (value[n] = i));
+    return node.events.filter(({ type }) => type === "session-evicted").length;
+  };
+  expect([0, 1, 2].map((n) => evictionsOf(0, 2_200, n))[2]).toBeLessThan(500);
+  for (let i = 0; i < 2_200; i++) expect(node.read(sessionId(i))).toEqual({ 0: i, 1: i, 2: i });
+  // Once those are no longer in use, they make room for others.
+  node.nowMs += 5_000;
+  expect([0, 1].map((n) => evictionsOf(5_000, 1_500, n))).toEqual([1_500, 0]);
+});
+
+test("P4: collects a session by its shortened idle time, hot or packed", () => {
+  const nodes = [new TableNode(11, { hotSessionsMax: 1 }), new TableNode(22)] as const;
+  const [writer, peer] = nodes;
+  writer.nowMs += 1;
+  for (const id of [S, sessionId(2)]) peer.integrate(writer.write(id, () => {}));
+  peer.integrate(writer.write(S, () => {}, { idleMs: 2_000 }));
+  for (const { table } of nodes) table.tick();
+  expect(peer.table.get(S)?.envelope).toEqual(writer.table.get(S)?.envelope);
+  expect(peer.table.get(S)?.isRecorded).toBe(true);
+  for (const { table, nowMs, limits } of nodes) {
+    table.collect(nowMs + limits.clockMarginMs + 3_000, () => true);
+    expect([...table.ids()]).toEqual([sessionId(2)]);
+  }
 });

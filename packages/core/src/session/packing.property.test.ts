@@ -7,7 +7,7 @@ import { PackedDocument, RecordReader, RecordWriter } from "./records.js";
 /** Bytes as they stand in updates, and such as look like parts of entries. */
 const piece = fc.oneof(
   fc.uint8Array({ maxLength: 20 }),
-  fc.constantFrom(117, 2, 3, 119, 123, 0, 127, 128, 255).map((byte) => Uint8Array.of(byte)),
+  fc.constantFrom(116, 117, 2, 3, 119, 123, 0, 127, 128, 255).map((byte) => Uint8Array.of(byte)),
   fc
     .record({
       arity: fc.constantFrom(1, 2, 3, 4),

@@ -177,6 +177,7 @@ export class RecordReader {
 //              varint(prefixLength), suffix, [sharedClockBytes, rest of the clock]
 
 /** Type tags in Yjs' encoding of plain values. */
+const BYTES = 116;
 const ARRAY = 117;
 const TEXT = 119;
 const FLOAT = 123;
@@ -284,7 +285,7 @@ function packUpdate(update: Uint8Array): Uint8Array<ArrayBuffer> {
     lastKeyAt = keyAt;
     lastKeyLength = keyLength;
     literalsAt = clockAt + CLOCK_BYTES;
-    at = literalsAt;
+    at = literalsAt + longValueLength(update, literalsAt);
   }
   out.number(length - literalsAt).raw(update, literalsAt, length - literalsAt);
   const packed = out.end();
@@ -301,6 +302,18 @@ function isEntryAt(bytes: Uint8Array, at: number): boolean {
   const hasKey =
     (arity === 2 || arity === 3) && bytes[at + 2] === TEXT && keyLength <= KEY_BYTES_MAX;
   return hasKey && clockAt + CLOCK_BYTES <= bytes.length && bytes[clockAt - 1] === FLOAT;
+}
+
+/** The length of a long text or byte string at `at`, or 0. It need not be searched for entries. */
+function longValueLength(bytes: Uint8Array, at: number): Bytes {
+  if (at + 0x80 > bytes.length || (bytes[at] !== TEXT && bytes[at] !== BYTES)) return 0;
+  let length = 0;
+  for (let i = 0; i < 4; i++) {
+    const byte = bytes[at + 1 + i] as number;
+    length |= (byte & 0x7f) << (7 * i);
+    if (byte < 0x80) break;
+  }
+  return length;
 }
 
 function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes): Bytes {

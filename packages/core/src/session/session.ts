@@ -38,6 +38,7 @@ import {
   overlay,
   replaced,
   shownSince,
+  usedAtMs,
   versionOf,
   withChange,
   withTouch,
@@ -105,6 +106,8 @@ export class Session {
   /** The neighbours in the list of hot sessions. */
   older: Session | undefined;
   newer: Session | undefined;
+  /** When it last moved to the newest end of that list, on the monotonic clock. */
+  listedAtMs: Millis = 0;
   /** Its share of the table's `hotBytes`. 0 if it is not in the list. */
   hotBytes: Bytes = 0;
   /** Its share of the table's `bytes`. */
@@ -425,14 +428,13 @@ export class Session {
   toRecord(): Uint8Array | undefined {
     assert(!this.#document, "a hot session cannot become a record", this.id);
     if (this.#measuredBytes + this.#addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
-    if (hasExactUse(this.unknown)) return undefined;
     const { digest, idleStamp, revisions, stateVector } = this;
     const fields: RecordedFields = this.#digester.ofFields(this.unknown, this.#fieldsDigest);
     const fieldBytes = fields.bytes ?? encodeFields(this.unknown);
     if (!fieldBytes) return undefined;
 
     const out = recordWriter.begin().uint32(digest.a).uint32(digest.b).float(this.changedAtMs);
-    out.float(this.absoluteExpiresAtMs).float(this.touchedAtMs).float(this.idleMs);
+    out.float(this.absoluteExpiresAtMs).float(usedAtMs(this)).float(this.idleMs);
     out.below(this.absoluteExpiresAtMs, this.createdAtMs);
     const writers = joinVectors(revisions, stateVector);
     let idleWriterNumber = 0;
@@ -446,6 +448,7 @@ export class Session {
     if (idleWriterNumber === 0) out.number(idleStamp.writer);
     out.number(fieldBytes.length);
     if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
+    if (hasExactUse(this.unknown)) out.float(this.touchedAtMs);
     out.number(this.#documentHlcMax - idleStamp.hlc).number(this.heardAtMs);
     out.number(this.pushedSeq).below(this.pushedSeq, this.firstSeq);
     out.number(this.#measuredBytes).number(this.#addedBytes);
@@ -459,7 +462,7 @@ export class Session {
     const digest = { a: reader.uint32(), b: reader.uint32() };
     const changedAtMs = reader.float();
     const absoluteExpiresAtMs = reader.float();
-    const touchedAtMs = reader.float();
+    const lastUseMs = reader.float();
     const idleMs = reader.float();
     const createdAtMs = reader.below(absoluteExpiresAtMs);
     const writers: WriterId[] = [];
@@ -477,6 +480,7 @@ export class Session {
     const idleStamp = { hlc, writer: writer as WriterId };
     const fields = readFields(reader);
     const unknown = fields?.of ?? NO_FIELDS;
+    const touchedAtMs = hasExactUse(unknown) ? reader.float() : lastUseMs;
 
     const session = new Session(
       id,
@@ -504,7 +508,7 @@ export class Session {
 const recordWriter = new RecordWriter();
 
 /** Audits and the search for expired sessions read these offsets without unpacking the record. */
-const AT = { a: 0, b: 4, changedAt: 8, absoluteExpiresAt: 16, touchedAt: 24, idle: 32 } as const;
+const AT = { a: 0, b: 4, changedAt: 8, absoluteExpiresAt: 16, usedAt: 24, idle: 32 } as const;
 
 /** The record of a session that is an object. It reads as expired, so the object gets checked. */
 export const PLACEHOLDER: Uint8Array = new Uint8Array(AT.idle + 8);
@@ -523,7 +527,7 @@ export function changedAtIn({ view, fromInclusive }: RecordView): Millis {
 export function lifetimesIn({ view, fromInclusive }: RecordView): Lifetimes {
   return {
     absoluteExpiresAtMs: view.getFloat64(fromInclusive + AT.absoluteExpiresAt),
-    touchedAtMs: view.getFloat64(fromInclusive + AT.touchedAt),
+    touchedAtMs: view.getFloat64(fromInclusive + AT.usedAt),
     idleMs: view.getFloat64(fromInclusive + AT.idle),
   };
 }

@@ -72,7 +72,17 @@ import {
 export const DIRTY_SESSIONS_MAX = 16_384;
 /** Each of these slices takes a few milliseconds. */
 const FLUSHES_PER_TICK = 1_024;
+const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
 const EXPIRY_CHECKS_PER_CALL = 20_000;
+
+/** A hot session is packed when it has not been used for this long. */
+const IDLE_MS: Millis = 10_000;
+/** Idle sessions may keep this share of `hotBytesMax`, so a small site never unpacks anything. */
+const IDLE_SHARE = 1 / 32;
+/** The table is overloaded if it has to evict sessions that were used this recently. */
+const OVERLOAD_MS: Millis = 5_000;
+/** The room for newcomers under overload. It lets a session stay hot from read to commit. */
+const NEWCOMERS_MAX = 256;
 
 /** What the table uses of the replica's context. */
 export interface TableContext {
@@ -133,6 +143,8 @@ export class SessionTable {
   /** The ends of the list of hot sessions, in order of use. */
   #oldest: Session | undefined;
   #newest: Session | undefined;
+  /** The latest sessions for which others were evicted, oldest first. */
+  readonly #newcomers = new Set<Session>();
   #hotCount = 0;
   #hotBytes: Bytes = 0;
   #bytes: Bytes = 0;
@@ -260,7 +272,7 @@ export class SessionTable {
     const { session: id, commit } = item;
     const known = this.get(id);
     if (!known && this.tombstone(id)) return OUTCOMES.known;
-    const { clockMarginMs } = this.#context.limits;
+    const { clockMarginMs, coldDeltasMax } = this.#context.limits;
     if (known && !isSurelyOf(known, commit, clockMarginMs, deadMs)) return OUTCOMES.gap;
     const session = known ?? this.#bornOf(item);
     if (!session) return OUTCOMES.gap;
@@ -279,7 +291,7 @@ export class SessionTable {
     session.advance(envelope);
     if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
     this.#changed(session, known !== undefined);
-    if (session.shouldTurnHot(this.#context.limits.coldDeltasMax)) this.use(session);
+    if (isListed(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
     return session.withDigest({ verdict: "applied", merges: result.merges });
   }
 
@@ -464,6 +476,7 @@ export class SessionTable {
   /** Does a slice of the work that writes have put off. */
   tick(): void {
     this.#flushDirty(FLUSHES_PER_TICK);
+    this.#packIdle();
   }
 
   /** Ends every change. The flush is put off if more changes are likely. */
@@ -499,7 +512,8 @@ export class SessionTable {
     session.isDirty = false;
     if (digest !== summedDigest) this.sums.change(id, summedDigest, digest);
     session.summedDigest = digest;
-    if (isListed(session)) return;
+    // The old record could claim a longer life than the session has now.
+    if (isListed(session)) return this.#records.set(id, PLACEHOLDER);
 
     session.close();
     if (!session.isRecorded) {
@@ -558,28 +572,54 @@ export class SessionTable {
     while (this.#hotBytes > hotBytesMax || this.#hotCount > hotSessionsMax) {
       // The caller still works with this session, so it stays even if it alone is too large.
       this.#moveToNewest(session);
-      const oldest = this.#oldest as Session;
-      if (oldest === session) return;
-      this.#delist(oldest);
-      this.#flush(oldest);
-      this.#context.emit({ type: "session-evicted", session: oldest.id });
+      if (this.#oldest === session) return;
+      const victim = this.#victimFor(session);
+      this.#delist(victim);
+      this.#flush(victim);
+      this.#context.emit({ type: "session-evicted", session: victim.id });
+    }
+  }
+
+  /**
+   * Normally the least recently used session goes. But if more sessions take turns than fit, that
+   * evicts each one just before its next use. So under overload newcomers replace one another.
+   */
+  #victimFor(session: Session): Session {
+    const oldest = this.#oldest as Session;
+    const newcomers = this.#newcomers.add(session);
+    if (newcomers.size <= NEWCOMERS_MAX) return oldest;
+    const first = newcomers.values().next().value as Session;
+    newcomers.delete(first);
+    return this.#context.elapsedMs() - oldest.listedAtMs < OVERLOAD_MS ? first : oldest;
+  }
+
+  /** This emits no `session-evicted`, which tells operators that `hotBytesMax` is too low. */
+  #packIdle(): void {
+    const idleSinceMs = this.#context.elapsedMs() - IDLE_MS;
+    const keptBytes = this.#context.limits.hotBytesMax * IDLE_SHARE;
+    const targetBytes = Math.max(keptBytes, this.#hotBytes - IDLE_BYTES_PER_TICK);
+    while (this.#hotBytes > targetBytes && this.#oldest && this.#oldest.listedAtMs <= idleSinceMs) {
+      const session = this.#oldest;
+      this.#delist(session);
+      this.#flush(session);
     }
   }
 
   #delist(session: Session): void {
     this.#unlink(session);
+    this.#newcomers.delete(session);
     this.#hotCount -= 1;
     this.#hotBytes -= session.hotBytes;
     session.hotBytes = 0;
   }
 
   #moveToNewest(session: Session): void {
-    if (session === this.#newest) return;
     this.#unlink(session);
     this.#link(session);
   }
 
   #link(session: Session): void {
+    session.listedAtMs = this.#context.elapsedMs();
     session.older = this.#newest;
     if (this.#newest) this.#newest.newer = session;
     else this.#oldest = session;
