@@ -7,7 +7,7 @@
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { type Hlc, hlcAfter, type Millis, type SessionId } from "./ids.js";
+import { hlcAfter, type Millis, type SessionId } from "./ids.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { Pusher } from "./replication.js";
 import {
@@ -25,16 +25,16 @@ import {
   type Lifetime,
   lifetimeAt,
   NO_STAMP,
+  replaced,
   shownSince,
   writerIn,
 } from "./session/envelope.js";
 import type { Session } from "./session/session.js";
-import type { SessionTable } from "./session/table.js";
 import type { View } from "./session/view.js";
 import type { Sessions } from "./sessions.js";
 import type { Storage } from "./storage.js";
 
-/** What is held of a session. */
+/** A copy of a live session, or the reason why there is none. */
 export type ReadResult =
   | (Snapshot & {
       readonly status: "found";
@@ -54,10 +54,10 @@ export type ReadResult =
       readonly regeneratedAtMs: Millis;
     };
 
-/** What is known of a session without a look into its document. */
+/** What is known of a session without opening its document. */
 export interface SessionDescription {
   readonly lifetime: Lifetime;
-  /** All of it in 64 bits: nodes that say the same hold the same. */
+  /** Nodes with the same digest have the same session. */
   readonly digest: SessionDigest;
   readonly createdAtMs: Millis;
   readonly expiresAtMs: Millis;
@@ -65,40 +65,40 @@ export interface SessionDescription {
   readonly idleMs: Millis;
   /** How many commits of each writer are in it. */
   readonly revisions: VersionVector;
-  /** Fields that core does not know: the shell's, and those of a newer version. From peers: untrusted. */
+  /** The named fields of the shell and of newer versions. They can come from peers: validate them. */
   readonly fields: Envelope["unknown"];
 }
 
-/** What is held of a session, by reference: nothing is copied, expired or not. */
+/** A session by reference, expired or not. */
 export type LookResult =
   | (SessionDescription & {
       readonly status: "held";
-      /** What shows; undefined for a session that holds nothing. Immutable, its bytes as well. */
+      /** The visible content, if any. Do not change it or its bytes. */
       readonly root: View | undefined;
     })
   | { readonly status: "absent" }
   | { readonly status: "destroyed"; readonly regeneratedAtMs: Millis };
 
-/** How a session that is not held is created. */
+/** How to create a session that does not exist here. */
 export interface Birth {
   readonly idleMs?: Millis;
   readonly absoluteMs?: Millis;
-  /** When it ends, in mesh time; before `absoluteMs`. Equal on nodes that agree on it. */
+  /** Its end in the cluster's time. Overrides `absoluteMs`. */
   readonly absoluteExpiresAtMs?: Millis;
   /**
-   * A member that could not be asked may hold a session of this id: the new one merges with it when
-   * they meet. Until then nothing shows of what had expired here (P9).
+   * An unreachable member may have a session with this id. The two merge when they meet, and until
+   * then nothing of an expired local copy is visible (P9).
    */
   readonly isStandIn?: boolean;
-  /** The copy held here has ended for the shell, though by its envelope, which rounds up, it lives. */
+  /** The shell knows that the local copy has ended, although its rounded touch says otherwise. */
   readonly hasEnded?: boolean;
 }
 
-/** How to destroy. */
+/** Options of `destroy`. */
 export interface LocalDestroy {
   /** It lives on under another id (M13). */
   readonly regenerated?: boolean;
-  /** How long copies elsewhere can live, where none is held here. Default: the limit, from now. */
+  /** Until when other copies can live, if there is none here. Default: `absoluteMs` from now. */
   readonly absoluteExpiresAtMs?: Millis;
 }
 
@@ -106,17 +106,17 @@ export interface LocalDestroy {
 export interface LocalCommit {
   readonly operations: readonly Operation[];
   readonly idleMs?: Millis | undefined;
-  /** Fields of the envelope that mean something to the shell alone. */
+  /** Named fields of the envelope, which only the shell interprets. */
   readonly fields?: ShellFields | undefined;
-  /** Create the session if it is not held; never over a tombstone. Lifetimes default to the limits. */
+  /** Creates the session unless it exists or has a tombstone. Lifetimes default to the limits. */
   readonly birth?: Birth | undefined;
-  /** Nothing grows by this change: it is taken even at the limit of bytes (P14). */
+  /** The change adds no data, so it is accepted at `sessionsBytesMax` (P14). */
   readonly isShrinking?: boolean;
-  /** It must not fail for want of room: it is taken at any limit. */
+  /** The change is accepted at every limit. */
   readonly isVital?: boolean;
 }
 
-/** What became of a local change. `gone`: destroyed or over, the change dies with it (M9). */
+/** `gone`: the session is absent, destroyed or over, and the change is discarded (M9). */
 export type CommitResult =
   | { readonly status: "committed"; readonly seq: number; readonly rev: number }
   | { readonly status: "unchanged" | "gone" }
@@ -139,94 +139,103 @@ export class LocalSessions {
     return SessionDocument.create().read();
   }
 
-  read(session: SessionId): ReadResult {
+  read(id: SessionId): ReadResult {
     const { table } = this.#sessions;
-    const held = table.get(session);
-    if (!held) return this.#missing(session);
-    const { envelope } = held;
-    if (lifetimeAt(envelope, this.#sessions.nowMs()) !== "live") return { status: "expired" };
-    const { createdAtMs, absoluteExpiresAtMs, idleMs, revisions } = envelope;
-    const lifetimes = { createdAtMs, absoluteExpiresAtMs, idleMs, revisions };
-    const snapshot = readSnapshot(table.use(held).shown);
-    const isStandIn = shownSince(envelope) !== undefined;
-    const endsAtMs = expiresAtMs(envelope);
-    return { status: "found", ...snapshot, ...lifetimes, expiresAtMs: endsAtMs, isStandIn };
+    const session = table.get(id);
+    if (!session) return this.#missing(id);
+    if (lifetimeAt(session, this.#sessions.nowMs()) !== "live") return { status: "expired" };
+    const { value, base } = readSnapshot(table.use(session).shown);
+    return {
+      status: "found",
+      value,
+      base,
+      createdAtMs: session.createdAtMs,
+      expiresAtMs: expiresAtMs(session),
+      absoluteExpiresAtMs: session.absoluteExpiresAtMs,
+      idleMs: session.idleMs,
+      revisions: session.revisions,
+      isStandIn: shownSince(session) !== undefined,
+    };
   }
 
-  describe(session: SessionId): SessionDescription | undefined {
-    const held = this.#sessions.table.get(session);
-    return held && describe(held, this.#sessions.nowMs());
+  describe(id: SessionId): SessionDescription | undefined {
+    const session = this.#sessions.table.get(id);
+    return session?.withDigest({
+      lifetime: lifetimeAt(session, this.#sessions.nowMs()),
+      createdAtMs: session.createdAtMs,
+      expiresAtMs: expiresAtMs(session),
+      absoluteExpiresAtMs: session.absoluteExpiresAtMs,
+      idleMs: session.idleMs,
+      revisions: session.revisions,
+      fields: session.unknown,
+    });
   }
 
-  look(session: SessionId): LookResult {
+  look(id: SessionId): LookResult {
     const { table } = this.#sessions;
-    const held = table.get(session);
-    if (held) {
-      const { envelope, digest } = held;
-      const nowMs = this.#sessions.nowMs();
-      // As `describe`, but without making an object for another: this is the most called of all.
-      return {
-        status: "held",
-        root: table.use(held).shown,
-        lifetime: lifetimeAt(envelope, nowMs),
-        digest,
-        createdAtMs: envelope.createdAtMs,
-        expiresAtMs: expiresAtMs(envelope),
-        absoluteExpiresAtMs: envelope.absoluteExpiresAtMs,
-        idleMs: envelope.idleMs,
-        revisions: envelope.revisions,
-        fields: envelope.unknown,
-      };
-    }
-    return this.#missing(session);
+    const session = table.get(id);
+    if (!session) return this.#missing(id);
+    // Spreading the result of `describe` would compute its digest.
+    return session.withDigest({
+      status: "held",
+      root: table.use(session).shown,
+      lifetime: lifetimeAt(session, this.#sessions.nowMs()),
+      createdAtMs: session.createdAtMs,
+      expiresAtMs: expiresAtMs(session),
+      absoluteExpiresAtMs: session.absoluteExpiresAtMs,
+      idleMs: session.idleMs,
+      revisions: session.revisions,
+      fields: session.unknown,
+    });
   }
 
-  commit(session: SessionId, wanted: LocalCommit): CommitResult {
+  commit(id: SessionId, change: LocalCommit): CommitResult {
     const { table } = this.#sessions;
-    const change = wanted.idleMs === undefined ? wanted : { ...wanted, idleMs: this.#life(wanted) };
-    const known = table.get(session);
-    const canBegin = change.birth !== undefined && !table.tombstone(session);
-    if (!known && !canBegin) return { status: "gone" };
-    if (known && this.#isOver(known)) return { status: "gone" };
-    const isIdleChange = change.idleMs !== undefined && change.idleMs !== known?.envelope.idleMs;
-    const isChange = change.operations.length > 0 || isIdleChange || change.fields !== undefined;
-    const isStandIn = change.birth?.isStandIn === true && this.#hasEnded(known, change.birth);
-    if (known && !isChange && !isStandIn) return this.touch(session);
-    const limit = this.#limitOn(known, change);
-    if (limit !== undefined) {
-      const { hot, cold, tombstones, bytes } = table.counts;
-      const values = {
-        sessionsMax: hot + cold,
-        sessionsBytesMax: bytes,
-        tombstonesMax: tombstones,
-      };
-      this.#context.emit({ type: "limit-refused", limit, value: values[limit] });
-      return { status: "full", limit };
-    }
-    const held = known ?? this.#create(session, change.birth ?? {});
-    const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, held.hlcMax);
+    const { limits, writer: own } = this.#context.config;
+    const { operations, birth } = change;
+    const nowMs = this.#sessions.nowMs();
+    const known = table.get(id);
+    const lifetime = known && lifetimeAt(known, nowMs);
+    if (known ? lifetime === "over" : !birth || table.tombstone(id)) return { status: "gone" };
+
+    const idleMs = change.idleMs === undefined ? undefined : lifeMs(change.idleMs, limits.idleMs);
+    const isIdleChange = idleMs !== undefined && idleMs !== known?.idleMs;
+    const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
+    const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
+    if (known && !isChange && !isStandIn) return this.touch(id);
+    const refusal = this.#refuseAtLimit(known, change);
+    if (refusal) return refusal;
+
+    const session = known ?? this.#create(id, birth ?? {});
+    const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);
     this.#sessions.sawClock(hlc);
-    const life = isStandIn ? hlc : shownSince(held.envelope);
-    const own = this.#context.config.writer;
-    const isBlank = isStandIn && known === undefined;
-    const author = isBlank ? writerIn(hlc, own) : authorIn(held.envelope, own);
-    const item = table.commit(held, {
-      operations: change.operations,
+    const life = isStandIn ? hlc : shownSince(session);
+    const author = isStandIn && !known ? writerIn(hlc, own) : authorIn(session, own);
+    let { fields } = change;
+    if (isStandIn) {
+      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs };
+      fields = new Map([...beginningOf(beginning, known), ...(fields ?? [])]);
+    }
+    const item = table.commit(session, {
+      operations,
       counterWriter: counterWriterIn(life, { author, own }),
-      idleMs: change.idleMs,
-      fields: isStandIn ? this.#beginStandIn(change, hlc, { known, held }) : change.fields,
-      nowMs: this.#sessions.nowMs(),
+      idleMs,
+      fields,
+      nowMs,
       stamp: { hlc, writer: author },
     });
-    if (held.firstSeq === 0) held.firstSeq = this.#pusher.log.headSeq + 1;
-    held.pushedSeq = this.#push(item);
-    return { status: "committed", seq: held.pushedSeq, rev: item.commit?.rev ?? 0 };
+    // Set before the push, which can send at once and checks the change against this number.
+    if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
+    session.pushedSeq = this.#push(item);
+    return { status: "committed", seq: session.pushedSeq, rev: item.commit?.rev ?? 0 };
   }
 
-  touch(session: SessionId): CommitResult {
-    const held = this.#sessions.table.get(session);
-    if (!held || this.#isOver(held)) return { status: "gone" };
-    const item = this.#sessions.table.touch(held, this.#sessions.nowMs());
+  touch(id: SessionId): CommitResult {
+    const { table } = this.#sessions;
+    const nowMs = this.#sessions.nowMs();
+    const session = table.get(id);
+    if (!session || lifetimeAt(session, nowMs) === "over") return { status: "gone" };
+    const item = table.touch(session, nowMs);
     if (!item) return { status: "unchanged" };
     return { status: "committed", seq: this.#push(item), rev: 0 };
   }
@@ -238,7 +247,7 @@ export class LocalSessions {
     if (table.tombstone(session)) return { status: "gone" };
     const nowMs = this.#sessions.nowMs();
     const absoluteExpiresAtMs =
-      table.get(session)?.envelope.absoluteExpiresAtMs ??
+      table.get(session)?.absoluteExpiresAtMs ??
       options.absoluteExpiresAtMs ??
       nowMs + config.limits.absoluteMs;
     const tombstone = { absoluteExpiresAtMs, regeneratedAtMs: isRegenerated ? nowMs : 0 };
@@ -261,43 +270,17 @@ export class LocalSessions {
     return { status: "destroyed", regeneratedAtMs: tombstone.regeneratedAtMs };
   }
 
-  /** Whether nothing that is held here of a session lives. */
-  #hasEnded(known: Session | undefined, { hasEnded }: Birth): boolean {
-    if (!known || hasEnded === true) return true;
-    return lifetimeAt(known.envelope, this.#sessions.nowMs()) !== "live";
-  }
-
-  /** The fields to write, with those that begin a stand-in. */
-  #beginStandIn(
-    { fields, idleMs }: LocalCommit,
-    since: Hlc,
-    { known, held }: { known: Session | undefined; held: Session },
-  ): ShellFields {
-    const beginning = {
-      since,
-      nowMs: this.#sessions.nowMs(),
-      idleMs: idleMs ?? held.envelope.idleMs,
-    };
-    return new Map([...beginningOf(beginning, known?.envelope), ...(fields ?? [])]);
-  }
-
-  #life({ idleMs }: LocalCommit): Millis {
-    return lifeMs(idleMs, this.#context.config.limits.idleMs);
-  }
-
-  #isOver(held: Session): boolean {
-    return lifetimeAt(held.envelope, this.#sessions.nowMs()) === "over";
-  }
-
-  #limitOn(
-    known: Session | undefined,
-    change: LocalCommit,
-  ): ReturnType<SessionTable["limitReached"]> {
-    if (change.isVital === true) return undefined;
-    const limit = this.#sessions.table.limitReached();
-    if (!known) return limit;
+  /** Every limit refuses new sessions, and the limit of bytes also refuses growth (P14). */
+  #refuseAtLimit(known: Session | undefined, change: LocalCommit): CommitResult | undefined {
+    const { table } = this.#sessions;
+    const limit = table.limitReached();
+    if (limit === undefined || change.isVital === true) return undefined;
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
-    return isGrowth && limit === "sessionsBytesMax" ? limit : undefined;
+    if (known && !(isGrowth && limit === "sessionsBytesMax")) return undefined;
+    const { hot, cold, tombstones, bytes } = table.counts;
+    const values = { sessionsMax: hot + cold, sessionsBytesMax: bytes, tombstonesMax: tombstones };
+    this.#context.emit({ type: "limit-refused", limit, value: values[limit] });
+    return { status: "full", limit };
   }
 
   #create(session: SessionId, birth: Birth): Session {
@@ -308,22 +291,16 @@ export class LocalSessions {
       nowMs: this.#sessions.nowMs(),
       idleMs: lifeMs(birth.idleMs, limits.idleMs),
       absoluteMs: lifeMs(birth.absoluteMs, limits.absoluteMs),
-      // The idle time of the session that it stands in for counts when they meet.
+      // When a stand-in meets the original, the original's idle time wins.
       stamp: birth.isStandIn === true ? NO_STAMP : { hlc, writer },
     });
     const { absoluteExpiresAtMs = envelope.absoluteExpiresAtMs } = birth;
-    return this.#sessions.table.create(session, { ...envelope, absoluteExpiresAtMs });
+    return this.#sessions.table.create(session, replaced(envelope, { absoluteExpiresAtMs }));
   }
 }
 
-/** A lifetime that every peer takes; what is no number means the default. */
+/** Clamps a lifetime to what every peer accepts. NaN means the default. */
 function lifeMs(wantedMs: Millis | undefined, defaultMs: Millis): Millis {
   const isNumber = wantedMs !== undefined && !Number.isNaN(wantedMs);
   return Math.min(Math.max(isNumber ? wantedMs : defaultMs, 1), LIFE_MS_MAX);
-}
-
-function describe({ envelope, digest }: Session, nowMs: Millis): SessionDescription {
-  const { createdAtMs, absoluteExpiresAtMs, idleMs, revisions, unknown: fields } = envelope;
-  const times = { createdAtMs, expiresAtMs: expiresAtMs(envelope), absoluteExpiresAtMs, idleMs };
-  return { lifetime: lifetimeAt(envelope, nowMs), digest, ...times, revisions, fields };
 }

@@ -233,7 +233,7 @@ export class Pulls {
     const missing = this.#membership.expected()?.filter((member) => !answered.has(member));
     const local = table.get(session);
     const copy = local
-      ? lifetimeAt(local.envelope, this.#sessions.nowMs())
+      ? lifetimeAt(local, this.#sessions.nowMs())
       : table.tombstone(session) && "destroyed";
     const status = existenceOf({
       copy,
@@ -403,7 +403,7 @@ export class Freshness {
   #missing(session: SessionId, wanted: VersionVector): VersionVector {
     const { table } = this.#sessions;
     if (table.tombstone(session)) return [];
-    return beyond(wanted, table.get(session)?.envelope.revisions ?? []);
+    return beyond(wanted, table.get(session)?.revisions ?? []);
   }
 
   #search(waiter: Waiter): void {
@@ -585,7 +585,7 @@ export class Sharing {
   unshared(session: Session | undefined, revisions: VersionVector): Unshared {
     const own = this.#context.config.writer;
     if (!session) return { revisions: [], writer: own, seq: 0, isCut: false };
-    const writer = authorIn(session.envelope, own);
+    const writer = authorIn(session, own);
     const seq = session.pushedSeq;
     const members = this.#membership.expected();
     if (!members) return { revisions, writer, seq, isCut: true };
@@ -621,7 +621,7 @@ export class Sharing {
   #membersLacking(session: Session, author: WriterId, members: readonly NodeId[]): NodeId[] {
     const { roster } = this.#membership;
     const own = this.#context.config.writer;
-    const writer = processOf(session.envelope, author, (each) => {
+    const writer = processOf(session, author, (each) => {
       return each === own || roster.hasWriter(each) || this.#endedWriters.has(each);
     });
     if (writer === own) {

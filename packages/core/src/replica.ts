@@ -541,13 +541,25 @@ export class Replica {
 
   // Status
 
+  /** This node, and then all others that it knows. */
+  get members(): readonly MemberStatus[] {
+    const { roster } = this.#membership;
+    const self = { fact: roster.self, link: undefined, adminUrl: this.#context.config.adminUrl };
+    return [self, ...roster.members()].map((member) => this.#statusOf(member));
+  }
+
+  /** How many changes this process has made. */
+  get seq(): number {
+    return this.#pusher.log.headSeq;
+  }
+
+  /** Its fingerprint needs the digests that writes put off, so do not call this for each request. */
   status(): ReplicaStatus {
     const { config, limits } = this.#context;
     const membership = this.#membership;
     const { roster } = membership;
     const { table, unreadable } = this.#sessions;
     const clockOffsetMs = membership.clockOffsetMs();
-    const self = { fact: roster.self, link: undefined, adminUrl: config.adminUrl };
     return {
       node: config.node,
       writer: config.writer,
@@ -558,8 +570,8 @@ export class Replica {
       refusals: membership.refusals(),
       clockOffsetMs,
       isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
-      members: [self, ...roster.members()].map((member) => this.#statusOf(member)),
-      seq: this.#pusher.log.headSeq,
+      members: this.members,
+      seq: this.seq,
       sessions: table.counts,
       unreadableCount: unreadable.count,
       logFill: this.#pusher.log.fill,

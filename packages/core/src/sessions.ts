@@ -127,7 +127,7 @@ export class Sessions {
     if (item.kind === "state" && path !== "audit" && this.#hasAllRevisions(item)) return "ok";
 
     const isChange = item.kind === "delta";
-    const { verdict, merges, digest } = isChange
+    const { verdict, merges, changed } = isChange
       ? table.mergeDelta(item, deadMs)
       : table.mergeState(item, deadMs);
     if (verdict === "gap") return "gap";
@@ -146,17 +146,12 @@ export class Sessions {
       const pathHash = table.digester.ofPath(session, key);
       this.#context.emit({ type: "merged", session, law, pathHash, winner, loser });
     }
-    if (verdict === "applied" && digest) {
+    if (changed) {
       const commit = isChange ? item.commit : undefined;
       const lagMs = commit ? Math.max(0, this.#context.wallMs() - hlcToMillis(commit.hlc)) : 0;
-      this.#context.emit({
-        type: "session-integrated",
-        session,
-        digest,
-        origin: peer,
-        path,
-        lagMs,
-      });
+      this.#context.emit(
+        changed.withDigest({ type: "session-integrated", session, origin: peer, path, lagMs }),
+      );
     }
     return "ok";
   }
@@ -192,14 +187,14 @@ export class Sessions {
   #isOfFormerSession(item: DeltaItem | StateItem, deadMs: Millis): boolean {
     const other = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
     const local = other && this.table.get(item.session);
-    const former = local && outlived(local.envelope, other, deadMs);
+    const former = local && outlived(local, other, deadMs);
     if (former === "own") this.table.drop(item.session, "idle");
     return former === "other";
   }
 
   /** A joining node gets most sessions twice. Audits repair what differs despite equal revisions. */
   #hasAllRevisions({ session, envelope }: StateItem): boolean {
-    const local = this.table.get(session)?.envelope;
+    const local = this.table.get(session);
     return local !== undefined && joinEnvelopes(local, envelope) === local;
   }
 

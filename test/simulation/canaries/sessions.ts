@@ -101,7 +101,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/local-sessions.ts`,
-        find: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc, held.hlcMax);",
+        find: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);",
         replace: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc);",
       },
       {

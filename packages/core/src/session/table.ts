@@ -13,9 +13,8 @@
  * 3. The sums include the current digest of everything that is not dirty. Reading them flushes.
  * 4. Limits refuse local growth. Merging is never refused (P14).
  */
-import type { Limits } from "../config.js";
+import type { Context } from "../context.js";
 import { assert } from "../errors.js";
-import type { EventBody } from "../events.js";
 import {
   type Bytes,
   compareStamps,
@@ -84,17 +83,12 @@ const OVERLOAD_MS: Millis = 5_000;
 /** The room for newcomers under overload. It lets a session stay hot from read to commit. */
 const NEWCOMERS_MAX = 256;
 
-/** What the table uses of the replica's context. */
-export interface TableContext {
-  readonly limits: Limits;
-  elapsedMs(): Millis;
-  emit(event: EventBody): void;
-}
+export type TableContext = Pick<Context, "limits" | "elapsedMs" | "emit">;
 
 /** The outcome of a peer's item. */
 export interface Merged extends Applied {
-  /** The session's digest, if the item was applied. */
-  readonly digest?: Digest;
+  /** The session, if the item was applied. */
+  readonly changed?: Session;
 }
 
 /** How much the table contains. */
@@ -292,7 +286,7 @@ export class SessionTable {
     if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
     this.#changed(session, known !== undefined);
     if (isListed(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
-    return session.withDigest({ verdict: "applied", merges: result.merges });
+    return { verdict: "applied", merges: result.merges, changed: session };
   }
 
   mergeState(item: StateItem, deadMs: Millis = Number.NEGATIVE_INFINITY): Merged {
@@ -320,7 +314,7 @@ export class SessionTable {
     }
     session.advance(envelope);
     this.#changed(session);
-    return session.withDigest({ verdict: "applied", merges: result.merges });
+    return { verdict: "applied", merges: result.merges, changed: session };
   }
 
   /** The session that a delta creates, or undefined if it builds on earlier ones. */
