@@ -1,5 +1,5 @@
 /** A Redis server over a node of its own, in this process. */
-import { createMemoryNetwork, createMesh, type Mesh } from "session-mesh";
+import { createMemoryNetwork, createMesh, type Mesh, type Transport } from "session-mesh";
 import { vi } from "vitest";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
 import { type Command, CommandTable } from "../../apps/sidecar/src/resp/command.js";
@@ -31,8 +31,9 @@ export async function openDoor(
 }
 
 /** Opens the doors of two nodes that are linked; a busy machine is no reason to answer too early. */
-export async function openTwoDoors(): Promise<[FrontDoor, FrontDoor]> {
-  const network = createMemoryNetwork();
+export async function openTwoDoors(
+  network: { transport(name: string): Transport } = createMemoryNetwork(),
+): Promise<[FrontDoor, FrontDoor]> {
   const open = async (node: string, seeds: string[]): Promise<FrontDoor> => {
     const transport = network.transport(node);
     return openDoorOf(await createMesh({ transport, node, seeds, ackDeadlineMs: 10_000 }));

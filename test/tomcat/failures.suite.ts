@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { RespConnection } from "../interop/resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "../interop/sidecars.js";
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
@@ -61,6 +62,47 @@ export function failures(cluster: () => Cluster): void {
       expect((await user.get(tomcat, "nothing")).text).toBe("ok");
       expect((await user.get(tomcat, "get?name=x")).status).toBe(503);
       await tomcat.stop();
+    });
+
+    test("P3, P5: a leased session is read without the sidecar until it changes elsewhere", async () => {
+      const { factory } = cluster();
+      const [near, far] = (await startSidecars(2)) as [Sidecar, Sidecar];
+      started.push(near, far);
+      const [here, there] = await Promise.all([
+        factory.start(near.address.port),
+        factory.start(far.address.port),
+      ]);
+      const redis = await RespConnection.open(near.address);
+      const commandCount = async (): Promise<number> =>
+        Number(
+          /total_commands_processed:(\d+)/.exec(String(await redis.call("INFO", "stats")))?.[1],
+        );
+      const user = new Browser();
+      const tripsOf = async (path: string): Promise<number> => {
+        const before = await commandCount();
+        await user.get(here, path);
+        return (await commandCount()) - before - 1;
+      };
+      const untilLeased = () => vi.waitFor(async () => expect(await tripsOf("get?name=x")).toBe(0));
+      await user.get(here, "set?name=x&value=0");
+      await vi.waitFor(async () => expect(await tripsOf("count?name=n")).toBe(1));
+      const other = new Browser();
+      for (let value = 1; value <= 10; value++) {
+        await untilLeased();
+        await user.get(there, `set?name=x&value=${value}`);
+        // Other requests make Tomcat watch again, and the lease must stay ended.
+        if (value % 2 === 0) for (let i = 0; i < 5; i++) await other.get(here, "count?name=n");
+        expect((await user.get(here, "get?name=x")).text).toBe(String(value));
+      }
+      await untilLeased();
+      user.cookies.set("mesh-token-more", "1");
+      expect(await tripsOf("get?name=x")).toBeGreaterThan(0);
+      user.cookies.delete("mesh-token-more");
+      await untilLeased();
+      await user.copy().get(there, "logout");
+      expect((await user.get(here, "get?name=x")).text).not.toBe("10");
+      redis.close();
+      await Promise.all([here, there, near, far].map((each) => each.stop()));
     });
 
     test("a short absence of the sidecar is waited for", async () => {

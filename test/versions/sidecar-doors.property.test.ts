@@ -181,8 +181,6 @@ test("P11: sessions of Tomcat", async () => {
       const fields = ["SET", String(set.length), ...set.flat(), "DEL", String(del.length), ...del];
       const reply = await say(ports[0] as number, ["MESH.SAVE", key, ttl, mode, ...fields]);
       if (reply.startsWith("*")) accepted += 1;
-      else
-        console.log(reply.slice(0, 80), fields.length, JSON.stringify(key).slice(0, 40), ttl, mode);
     }
     await cluster.expectSame(ports, async (port) => {
       const reply = await say(port, ["MESH.LOAD", key, "NOTOUCH"], ["PEXPIRETIME", key]);

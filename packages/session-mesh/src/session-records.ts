@@ -1,12 +1,7 @@
 /**
- * The sessions of a mesh by name and by reference, for protocols whose clients choose the keys: what
- * `Sessions` and its handles do for requests, without copies, and as far as it can be at once.
- *
- * A record is what core holds: an envelope and what shows of a document. Whoever writes says what the
- * write does, as operations. Names are keyed hashes ({@link SessionRecords.nameOf}), so that no key
- * leaves this process (P12).
- *
- * Not here: plain values and their differences (session-handle.ts), and what a key's record looks like.
+ * Low-level access to sessions, for protocols whose clients choose the keys. Reads return
+ * references instead of copies, and writes are operations on the document. Sessions are named by
+ * keyed hashes, so no key leaves the process (P12).
  */
 import { createHmac, hkdfSync } from "node:crypto";
 import type {
@@ -28,11 +23,9 @@ import type {
 } from "@session-mesh/core";
 import { isAlone } from "./others.js";
 import { type RawIds, SESSION_ID_LENGTH } from "./session-ids.js";
-import { SessionChanges } from "./session-changes.js";
 import type { AckResult } from "./sessions.js";
 import type { SystemRuntime } from "./system-runtime.js";
 
-/** What the records need of their mesh. */
 export interface SessionRecordsParts {
   readonly runtime: SystemRuntime;
   readonly idKey: Uint8Array;
@@ -40,9 +33,9 @@ export interface SessionRecordsParts {
   emit(event: EventBody): void;
 }
 
-/** See the file's comment. Every call throws, or rejects with, a MeshError once the mesh is closed. */
+/** Every call fails with a MeshError once the mesh is closed. */
 export class SessionRecords {
-  /** Counts what happens to sessions, for whoever keeps what he made of one. */
+  /** For invalidating caches. */
   readonly changes: SessionChanges = new SessionChanges();
   /** Makes ids that say when they were made, and recognizes them. */
   readonly ids: RawIds;
@@ -60,44 +53,41 @@ export class SessionRecords {
   /** The name of the session of a raw id, as `Sessions` would call it; hashed anew by every call. */
   nameOf(rawId: string | Uint8Array): SessionId {
     const hash = createHmac("sha256", this.#idKey).update(rawId).digest("base64url");
-    // Names are kept by the thousand, and one that is cut from a longer text keeps all of that.
+    // A substring would keep the whole hash in memory, and names are kept by the thousand.
     return Buffer.from(hash, "latin1").toString("latin1", 0, SESSION_ID_LENGTH) as SessionId;
   }
 
-  /**
-   * A key that every node with the cluster's `idKey` derives alike, and nobody else; `purpose` keeps
-   * keys apart. It does not rotate with the secret.
-   */
+  /** Derives a key for `purpose` from the cluster's `idKey`. It does not rotate with the secret. */
   deriveKey(purpose: string, length: number): Uint8Array {
     return new Uint8Array(hkdfSync("sha256", this.#idKey, "", `session-mesh ${purpose}`, length));
   }
 
-  /** The cluster's idea of the time, in which sessions expire. */
+  /** The cluster's time, by which sessions expire. */
   nowMs(): Millis {
     return this.#runtime.run((replica) => replica.nowMs());
   }
 
-  /** What is held on this node, expired or not, by reference: not to be changed. */
+  /** This node's copy, expired or not. It must not be changed. */
   look(session: SessionId): LookResult {
     return this.#runtime.run((replica) => replica.look(session));
   }
 
-  /** What is held on this node, as plain data of one's own. */
+  /** This node's copy as plain data that the caller owns. */
   read(session: SessionId): ReadResult {
     return this.#runtime.run((replica) => replica.read(session));
   }
 
-  /** What is known of what is held, without a look into it: cold sessions stay cold. */
+  /** The envelope alone. A packed session stays packed. */
   describe(session: SessionId): SessionDescription | undefined {
     return this.#runtime.run((replica) => replica.describe(session));
   }
 
-  /** Commits a change at once; `awaitAcks` with its `seq` says who else has it. */
+  /** Commits a change. Pass its `seq` to `awaitAcks` to wait for the peers. */
   commit(session: SessionId, change: LocalCommit): CommitResult {
     return this.#runtime.run((replica) => replica.commit(session, change));
   }
 
-  /** For whoever refuses what would make a session of `size` bytes: has that counted. */
+  /** Counts a write that the caller refused because the session would have `size` bytes. */
   tooLarge(size: number): void {
     this.#emit({ type: "limit-refused", limit: "sessionBytesMax", value: size });
   }
@@ -168,5 +158,61 @@ export class SessionRecords {
   /** The sessions held here in one of `PARTITION_COUNT` partitions, expired ones included. */
   held(partition: number): SessionId[] {
     return this.#runtime.run((replica) => replica.held(partition));
+  }
+}
+
+/** As many as 16 bits tell apart: 256 KiB, whatever the number of sessions. */
+const COUNTER_COUNT = 1 << 16;
+
+/** What happens to a session without changing what is read of it. */
+const HARMLESS: ReadonlySet<EventBody["type"]> = new Set(["session-evicted", "gap-found"]);
+
+/** Events after which other members may hold or lack a session. */
+const MEMBERSHIP: ReadonlySet<EventBody["type"]> = new Set([
+  "member-changed",
+  "link-opened",
+  "link-closed",
+  "stopped",
+]);
+
+/**
+ * Tells whether a session may have changed, without reading it again. Sessions share counters by
+ * the first bits of their names, so a change may be reported for others too, but is never missed.
+ */
+class SessionChanges {
+  readonly #counters = new Uint32Array(COUNTER_COUNT);
+  readonly #listeners: ((session?: SessionId) => void)[] = [];
+
+  /**
+   * Calls `listener` for each change before that is acknowledged, and without a session when the members
+   * change. The listener must not throw.
+   */
+  listen(listener: (session?: SessionId) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Receives every event of the replica. */
+  observe(event: EventBody): void {
+    if (!("session" in event)) {
+      if (MEMBERSHIP.has(event.type)) for (const listener of this.#listeners) listener();
+      return;
+    }
+    if (HARMLESS.has(event.type)) return;
+    for (const listener of this.#listeners) listener(event.session);
+    const counter = this.counterOf(event.session);
+    this.#counters[counter] = (this.#counters[counter] as number) + 1;
+  }
+
+  /** Which counter counts the changes of a session. */
+  counterOf(session: SessionId): number {
+    // The lowest six bits tell nearly all characters of a name apart.
+    const high = session.charCodeAt(0) & 63;
+    const middle = session.charCodeAt(1) & 63;
+    return (high << 10) | (middle << 4) | (session.charCodeAt(2) & 15);
+  }
+
+  /** How far a counter is: the same as before means that no session of it has changed. */
+  at(counter: number): number {
+    return this.#counters[counter] as number;
   }
 }

@@ -102,6 +102,7 @@ export class Keyspace {
   /** Forgets a client that has disconnected. */
   left(clientId: number): void {
     this.#keys.readings.left(clientId);
+    this.sessions.leases.unwatch(clientId);
   }
 
   /** The cluster's time in whole milliseconds, by which keys expire. */

@@ -16,6 +16,7 @@ import {
 import { Acknowledgements } from "./acknowledgements.js";
 import { type Copy, isLive } from "./expiry.js";
 import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
+import { type LeaseRequest, Leases } from "./leases.js";
 import { MeshKey, type MeshKeys } from "./mesh-keys.js";
 
 const TOKEN_PREFIX = "mesh-token";
@@ -36,9 +37,12 @@ export interface Loaded {
   /** A response that shows it needs a token: some member may lack a part of it. */
   readonly isUnshared: boolean;
   readonly version: string;
+  /** For how long this version is leased; 0 if it is not. */
+  readonly leaseMs: Millis;
 }
 
 export interface Load {
+  readonly lease: LeaseRequest | undefined;
   /** The request's token cookies, by name. */
   readonly tokens: ReadonlyMap<string, string>;
   /** Which version the caller has; "" for none. */
@@ -50,6 +54,7 @@ export interface Load {
 }
 
 export interface Save {
+  readonly lease: LeaseRequest | undefined;
   /** The idle time; 0 for none. */
   readonly ttlMs: Millis;
   /**
@@ -75,13 +80,16 @@ export interface Saved extends AckResult {
   readonly cookies: readonly TokenCookie[];
   /** The new version if the caller had the previous one, or else "". */
   readonly version: string;
+  /** For how long this version is leased; 0 if it is not. */
+  readonly leaseMs: Millis;
 }
 
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
-const NOT_WRITTEN = { ...NO_ACKS, cookies: [], version: "" };
+const NOT_WRITTEN = { ...NO_ACKS, cookies: [], version: "", leaseMs: 0 };
 const NO_VERSION = "";
 
 export class Sessions {
+  readonly leases: Leases;
   readonly #keys: MeshKeys;
   readonly #records: SessionRecords;
   readonly #slots = new TokenSlots(TOKEN_PREFIX);
@@ -89,6 +97,7 @@ export class Sessions {
   readonly #acknowledgements: Acknowledgements;
 
   constructor(keys: MeshKeys, acks: number | "all") {
+    this.leases = new Leases(keys.records);
     this.#keys = keys;
     this.#records = keys.records;
     this.#acknowledgements = new Acknowledgements(keys.records, acks);
@@ -99,11 +108,13 @@ export class Sessions {
   /** Reads a session. Asks the peers only if it is missing, or older than the user's tokens. */
   load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
     const key = this.#keys.sessionKey(id);
+    if (load.lease) this.leases.release(key.session, load.lease);
     const isHere = key.isLive && this.#covers(key, load.tokens);
     return isHere ? this.#loadLive(key, load) : this.#loadFromPeers(key, load);
   }
 
-  #loadLive(key: MeshKey, { version, isTouch }: Load): Loaded {
+  #loadLive(key: MeshKey, load: Load): Loaded {
+    const { version, isTouch } = load;
     const copy = key.copy as Copy;
     const ttlMs = key.expiresAtMs === undefined ? 0 : copy.idleMs;
     const leftMs = key.remainingMs ?? 0;
@@ -113,7 +124,8 @@ export class Sessions {
     const isStale = isStandIn(copy) && this.#records.isAnyoneMissing;
     if (isTouch) key.expire(expiryOf(key, ttlMs));
     const after = key.writtenSeq === 0 ? before : versionOf(key.copy);
-    return { status: "found", ttlMs, leftMs, fields, isStale, isUnshared, version: after };
+    const leaseMs = isUnshared ? 0 : this.#lease(key, load);
+    return { status: "found", ttlMs, leftMs, fields, isStale, isUnshared, version: after, leaseMs };
   }
 
   async #loadFromPeers(key: MeshKey, load: Load): Promise<Loaded> {
@@ -138,12 +150,14 @@ export class Sessions {
       isStale: isStale || isUnknown,
       isUnshared: false,
       version: NO_VERSION,
+      leaseMs: 0,
     };
   }
 
   /** Writes a session, and waits for the acknowledgements. */
   async save(id: KeyId, save: Save): Promise<Saved> {
     const key = this.#keys.sessionKey(id);
+    if (save.lease) this.leases.release(key.session, save.lease);
     if (save.mode !== "create" && !key.copy) {
       await key.pull();
       if (this.#reread(key).wasDestroyed) return { status: "gone", ...NOT_WRITTEN };
@@ -156,8 +170,9 @@ export class Sessions {
     const isWrite = key.change(save.fields, expiryOf(key, save.ttlMs)) || isNew;
     const version = isUpToDate ? versionOf(key.copy) : NO_VERSION;
     const { acks, degraded } = isWrite ? await this.#acknowledgements.of(key.writtenSeq) : NO_ACKS;
+    const status = isWrite ? "committed" : "unchanged";
     const cookies = await this.#share(key.session, save);
-    return { status: isWrite ? "committed" : "unchanged", acks, degraded, cookies, version };
+    return { status, acks, degraded, cookies, version, leaseMs: this.#renew(id, version, save) };
   }
 
   /** Ends a session, whether or not this node has it. Waits for all unsuspected peers. */
@@ -168,6 +183,28 @@ export class Sessions {
     const isReplaced = !this.#reread(key).isLive && this.#graceLeftMs(key) > 0;
     if (!isReplaced) key.logOut({ regenerated, isSettled });
     return this.#records.awaitAcks({ seq: this.#keys.seq, acks: "all" });
+  }
+
+  /** Leases what was saved, unless the session changed while the peers were awaited. */
+  #renew(id: KeyId, version: string, save: Save): Millis {
+    if (!save.lease) return 0;
+    const key = this.#keys.sessionKey(id);
+    if (!key.copy || versionOf(key.copy) !== version) return 0;
+    const { revisions } = this.#records.unshared(key.session, key.copy.revisions);
+    return revisions.length > 0 ? 0 : this.#lease(key, save);
+  }
+
+  /**
+   * Leases a session that all members have, for as long as another load would neither return nor do
+   * anything new. That ends when the idle time has to be renewed (P4).
+   */
+  #lease(key: MeshKey, { lease, tokens }: Load | Save): Millis {
+    if (!lease) return 0;
+    const { copy, validity } = key;
+    if (!copy || !key.isLive || !validity || isStandIn(copy) || !this.#covers(key, tokens))
+      return 0;
+    const untilMs = Math.min(validity.untilMs, (key.expiresAtMs ?? Infinity) - copy.idleMs);
+    return this.leases.grant(validity.sessions, lease, untilMs - key.nowMs);
   }
 
   #reread(key: MeshKey): MeshKey {

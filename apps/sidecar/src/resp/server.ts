@@ -8,6 +8,7 @@
 import { createServer, type Server, type Socket } from "node:net";
 import type { Door } from "session-mesh";
 import type { Keyspace } from "../keyspace/keyspace.js";
+import { isLoopbackHost } from "../loopback.js";
 import { nextTurn, sliceEndMs } from "../slices.js";
 import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
 import {
@@ -292,6 +293,21 @@ export class Connection {
     return this.receivedBytes + this.backlogBytes;
   }
 
+  /**
+   * Whether the client is at `port` of this machine with no proxy in between. Linux then delivers what
+   * is written during the system call.
+   */
+  isDirectFrom(port: number): boolean {
+    const { remoteAddress = "", remotePort } = this.#socket;
+    const isLocal = process.platform === "linux" && isLoopbackHost(remoteAddress);
+    return isLocal && remotePort === port && !this.#hasEnded;
+  }
+
+  /** Writes a status line at once, outside the order of replies. */
+  push(text: string): void {
+    if (this.#socket.writable) this.#socket.write(`+${text}\r\n`);
+  }
+
   closeAfterReply(): void {
     this.#isClosing = true;
   }
@@ -305,6 +321,7 @@ export class Connection {
   /** Closes once all received commands are answered. */
   end(): void {
     this.#hasEnded = true;
+    this.keyspace.sessions.leases.unwatch(this.clientId);
     this.#endWhenAnswered();
   }
 

@@ -8,12 +8,17 @@
  *     → [status, tokenName, tokenValue, acks, degraded, [further names and values], version]
  *   MESH.DESTROY key [REGENERATED]
  *     → [acks, degraded]
+ *   MESH.WATCH port
+ *     → [number, ...], and later +CHANGED
  *   MESH.IDKEY
  *     → [key, unixMs]
  *   MESH.INFO
  *     → node, ready, peers
+ *
+ * With `LEASE port number previous`, the replies of LOAD and SAVE end with leaseMs.
  */
 import { keyIdOf, RefusedWrite } from "../../keyspace/key.js";
+import type { LeaseRequest } from "../../keyspace/leases.js";
 import type { Loaded, Save, Saved } from "../../keyspace/sessions.js";
 import { type Command, command, type CommandContext } from "../command.js";
 import {
@@ -27,7 +32,8 @@ import {
   type Reply,
   SYNTAX_ERROR,
 } from "../reply.js";
-import { parseInteger } from "./numbers.js";
+import type { Connection } from "../server.js";
+import { parseInteger, parseNatural } from "./numbers.js";
 
 const TTL_MS_MAX = 10 ** 13;
 
@@ -38,6 +44,7 @@ interface Sections {
   readonly version: string;
   readonly rawId: string | undefined;
   readonly beforeMs: number;
+  readonly lease: LeaseRequest | undefined;
   /** Words that stand alone. */
   readonly flags: ReadonlySet<string>;
 }
@@ -48,6 +55,7 @@ function readSections(args: readonly Buffer[], from: number): Sections | undefin
   const flags = new Set<string>();
   let version = "";
   let rawId: string | undefined;
+  let lease: LeaseRequest | undefined;
   let beforeMs = Infinity;
   for (let at = from; at < args.length;) {
     const word = args[at]?.toString("latin1").toUpperCase();
@@ -64,6 +72,15 @@ function readSections(args: readonly Buffer[], from: number): Sections | undefin
     if (word === "ID") {
       rawId = args[at + 1]?.toString("latin1") ?? "";
       at += 2;
+      continue;
+    }
+    if (word === "LEASE") {
+      const port = parseNatural(args[at + 1]);
+      const number = parseNatural(args[at + 2]);
+      const previous = parseNatural(args[at + 3]);
+      if (port === undefined || number === undefined || previous === undefined) return undefined;
+      lease = { port, number, previous };
+      at += 4;
       continue;
     }
     const count = parseInteger(args[at + 1]);
@@ -87,7 +104,7 @@ function readSections(args: readonly Buffer[], from: number): Sections | undefin
       }
     }
   }
-  return { tokens, fields, version, rawId, beforeMs, flags };
+  return { tokens, fields, version, rawId, beforeMs, lease, flags };
 }
 
 function refused(thrown: unknown): Reply {
@@ -102,18 +119,18 @@ function deferred(reply: Promise<Reply>): Deferred {
 function load(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply | Deferred {
   const sections = readSections(args, 2);
   if (!sections) return SYNTAX_ERROR;
-  const { tokens, version, rawId, flags } = sections;
-  const options = { tokens, version, rawId, isTouch: !flags.has("NOTOUCH") };
+  const { tokens, version, rawId, lease, flags } = sections;
+  const options = { tokens, version, rawId, lease, isTouch: !flags.has("NOTOUCH") };
   try {
     const loaded = keyspace.sessions.load(keyIdOf(db, args[1] as Buffer), options);
-    if (!(loaded instanceof Promise)) return loadedReply(loaded);
-    return deferred(loaded.then(loadedReply));
+    if (!(loaded instanceof Promise)) return loadedReply(loaded, sections);
+    return deferred(loaded.then((result) => loadedReply(result, sections)));
   } catch (thrown) {
     return refused(thrown);
   }
 }
 
-function loadedReply(loaded: Loaded): Reply {
+function loadedReply(loaded: Loaded, { lease }: Sections): Reply {
   const pairs = loaded.fields?.flatMap(([name, value]) => [
     bulk(Buffer.from(name, "latin1")),
     bulk(value),
@@ -126,6 +143,7 @@ function loadedReply(loaded: Loaded): Reply {
     integer(loaded.isUnshared ? 1 : 0),
     bulk(loaded.version),
     integer(loaded.leftMs),
+    ...(lease ? [integer(loaded.leaseMs)] : []),
   ]);
 }
 
@@ -144,16 +162,18 @@ function save(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply 
   const saving = keyspace.sessions.save(keyIdOf(db, args[1] as Buffer), {
     ttlMs: Number(ttlMs),
     mode,
+    lease: sections.lease,
     tokens: sections.tokens,
     fields: sections.fields,
     version: sections.version,
     beforeMs: sections.beforeMs,
     isTokenless: sections.flags.has("NOTOKEN"),
   });
-  return deferred(saving.then(savedReply));
+  return deferred(saving.then((saved) => savedReply(saved, sections)));
 }
 
-function savedReply({ status, cookies, acks, degraded, version }: Saved): Reply {
+function savedReply(saved: Saved, { lease }: Sections): Reply {
+  const { status, cookies, acks, degraded, version } = saved;
   const [first, ...further] = cookies;
   return array([
     bulk(status),
@@ -163,6 +183,7 @@ function savedReply({ status, cookies, acks, degraded, version }: Saved): Reply 
     integer(degraded ? 1 : 0),
     array(further.flatMap(({ name, value }) => [bulk(name), bulk(value)])),
     bulk(version),
+    ...(lease ? [integer(saved.leaseMs)] : []),
   ]);
 }
 
@@ -202,3 +223,20 @@ export const meshCommands: readonly Command[] = [
   command("mesh.idkey", 1, { flags: ["readonly", "fast"], run: idKey }),
   command("mesh.info", 1, { flags: ["readonly", "fast"], run: info }),
 ];
+
+function watch(args: readonly Buffer[], connection: Connection): Reply {
+  const port = parseNatural(args[1]);
+  if (port === undefined) return SYNTAX_ERROR;
+  const { clientId, keyspace } = connection;
+  const ended =
+    connection.isDirectFrom(port) &&
+    keyspace.sessions.leases.watch(clientId, port, () => connection.push("CHANGED"));
+  if (ended) return array(ended.map(integer));
+  return error("ERR leases need a direct loopback connection on Linux; load without LEASE");
+}
+
+/** Unlike the others, it needs a real connection. */
+export const watchCommand: Command<Connection> = command("mesh.watch", 2, {
+  flags: ["fast"],
+  run: watch,
+});

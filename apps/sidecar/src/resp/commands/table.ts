@@ -9,7 +9,7 @@ import { expiryCommands } from "./expiry-commands.js";
 import { hashCommands } from "./hash-commands.js";
 import { infoCommands } from "./info-command.js";
 import { keyCommands } from "./key-commands.js";
-import { meshCommands } from "./mesh-commands.js";
+import { meshCommands, watchCommand } from "./mesh-commands.js";
 import { numberCommands } from "./number-commands.js";
 import { scanCommands } from "./scan-commands.js";
 import { scriptCommands } from "./script-commands.js";
@@ -35,5 +35,6 @@ export function createCommandTable(): CommandTable<Connection> {
     configCommands,
     infoCommands,
     dataCommands,
+    [watchCommand],
   );
 }

@@ -20,7 +20,7 @@ import java.util.ConcurrentModificationException;
  *   s text · i 42 · l 42 · d 4.2 · b true · j JDK object stream
  *
  * Each attribute is a stream of its own, so one that cannot be read takes no other along; an object
- * that two attributes share becomes two. Not here: which bytes are kept (SessionContent).
+ * that two attributes share becomes two.
  */
 final class AttributeCodec {
   private static final int TRIES = 4;

@@ -19,7 +19,7 @@ import org.apache.juli.logging.LogFactory;
  * while a FORM login goes on, the request that it began with.
  *
  * Never a password, and no principal but Tomcat's own: others stay on this server, and its user logs in
- * again elsewhere. Not here: logins that an application keeps in attributes (most frameworks).
+ * again elsewhere.
  */
 final class Authentication {
   private static final Log LOG = LogFactory.getLog(Authentication.class);

@@ -12,7 +12,6 @@ import java.util.Set;
  *
  * It looks at every class in an attribute, not only at the outermost, and alike when writing and when
  * reading, so that what one server accepts another can read. Arrays are judged by what is in them.
- * Not here: limits on size and depth; what comes was written by a server of the same cluster.
  */
 final class ClassAllowList {
   private static final Set<String> JDK_PACKAGES =

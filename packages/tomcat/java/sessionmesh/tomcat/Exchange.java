@@ -24,7 +24,7 @@ import org.apache.tomcat.util.http.MimeHeaders;
  *
  * The gate stands between the response and Tomcat's protocol handler, because error pages are made
  * outside of all valves and big bodies leave inside the application: whatever makes the headers go,
- * the sessions are saved and acknowledged first (P1). Not here: how a session is saved (MeshSession).
+ * the sessions are saved and acknowledged first (P1).
  */
 final class Exchange implements ActionHook {
   private static final Log LOG = LogFactory.getLog(Exchange.class);
@@ -34,6 +34,7 @@ final class Exchange implements ActionHook {
   private static final Pattern TOKEN = Pattern.compile("mesh-token-(?:[0-3][0-9a-z]{6}|more)");
   private static final int TOKENS_MAX = 16;
   private static final int TOKEN_AGE_SECONDS = 60;
+  private static volatile Field hookField;
 
   /** What this exchange knows of one session. */
   static final class View {
@@ -102,8 +103,10 @@ final class Exchange implements ActionHook {
 
   /** Throws where this Tomcat has no place for the gate. */
   static Field hookField() throws ReflectiveOperationException {
+    if (hookField != null) return hookField;
     Field field = org.apache.coyote.Response.class.getDeclaredField("hook");
     field.setAccessible(true);
+    hookField = field;
     return field;
   }
 

@@ -6,7 +6,7 @@ import org.apache.catalina.session.ManagerBase;
 /**
  * The options of {@link MeshManager}, as Tomcat sets them from the attributes in context.xml.
  *
- * Public for Tomcat's sake only. What each means is in docs/TOMCAT.md. Not here: what they do.
+ * Public for Tomcat's sake only. What each means is in docs/TOMCAT.md.
  */
 public abstract class ManagerOptions extends ManagerBase {
   String host = "127.0.0.1";
@@ -21,6 +21,7 @@ public abstract class ManagerOptions extends ManagerBase {
   String unserializable = "fail";
   String allow = "";
   boolean allowWebappClasses;
+  boolean isLeasing = true;
   int localSessionsMax = 10_000;
   int localIdleSeconds = 60;
 
@@ -75,6 +76,10 @@ public abstract class ManagerOptions extends ManagerBase {
 
   public void setAllowWebappClasses(boolean allowWebappClasses) {
     this.allowWebappClasses = allowWebappClasses;
+  }
+
+  public void setLeases(boolean isLeasing) {
+    this.isLeasing = isLeasing;
   }
 
   public void setLocalSessionsMax(int localSessionsMax) {

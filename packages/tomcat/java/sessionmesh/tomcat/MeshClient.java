@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import sessionmesh.tomcat.Leases.Lease;
 
 /**
  * The sidecar's MESH.* commands as Java calls; docs/REDIS.md of the project has their grammar.
  *
  * Every call blocks until the sidecar has answered, and throws {@link MeshUnavailableException} where
- * it cannot. Not here: sockets (RespPool), and what a session is made of (SessionContent).
+ * it cannot.
  */
 final class MeshClient {
   /** How a session may be saved. */
@@ -154,26 +156,31 @@ final class MeshClient {
   }
 
   /** Reads and touches; `tokens` are the request's, by their cookies' names. */
-  Loaded load(String id, String version, Map<String, String> tokens, boolean isTouch) {
+  Loaded load(String id, String version, Map<String, String> tokens, boolean isTouch, Lease lease) {
     boolean hasKey = idKey().bytes != null;
     try {
-      return load(id, hasKey, version, tokens, isTouch);
+      return load(id, hasKey, version, tokens, isTouch, lease);
     } catch (MeshUnavailableException error) {
       if (!hasKey || !error.isRefusal()) throw error;
       // An older sidecar has taken its place, and does not know the word ID.
       idKey = new IdKey(null, 0, KEY_SECONDS);
-      return load(id, false, version, tokens, isTouch);
+      return load(id, false, version, tokens, isTouch, null);
     }
   }
 
   private Loaded load(
-      String id, boolean hasKey, String version, Map<String, String> tokens, boolean isTouch) {
+      String id,
+      boolean hasKey,
+      String version,
+      Map<String, String> tokens,
+      boolean isTouch,
+      Lease lease) {
     List<byte[]> command = command("MESH.LOAD", id);
     if (hasKey) add(command, "ID", SessionIds.withoutRoute(id));
     if (!isTouch) add(command, "NOTOUCH");
     if (!version.isEmpty()) add(command, "VERSION", version);
     addTokens(command, tokens);
-    return understood(() -> new Loaded(array(pool.call(command), 7), hasKey));
+    return understood(() -> new Loaded(leasing(pool::call, command, lease), hasKey));
   }
 
   /** Writes and waits for the acknowledgement; `tokens` null: no cookie can go any more. */
@@ -195,7 +202,7 @@ final class MeshClient {
       add(command, "DEL", Integer.toString(removed.size()));
       for (String each : removed) add(command, each);
     }
-    return understood(() -> new Saved(array(pool.write(command), 7)));
+    return understood(() -> new Saved(leasing(pool::write, command, options.lease)));
   }
 
   /** What SAVE needs beside id and mode. */
@@ -206,6 +213,9 @@ final class MeshClient {
     String version = "";
     Map<String, String> tokens = Collections.emptyMap();
     Change change = new Change();
+
+    /** Null: none is asked for. */
+    Lease lease;
   }
 
   /** Destroys for good, wherever the session is. `isRegenerated`: it lives on under another id. */
@@ -213,6 +223,25 @@ final class MeshClient {
     List<byte[]> command = command("MESH.DESTROY", id);
     if (isRegenerated) add(command, "REGENERATED");
     understood(() -> array(pool.call(command), 2));
+  }
+
+  /** Sends LOAD or SAVE, and asks for `lease` unless that is null. */
+  private static Object[] leasing(
+      Function<List<byte[]>, Object> send, List<byte[]> command, Lease lease) {
+    if (lease == null) return array(send.apply(command), 7);
+    List<byte[]> extended = new ArrayList<>(command);
+    add(extended, "LEASE", Integer.toString(lease.port));
+    add(extended, Long.toString(lease.number), Long.toString(lease.previous));
+    try {
+      Object[] reply = array(send.apply(extended), 8);
+      lease.durationMs = (Long) reply[7];
+      return reply;
+    } catch (MeshUnavailableException error) {
+      // An older sidecar has just taken over, and does not know the word LEASE.
+      boolean isOlder = error.isRefusal() && error.getCause().getMessage().startsWith("ERR syntax");
+      if (!isOlder) throw error;
+      return array(send.apply(command), 7);
+    }
   }
 
   private List<byte[]> command(String name, String id) {

@@ -23,9 +23,8 @@ import org.apache.juli.logging.LogFactory;
  *   &lt;/Context&gt;
  * </pre>
  *
- * What it holds itself is a cache of sessions used lately: dropping one tells nobody anything. Its
- * setters are the options, described in docs/TOMCAT.md. Not here: one session (MeshSession), one
- * request (Exchange).
+ * What it holds itself is a cache of sessions used lately: dropping one loses nothing. Its
+ * setters are the options, described in docs/TOMCAT.md.
  */
 public final class MeshManager extends ManagerOptions {
   private static final Log LOG = LogFactory.getLog(MeshManager.class);
@@ -42,6 +41,7 @@ public final class MeshManager extends ManagerOptions {
   private final AtomicLong outages = new AtomicLong();
   private final AtomicLong lostChanges = new AtomicLong();
   private RespPool pool;
+  private Leases leases;
   private MeshClient client;
   private AttributeCodec codec;
 
@@ -75,6 +75,7 @@ public final class MeshManager extends ManagerOptions {
     String name = application.isEmpty() ? path : application;
     InetSocketAddress address = new InetSocketAddress(host, port);
     pool = new RespPool(address, password, new int[] {connectTimeoutMs, timeoutMs, reconnectMs});
+    leases = new Leases(address, password, isLeasing);
     client = new MeshClient(pool, keyPrefix + ":" + name + ":");
     ClassAllowList allowed = new ClassAllowList(allow, allowWebappClasses);
     codec = new AttributeCodec(allowed, context.getLoader().getClassLoader());
@@ -87,6 +88,7 @@ public final class MeshManager extends ManagerOptions {
     setState(LifecycleState.STOPPING);
     sessions.clear();
     pool.close();
+    leases.close();
     super.stopInternal();
   }
 
@@ -129,7 +131,7 @@ public final class MeshManager extends ManagerOptions {
 
   /**
    * Tomcat changes the id when it shows the page to log in with. A user whose session may live elsewhere
-   * would lose it by that: his id changes when he has logged in.
+   * would lose it by that: the id changes only after the login.
    */
   @Override
   public String rotateSessionId(Session session) {
@@ -155,13 +157,15 @@ public final class MeshManager extends ManagerOptions {
   }
 
   private MeshSession find(String id, Exchange exchange) {
-    MeshSession fresh = MeshSession.of(this, id);
-    MeshSession known = (MeshSession) sessions.putIfAbsent(id, fresh);
-    while (known != null && !known.isValid()) {
-      sessions.remove(id, known);
-      known = (MeshSession) sessions.putIfAbsent(id, fresh);
+    MeshSession known = (MeshSession) sessions.get(id);
+    MeshSession session = known;
+    while (known == null || !known.isValid()) {
+      if (known != null) sessions.remove(id, known);
+      session = MeshSession.of(this, id);
+      known = (MeshSession) sessions.putIfAbsent(id, session);
+      if (known == null) break;
+      session = known;
     }
-    MeshSession session = known == null ? fresh : known;
     boolean isKept = known != null;
     try {
       SyncedSession.Verdict verdict = session.refresh(exchange);
@@ -198,7 +202,7 @@ public final class MeshManager extends ManagerOptions {
   }
 
   private boolean isAbsent(String id) {
-    return "absent".equals(client.load(id, "", Collections.emptyMap(), false).status);
+    return "absent".equals(client.load(id, "", Collections.emptyMap(), false, null).status);
   }
 
   private void evict(long idleMs) {
@@ -210,6 +214,10 @@ public final class MeshManager extends ManagerOptions {
   /** Frees this server's copy of a session. */
   void forget(SyncedSession session) {
     sessions.remove(session.getIdInternal(), session);
+  }
+
+  Leases leases() {
+    return leases;
   }
 
   MeshClient client() {

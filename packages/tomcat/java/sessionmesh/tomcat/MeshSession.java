@@ -8,7 +8,7 @@ import java.util.Enumeration;
  *
  * It is Tomcat's own session in all that listeners and applications see. Used while no request is under
  * way (by a WebSocket, say), each call reads or saves for itself. It never expires here: the mesh says
- * when it has. Not here: reading and saving (SyncedSession).
+ * when it has.
  */
 final class MeshSession extends SyncedSession {
   private static final long serialVersionUID = 1L;
@@ -43,8 +43,8 @@ final class MeshSession extends SyncedSession {
   }
 
   /**
-   * A new one for a request that came with the id `cameAs`, under which one may live where nobody can
-   * be asked. It is saved once it is used; under the same id it merges with the other one.
+   * A new one for a request that came with the id `cameAs`, under which one may live on an unreachable
+   * machine. It is saved once it is used; under the same id it merges with the other one.
    */
   static MeshSession standIn(MeshManager manager, String cameAs, String id) {
     MeshSession session = placeholder(manager, id);
@@ -150,7 +150,7 @@ final class MeshSession extends SyncedSession {
     super.invalidate();
   }
 
-  /** Destroys only as part of invalidate(); whoever else calls it, frees this server's copy. */
+  /** Destroys only as part of invalidate(); any other call frees this server's copy. */
   @Override
   public void expire(boolean notify) {
     if (isInvalidating) {

@@ -12,7 +12,7 @@ import org.apache.juli.logging.LogFactory;
  * sessions could not be read or saved.
  *
  * The manager puts it into the pipeline, before Tomcat's authenticators, which answer requests without
- * asking those behind them. Not here: the moment at which a response's bytes leave (Exchange).
+ * asking those behind them.
  */
 public final class MeshValve extends ValveBase {
   private static final Log LOG = LogFactory.getLog(MeshValve.class);

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * Replies are `byte[]` (bulk and simple strings), `Long`, `Object[]`, or null; an error reply is thrown
  * as {@link ErrorReply}, after which the connection is as good as before. After any other exception it
- * has to be closed. Not here: which connection is used, and when to try again (RespPool).
+ * has to be closed.
  */
 final class RespConnection implements Closeable {
   /** More than any session may be; a longer announcement is taken for garbage. */
@@ -62,7 +62,7 @@ final class RespConnection implements Closeable {
     return reply();
   }
 
-  /** Whether the sidecar has closed its end, or said something unasked, while nobody was looking. */
+  /** Whether the sidecar has closed its end, or said something unasked, while it was idle. */
   boolean isSpoiled() {
     try {
       return socket.isClosed() || at < end || in.available() > 0;
@@ -80,7 +80,7 @@ final class RespConnection implements Closeable {
     }
   }
 
-  private static byte[] encode(List<byte[]> command) {
+  static byte[] encode(List<byte[]> command) {
     int size = 16;
     for (byte[] argument : command) size += argument.length + 16;
     ByteArrayOutputStream out = new ByteArrayOutputStream(size);

@@ -16,11 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * The sidecar may be restarted at any time. A connection that it closed is found out when it is used:
  * the command goes once more over a new one (all of ours may be repeated). While nothing listens, or
- * an older sidecar says NOTREADY, connecting is tried again until `reconnectMs` are over; who comes
+ * an older sidecar says NOTREADY, connecting is tried again until `reconnectMs` are over; a call
  * while it is known to be down tries only once.
  *
  * Throws {@link AttributeException} for a session that is too large, {@link MeshUnavailableException}
- * for all else. Not here: what the commands mean (MeshClient).
+ * for all else.
  */
 final class RespPool {
   private static final int IDLE_MAX = 64;

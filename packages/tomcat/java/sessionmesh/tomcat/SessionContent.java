@@ -29,8 +29,7 @@ import org.apache.juli.logging.LogFactory;
  * 4. Bytes that cannot be read here (a class of another version) are hidden, and stay as they are until
  *    the application sets or removes that name.
  *
- * Its monitor guards it, and is never held while the sidecar is waited for. Not here: when to read or
- * write (MeshSession), and Tomcat's listeners.
+ * Its monitor guards it, and is never held while the sidecar is waited for.
  */
 final class SessionContent {
   private static final Log LOG = LogFactory.getLog(SessionContent.class);

@@ -11,9 +11,6 @@ import org.apache.catalina.session.StandardSession;
 /**
  * The half of a session that speaks with the mesh: takes in what others changed, and saves what was
  * changed here.
- *
- * Not here: what Tomcat and applications call (MeshSession), what changed (SessionContent), and when
- * requests save (Exchange).
  */
 abstract class SyncedSession extends StandardSession {
   private static final long serialVersionUID = 1L;
@@ -35,6 +32,10 @@ abstract class SyncedSession extends StandardSession {
   transient volatile long usedAtNanos = System.nanoTime();
   transient String version = "";
   private transient long savedIdleMs;
+
+  /** While it holds, `version` is what the sidecar has. */
+  private transient Leases.Lease lease;
+
   transient String formerId;
 
   /** Of a placeholder: the id that its request came with. */
@@ -53,7 +54,7 @@ abstract class SyncedSession extends StandardSession {
   enum Verdict {
     FOUND,
     NONE,
-    /** It may be where nobody can be asked now. */
+    /** It may be on a machine that cannot be reached. */
     UNKNOWN,
     /** The same, but the cluster did not make the id. */
     FOREIGN,
@@ -75,7 +76,14 @@ abstract class SyncedSession extends StandardSession {
       if (!isSaved || isPlaceholder) return Verdict.FOUND;
       Map<String, String> tokens =
           exchange == null ? Collections.emptyMap() : exchange.tokens();
-      MeshClient.Loaded loaded = owner.client().load(id, version, tokens, exchange != null);
+      boolean isRequest = exchange != null;
+      if (isRequest && !isSpoiled && owner.leases().holds(lease, tokens)) {
+        usedAtNanos = System.nanoTime();
+        exchange.view(this).commitsSeen = commits;
+        return Verdict.FOUND;
+      }
+      Leases.Lease next = replaceLease(exchange);
+      MeshClient.Loaded loaded = owner.client().load(id, version, tokens, isRequest, next);
       usedAtNanos = System.nanoTime();
       if (loaded.isStale && exchange != null) exchange.isStale();
       boolean isForeign = "foreign".equals(loaded.status);
@@ -90,6 +98,7 @@ abstract class SyncedSession extends StandardSession {
         return Verdict.NONE;
       }
       take(loaded);
+      lease = next;
       if (exchange != null) {
         Exchange.View view = exchange.view(this);
         view.isUnshared = loaded.isUnshared;
@@ -161,6 +170,7 @@ abstract class SyncedSession extends StandardSession {
     options.change = draft.change;
     options.tokens = exchange == null ? null : exchange.tokens();
     if (formerId != null && !isStandIn && isGone(formerId)) return;
+    options.lease = replaceLease(exchange);
     MeshClient.Saved saved = client.save(id, mode(), options);
     if ("absent".equals(saved.status)) {
       content.all().forEach(options.change.set::putIfAbsent);
@@ -176,12 +186,20 @@ abstract class SyncedSession extends StandardSession {
     isSaved = true;
     isStandIn = false;
     version = saved.version;
+    lease = options.lease;
     savedIdleMs = options.idleMs;
     owner.onSaved(saved.isDegraded);
     if (formerId != null) client.destroy(formerId, true);
     formerId = null;
     if (exchange == null) return;
     saved.cookies.forEach((name, value) -> exchange.setToken(owner, name, value));
+  }
+
+  /** Gives up the lease, and returns the one to ask for. Only requests get one. */
+  private Leases.Lease replaceLease(Exchange exchange) {
+    Leases.Lease previous = lease;
+    lease = null;
+    return exchange == null ? null : owner.leases().next(previous, exchange.tokens());
   }
 
   private MeshClient.Mode mode() {
