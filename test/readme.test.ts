@@ -26,6 +26,7 @@ const PAGES = [
   ["docs/FASTIFY.md", "Sessions in Fastify"],
   ["docs/KOA.md", "Sessions in Koa"],
   ["docs/FETCH.md", "Sessions in Hono"],
+  ["docs/ADAPTER.md", "Sessions in any other"],
 ] as const;
 
 async function freePort(): Promise<number> {

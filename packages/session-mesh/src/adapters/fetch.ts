@@ -8,12 +8,23 @@
 import { errorText } from "../errors.js";
 import type { Mesh } from "../mesh.js";
 import { type CookieJar, cookiesIn, setIn } from "./cookie-jar.js";
-import { addCookies, requestCookies } from "./cookie-headers.js";
-import { type SessionHost, type Session, HttpSession } from "./request-session.js";
-import { SessionAdapter, type SessionFailure, type SessionOptions } from "./session-adapter.js";
+import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
+import {
+  type HeadVerdict,
+  HttpSession,
+  type Session,
+  type SessionHost,
+} from "./request-session.js";
+import {
+  SessionAdapter,
+  type SessionFailure,
+  type SessionOptions,
+  type SubstituteAnswer,
+} from "./session-adapter.js";
 import { SessionCookie } from "./session-cookie.js";
 import { TokenSlots } from "./version-tokens.js";
 
+export type { ResponseFields } from "./cookie-headers.js";
 export type { CookieJar, JarAttributes } from "./cookie-jar.js";
 export {
   type SessionFailure,
@@ -58,6 +69,21 @@ export interface WithSession {
     cookies: CookieJar,
     handle: (session: RequestSession) => Result | Promise<Result>,
   ): Promise<Result>;
+  /** The neutral adapter, for any other framework: request headers in, response headers out. */
+  open(request: SessionRequest): Promise<OpenSession>;
+}
+
+/** A request's session until its response is sent. Call one of the two methods, once. */
+export interface OpenSession {
+  /** After `regenerate` and `destroy`, the same object is the user's new, empty session. */
+  readonly session: RequestSession;
+  /**
+   * Saves the changes, waits for acknowledgements (P1), and adds the cookies to the response's
+   * `headers`. If the session could not be saved, returns the response to send instead.
+   */
+  finish(headers: ResponseFields): Promise<SubstituteAnswer | undefined>;
+  /** For a response that cannot carry cookies: saves an existing session and waits for every peer. */
+  abandon(): Promise<void>;
 }
 
 type Handle = (session: RequestSession) => unknown;
@@ -75,7 +101,23 @@ export function meshSession(mesh: Mesh, options: MeshSessionOptions): WithSessio
     }
     throw new TypeError(errorText("SM_NO_REQUEST", {}));
   };
-  return withSession as WithSession;
+  const open = async (request: SessionRequest): Promise<OpenSession> => {
+    if (!isRequest(request)) throw new TypeError(errorText("SM_NO_REQUEST", {}));
+    const visit = visitOf(adapter, request);
+    const exchange = new HttpSession(adapter, visit);
+    await exchange.load();
+    return {
+      session: visit.published() as RequestSession,
+      async finish(headers) {
+        const verdict = await visit.finish(exchange, headers);
+        if (!verdict.send) return verdict.answer;
+        visit.addFields(headers, verdict.setCookies);
+        return undefined;
+      },
+      abandon: () => exchange.leave(),
+    };
+  };
+  return Object.assign(withSession, { open }) as WithSession;
 }
 
 function isRequest(source: unknown): source is SessionRequest {
@@ -101,9 +143,9 @@ class Visit implements SessionHost {
   readonly slots: TokenSlots;
   readonly isSecure: () => boolean;
   readonly answerTo: SessionHost["answerTo"];
-  response: Response | undefined;
   isStale = false;
-  isOver = false;
+  #fields: ResponseFields | undefined;
+  #isOver = false;
   #session: unknown;
 
   constructor(parts: Pick<Visit, "cookies" | "slots" | "isSecure" | "answerTo">) {
@@ -122,25 +164,33 @@ class Visit implements SessionHost {
   }
 
   isHeadOpen(): boolean {
-    return !this.isOver;
+    return !this.#isOver;
   }
 
-  fields(): Headers {
-    return this.response?.headers ?? new Headers();
+  fields(): ResponseFields {
+    return this.#fields ?? new Headers();
   }
 
   markStale(): void {
     this.isStale = true;
   }
+
+  async finish(exchange: HttpSession, fields?: ResponseFields): Promise<HeadVerdict> {
+    this.#fields = fields;
+    const verdict = await exchange.beforeHead();
+    this.#isOver = true;
+    return verdict;
+  }
+
+  addFields(fields: ResponseFields, cookies: readonly string[]): void {
+    if (this.isStale) fields.set("Session-Mesh-Stale", "1");
+    addCookies(fields, cookies);
+  }
 }
 
-async function serveRequest(
-  adapter: SessionAdapter<SessionRequest>,
-  request: SessionRequest,
-  handle: Handle,
-): Promise<Response> {
+function visitOf(adapter: SessionAdapter<SessionRequest>, request: SessionRequest): Visit {
   const { headers, url } = request;
-  const visit = new Visit({
+  return new Visit({
     cookies: requestCookies(headers.get("cookie") ?? undefined, adapter.settings.name),
     slots: adapter.slots,
     isSecure: () =>
@@ -150,6 +200,14 @@ async function serveRequest(
       }),
     answerTo: (failure) => adapter.answerTo(failure, request),
   });
+}
+
+async function serveRequest(
+  adapter: SessionAdapter<SessionRequest>,
+  request: SessionRequest,
+  handle: Handle,
+): Promise<Response> {
+  const visit = visitOf(adapter, request);
   const exchange = new HttpSession(adapter, visit);
   await exchange.load();
   let response: unknown;
@@ -173,19 +231,14 @@ async function answered(
   visit: Visit,
   response: Response,
 ): Promise<Response> {
-  visit.response = response;
-  const verdict = await exchange.beforeHead();
-  visit.isOver = true;
+  const verdict = await visit.finish(exchange, response.headers);
   if (!verdict.send) {
     await response.body?.cancel();
     const { status, headers, body } = verdict.answer;
     return new Response(body as ConstructorParameters<typeof Response>[0], { status, headers });
   }
   if (verdict.setCookies.length === 0 && !visit.isStale) return response;
-  return withFields(response, (fields) => {
-    if (visit.isStale) fields.set("Session-Mesh-Stale", "1");
-    addCookies(fields, verdict.setCookies);
-  });
+  return withFields(response, (fields) => visit.addFields(fields, verdict.setCookies));
 }
 
 /** Changes the response's headers, or a copy's where they are read-only, as in `Response.redirect()`. */
@@ -225,8 +278,7 @@ async function serveJar(
     // Next's `redirect()` throws, and its response has the cookies that were set before.
     thrown = { error };
   }
-  const verdict = await exchange.beforeHead();
-  visit.isOver = true;
+  const verdict = await visit.finish(exchange);
   if (!verdict.send) throw failure?.error;
   setAll(jar, verdict.setCookies, exchange.hasChanged);
   if (thrown !== undefined) throw thrown.error;
