@@ -65,6 +65,8 @@ export function meshSession(mesh: Mesh, options: MeshSessionOptions): SessionMid
     if (req.session !== undefined || !adapter.covers(req.originalUrl ?? req.url ?? "")) {
       return next();
     }
+    useDictionary(req, "originalUrl");
+    if (req.originalUrl !== undefined) useDictionary(res, "sendDate");
     let loading: undefined | Promise<void>;
     try {
       loading = serveSession(adapter, {
@@ -90,6 +92,17 @@ export function sessionOf(req: IncomingMessage): RequestSession {
   const { session } = req as MaybeExpressRequest;
   if (session !== undefined && session !== null) return session as RequestSession;
   throw new TypeError(errorText("SM_NO_SESSION", {}));
+}
+
+/**
+ * Express replaces the prototype of every request and response. V8 then builds a new hidden class for
+ * each property that is added, and we add ten. Deleting a property and putting it back switches the
+ * object to a hash table, in which adding is cheap. Only the order of its keys changes.
+ */
+function useDictionary<T extends object>(object: T, name: keyof T): void {
+  if (!Object.hasOwn(object, name)) return;
+  const value = object[name];
+  if (Reflect.deleteProperty(object, name)) object[name] = value;
 }
 
 function publish(req: MaybeExpressRequest, session: Session | undefined): void {
