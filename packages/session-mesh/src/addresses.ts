@@ -4,8 +4,6 @@
  *
  * Canonical is `ws://host:port`, or `wss://` where TLS is spoken, with a path only where it is not
  * the default one, so that a seed and the address its node advertises are equal strings.
- *
- * Not here: DNS (discovery.ts).
  */
 import { isIP, isIPv6 } from "node:net";
 

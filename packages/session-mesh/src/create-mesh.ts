@@ -1,8 +1,4 @@
-/**
- * Starts a node in one call: checks the options, derives the keys, opens the port.
- *
- * Not here: what a running node does (mesh.ts).
- */
+/** Starts a node in one call: checks the options, derives the keys, opens the port. */
 import { randomBytes } from "node:crypto";
 import type { Server } from "node:http";
 import { hostname } from "node:os";

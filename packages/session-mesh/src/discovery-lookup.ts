@@ -1,8 +1,6 @@
 /**
  * Turns a name into addresses: by the machine's own resolver, with its hosts file and search
  * domains, or by asking given DNS servers.
- *
- * Not here: when to look up, and what a failure means (discovery.ts).
  */
 import { lookup, Resolver } from "node:dns/promises";
 

@@ -6,8 +6,6 @@
  *
  * What cannot be looked up stays what it was: DNS being down costs a node nobody whom it knows. A
  * name that has never been found is itself the seed, to be dialled as it is.
- *
- * Not here: the questions to DNS (discovery-lookup.ts), and dialling.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "@session-mesh/core";

@@ -10,8 +10,6 @@
  *
  * Exit 0 means that every node that stays has confirmed all that was held here; where none stays, that
  * it is on this node's disk, or that there was nothing to hold. A second signal exits at once.
- *
- * Not here: finding out what peers hold (core), closing a server gracefully (server-closer.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "./mesh.js";

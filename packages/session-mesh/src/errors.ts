@@ -1,8 +1,6 @@
 /**
  * Every error message of session-mesh, by id: what is wrong, then the remedy. docs/ERRORS.md lists
  * them, and a test holds the two together.
- *
- * Not here: values that a session cannot hold (core's values.ts), and log lines (log-lines.ts).
  */
 import { messageOf, type MessageValues } from "@session-mesh/core";
 import { MeshError } from "./mesh-error.js";

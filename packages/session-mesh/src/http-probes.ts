@@ -3,8 +3,6 @@
  *
  * Ready: may have traffic. Alive: must not be restarted; peers have no say in that, for a restart
  * does not bring them back.
- *
- * Not here: what readiness depends on (mesh.ts).
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Mesh } from "./mesh.js";

@@ -1,8 +1,6 @@
 /**
  * Every log line on which an operator must act, by id: what happened, then what to do.
  * docs/MONITORING.md explains them, and a test holds the two together.
- *
- * Not here: when a line is written, and lines that only say that a trouble is over.
  */
 import { messageOf, type MessageValues, type RefusalCode } from "@session-mesh/core";
 

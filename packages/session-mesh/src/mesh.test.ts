@@ -1,8 +1,4 @@
-/**
- * Nodes end to end, in one process: real sockets on loopback, nothing replaced.
- *
- * Not here: processes that are killed, and cut networks (test/processes).
- */
+/** Nodes end to end, in one process: real sockets on loopback, nothing replaced. */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { DEFAULT_LIMITS, type Event } from "@session-mesh/core";

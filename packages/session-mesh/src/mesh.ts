@@ -1,9 +1,4 @@
-/**
- * A running node: owns a replica, its runtime and its links, and hands out sessions.
- *
- * Not here: checking options (create-mesh.ts), what the protocol does (core), and the framework
- * adapters, which need nothing but this.
- */
+/** A running node: owns a replica, its runtime and its links, and hands out sessions. */
 import { createHmac, randomBytes } from "node:crypto";
 import { EventEmitter } from "node:events";
 import {

@@ -1,8 +1,6 @@
 /**
  * The keys by which a cluster names things: they do not rotate with its secret, and are the same on all
  * of its nodes, in Node and in browsers.
- *
- * Not here: naming sessions (session-ids.ts).
  */
 import type { KeyPrints } from "@session-mesh/core";
 import { toHex } from "./transports/bytes.js";

@@ -1,8 +1,4 @@
-/**
- * The members beside this node: who there is to ask, and who should know.
- *
- * Not here: what each state means (core).
- */
+/** The members beside this node: who there is to ask, and who should know. */
 import type { ReplicaStatus } from "@session-mesh/core";
 
 type MemberStatus = ReplicaStatus["members"][number];

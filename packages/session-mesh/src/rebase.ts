@@ -5,8 +5,6 @@
  * The application may keep references to objects within its session across a commit. So objects that
  * were handed out to it are changed in place where another request's change has merged in; objects
  * of its own (a shared constant, say) are never touched, but replaced by copies.
- *
- * Not here: telling differences (core).
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Base, Snapshot } from "@session-mesh/core";

@@ -4,11 +4,9 @@
  *
  * Two generations: when the young one is full it becomes the old one, and what the old one held is
  * forgotten unless it was asked for meanwhile. A hit costs one look-up, and moves nothing.
- *
- * Not here: anything that must not be forgotten.
  */
 
-/** See the file's comment. */
+/** A cache with two generations. */
 export class RecentMap<K, V> {
   readonly #generationMax: number;
   #young = new Map<K, V>();

@@ -1,7 +1,5 @@
 /**
  * What is asked of the options of whatever takes some: that they are there, and that each is known.
- *
- * Not here: what they may be.
  */
 import { meshError } from "./errors.js";
 

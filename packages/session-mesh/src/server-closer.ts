@@ -4,8 +4,6 @@
  *
  * `server.close()` alone leaves a keep-alive connection that was busy open after its response, and
  * its callback waits for upgraded sockets too, those of the mesh among them.
- *
- * Not here: when to close (drain-on-signal.ts).
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Http2SecureServer, Http2Server, Http2Session } from "node:http2";

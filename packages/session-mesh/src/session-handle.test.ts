@@ -1,7 +1,5 @@
 /**
  * One session in the hands of several requests on one node: differences, commits, rebasing, counters.
- *
- * Not here: several nodes (mesh.test.ts), and what merges how (core).
  */
 import { UnsupportedValueError } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";

@@ -1,8 +1,4 @@
-/**
- * Timers as Node and browsers have them, behind one face.
- *
- * Not here: which timers there are (the replica's, and whoever sets a deadline).
- */
+/** Timers as Node and browsers have them, behind one face. */
 import type { Millis } from "@session-mesh/core";
 
 interface NodeTimer {

@@ -1,8 +1,6 @@
 /**
  * TLS between nodes: what a node shows to whoever dials it, and what it asks of those that it dials.
  * Frames are sealed beneath it as ever: TLS adds what an organisation's certificates can say.
- *
- * Not here: reading files (give their contents), and TLS of the app's own server.
  */
 import type { Server } from "node:http";
 import {

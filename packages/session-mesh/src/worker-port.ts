@@ -6,8 +6,6 @@
  *
  * A worker asks only after its port is open, so of two that start together the later one finds the
  * other. Each port names its app, since another app's workers may listen beside it.
- *
- * Not here: the server behind a port (transports/own-port.ts).
  */
 import cluster from "node:cluster";
 import { createHash } from "node:crypto";

@@ -2,7 +2,7 @@
  * `import "session-mesh/express/types"`: types `req.session` and `req.sessionID` for Express.
  *
  * Apart from `session-mesh/express`, since `@types/express-session` declares the same names with
- * other types. Not here: your attributes; see `SessionData` in express.ts.
+ * other types.
  */
 import type { RequestSession } from "./express.js";
 

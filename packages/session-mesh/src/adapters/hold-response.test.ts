@@ -1,7 +1,5 @@
 /**
  * Responses held on bare node:http: what a client gets, when, and what a handler sees meanwhile.
- *
- * Not here: sessions; the gate is a promise that the test settles.
  */
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
 import { connect, type AddressInfo, type Socket } from "node:net";

@@ -3,8 +3,6 @@
  *
  * Where a session's cookie differs from the options (a "remember me" of 30 days, say), the difference
  * is stored in the session under the name `cookie`; sessions that don't differ store nothing.
- *
- * Not here: the id that it carries (signed-id.ts), and whether it is set (session-exchange.ts).
  */
 import { stringifySetCookie } from "cookie";
 import { errorText } from "../errors.js";

@@ -1,8 +1,4 @@
-/**
- * The worker's end of a transport that a page lends it.
- *
- * Not here: the page's end (lent-transport.ts).
- */
+/** The worker's end of a transport that a page lends it. */
 import type { Bytes } from "@session-mesh/core";
 import { meshError } from "../errors.js";
 import { MeshError } from "../mesh-error.js";

@@ -1,8 +1,6 @@
 /**
  * The page's end of a transport that a worker uses: WebRTC is to be had on pages only, and a replica
  * is better off in a worker, where it neither waits for the page nor makes it wait.
- *
- * Not here: the worker's end (borrowed-transport.ts).
  */
 import type { Bytes, Millis } from "@session-mesh/core";
 import { after } from "../timers.js";

@@ -3,8 +3,6 @@
  *
  * Connections are known by numbers: what the worker dials by positive ones, what the page accepts by
  * negative ones.
- *
- * Not here: either end (lent-transport.ts, borrowed-transport.ts).
  */
 import type { Bytes } from "@session-mesh/core";
 import type { Closing } from "../transports/transport.js";

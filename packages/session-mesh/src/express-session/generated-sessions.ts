@@ -28,7 +28,7 @@ interface Generated {
   isStored: boolean;
 }
 
-/** See the file's comment. */
+/** Wraps express-session's `generate`, and remembers which id each new one replaced. */
 export class GeneratedSessions {
   readonly #latest = new RecentMap<string, Generated>(GENERATED_MAX);
   #original: Generate | undefined;

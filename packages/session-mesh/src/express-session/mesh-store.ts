@@ -12,18 +12,13 @@
  * acknowledged. A client that follows a redirect at its headers may be ahead of the write on other
  * nodes: see `freshReads`, or call `req.session.save()` before the redirect, or use
  * `session-mesh/express`, which holds the headers too.
- *
- * Not here: cookies and ids, which are express-session's own. The mesh sees ids hashed only (P12).
  */
 import type { Millis, SessionId } from "@session-mesh/core";
 import session, { type Session, type SessionData } from "express-session";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
-import type { OpenResult, Sessions } from "../sessions.js";
-import { type Answer, answer } from "./answer.js";
+import type { OpenResult, SessionHandle, Sessions } from "../sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
-import { clearMark, markOf, ReadMark, setMark } from "./read-mark.js";
-import { SeenIds } from "./seen-ids.js";
 import {
   type Saved,
   SessionWriter,
@@ -45,7 +40,7 @@ export { MeshStoreError, type MeshStoreErrorCode, type MeshStoreOptions } from "
 /** How many sessions are looked at before other work has its turn. */
 const NAMES_A_TURN = 500;
 
-/** See the file's comment. Every method answers its callback or, without one, with a promise. */
+/** The store. Every method takes a callback or returns a promise. */
 export class MeshStore<T extends SessionData = SessionData> extends session.Store {
   readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
@@ -67,7 +62,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   /**
    * Reads a session: null when there is none. What this node holds is answered at once; else the
    * peers are asked. When a session is held nowhere that could be asked, but may be elsewhere, it is
-   * answered as an empty one, so that its user keeps the id (P9), and what he then writes merges.
+   * answered as an empty one, so that its user keeps the id (P9), and later writes merge.
    */
   override get(sid: string): Promise<T | null>;
   override get(sid: string, callback: (error: unknown, session?: T | null) => void): void;
@@ -207,8 +202,11 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #handOut(sid: string, rawId: string, opened: OpenResult): T | null {
     if (opened.status !== "found" && opened.status !== "unknown") return null;
     const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
-    const data = toSessionData(handle.value, handle.expiresAtMs);
-    setMark(data, new ReadMark(this, sid, handle));
+    const data = toSessionData(
+      handle.value,
+      handle.expiresAtMs,
+      new MarkedData(new ReadMark(this, sid, handle)),
+    );
     this.#seen.add(sid);
     return data as unknown as T;
   }
@@ -284,4 +282,137 @@ function isGenerated(data: object, sid: string): boolean {
 
 function settled({ acknowledged }: Saved): void | Promise<void> {
   return acknowledged?.then(() => undefined);
+}
+
+const READ_MARK = "\0read";
+
+/** One read of one store. */
+class ReadMark {
+  readonly #store: object;
+  readonly #sid: string;
+  readonly #handle: SessionHandle;
+
+  constructor(store: object, sid: string, handle: SessionHandle) {
+    this.#store = store;
+    this.#sid = sid;
+    this.#handle = handle;
+  }
+
+  /** What `store` read as session `sid`, if this is that read. */
+  handleFor(store: object, sid: string): SessionHandle | undefined {
+    return store === this.#store && sid === this.#sid ? this.#handle : undefined;
+  }
+
+  /** Keeps the mark out of JSON, by which libraries tell whether a session has changed. */
+  toJSON(): undefined {
+    return undefined;
+  }
+}
+
+/**
+ * What `get` returns. It looks like a plain object, but inherits its mark as an enumerable property.
+ * @fastify/session and koa-session copy it with `for … in`, so their copies carry the mark too.
+ */
+class MarkedData {
+  [name: string]: unknown;
+  readonly #mark: ReadMark;
+
+  constructor(mark: ReadMark) {
+    this.#mark = mark;
+  }
+
+  static {
+    Reflect.deleteProperty(this.prototype, "constructor");
+    Object.defineProperty(this.prototype, READ_MARK, {
+      enumerable: true,
+      get(this: object) {
+        return #mark in this ? this.#mark : undefined;
+      },
+      set() {},
+    });
+  }
+}
+
+/** The read of which `session` is the result, or a copy of it. */
+function markOf(session: object): ReadMark | undefined {
+  const mark = (session as { [READ_MARK]?: unknown })[READ_MARK];
+  return mark instanceof ReadMark ? mark : undefined;
+}
+
+/** Takes the mark off a copy, whose owner is known by other means. */
+function clearMark(copy: object): void {
+  Reflect.deleteProperty(copy, READ_MARK);
+}
+
+/** How many are remembered; the one unseen for longest is forgotten first. About 150 bytes each. */
+const IDS_MAX = 100_000;
+
+/** The ids that this process has seen. The mesh itself knows only their hashes. */
+class SeenIds {
+  readonly #ids = new Set<string>();
+
+  /** Remembers an id as the latest seen. */
+  add(sid: string): void {
+    this.#ids.delete(sid);
+    this.#ids.add(sid);
+    if (this.#ids.size <= IDS_MAX) return;
+    for (const oldest of this.#ids) {
+      this.#ids.delete(oldest);
+      return;
+    }
+  }
+
+  /** Forgets an id. */
+  delete(sid: string): void {
+    this.#ids.delete(sid);
+  }
+
+  /** All of them, the latest seen last. */
+  all(): string[] {
+    return [...this.#ids];
+  }
+}
+
+/** Called when done: with an error, or with null and the result. */
+type Answer<T> = (error: unknown, result?: T) => void;
+
+/**
+ * Runs `work` and answers by callback, synchronously if possible, or else by promise. An ignored
+ * promise never ends the process. koa-session passes a number in place of the callback.
+ */
+function answer<T>(
+  work: () => T | Promise<T>,
+  last: Answer<T> | number | undefined,
+): Promise<T> | undefined {
+  const callback = typeof last === "function" ? last : undefined;
+  let result: T | Promise<T>;
+  try {
+    result = work();
+  } catch (error) {
+    result = Promise.reject(error);
+    if (callback !== undefined) {
+      result.catch(() => {});
+      callback(error);
+      return undefined;
+    }
+  }
+  if (callback === undefined) {
+    const promise = Promise.resolve(result);
+    promise.catch(() => {});
+    return promise;
+  }
+  if (!(result instanceof Promise)) succeed(callback, result);
+  else {
+    result.then(
+      (value) => process.nextTick(() => succeed(callback, value)),
+      (error: unknown) => process.nextTick(callback, error),
+    );
+  }
+  return undefined;
+}
+
+/** Without a result the callback gets no argument at all, as from express-session's own stores. */
+function succeed<T>(callback: Answer<T>, result: T): void {
+  if (result === undefined) (callback as () => void)();
+  else callback(null, result);
 }

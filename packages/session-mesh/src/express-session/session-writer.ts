@@ -3,29 +3,25 @@
  *
  * A request's changes are taken from its {@link Source}: what was read when express-session made the
  * session object, brought up to date by each save of that object.
- *
- * Not here: which of the three a `set` is, and how it answers (mesh-store.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
 import type { AckResult, OpenResult, SessionHandle, Sessions, Written } from "../sessions.js";
 import { destroyedError, fullError, rawIdOf, type StoreSettings } from "./store-options.js";
 import {
+  attributesOf,
   changedFields,
   changedLifetime,
+  COOKIE,
   type CookieFields,
   cookieFieldsOf,
   DEFAULT_COOKIE_FIELDS,
   isPast,
   lifetimeMs,
-  withChanges,
-} from "./stored-cookie.js";
-import {
-  attributesOf,
-  COOKIE,
   storedCookie,
   toStoredValue,
   unseenNames,
+  withChanges,
 } from "./stored-session.js";
 
 /** What a session object was made of: where differences are taken from. */
@@ -38,7 +34,7 @@ export interface Source {
   readonly unseen: readonly string[];
 }
 
-/** What became of a save. */
+/** The result of a save. */
 export interface Saved {
   /** Where the next difference is taken from; undefined where nothing is known of the session. */
   readonly source?: Source | undefined;
@@ -61,7 +57,7 @@ export function sourceOfCopy(sid: string, handle: SessionHandle): Source {
   return { sid, handle, cookie, unseen: [] };
 }
 
-/** See the file's comment. */
+/** Turns `set` and `touch` into commits. */
 export class SessionWriter {
   readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
@@ -83,7 +79,7 @@ export class SessionWriter {
     const changes = changedFields(source.cookie, cookie);
     const isCookieChanged = Object.keys(changes).length > 0;
     const attributes = attributesOf(data);
-    // An id that nobody could be asked about: no session is made of nothing.
+    // An unknown id alone creates no session.
     if (handle.isNew && attributes.length === 0 && !isCookieChanged) return NOTHING;
     const stored = storedCookie(handle.value) ?? (isCookieChanged ? source.cookie : null);
     const hidden = unseen.map((name) => [name, handle.value[name]] as const);
@@ -152,11 +148,7 @@ export class SessionWriter {
     }
     const idleMs = lifeMs === undefined ? undefined : Math.max(1, Math.round(lifeMs ?? ttlMs));
     const isIdleSame = idleMs === undefined || (!handle.isNew && idleMs === handle.idleMs);
-    const written = handle.write({
-      touch: true,
-      ...(acks === undefined ? {} : { acks }),
-      ...(isIdleSame ? {} : { idleMs }),
-    });
+    const written = handle.write({ touch: true, acks, idleMs: isIdleSame ? undefined : idleMs });
     if (written.status === "full") throw fullError(written.limit);
     return written;
   }

@@ -1,8 +1,4 @@
-/**
- * The options of a MeshStore, checked once when it is made; and its one error.
- *
- * Not here: the options of the mesh, and those of express-session.
- */
+/** The options of a MeshStore, checked once when it is made; and its one error. */
 import type { Millis } from "@session-mesh/core";
 import { errorText, meshError } from "../errors.js";
 import { requireOptions } from "../required.js";

@@ -1,14 +1,12 @@
 /**
- * A session as express-session has it, and the same session as the mesh stores it.
+ * Converts between express-session's objects and stored sessions.
  *
- * Attributes are stored as they are, beside them `cookie`, and the mark of the store. Sessions of
- * other stores and of other adapters on the same mesh have another mark, or none.
- *
- * Not here: reading and writing (mesh-store.ts).
+ * A stored session has the attributes, `cookie`, and the prefix of its store. Methods are dropped,
+ * as in JSON. Each cookie attribute merges on its own. `expires` is derived from the idle time,
+ * because storing it would make every response a write.
  */
 import type { Millis } from "@session-mesh/core";
-import { isLeftOut, withoutMethods } from "./json-values.js";
-import { type CookieFields, cookieToShow, DEFAULT_COOKIE_FIELDS } from "./stored-cookie.js";
+import { setOwn } from "../counter-handle.js";
 
 /** A session's stored attributes, `cookie` and the mark among them. */
 type StoredValue = Readonly<Record<string, unknown>>;
@@ -34,14 +32,23 @@ export function storedCookie(value: StoredValue): CookieFields | undefined {
 }
 
 /** What to hand out of a stored session: fresh at the top, the attributes' values as they are. */
-export function toSessionData(value: StoredValue, idleUntilMs: Millis): Record<string, unknown> {
-  const entries = Object.entries(value).filter(([name]) => name !== MARK && name !== COOKIE);
-  // Null is the cookie of a session that was stored without one.
-  if (value[COOKIE] !== null) {
-    const fields = storedCookie(value) ?? DEFAULT_COOKIE_FIELDS;
-    entries.push([COOKIE, cookieToShow(fields, idleUntilMs)]);
+export function toSessionData(
+  value: StoredValue,
+  idleUntilMs: Millis,
+  data: Record<string, unknown> = {},
+): Record<string, unknown> {
+  for (const name of Object.keys(value)) {
+    if (name !== MARK && name !== COOKIE) put(data, name, value[name]);
   }
-  return Object.fromEntries(entries);
+  // Null is the cookie of a session that was stored without one.
+  if (value[COOKIE] !== null)
+    data[COOKIE] = cookieToShow(storedCookie(value) ?? DEFAULT_COOKIE_FIELDS, idleUntilMs);
+  return data;
+}
+
+function put(target: Record<string, unknown>, name: string, value: unknown): void {
+  if (name in target) setOwn(target, name, value);
+  else target[name] = value;
 }
 
 /** The attributes that a session holds, without its cookie and without functions, as in JSON. */
@@ -62,7 +69,137 @@ export function toStoredValue(
   cookie: CookieFields | null | undefined,
   prefix: string,
 ): Record<string, unknown> {
-  const value = Object.fromEntries([...attributes, [MARK, prefix]]);
+  const value: Record<string, unknown> = { [MARK]: prefix };
+  for (const [name, part] of attributes) if (name !== MARK) put(value, name, part);
   if (cookie !== undefined) value[COOKIE] = cookie;
   return value;
+}
+
+/** A cookie's attributes, `expires` left out. */
+export type CookieFields = Readonly<Record<string, unknown>>;
+
+/** express-session's own defaults, for a session of which only other attributes are known. */
+export const DEFAULT_COOKIE_FIELDS: CookieFields = {
+  originalMaxAge: null,
+  httpOnly: true,
+  path: "/",
+};
+
+const DRIFT_MS_MIN: Millis = 2;
+const DRIFT_MS_MAX: Millis = 1_000;
+const DRIFTS_PER_AGE = 20;
+
+/** The attributes of a cookie as a session has it; undefined where it has none. */
+export function cookieFieldsOf(cookie: unknown): CookieFields | undefined {
+  if (typeof cookie !== "object" || cookie === null) return undefined;
+  const { toJSON } = cookie as { toJSON?: unknown };
+  const data: unknown = typeof toJSON === "function" ? toJSON.call(cookie) : cookie;
+  const fields: Record<string, unknown> = {};
+  for (const name of Object.keys(data as object)) {
+    const value = (data as CookieFields)[name];
+    if (name !== "expires" && value !== undefined && typeof value !== "function")
+      put(fields, name, value);
+  }
+  const { originalMaxAge, maxAge } = fields;
+  if (typeof originalMaxAge === "number" || typeof maxAge === "number") return fields;
+  const expiresAtMs = timeOf((data as { expires?: unknown }).expires);
+  return expiresAtMs === undefined
+    ? fields
+    : { ...fields, originalMaxAge: expiresAtMs - Date.now() };
+}
+
+/** The attributes that are others in `after`; those it lacks are undefined. */
+export function changedFields(before: CookieFields, after: CookieFields): CookieFields {
+  const changed: Record<string, unknown> = {};
+  for (const name of Object.keys({ ...before, ...after })) {
+    const isSame =
+      before[name] === after[name] ||
+      (name === "originalMaxAge" && isDrift(before[name], after[name]));
+    if (!isSame) changed[name] = after[name];
+  }
+  return changed;
+}
+
+/** The change to a cookie of which only the lifetime is known. */
+export function changedLifetime(before: CookieFields, lifeMs: Millis | null): CookieFields {
+  const { originalMaxAge } = before;
+  return lifeMs === null ? {} : changedFields({ originalMaxAge }, { originalMaxAge: lifeMs });
+}
+
+/** `stored` with the changes made. */
+export function withChanges(stored: CookieFields, changes: CookieFields): CookieFields {
+  if (Object.keys(changes).length === 0) return stored;
+  const all = Object.entries({ ...stored, ...changes });
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
+}
+
+/** How long a session with this cookie lives when idle; null where the cookie does not say. */
+export function lifetimeMs(fields: CookieFields | undefined): Millis | null {
+  const { originalMaxAge, maxAge } = fields ?? {};
+  if (typeof originalMaxAge === "number") return originalMaxAge;
+  return typeof maxAge === "number" ? maxAge : null;
+}
+
+/** Whether the cookie had expired when it was handed over: its session is over. */
+export function isPast(cookie: unknown, lifeMs: Millis | null): boolean {
+  if (lifeMs !== null && lifeMs <= 0) return true;
+  if (typeof (cookie as { toJSON?: unknown } | null)?.toJSON === "function") return false;
+  const expiresAtMs = timeOf((cookie as { expires?: unknown } | null)?.expires);
+  return expiresAtMs !== undefined && expiresAtMs <= Date.now();
+}
+
+/**
+ * The cookie to hand out of a session that idles until `idleUntilMs`, which is never before, and at
+ * most one quantum after, the moment at which the cookie expires.
+ */
+function cookieToShow(fields: CookieFields, idleUntilMs: Millis): Record<string, unknown> {
+  const { originalMaxAge } = fields;
+  if (typeof originalMaxAge !== "number") return { ...fields };
+  return { ...fields, expires: new Date(Math.min(idleUntilMs, Date.now() + originalMaxAge)) };
+}
+
+/** express-session computes the age anew whenever it resets it, and loses a millisecond now and then. */
+function isDrift(before: unknown, after: unknown): boolean {
+  if (typeof before !== "number" || typeof after !== "number" || after > before) return false;
+  const driftMsMax = Math.max(DRIFT_MS_MIN, Math.min(DRIFT_MS_MAX, before / DRIFTS_PER_AGE));
+  return before - after <= driftMsMax;
+}
+
+function timeOf(expires: unknown): Millis | undefined {
+  if (!(expires instanceof Date) && typeof expires !== "string") return undefined;
+  const timeMs = new Date(expires).getTime();
+  return Number.isNaN(timeMs) ? undefined : timeMs;
+}
+
+/**
+ * `value` without the functions and symbols within it. Parts that have none stay the same objects,
+ * by which a change is told from a replacement.
+ */
+function withoutMethods(value: unknown, within: readonly object[] = []): unknown {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+  // What contains itself is refused later, with its path.
+  if (within.includes(value)) return value;
+  const inside = [...within, value];
+  const { toJSON } = value as { toJSON?: unknown };
+  if (typeof toJSON === "function") {
+    const data: unknown = toJSON.call(value, "");
+    const cleaned = withoutMethods(data, inside);
+    return cleaned === data ? value : cleaned;
+  }
+  if (Array.isArray(value)) {
+    const items = value.map((item) => (isLeftOut(item) ? null : withoutMethods(item, inside)));
+    return items.every((item, index) => item === value[index]) ? value : items;
+  }
+  const entries = Object.entries(value);
+  const kept = entries
+    .filter(([, part]) => !isLeftOut(part))
+    .map(([name, part]) => [name, withoutMethods(part, inside)] as const);
+  const isSame =
+    kept.length === entries.length && kept.every(([, part], index) => part === entries[index]?.[1]);
+  return isSame && !(value instanceof Error) ? value : Object.fromEntries(kept);
+}
+
+/** Whether JSON leaves a property with this value out. */
+function isLeftOut(value: unknown): boolean {
+  return typeof value === "function" || typeof value === "symbol";
 }

@@ -8,8 +8,6 @@
  *
  * The visualizer's own files need no token, since a browser that opens a page cannot send one, and
  * there is nothing in them. What the page then fetches does.
- *
- * Not here: which endpoints there are (admin.ts).
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";

@@ -1,6 +1,4 @@
-/**
- * What `createAdmin` accepts, and its checks; every refusal names the option and the remedy.
- */
+/** What `createAdmin` accepts, and its checks; every refusal names the option and the remedy. */
 import type { Bytes } from "@session-mesh/core";
 import { meshError } from "../errors.js";
 import { requireOptions } from "../required.js";

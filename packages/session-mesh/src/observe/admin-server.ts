@@ -1,8 +1,4 @@
-/**
- * The admin's own port: few connections, short deadlines, and no reason for a process to stay.
- *
- * Not here: whether it may listen there, and what it answers (admin.ts).
- */
+/** The admin's own port: few connections, short deadlines, and no reason for a process to stay. */
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -11,8 +11,6 @@
  * this machine alone, `/sessions/HASH` shows one. Balancers that probe from other
  * machines use `readiness(mesh)` on the app's own port, which needs no token and shows that the app
  * answers too.
- *
- * Not here: who may read (access.ts), metrics, and the event stream.
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";

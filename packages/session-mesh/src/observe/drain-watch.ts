@@ -1,7 +1,5 @@
 /**
  * Whether this node can be stopped without a loss (P7), for whoever waits for that from outside.
- *
- * Not here: draining itself (core), and leaving on a signal (drain-on-signal.ts).
  */
 import type { Event, ReplicaStatus } from "@session-mesh/core";
 

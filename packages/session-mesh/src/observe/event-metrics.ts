@@ -3,8 +3,6 @@
  *
  * Every event is counted by its type, so that nothing that happens is without a metric; those whose
  * numbers an operator watches have a metric of their own beside.
- *
- * Not here: what a node holds at a moment (status-metrics.ts).
  */
 import type { Event, EventBody, Law, Millis } from "@session-mesh/core";
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";

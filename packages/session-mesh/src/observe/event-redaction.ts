@@ -4,8 +4,6 @@
  *
  * Passed on are keyed hashes, sizes, clocks, node names and addresses. Events hold no raw ids and no
  * values in the first place (P12); this is the second lock on that door.
- *
- * Not here: sending (event-streams.ts).
  */
 import type { Event, EventBody } from "@session-mesh/core";
 

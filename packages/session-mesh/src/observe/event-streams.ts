@@ -9,8 +9,6 @@
  *
  * A reader that does not keep up is cut off, never waited for. Bounded: `STREAMS_MAX` readers, and
  * `streamBytesMax` waiting for each.
- *
- * Not here: which fields of an event leave (event-redaction.ts), who may read (access.ts).
  */
 import type { ServerResponse } from "node:http";
 import type { Bytes, Event, Millis } from "@session-mesh/core";

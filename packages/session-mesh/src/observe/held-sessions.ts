@@ -1,8 +1,6 @@
 /**
  * What a node holds, for who begins to watch it: a fingerprint for each session, and, where the admin
  * was told to reveal them, values.
- *
- * Not here: what happens afterwards (event-streams.ts).
  */
 import { type Bytes, isSessionId, type JsonObject, type Millis } from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";

@@ -1,8 +1,6 @@
 /**
  * All metrics of a node as Prometheus text, in a registry of their own: nothing global is touched, and
  * several nodes in one process do not meet.
- *
- * Not here: the HTTP endpoint (admin.ts).
  */
 import type { Event } from "@session-mesh/core";
 import { Counter, Gauge, Registry } from "prom-client";

@@ -7,8 +7,6 @@
  *
  * Invariants: 1. Nobody hears anything before a token that is good now. 2. At most `OBSERVERS_MAX`
  * channels are open; one that does not keep up is closed, never waited for.
- *
- * Not here: the other end (webrtc/observe.ts), and how offers travel (offer-desk.ts).
  */
 import { createHash } from "node:crypto";
 import type { Bytes, Event, Millis } from "@session-mesh/core";

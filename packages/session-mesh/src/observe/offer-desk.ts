@@ -4,8 +4,6 @@
  *
  *   observer ──POST offer──▶ a node that can be reached ──signal──▶ the node to be watched
  *            ◀─────answer───                            ◀─signal───
- *
- * Not here: who may ask (observers.ts), and what passes over the channel then.
  */
 import type { Millis } from "@session-mesh/core";
 import { after } from "../timers.js";
@@ -19,7 +17,7 @@ const OFFERS_MAX = 64;
 
 type Received = (from: string, signal: string) => void;
 
-/** See the file's comment. To the node's own transport it is what carries its signals. */
+/** Carries observers' offers to the node's transport, and its answers back. */
 export class OfferDesk implements Signalling {
   readonly name: string;
   readonly #mesh: Signalling;

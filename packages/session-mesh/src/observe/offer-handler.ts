@@ -1,8 +1,6 @@
 /**
  * The one request of an observer: `POST { node, offer }` with its token, answered with the answer of
  * that node. Pages of any site may ask, since nothing but the token lets them.
- *
- * Not here: how the offer travels (offer-desk.ts).
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { SIGNAL_LENGTH_MAX } from "@session-mesh/core";

@@ -3,8 +3,6 @@
  *
  * The directory is listed once, at the beginning, and nothing but what was found then is ever opened:
  * no path that a reader sends can lead elsewhere. A page built anew is served after a restart.
- *
- * Not here: who may read (access.ts), and what the page shows, which it fetches by itself.
  */
 import { createReadStream, readdirSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";

@@ -6,8 +6,6 @@
  *
  * What they say are WebRTC's offers and answers. Nothing is read and nothing is kept; no session is
  * within reach, since a relay knows no mesh.
- *
- * Not here: who may come (access.ts).
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
@@ -49,7 +47,7 @@ interface Guest {
   hasAnswered: boolean;
 }
 
-/** See the file's comment. */
+/** Relays WebRTC signals between the tabs of a room. */
 export class RoomRelay {
   readonly #nowMs: () => Millis;
   readonly #rooms = new Map<string, Set<Guest>>();

@@ -1,8 +1,6 @@
 /**
  * A node's status as gauges: what it holds and whom it knows at the moment of a scrape, and how full
  * each of its bounds is.
- *
- * Not here: what happened in between (event-metrics.ts).
  */
 import type { Limits, MemberState, ReplicaStatus } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";

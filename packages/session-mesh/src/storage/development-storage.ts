@@ -3,8 +3,6 @@
  * user out at each save. Nothing is asked of the app, and nothing happens anywhere else.
  *
  *   node_modules/.cache/session-mesh/<program>/sessions    one folder for each program and port
- *
- * Not here: the file (file-storage.ts).
  */
 import { createHash } from "node:crypto";
 import { accessSync, constants, existsSync } from "node:fs";

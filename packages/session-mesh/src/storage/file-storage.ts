@@ -7,8 +7,6 @@
  * A batch is appended. The first one after opening, and one after a failure or when much of the file is
  * out of date, writes the file anew beside the old one and puts it in its place: a process that is killed
  * meanwhile leaves the old file, or a last line that is cut short and was not acknowledged.
- *
- * Not here: where the file is and when there is one (development-storage.ts), and what the bytes mean (core).
  */
 import { type FileHandle, open, readFile, rename, writeFile } from "node:fs/promises";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";

@@ -3,8 +3,6 @@
  *
  * The thread, since flushing blocks. Synchronous, since LMDB's own writing in the background does not
  * survive a full disk: after the error it rejects promises that nobody holds, and then corrupts the heap.
- *
- * Not here: reading, and who asks for writes (lmdb.ts).
  */
 import type { StorageBatch } from "@session-mesh/core";
 import type * as Lmdb from "lmdb";

@@ -4,9 +4,6 @@
  *
  * A batch is one transaction, flushed before it counts, so after a power cut each batch is there or
  * not. The directory can be read by its owner alone; values in it are not encrypted.
- *
- * Not here: the thread that writes (lmdb-writer.ts), what the bytes mean (core), and whose directory
- * it is (manifest.ts).
  */
 import { spawn } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";

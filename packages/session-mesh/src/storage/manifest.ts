@@ -3,8 +3,6 @@
  *
  * Sessions are stored under keyed hashes of their ids, so under another cluster's name or another
  * `idKey` not one of them could be found: such a place is refused instead.
- *
- * Not here: the format of one record (core, wire/record.ts).
  */
 import { createHmac } from "node:crypto";
 import { meshError } from "../errors.js";

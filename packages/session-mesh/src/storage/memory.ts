@@ -1,6 +1,4 @@
-/**
- * Storage that survives a node and not its process: for tests.
- */
+/** Storage that survives a node and not its process: for tests. */
 import type { SessionId } from "@session-mesh/core";
 import { meshError } from "../errors.js";
 import type { OpenStorage, SessionStorage } from "./session-storage.js";

@@ -4,8 +4,6 @@
  * What it is trusted with: that a batch it has said to be stored is there after a power cut, and that
  * each record is then the old or the new one. What it is not trusted with: the bytes, which carry a
  * checksum and are validated like a peer's.
- *
- * Not here: what is stored when (core), and whose place it is (manifest.ts).
  */
 import type { StorageBatch, StoredRecord } from "@session-mesh/core";
 

@@ -1,8 +1,6 @@
 /**
  * A node's hold on its storage: opens it, gives back what is in it, writes batches, and tells the log
  * when the disk begins or ceases to fail.
- *
- * Not here: which sessions are written when (core), and where to (session-storage.ts).
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis, Replica, StorageBatch, StoredOutcome } from "@session-mesh/core";
@@ -53,7 +51,7 @@ function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** See the file's comment. */
+/** Connects a replica to its storage. */
 export class StoredSessions {
   readonly #parts: StoredSessionsParts;
   #open: OpenStorage | undefined;

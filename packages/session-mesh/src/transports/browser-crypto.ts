@@ -3,8 +3,6 @@
  *
  * `crypto.subtle` would be faster, but answers later, when the frame after may have come, and not at
  * all on a page that was loaded without TLS.
- *
- * Not here: what it is used for (handshake.ts, seal.ts).
  */
 import { gcm } from "@noble/ciphers/aes.js";
 import { equalBytes } from "@noble/ciphers/utils.js";

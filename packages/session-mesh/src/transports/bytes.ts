@@ -1,7 +1,5 @@
 /**
  * Bytes as every runtime has them: what a `Buffer` does in Node, for code that browsers run too.
- *
- * Not here: how messages are encoded (core/wire).
  */
 
 const encoder = new TextEncoder();

@@ -16,7 +16,6 @@
  * Bytes after the fields known here belong to newer versions: covered, and otherwise ignored.
  *
  * A secret alone decides who may join; node ids, clocks and versions are the replica's business.
- * Not here: sealing (seal.ts), and the mathematics (link-crypto.ts).
  */
 import { assert, PROTOCOL_MAX, PROTOCOL_MIN, type RefusalCode } from "@session-mesh/core";
 import { concatBytes, printable, toBytes } from "./bytes.js";

@@ -2,8 +2,6 @@
  * What the handshake and the seal need of cryptography, so that both run wherever a node does: Node
  * has it built in (node-crypto.ts), a browser's own would answer later and is not to be had on every
  * page, so there it comes from libraries (browser-crypto.ts). Both make the same bytes.
- *
- * Not here: which bytes are proved, derived and sealed (handshake.ts, seal.ts).
  */
 
 /** What sealing adds to a frame: the tag of AES-GCM. */

@@ -1,8 +1,4 @@
-/**
- * Signalling over the links that a node already has, from the time when its replica runs.
- *
- * Not here: who passes signals on (core's signals.ts).
- */
+/** Signalling over the links that a node already has, from the time when its replica runs. */
 import type { NodeId } from "@session-mesh/core";
 import type { SystemRuntime } from "../system-runtime.js";
 import type { Signalling } from "../webrtc/signalling.js";

@@ -1,8 +1,4 @@
-/**
- * Cryptography as Node has it built in: OpenSSL's.
- *
- * Not here: what it is used for (handshake.ts, seal.ts).
- */
+/** Cryptography as Node has it built in: OpenSSL's. */
 import {
   createCipheriv,
   createDecipheriv,

@@ -1,8 +1,4 @@
-/**
- * The mesh's own port: an HTTP server that answers nothing but upgrades.
- *
- * Not here: the upgrades (ws.ts), and which port a worker takes (worker-port.ts).
- */
+/** The mesh's own port: an HTTP server that answers nothing but upgrades. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { meshError } from "../errors.js";

@@ -8,9 +8,6 @@
  * does not open, and nothing opens after it. After `FRAMES_PER_KEY` frames both ends derive the next
  * key from the last one, so a nonce never returns, however long a link lives, and whoever steals a
  * key reads nothing that went before its first frame. Decision 5 has the figures.
- *
- * Not here: where the first keys come from (handshake.ts), and what hides how long frames are and
- * when they are sent: nothing does.
  */
 import type { Role } from "./handshake.js";
 import type { LinkCrypto } from "./link-crypto.js";

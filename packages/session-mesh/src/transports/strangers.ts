@@ -1,8 +1,6 @@
 /**
  * The sockets on the mesh's own port that have not asked for a WebSocket yet. At the brim the one that
  * is there longest goes, so that strangers who keep sockets open, however many, keep no member out.
- *
- * Not here: how long they may take (ws.ts), and those who have yet to prove the secret (links.ts).
  */
 import type { Server, Socket } from "node:net";
 

@@ -4,9 +4,6 @@
  * A transport opens connections and moves frames; it neither knows who is at the other end nor looks
  * into a frame. Frames on one connection arrive whole and in order, or the connection closes.
  * test/compliance/transport.suite.ts says what every transport must do.
- *
- * Not here: the proof of the secret (handshake.ts), and what becomes of a connection once it is
- * proved (links.ts).
  */
 
 /** How a connection ended. */

@@ -1,7 +1,5 @@
 /**
  * WebSockets and WebRTC as one transport: an address says by its scheme which of them leads there.
- *
- * Not here: either of them.
  */
 import type { Connection, ConnectionListener, Dial, Transport } from "./transport.js";
 

@@ -1,8 +1,4 @@
-/**
- * One WebSocket as a connection. ws sets TCP_NODELAY itself; compression is off at both ends.
- *
- * Not here: who may open one (ws.ts).
- */
+/** One WebSocket as a connection. ws sets TCP_NODELAY itself; compression is off at both ends. */
 import type { Duplex } from "node:stream";
 import type { RawData, WebSocket } from "ws";
 import { soon } from "../timers.js";

@@ -3,8 +3,6 @@
  *
  * What a stranger meets is here: no web page gets in (an upgrade with an `Origin` is refused), frames
  * are bounded, and headers must come in time.
- *
- * Not here: how many strangers there may be (strangers.ts), what becomes of connections (links.ts).
  */
 import type { IncomingMessage, Server } from "node:http";
 import type { AddressInfo } from "node:net";

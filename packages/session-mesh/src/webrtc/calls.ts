@@ -7,8 +7,6 @@
  *
  * Invariants: 1. A call ends once: connected, or failed with a reason. 2. At most `CALLS_MAX` are
  * under way; a further one fails, or is not answered.
- *
- * Not here: what passes over the channel (channel-connection.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import { after, soon } from "../timers.js";

@@ -3,8 +3,6 @@
  *
  * Invariant: who ends a connection says farewell and sends no more; the other end then closes the
  * channel. WebRTC for Node ends the process when a channel closes under an end that is sending.
- *
- * Not here: how it was opened (calls.ts).
  */
 import { after } from "../timers.js";
 import { printable } from "../transports/bytes.js";

@@ -5,8 +5,6 @@
  *   stream   = *(frame / farewell)
  *   frame    = length:uint32 *octet             ; length below 2^31
  *   farewell = 2^31 + length:uint32 *octet      ; why the sender closes; nothing follows
- *
- * Not here: how large a frame may be (channel-connection.ts), and what is in it.
  */
 import { concatBytes, toBytes } from "../transports/bytes.js";
 

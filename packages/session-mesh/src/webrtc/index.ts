@@ -1,6 +1,4 @@
-/**
- * session-mesh/webrtc: links over WebRTC's data channels, in Node and in browsers.
- */
+/** session-mesh/webrtc: links over WebRTC's data channels, in Node and in browsers. */
 export type { Signalling } from "./signalling.js";
 export type { IceServer } from "./simple-peer.js";
 export { type WebRtc, webRtc } from "./mesh-links.js";

@@ -1,8 +1,4 @@
-/**
- * The option `webRtc` of `createMesh`: links over WebRTC beside those over WebSockets.
- *
- * Not here: how the members pass on what it takes to open them (core's signals.ts).
- */
+/** The option `webRtc` of `createMesh`: links over WebRTC beside those over WebSockets. */
 import type { Transport } from "../transports/transport.js";
 import type { Signalling } from "./signalling.js";
 import { createWebRtcTransport, type WebRtcOptions } from "./webrtc-transport.js";

@@ -1,7 +1,5 @@
 /**
  * Watching a node that cannot be reached: the other end of `createObservers`, in browsers and in Node.
- *
- * Not here: what is told (the admin's event stream, redacted).
  */
 import { toBytes } from "../transports/bytes.js";
 import type { Signalling } from "./signalling.js";

@@ -3,8 +3,6 @@
  *
  * A channel tells how much it holds, in Node only a turn later, and there not when that was sent. So
  * it is given some messages at each turn, and while it is full looked at again and again.
- *
- * Not here: what the messages are (frame-stream.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import { after, soon } from "../timers.js";

@@ -1,8 +1,6 @@
 /**
  * How two ends that cannot reach each other yet exchange an offer and an answer: by whatever passes
  * texts between them. A mesh does it over its links; tabs of one browser have their own ways.
- *
- * Not here: what is done with them (calls.ts).
  */
 import { SIGNAL_LENGTH_MAX } from "@session-mesh/core";
 import type { Description } from "./simple-peer.js";

@@ -3,8 +3,6 @@
  *
  * Its build for browsers is loaded everywhere: it runs in Node as well, and its sources need what
  * only Node has.
- *
- * Not here: who speaks to whom (calls.ts), and what the bytes mean (frame-stream.ts).
  */
 // @ts-expect-error reason: this build has no types, and those of its sources need Node's.
 import constructor from "simple-peer/simplepeer.min.js";

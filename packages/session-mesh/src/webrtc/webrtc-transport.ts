@@ -1,8 +1,6 @@
 /**
  * A transport over WebRTC's data channels, for ends that no address leads to: behind NAT, or in a
  * browser. An address is `webrtc://` and the name by which signalling knows the other end.
- *
- * Not here: how offers and answers travel (signalling.ts), and how calls are made (calls.ts).
  */
 import { soon } from "../timers.js";
 import type { Connection, ConnectionListener, Dial, Transport } from "../transports/transport.js";
