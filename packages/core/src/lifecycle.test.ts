@@ -228,9 +228,12 @@ describe("a starting node", () => {
     expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true }]);
   });
 
-  test("does not wait for a peer that died", () => {
+  test("waits for a peer whose link was reset, until a dial shows that it died", () => {
     const node = joined("a");
     node.lose("a");
+    node.pass(250);
+    expect(isFilled(node)).toBe(false);
+    node.replica.dialFailed("a:1", { code: "unreachable", detail: "", isNobodyThere: true });
     node.pass(250);
     expect(isFilled(node)).toBe(true);
   });

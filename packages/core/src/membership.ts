@@ -166,6 +166,10 @@ export class Membership {
   /** Whether this node may soon link to more members. */
   get mayMeetMore(): boolean {
     if (this.callersLeftMs > 0 || this.roster.unlinked().length > 0) return true;
+    // A reset link is back in a moment, unless the dial shows that the process has ended.
+    for (const { fact, isFilled } of this.roster.members()) {
+      if (isFilled && fact.state === "suspect" && !this.#dialer.isEmpty(fact.address)) return true;
+    }
     for (const link of this.#links.values())
       if (link.peer === undefined && !link.isRefused) return true;
     return this.roster.linked().length > 0
@@ -654,6 +658,10 @@ class Dialer {
     );
   }
 
+  isEmpty(address: string): boolean {
+    return this.#attempts.get(address)?.isEmpty === true;
+  }
+
   /** Replaces the seeds; returns those that are seeds no more. Members there are dialled as ever. */
   setSeeds(seeds: readonly string[]): string[] {
     const removed: string[] = [];
@@ -722,6 +730,7 @@ class Dialer {
   lost(address: string): void {
     const attempt = this.#attempts.get(address);
     if (!attempt) return;
+    attempt.isEmpty = false;
     attempt.delayMs = FIRST_DELAY_MS;
     attempt.nextAtMs = this.#context.elapsedMs();
   }
