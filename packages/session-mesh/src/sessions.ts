@@ -239,7 +239,7 @@ export class Sessions {
 
   /** Whether any peer is linked that could be asked. */
   get hasPeers(): boolean {
-    return this.#runtime.run((replica) => replica.status()).members.some(isLinkedPeer);
+    return this.#runtime.run((replica) => replica.members).some(isLinkedPeer);
   }
 
   /** The names of all sessions on this node. Takes linear time. */
@@ -659,7 +659,7 @@ async function destroy(
   const seq = context.runtime.run((replica) => {
     const result = replica.destroy(name, { regenerated });
     // A repeated logout still waits until the peers have the first one.
-    return result.status === "committed" ? result.seq : replica.status().seq;
+    return result.status === "committed" ? result.seq : replica.seq;
   });
   return awaitAll(context, seq, deadlineMs);
 }
@@ -676,7 +676,7 @@ async function awaitAll(
 ): Promise<AckResult> {
   const { acks, degraded } = await awaitAcks(context, { seq, acks: "all", deadlineMs });
   if (acks > 0 || degraded) return { acks, degraded };
-  const { members } = context.runtime.run((replica) => replica.status());
+  const members = context.runtime.run((replica) => replica.members);
   return { acks, degraded: members.some(isStaying) };
 }
 

@@ -241,7 +241,7 @@ export class Users {
     const result = replica.commit(this.#names.cutoffIdOf(cutoff.user, period), change);
     if (result.status !== "gone") return result;
     // The session that holds the cutoff was destroyed. The revoke must still work.
-    const salt = String(replica.status().seq);
+    const salt = String(replica.seq);
     return replica.commit(this.#names.cutoffIdOf(cutoff.user, period, salt), change);
   }
 
