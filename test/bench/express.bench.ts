@@ -15,6 +15,8 @@ import { atLeast, informative, median, type Result } from "./result.js";
 const CONNECTIONS = 10;
 const DURATION_S = 2;
 const ROUNDS = 3;
+/** Not counted: they let V8 compile the code of both apps and of the peers. */
+const WARM_UP_ROUNDS = 2;
 
 interface Load {
   readonly rate: number;
@@ -78,12 +80,12 @@ async function measure(
   { path, target }: { readonly path: "read" | "write"; readonly target: number },
 ): Promise<Result[]> {
   const loads: { ours: Load[]; peer: Load[] } = { ours: [], peer: [] };
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round++) {
     loads.ours.push(await load(ours, path));
     loads.peer.push(await load(memory, path));
   }
   const medianOf = (from: readonly Load[], of: keyof Load): number =>
-    median(from.map((each) => each[of]));
+    median(from.slice(WARM_UP_ROUNDS).map((each) => each[of]));
   const figures = (of: keyof Load) => ({
     ours: medianOf(loads.ours, of),
     peer: { name: "MemoryStore", value: medianOf(loads.peer, of) },

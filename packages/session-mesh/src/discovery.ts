@@ -4,7 +4,7 @@
  *
  *   seeds ["mesh.internal:7946"] ──A 10.0.0.5, A 10.0.0.6──▶ ["ws://10.0.0.5:7946", "ws://10.0.0.6:7946"]
  *
- * What cannot be looked up stays what it was: DNS being down costs a node nobody whom it knows. A
+ * What cannot be looked up stays what it was: DNS being down costs a node none of its peers. A
  * name that has never been found is itself the seed, to be dialled as it is.
  */
 import { setTimeout as delay } from "node:timers/promises";
@@ -34,7 +34,7 @@ const JITTER = 0.2;
 const WAIT_MS_MAX: Millis = 2_147_483_647;
 
 /** What discovery needs. */
-export interface DiscoveryPort {
+export interface DiscoverySettings {
   readonly lookup: NameLookup;
   readonly intervalMs: Millis;
   /** Takes the few lines that an operator must see. */
@@ -43,7 +43,7 @@ export interface DiscoveryPort {
 
 /** The seeds of a node as they are now. */
 export class Discovery {
-  readonly #port: DiscoveryPort;
+  readonly #settings: DiscoverySettings;
   readonly #seeds: readonly string[];
   /** What each seed that has a name leads to; absent until it was found once. */
   readonly #found = new Map<string, readonly string[]>();
@@ -52,9 +52,9 @@ export class Discovery {
   #ownAddress = "";
 
   /** `seeds` are canonical addresses. */
-  constructor(seeds: readonly string[], port: DiscoveryPort) {
+  constructor(seeds: readonly string[], settings: DiscoverySettings) {
     this.#seeds = seeds;
-    this.#port = port;
+    this.#settings = settings;
   }
 
   /** Where to find others, now: this node's own address is not among them. */
@@ -87,14 +87,14 @@ export class Discovery {
   /** Ends it for good; `changed` is not called any more. */
   stop(): void {
     this.#stop.abort();
-    this.#port.lookup.cancel();
+    this.#settings.lookup.cancel();
   }
 
   async #keepLookingUp(
     named: readonly string[],
     changed: (seeds: readonly string[]) => void,
   ): Promise<void> {
-    const { intervalMs } = this.#port;
+    const { intervalMs } = this.#settings;
     const { signal } = this.#stop;
     let known = this.seeds().join();
     let retryMs = RETRY_MS;
@@ -118,15 +118,15 @@ export class Discovery {
   async #lookUp(seed: string): Promise<void> {
     const name = dnsNameOf(seed) ?? "";
     try {
-      const hosts = await this.#port.lookup.addressesOf(name);
+      const hosts = await this.#settings.lookup.addressesOf(name);
       const addresses = hosts.map((host) => withHost(seed, host));
       this.#found.set(seed, addresses.sort().slice(0, ADDRESSES_MAX));
-      if (this.#failing.delete(seed)) this.#port.log(`${name} can be looked up again.`);
+      if (this.#failing.delete(seed)) this.#settings.log(`${name} can be looked up again.`);
     } catch (error) {
       if (this.#stop.signal.aborted || this.#failing.has(seed)) return;
       this.#failing.add(seed);
       const { code = String(error) } = error as NodeJS.ErrnoException;
-      this.#port.log(logLine("SM_SEED_LOOKUP_FAILED", { name, code }));
+      this.#settings.log(logLine("SM_SEED_LOOKUP_FAILED", { name, code }));
     }
   }
 }

@@ -6,7 +6,7 @@
  *                │          requests are served as always; in the second half of the delay
  *                │          responses say `Connection: close`, so that a balancer's pool empties
  *                │          by itself instead of being reset under a request
- *                └─ without live peers: no delay, since nobody could take over
+ *                └─ without live peers: no delay, since no node could take over
  *
  * Exit 0 means that every node that stays has confirmed all that was held here; where none stays, that
  * it is on this node's disk, or that there was nothing to hold. A second signal exits at once.
@@ -25,7 +25,7 @@ import { logLine } from "./log-lines.js";
 export interface Door {
   /** From now on clients are to be told that they should go, where the protocol can say it. */
   announce(): void;
-  /** Takes nobody in any more; resolves when what was asked is answered, at the latest then. */
+  /** Stops accepting. Resolves when all requests are answered, or at the deadline. */
   close(deadlineMs: Millis): Promise<void>;
 }
 

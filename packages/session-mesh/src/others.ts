@@ -1,9 +1,9 @@
-/** The members beside this node: who there is to ask, and who should know. */
+/** Questions about the other members. */
 import type { ReplicaStatus } from "@session-mesh/core";
 
 type MemberStatus = ReplicaStatus["members"][number];
 
-/** Whether there is nobody else to ask. */
+/** Whether there is no other member to ask. */
 export function isAlone({ members }: ReplicaStatus): boolean {
   return members.every(({ isSelf, state }) => isSelf || state === "left" || state === "gone");
 }

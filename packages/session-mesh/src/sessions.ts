@@ -69,8 +69,6 @@ export interface Seen {
   readonly seen?: VersionVector;
   /** The reader has seen further, unknown revisions, so every member must be asked. */
   readonly hasSeenMore?: boolean;
-  /** The session's raw id, which may say when it was made. */
-  readonly id?: string;
 }
 
 /** Options of {@link Sessions.revoke}. */

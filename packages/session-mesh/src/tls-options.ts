@@ -1,5 +1,5 @@
 /**
- * TLS between nodes: what a node shows to whoever dials it, and what it asks of those that it dials.
+ * TLS between nodes: what a node shows to incoming connections, and what it asks of those that it dials.
  * Frames are sealed beneath it as ever: TLS adds what an organisation's certificates can say.
  */
 import type { Server } from "node:http";
@@ -66,7 +66,7 @@ function contextProblem(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return "must be an object, as { key, cert, ca }";
   const remedy = "set the contents of PEM files, not their paths";
   const { ca } = value as SecureContextOptions;
-  // A path would be taken for an empty list, and nobody's certificate trusted.
+  // A path would be taken for an empty list, and no certificate trusted.
   const isPem =
     ca === undefined || [ca].flat().every((each) => String(each).includes("-----BEGIN"));
   if (!isPem) return `cannot be used (no certificate in \`ca\`); ${remedy}`;

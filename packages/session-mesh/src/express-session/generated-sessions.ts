@@ -3,7 +3,7 @@
  * app gives them.
  *
  * express-session forgets the id in a request's cookie when it gives the request another one. A session
- * of that id may live where nobody can be asked, and must end with a logout or login all the same (P3).
+ * of that id may live on an unreachable node, and must end with a logout or login all the same (P3).
  */
 import type { SessionData } from "express-session";
 import { RecentMap } from "../recent-map.js";

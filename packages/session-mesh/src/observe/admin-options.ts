@@ -26,8 +26,8 @@ export interface AdminOptions {
    */
   readonly visualizer?: string;
   /**
-   * Lets visitors of the visualizer's rooms (`?room=NAME`), each in a browser of his own, find one
-   * another by this node: on the admin's own port, without a token, for whoever reaches it. They get to
+   * Lets visitors of the visualizer's rooms (`?room=NAME`), each in a separate browser, find one
+   * another by this node: on the admin's own port, without a token, for any client. They get to
    * no session of the mesh. @default false
    */
   readonly rooms?: boolean;

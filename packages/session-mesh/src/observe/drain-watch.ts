@@ -1,5 +1,5 @@
 /**
- * Whether this node can be stopped without a loss (P7), for whoever waits for that from outside.
+ * Whether this node can be stopped without a loss (P7), for deploy scripts.
  */
 import type { Event, ReplicaStatus } from "@session-mesh/core";
 

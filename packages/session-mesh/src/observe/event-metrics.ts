@@ -22,7 +22,7 @@ const LAWS: readonly Law[] = [
 
 /** Registers the metrics, and returns what counts an event into them. */
 export function createEventMetrics(registry: Registry, node: string): (event: Event) => void {
-  // An addition for each event, and labels only when somebody asks: every commit passes here.
+  // An addition for each event, and labels only when metrics are read: every commit passes here.
   const tally = new Map<string, number>();
   registry.registerMetric(
     new Counter({

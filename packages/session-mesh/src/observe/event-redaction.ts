@@ -1,6 +1,6 @@
 /**
- * What of an event leaves the process: an allow-list, so that a field somebody adds to an event stays
- * inside until somebody else has decided that it may go.
+ * What of an event leaves the process: an allow-list, so that a field added to an event stays
+ * inside until it is listed here.
  *
  * Passed on are keyed hashes, sizes, clocks, node names and addresses. Events hold no raw ids and no
  * values in the first place (P12); this is the second lock on that door.

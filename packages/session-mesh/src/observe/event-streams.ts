@@ -1,5 +1,5 @@
 /**
- * Events as they happen, to whoever reads them over HTTP (server-sent events).
+ * Streams events over HTTP (server-sent events).
  *
  *   event: status    data: what the node holds and whom it knows, once, at the beginning
  *   id: 7            data: {"atMs":…,"type":"session-committed",…}

@@ -1,5 +1,5 @@
 /**
- * What a node holds, for who begins to watch it: a fingerprint for each session, and, where the admin
+ * What a node holds, for a new observer: a fingerprint for each session, and, where the admin
  * was told to reveal them, values.
  */
 import { type Bytes, isSessionId, type JsonObject, type Millis } from "@session-mesh/core";

@@ -1,11 +1,11 @@
 /**
- * session-mesh/observers: the event stream of the admin for who cannot reach a node by HTTP, over a
+ * session-mesh/observers: the event stream of the admin for clients that cannot reach a node by HTTP, over a
  * data channel of WebRTC that any other member helps to open. Needs `simple-peer`.
  *
  * An observer has a token of its own, which opens nothing else: it hears what the admin's event stream
  * tells, redacted alike, and may say nothing. Its channel is no link of the mesh.
  *
- * Invariants: 1. Nobody hears anything before a token that is good now. 2. At most `OBSERVERS_MAX`
+ * Invariants: 1. No event is sent without a valid token. 2. At most `OBSERVERS_MAX`
  * channels are open; one that does not keep up is closed, never waited for.
  */
 import { createHash } from "node:crypto";
@@ -71,7 +71,7 @@ export class Observers {
   readonly #streamBytesMax: Bytes;
   readonly #desk: OfferDesk;
   readonly #transport: Transport | undefined;
-  /** Who hears events, by the hash of the token that let them in. */
+  /** The observers, by the hash of the token that let them in. */
   readonly #readers = new Map<string, Set<Connection>>();
   readonly #connections = new Set<Connection>();
   #idLast = 0;

@@ -40,7 +40,7 @@ export function createOfferHandler(
   return (request, response) => {
     answer(request).then(
       ([status, body]) => response.writeHead(status, HEADERS).end(body),
-      // Whoever asked is gone.
+      // The client has left.
       () => response.destroy(),
     );
   };

@@ -25,7 +25,7 @@ const TYPES: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
 };
 
-/** The page runs its own scripts only, reads any node that lets it, and is in nobody's frame. */
+/** The page runs its own scripts only, reads any node that lets it, and cannot be framed. */
 const HEADERS = {
   "content-security-policy":
     "default-src 'self'; connect-src http: https: ws: wss:; img-src 'self' data: blob:; " +

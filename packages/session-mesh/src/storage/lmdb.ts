@@ -81,7 +81,7 @@ function isBelow(version: readonly number[], min: readonly number[]): boolean {
   return at >= 0 && (version[at] ?? 0) < (min[at] as number);
 }
 
-/** Reads a directory on a disk that cannot be written: nobody else can write there either. */
+/** Reads a directory on a disk that cannot be written: no other process can write there either. */
 async function readDirectory(dataDir: string): Promise<StoredContent> {
   const root = await openWhole({ ...storeIn(dataDir), readOnly: true }, dataDir);
   try {

@@ -3,7 +3,7 @@ import type { SessionId } from "@session-mesh/core";
 import { meshError } from "../errors.js";
 import type { OpenStorage, SessionStorage } from "./session-storage.js";
 
-/** Creates storage in memory; who opens it again finds what was stored. */
+/** Creates storage in memory; its content survives closing and reopening. */
 export function createMemoryStorage(): SessionStorage {
   const records = new Map<SessionId, Uint8Array>();
   let manifest: Uint8Array | undefined;

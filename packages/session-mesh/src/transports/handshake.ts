@@ -9,10 +9,10 @@
  * A share is an X25519 key made for this one connection. A proof is derived (HKDF-SHA256) from the
  * key of a secret and what the two shares have in common, over the prover's role and the whole of
  * open and challenge: both nonces and shares, both protocol headers, the cluster. The roles differ,
- * so a proof sent back proves nothing; the headers are covered, so nobody can talk two nodes down to
- * an older protocol. The keys of the frames that follow come from the same: who records everything
- * and learns the secret later can open nothing, nor can he try out secrets on what he recorded.
- * The dialer proves first: whoever just knocks learns a nonce and a share, and nothing else.
+ * so a proof sent back proves nothing; the headers are covered, so no attacker can talk two nodes down to
+ * an older protocol. The keys of the frames that follow come from the same: an attacker that records
+ * and learns the secret later can open nothing, and cannot test guesses against the recording.
+ * The dialer proves first: a stranger learns a nonce and a share, and nothing else.
  * Bytes after the fields known here belong to newer versions: covered, and otherwise ignored.
  *
  * A secret alone decides who may join; node ids, clocks and versions are the replica's business.
@@ -41,7 +41,7 @@ const KEY_MATERIAL_BYTES = 64;
 /** Refusals that may be said in a handshake, by their code on the wire. */
 const REFUSALS: readonly RefusalCode[] = ["cluster", "protocol", "proof"];
 
-/** Which end of a connection: who dialled, or who accepted. */
+/** Which end of a connection this is. */
 export type Role = "dialer" | "acceptor";
 
 /** What a frame led to. After anything but `waiting` the handshake is over. */

@@ -36,7 +36,7 @@ export interface LinkCrypto {
   hkdf(key: string | Uint8Array, derivation: Derivation): Uint8Array;
   /** Compares two of equal length in a time that does not tell where they differ. */
   areEqual(a: Uint8Array, b: Uint8Array): boolean;
-  /** Its key is made when first used: whoever only connects costs nothing. */
+  /** Its key is made when first used: an idle connection costs nothing. */
   createShare(): KeyShare;
   /** AES-256-GCM without associated data: the ciphertext, then its tag. */
   encrypt(key: Uint8Array, nonce: Uint8Array, frame: Uint8Array): Uint8Array;

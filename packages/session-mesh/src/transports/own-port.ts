@@ -56,7 +56,7 @@ async function bind(server: Server, host: string, port: number): Promise<void> {
       server.once("error", reject);
       server.listen({ host, port, exclusive: true }, () => {
         server.off("error", reject);
-        // Out of descriptors, say: the one who knocked will try again.
+        // Out of descriptors, say: the peer will try again.
         server.on("error", () => {});
         resolve();
       });

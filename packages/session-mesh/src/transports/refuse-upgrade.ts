@@ -1,4 +1,4 @@
-/** The answer to who asks for a WebSocket and gets none. */
+/** Refuses a WebSocket upgrade. */
 import type { Duplex } from "node:stream";
 
 /** Answers with a status, such as `403 Forbidden`, and ends the socket. */

@@ -4,10 +4,10 @@
  *   frame ──seal──▶ ciphertext ‖ tag[16] ──open──▶ frame, or nothing
  *
  * AES-256-GCM under a key for each direction. The nonce is the number of the frame under its key,
- * which both ends count and nobody sends: a frame that is altered, cut, repeated, left out or moved
+ * which both ends count and neither sends: a frame that is altered, cut, repeated, left out or moved
  * does not open, and nothing opens after it. After `FRAMES_PER_KEY` frames both ends derive the next
- * key from the last one, so a nonce never returns, however long a link lives, and whoever steals a
- * key reads nothing that went before its first frame. Decision 5 has the figures.
+ * key from the last one, so a nonce never returns, however long a link lives, and a stolen
+ * key opens nothing that went before its first frame. Decision 5 has the figures.
  */
 import type { Role } from "./handshake.js";
 import type { LinkCrypto } from "./link-crypto.js";

@@ -14,11 +14,11 @@ export interface Closing {
   readonly isPeerFault: boolean;
 }
 
-/** Who hears of what happens on a connection. Never called from inside a call on the connection. */
+/** Receives the events of a connection. Never called from inside a call on the connection. */
 export interface ConnectionListener {
   /** A frame arrived. Its bytes may be a view of a larger buffer. */
   received(frame: Uint8Array): void;
-  /** The connection is over, whoever closed it; said once, and nothing follows. */
+  /** Either end closed the connection. Called once, last. */
   closed(closing: Closing): void;
 }
 
@@ -42,7 +42,7 @@ export interface Connection {
 /** How an attempt to connect ends: exactly one of the two is called, never from inside `dial`. */
 export interface Dial {
   opened(connection: Connection): ConnectionListener;
-  /** `isNobodyThere`: the machine, or DNS, answered so; else nobody may have heard. */
+  /** `isNobodyThere`: the connection was refused, or the name does not exist. */
   failed(detail: string, isNobodyThere?: boolean): void;
 }
 

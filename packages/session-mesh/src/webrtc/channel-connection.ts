@@ -1,7 +1,7 @@
 /**
  * One open data channel as a connection: whole frames in order, bounded, with a reason at the end.
  *
- * Invariant: who ends a connection says farewell and sends no more; the other end then closes the
+ * Invariant: the closing end says farewell and sends no more; the other end then closes the
  * channel. WebRTC for Node ends the process when a channel closes under an end that is sending.
  */
 import { after } from "../timers.js";
@@ -25,7 +25,7 @@ const REASON_LENGTH_MAX = 123;
 export interface OpenChannel {
   readonly peer: SimplePeer;
   readonly remote: string;
-  /** Who dialled may send only little before it is trusted. */
+  /** The dialer may send only little before it is trusted. */
   readonly isAccepted: boolean;
   readonly frameBytesMax: number;
 }

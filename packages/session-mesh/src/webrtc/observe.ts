@@ -17,7 +17,7 @@ export interface ObserveOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers
   readonly token: string;
 }
 
-/** Who hears what the node tells. */
+/** Receives the node's messages. */
 export interface ObserverListener {
   /** Once, first: what the node holds and whom it knows; then each event, with a number that counts up. */
   told(what: { readonly id: number; readonly status?: unknown; readonly event?: unknown }): void;

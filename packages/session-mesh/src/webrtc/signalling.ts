@@ -19,7 +19,7 @@ const CALL_LENGTH_MAX = 32;
 
 /** An offer or an answer, and to which call it belongs. */
 export interface Signal extends Description {
-  /** Chosen at random by who calls. */
+  /** Chosen at random by the caller. */
   readonly call: string;
 }
 
