@@ -8,6 +8,7 @@ import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
 import { hlcAfter, type Millis, type SessionId } from "./ids.js";
+import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { Pusher } from "./replication.js";
 import {
@@ -124,12 +125,20 @@ export type CommitResult =
 
 export class LocalSessions {
   readonly #context: Context;
+  readonly #membership: Membership;
   readonly #sessions: Sessions;
   readonly #pusher: Pusher;
   readonly #storage: Storage;
 
-  constructor(context: Context, sessions: Sessions, pusher: Pusher, storage: Storage) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: Sessions,
+    pusher: Pusher,
+    storage: Storage,
+  ) {
     this.#context = context;
+    this.#membership = membership;
     this.#sessions = sessions;
     this.#pusher = pusher;
     this.#storage = storage;
@@ -218,6 +227,7 @@ export class LocalSessions {
     }
     const item = table.commit(session, {
       operations,
+      removalsMax: this.#removalsMax(),
       counterWriter: counterWriterIn(life, { author, own }),
       idleMs,
       fields,
@@ -262,6 +272,12 @@ export class LocalSessions {
     const seq = this.#pusher.push(item);
     this.#storage.committed(item.session, seq);
     return seq;
+  }
+
+  /** An older member would go on showing the elements that a range removes. */
+  #removalsMax(): number {
+    const { listRemovalsMax } = this.#context.limits;
+    return listRemovalsMax > 0 && this.#membership.allReadRanges() ? listRemovalsMax : 0;
   }
 
   #missing(session: SessionId): Extract<LookResult, { status: "absent" | "destroyed" }> {

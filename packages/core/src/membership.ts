@@ -136,6 +136,14 @@ export class Membership {
     return link !== undefined && this.#links.get(link)?.hello?.digestVersion === DIGEST_VERSION;
   }
 
+  /** Whether every member is linked and said in its hello that it reads removal ranges. */
+  allReadRanges(): boolean {
+    return this.roster.expectedNodes().every((node) => {
+      const link = this.roster.get(node)?.link;
+      return link !== undefined && this.#links.get(link)?.hello?.readsRanges === true;
+    });
+  }
+
   /** Whether a member drains, or others say that a new process has replaced the linked one. */
   isLeaving({ fact, link }: Member): boolean {
     return (
@@ -236,6 +244,7 @@ export class Membership {
       adminUrl: config.adminUrl,
       filledForMs,
       idKeyPrints: config.idKeyPrints,
+      readsRanges: true,
     });
   }
 

@@ -46,6 +46,8 @@ export interface HelloMessage {
   readonly filledForMs?: Millis | undefined;
   /** Of the key by which the sender names sessions; undefined from versions that do not say. */
   readonly idKeyPrints?: KeyPrints | undefined;
+  /** The sender understands ranges of removed list elements. */
+  readonly readsRanges?: true | undefined;
 }
 
 /** Says how far the receiver of the link has followed the other's changes; the stream begins there. */

@@ -112,7 +112,7 @@ export class Replica {
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
     this.#follower = new Follower(context, membership, storage);
     this.#acks = new Acks(context, this.#pusher, storage);
-    this.#local = new LocalSessions(context, sessions, this.#pusher, storage);
+    this.#local = new LocalSessions(context, membership, sessions, this.#pusher, storage);
     this.#pulls = new Pulls(context, membership, sessions, this.#retention);
     this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
     this.#sharing = new Sharing(context, membership, this.#pusher);

@@ -105,7 +105,8 @@ function fieldsOf(message: Message): Wire {
       const wire = [protocolMin, protocolMax, digestVersion, cluster, memberToWire(member)];
       const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
       const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
-      return withoutTail([...wire, wallMs, hlc, memberSums, adminUrl, filledForMs, prints]);
+      const optional = [memberSums, adminUrl, filledForMs, prints, message.readsRanges ?? null];
+      return withoutTail([...wire, wallMs, hlc, ...optional]);
     }
     case "resume":
       return [message.haveSeq];
@@ -363,6 +364,7 @@ function readHello(w: readonly unknown[]): Message {
     adminUrl: isPresent(w[9]) ? readText(w[9], "adminUrl") : undefined,
     filledForMs: isPresent(w[10]) ? readTime(w[10], "filledForMs") : undefined,
     idKeyPrints: isPresent(w[11]) ? readKeyPrints(w[11]) : undefined,
+    readsRanges: w[12] === true ? true : undefined,
   };
 }
 

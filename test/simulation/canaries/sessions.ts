@@ -230,4 +230,30 @@ export const SESSION_CANARIES: readonly Canary[] = [
       },
     ],
   },
+  {
+    name: "greedy-range",
+    says: "a range of removals also covers the live elements between them",
+    checkers: ["M1-M12", "M7", "P1", "P5"],
+    seedsMax: 60,
+    override: {
+      nodes: 2,
+      limits: { listRemovalsMax: 1 },
+      workload: {
+        users: 3,
+        pauseMs: 100,
+        accounts: 0,
+        logoutRate: 0,
+        idleMs: 86_400_000,
+        modelRate: 1,
+        activities: { mark: 0, thing: 4, push: 0, increment: 0, scratch: 0, visit: 0, shape: 0 },
+      },
+    },
+    edits: [
+      {
+        file: `${CORE}/session/keys.ts`,
+        find: "previous && !afterKept.has(i)",
+        replace: "previous",
+      },
+    ],
+  },
 ];

@@ -110,7 +110,7 @@ export class TestRuntime implements Runtime {
     const retention = new Retention(context, membership, sessions);
     const audits = new Audits(context, membership, sessions, retention, () => {});
     const pusher = new Pusher(context, membership, sessions, audits);
-    const local = new LocalSessions(context, sessions, pusher, storage);
+    const local = new LocalSessions(context, membership, sessions, pusher, storage);
     return { context, roster: membership.roster, sessions, retention, pusher, local };
   }
 }

@@ -15,7 +15,9 @@ import {
   cellKey,
   fieldKey,
   floorKey,
+  listKeyOf,
   positionBetween,
+  rangesSlotId,
   slotIdOf,
   slotKey,
   startKey,
@@ -30,8 +32,16 @@ import {
   type StoredEntry,
   type UpdateFormat,
 } from "./update.js";
-import { type Content, contentPayload, leafPayload, slotPayload, totalsPayload } from "./values.js";
-import { readSnapshot, type Snapshot, type UpdateContext, type View } from "./view.js";
+import {
+  type Content,
+  contentPayload,
+  leafPayload,
+  rangesPayload,
+  slotPayload,
+  totalsPayload,
+} from "./values.js";
+import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
+
 export { advance, declareCounter, diff, keepBase, type Operation, resetCounter } from "./diff.js";
 export type { Merge } from "./entries.js";
 export {
@@ -118,13 +128,15 @@ export class SessionDocument {
   /**
    * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
    * in format 1, or undefined if there was nothing to write. The stamp must be later than every
-   * entry. Increments go to the cells of `counterWriter`.
+   * entry. Increments go to the cells of `counterWriter`. Unless `removalsMax` is 0, a changed list
+   * with more removals than that gets ranges in their place.
    */
   commit(
     operations: readonly Operation[],
     stamp: Stamp,
     rev: number,
     counterWriter: WriterId = stamp.writer,
+    removalsMax = 0,
   ): Uint8Array | undefined {
     assert(stamp.hlc > this.#hlcMax, "a commit is not above the clocks that it saw", stamp.hlc);
     const { writer } = stamp;
@@ -136,6 +148,19 @@ export class SessionDocument {
     const context = { writer, rev, seen: EMPTY_VECTOR };
     for (let i = 0; i < entries.length; i++) {
       this.#add({ writer, clock: clock + i, raw: entries[i] }, context);
+    }
+    if (removalsMax > 0) {
+      for (const list of changedLists(entries)) {
+        const removed = this.#entries.foldRemovals(list, writer, removalsMax);
+        if (!removed) continue;
+        const raw: RawEntry = [
+          slotKey(list, rangesSlotId(writer)),
+          stamp.hlc,
+          rangesPayload(removed),
+        ];
+        this.#add({ writer, clock: clock + entries.length, raw }, context);
+        entries.push(raw);
+      }
     }
     this.#advance(writer, clock + entries.length);
     return encodeAppended({ writer, clock, entries });
@@ -187,6 +212,13 @@ export class SessionDocument {
   }
 }
 
+type RawEntry = readonly [key: string, hlc: Hlc, payload?: unknown];
+
+/** The keys of the lists in which `entries` insert, move or remove an element. */
+function changedLists(entries: readonly RawEntry[]): Set<string> {
+  return new Set(entries.flatMap(([key]) => listKeyOf(key) ?? []));
+}
+
 /**
  * Turns operations into the entries of one commit, assigning element ids and counter totals.
  *
@@ -194,7 +226,7 @@ export class SessionDocument {
  * the removal must show the edit to the user that made it (P5).
  */
 class CommitBuilder {
-  readonly entries: unknown[] = [];
+  readonly entries: RawEntry[] = [];
   readonly #existing: Entries;
   readonly #stamp: Stamp;
   /** The index of the first new entry in its writer's array. */

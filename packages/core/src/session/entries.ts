@@ -5,14 +5,28 @@
  * removal of a list element always wins and takes everything beneath it along (M6), and that the
  * higher floor of a counter wins (M8). Each rule is a maximum, so the order of arrival does not
  * matter (M11).
+ *
+ * An entry with removal ranges stands for the removal of many elements of one list. It supersedes
+ * their entries, and other ranges that it contains.
  */
 import { assert } from "../errors.js";
 import type { Law } from "../events.js";
 import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import { isCounterWriter, versionOf } from "./envelope.js";
-import { fieldKey, parseKey, type Path, rankOf, ROOT_KEY, slotKey, type Step } from "./keys.js";
+import {
+  type Path,
+  ROOT_KEY,
+  SlotRanges,
+  type Step,
+  fieldKey,
+  parseSlotId,
+  rangesSlotId,
+  parseKey,
+  rankOf,
+  slotKey,
+} from "./keys.js";
 import { HLC_LIMIT, type StoredEntry } from "./update.js";
-import { type Leaf, equalWholes, leafOf, leafPayload } from "./values.js";
+import { type Leaf, equalWholes, leafOf, leafPayload, rangesOfPayload } from "./values.js";
 import {
   type CellView,
   compareEntries,
@@ -121,6 +135,13 @@ class Place {
     return this.isElement && this.own?.leaf.kind === "cleared";
   }
 
+  /** Whether `step` leads to an element that a range has removed. */
+  hasRangeOver(step: Step): boolean {
+    const ranges = this.children?.ranges;
+    if (!ranges || step.kind !== "slot") return false;
+    return ranges.some(({ removed }) => removed.has(step.id));
+  }
+
   /** Finds or creates a child. `key` saves building its key. A counter's parts stay in this place. */
   descend(step: Step, key: string | undefined): Place {
     const children = (this.children ??= new Children());
@@ -141,6 +162,8 @@ class Place {
 class Children {
   fields: Map<string, Place> | undefined;
   slots: Map<string, Place> | undefined;
+  /** Removed elements that have no place in `slots`. None of these sets contains another. */
+  ranges: readonly { readonly entry: Entry; readonly removed: SlotRanges }[] | undefined;
   start: Entry | undefined;
   cells: Map<WriterId, Entry> | undefined;
   floors: Map<WriterId, readonly Entry[]> | undefined;
@@ -184,6 +207,11 @@ export class Entries {
         this.#drop(1);
         return mergeOf(entry, last, place, place.own);
       }
+      if (step === last && this.#addRanges(place, last, entry)) return undefined;
+      if (place.hasRangeOver(step)) {
+        this.#drop(1);
+        return undefined;
+      }
       place = place.descend(step, step === last ? path.key : undefined);
     }
     const rival = place.own;
@@ -204,14 +232,72 @@ export class Entries {
 
   /** The cell of `writer` in the counter at `key`, or "removed" inside a removed list element. */
   cell(key: string, writer: WriterId): Leaf | "removed" | undefined {
+    const place = this.#find(key);
+    return place === "removed" ? place : place?.children?.cells?.get(writer)?.leaf;
+  }
+
+  /**
+   * All removals from the list at `key` as ranges, if these replace more than `removalsMax` single
+   * removals and gaps.
+   *
+   * Element ids have gaps, since a writer's clock counts all its entries. `writer` closes only the
+   * gaps between its own ids: a copy that is arriving in parts can lack another writer's element.
+   */
+  foldRemovals(key: string, writer: WriterId, removalsMax: number): SlotRanges | undefined {
+    const list = this.#find(key);
+    if (list === "removed" || !list?.children?.slots) return undefined;
+    const removals: { writer: WriterId; clock: number }[] = [];
+    const keptClocks: number[] = [];
+    for (const [id, element] of list.children.slots) {
+      const slot = parseSlotId(id);
+      if (slot && element.isRemoved) removals.push(slot);
+      else if (slot?.writer === writer) keptClocks.push(slot.clock);
+    }
+    const folded = new SlotRanges();
+    for (const { removed } of list.children.ranges ?? []) folded.addAll(removed);
+    if (removals.length + folded.closeGaps(writer, keptClocks) <= removalsMax) return undefined;
+    for (const slot of removals) folded.add(slot.writer, slot.clock, slot.clock + 1);
+    folded.closeGaps(writer, keptClocks);
+    return folded;
+  }
+
+  #find(key: string): Place | "removed" | undefined {
     let place: Place | undefined = this.#root;
     for (const step of parseKey(key)?.steps ?? []) {
+      if (place.hasRangeOver(step)) return "removed";
       if (step.kind === "field") place = place.children?.fields?.get(step.name);
       else if (step.kind === "slot") place = place.children?.slots?.get(step.id);
       if (!place) return undefined;
       if (place.isRemoved) return "removed";
     }
-    return place.children?.cells?.get(writer)?.leaf;
+    return place;
+  }
+
+  /** Merges `entry` into `list` if it holds removal ranges. Returns whether it does. */
+  #addRanges(list: Place, last: Step, entry: ParsedEntry): boolean {
+    if (last.kind !== "slot" || entry.leaf.kind !== "unknown") return false;
+    const removed = rangesOfPayload((entry.raw as unknown[])[2]);
+    if (!removed || last.id !== rangesSlotId(entry.writer)) return false;
+    const children = (list.children ??= new Children());
+    const others = children.ranges ?? [];
+    const isSuperseded = others.some((other) => {
+      const isNewerTwin = compareEntries(entry, other.entry) > 0 && removed.contains(other.removed);
+      return !isNewerTwin && other.removed.contains(removed);
+    });
+    if (isSuperseded) {
+      this.#drop(1);
+      return true;
+    }
+    const kept = others.filter((other) => !removed.contains(other.removed));
+    this.#drop(others.length - kept.length);
+    children.ranges = [...kept, { entry, removed }];
+    for (const [id, element] of children.slots ?? []) {
+      if (!removed.has(id)) continue;
+      this.#drop(collectBeneath(element, element.own ? [element.own] : []).length);
+      children.slots?.delete(id);
+    }
+    markStale(list);
+    return true;
   }
 
   /** Stores `entry` unless it is superseded. Returns whether it was stored. */
@@ -295,6 +381,7 @@ function collectBeneath({ children }: Place, entries: StoredEntry[]): StoredEntr
   if (children.start) entries.push(children.start);
   children.cells?.forEach((cell) => entries.push(cell));
   children.floors?.forEach((floors) => entries.push(...floors));
+  children.ranges?.forEach(({ entry }) => entries.push(entry));
   children.fields?.forEach(collect);
   children.slots?.forEach(collect);
   return entries;

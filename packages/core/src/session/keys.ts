@@ -65,6 +65,12 @@ export function slotKey(parent: string, id: string): string {
   return `${parent}~@${id}`;
 }
 
+/** The key of the list, if `key` is that of one of its elements. */
+export function listKeyOf(key: string): string | undefined {
+  const at = key.lastIndexOf("~@");
+  return at >= 0 && SLOT_ID.test(key.slice(at + 2)) ? key.slice(0, at) : undefined;
+}
+
 /** The key of the start value of the counter at `parent`. */
 export function startKey(parent: string): string {
   return `${parent}~=`;
@@ -186,13 +192,22 @@ export function rankOf(position: string, slotId: string): string {
 
 /** The unique id of the element that `writer` inserts with its entry number `clock`. */
 export function slotIdOf(writer: WriterId, clock: number): string {
-  let text = "";
-  let rest: number = writer;
-  for (let i = 0; i < WRITER_DIGITS; i++) {
-    text = DIGITS[rest % RADIX] + text;
-    rest = Math.floor(rest / RADIX);
-  }
-  return text + integerText(clock);
+  return digits(writer, WRITER_DIGITS) + integerText(clock);
+}
+
+/** The inverse of `slotIdOf`. Returns undefined if a peer chose another kind of id. */
+export function parseSlotId(id: string): { writer: WriterId; clock: number } | undefined {
+  const text = id.slice(WRITER_DIGITS);
+  const clock = text === "" ? undefined : integerOf(text);
+  if (clock === undefined || clock < 0 || integerText(clock) !== text) return undefined;
+  let writer = 0;
+  for (let i = 0; i < WRITER_DIGITS; i++) writer = writer * RADIX + DIGITS.indexOf(id[i] as string);
+  return isWriterId(writer) ? { writer, clock } : undefined;
+}
+
+/** The slot in which `writer` stores a list's removal ranges. No element's id starts with `z`. */
+export function rangesSlotId(writer: WriterId): string {
+  return `z${writer.toString(36)}`;
 }
 
 /** An integer as sortable text: `a0` … `az`, `b00` …, and downwards from `Zz` if negative. */
@@ -290,4 +305,99 @@ function positionsOutside(
     else to = position;
   }
   return high === undefined ? positions : positions.reverse();
+}
+
+// Ranges of element ids
+
+type Range = [fromInclusive: number, toExclusive: number];
+
+/** A set of element ids. For each inserting writer it holds sorted, separate ranges of clocks. */
+export class SlotRanges {
+  readonly #byWriter = new Map<WriterId, Range[]>();
+
+  /** Reads the untrusted result of `encode`. Returns undefined if it is malformed. */
+  static decode(numbers: readonly number[]): SlotRanges | undefined {
+    const set = new SlotRanges();
+    for (let at = 0; at < numbers.length;) {
+      const [writer, count = 0] = numbers.slice(at, (at += 2));
+      if (!isWriterId(writer) || count < 1 || set.#byWriter.has(writer)) return undefined;
+      for (let i = 0, end = 0; i < count; i++) {
+        const [gap = 0, length = 0] = numbers.slice(at, (at += 2));
+        end += gap + length;
+        if (length < 1 || !Number.isSafeInteger(end)) return undefined;
+        set.add(writer, end - length, end);
+      }
+    }
+    return set;
+  }
+
+  /** For each writer: its id, the number of its ranges, and the gap and length of each range. */
+  encode(): number[] {
+    return [...this.#byWriter].flatMap(([writer, ranges]) => [
+      writer,
+      ranges.length,
+      ...ranges.flatMap(([from, to], i) => [from - (ranges[i - 1]?.[1] ?? 0), to - from]),
+    ]);
+  }
+
+  has(id: string): boolean {
+    const slot = parseSlotId(id);
+    return slot !== undefined && this.#covers(slot.writer, slot.clock, slot.clock + 1);
+  }
+
+  contains(other: SlotRanges): boolean {
+    return [...other.#byWriter].every(([writer, ranges]) =>
+      ranges.every(([from, to]) => this.#covers(writer, from, to)),
+    );
+  }
+
+  add(writer: WriterId, fromInclusive: number, toExclusive: number): void {
+    const ranges = this.#byWriter.get(writer) ?? [];
+    const first = firstReaching(ranges, fromInclusive);
+    let [from, to, end] = [fromInclusive, toExclusive, first];
+    for (let next = ranges[end]; next && next[0] <= to; next = ranges[++end]) {
+      from = Math.min(from, next[0]);
+      to = Math.max(to, next[1]);
+    }
+    ranges.splice(first, end - first, [from, to]);
+    this.#byWriter.set(writer, ranges);
+  }
+
+  addAll(other: SlotRanges): void {
+    for (const [writer, ranges] of other.#byWriter) {
+      for (const [from, to] of ranges) this.add(writer, from, to);
+    }
+  }
+
+  /** Fills the gaps between a writer's ranges that hold none of `keptClocks`. Returns how many. */
+  closeGaps(writer: WriterId, keptClocks: readonly number[]): number {
+    const ranges = this.#byWriter.get(writer);
+    if (!ranges) return 0;
+    const afterKept = new Set(keptClocks.map((clock) => firstReaching(ranges, clock + 1)));
+    const closed: Range[] = [];
+    ranges.forEach((range, i) => {
+      const previous = closed.at(-1);
+      if (previous && !afterKept.has(i)) previous[1] = range[1];
+      else closed.push(range);
+    });
+    this.#byWriter.set(writer, closed);
+    return ranges.length - closed.length;
+  }
+
+  #covers(writer: WriterId, fromInclusive: number, toExclusive: number): boolean {
+    const ranges = this.#byWriter.get(writer) ?? [];
+    const range = ranges[firstReaching(ranges, toExclusive)];
+    return range !== undefined && range[0] <= fromInclusive;
+  }
+}
+
+/** The index of the first range whose end is at least `clock`. */
+function firstReaching(ranges: readonly Range[], clock: number): number {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((ranges[middle] as Range)[1] < clock) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -70,6 +70,8 @@ export interface LocalChange extends EnvelopeChange {
   readonly operations: readonly Operation[];
   /** The writer id for increments, if not that of the stamp. */
   readonly counterWriter?: WriterId;
+  /** How many removals a list keeps before they become ranges. By default it keeps all. */
+  readonly removalsMax?: number;
 }
 
 /** What a record takes beside its document: envelope, vectors, id and index. Measured. */
@@ -181,7 +183,13 @@ export class Session {
     const isFirst = this.revisions.length === 0;
     const rev = versionOf(this.revisions, stamp.writer) + 1;
     const document = this.document();
-    const update = document.commit(change.operations, stamp, rev, change.counterWriter);
+    const update = document.commit(
+      change.operations,
+      stamp,
+      rev,
+      change.counterWriter,
+      change.removalsMax,
+    );
     if (update) this.#documentChanged(document, update.length);
     // The next commit must be above this one even if it left no entry.
     this.#raiseHlc(stamp.hlc);

@@ -140,6 +140,7 @@ test("every commit, whole document and part of a random run applies to a Y.Doc",
     ),
     (steps) => {
       const mesh = new Mesh(3);
+      mesh.removalsMax = steps.length % 2;
       for (const step of steps) mesh.step(step);
       for (const { document, has } of mesh.replicas) {
         const [ofCommits, ofWhole, ofParts] = [new Y.Doc(), new Y.Doc(), new Y.Doc()];

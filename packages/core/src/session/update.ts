@@ -213,6 +213,13 @@ function encodedBytes(text: string): Bytes {
   return size;
 }
 
+/** Encodes non-negative integers with seven bits per byte. */
+export function encodeUints(numbers: readonly number[]): Uint8Array {
+  const out = output.reset();
+  for (const number of numbers) out.uint(number);
+  return out.bytes.slice(0, out.length);
+}
+
 // Writing a commit
 
 /** The entries of one commit. The first has the index `clock` in its writer's array. */
@@ -464,6 +471,11 @@ export function inspectUpdate(
   return { ranges, bytes };
 }
 
+/** The inverse of `encodeUints`. Returns undefined if the bytes are malformed. */
+export function parseUints(bytes: Uint8Array): number[] | undefined {
+  return new UpdateReader(bytes, HLC_LIMIT, false).readUints();
+}
+
 /** Arrays nested deeper are malformed. The deepest value that can be shown has 131 levels. */
 const NESTING_MAX = 1_000;
 
@@ -502,6 +514,16 @@ class UpdateReader {
       this.#skipDeleteSet();
       check(this.pos === this.arr.length);
       return ranges;
+    } catch {
+      return undefined;
+    }
+  }
+
+  readUints(): number[] | undefined {
+    try {
+      const numbers: number[] = [];
+      while (this.pos < this.arr.length) numbers.push(this.#uint());
+      return numbers;
     } catch {
       return undefined;
     }

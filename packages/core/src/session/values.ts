@@ -8,8 +8,8 @@
  */
 import { messageOf, type MessageValues } from "../errors.js";
 import type { Bytes } from "../ids.js";
-import { hasLoneSurrogate, isPosition, type Step, STEPS_MAX } from "./keys.js";
-import { utf8Bytes } from "./update.js";
+import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
+import { encodeUints, parseUints, utf8Bytes } from "./update.js";
 
 /** A value without parts. */
 export type Scalar = string | number | boolean | null | Uint8Array;
@@ -295,6 +295,7 @@ class Validator {
 //   [5, position, content]    a list element, whose content is one of the three above
 //   [6, plus, minus]          the totals of a counter's cell or floor
 //   [8, bytes]                text that UTF-8 cannot carry, two bytes per code unit
+//   [9, bytes]                ranges of removed list elements
 //
 // Objects are stored as arrays, so that a name such as `__proto__` stays data in every decoder.
 // Other tags belong to a newer version: they are kept and never shown.
@@ -316,6 +317,7 @@ const ATOMIC = 4;
 const SLOT = 5;
 const TOTALS = 6;
 const TEXT = 8;
+const RANGES = 9;
 
 const CLEARED: Leaf = { kind: "cleared" };
 const OBJECT_MARKER: Leaf = { kind: "object" };
@@ -330,6 +332,18 @@ export function slotPayload(position: string, content: unknown): unknown {
 /** The payload of a counter's cell or floor. */
 export function totalsPayload(plus: number, minus: number): unknown {
   return [TOTALS, plus, minus];
+}
+
+/** The payload that removes all these elements from a list. */
+export function rangesPayload(removed: SlotRanges): unknown {
+  return [RANGES, encodeUints(removed.encode())];
+}
+
+/** The inverse of `rangesPayload`. Returns undefined for any other payload. */
+export function rangesOfPayload(payload: unknown): SlotRanges | undefined {
+  const isRanges = Array.isArray(payload) && payload[0] === RANGES;
+  const numbers = isRanges && payload[1] instanceof Uint8Array && parseUints(payload[1]);
+  return numbers ? SlotRanges.decode(numbers) : undefined;
 }
 
 /** Encodes `content`. For an object or list this is only the marker. */

@@ -69,6 +69,8 @@ export class Mesh {
   readonly commits: Commit[] = [];
   readonly counts = { commits: 0, gaps: 0, duplicates: 0, merges: 0, overlaps: 0 };
   readonly #hasMoves: boolean;
+  /** Above 0, lists fold their removals into ranges. */
+  removalsMax = 0;
   #uid = 0;
   #increment = 0;
 
@@ -186,7 +188,13 @@ export class Mesh {
     // Moves alone are no facts for the model, which does not know of order.
     const isUnchanged = facts.length === 0 && before === open.before;
     expectSame(operations.length === 0, isUnchanged, "an unchanged session writes nothing");
-    const update = replica.document.commit(operations, stamp, ++replica.rev);
+    const update = replica.document.commit(
+      operations,
+      stamp,
+      ++replica.rev,
+      stamp.writer,
+      this.removalsMax,
+    );
     const seen = revisionsOf(replica);
     const isOverlapped = replica.has.size > open.seenCount;
     if (isOverlapped) this.counts.overlaps++;
@@ -307,6 +315,7 @@ interface LawRuns {
   readonly seed?: number;
   readonly replicas?: number;
   readonly steps?: number;
+  readonly removalsMax?: number;
 }
 
 /** Checks random runs, and that enough happened in them. A failure prints its seed and its path. */
@@ -316,10 +325,12 @@ export function checkLaw({
   seed,
   replicas = 3,
   steps = 60,
+  removalsMax = 0,
 }: LawRuns): Mesh["counts"] {
   const total = { commits: 0, gaps: 0, duplicates: 0, merges: 0, overlaps: 0 };
   const property = fc.property(stepsArbitrary(actions, steps), (run) => {
     const mesh = new Mesh(replicas, actions.includes("move"));
+    mesh.removalsMax = removalsMax;
     for (const step of run) mesh.step(step);
     mesh.settle();
     for (const name of Object.keys(total) as (keyof typeof total)[])
