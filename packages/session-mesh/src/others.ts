@@ -4,7 +4,7 @@ import type { ReplicaStatus } from "@session-mesh/core";
 type MemberStatus = ReplicaStatus["members"][number];
 
 /** Whether there is no other member to ask. */
-export function isAlone({ members }: ReplicaStatus): boolean {
+export function isAlone({ members }: Pick<ReplicaStatus, "members">): boolean {
   return members.every(({ isSelf, state }) => isSelf || state === "left" || state === "gone");
 }
 

@@ -99,7 +99,7 @@ export class SessionRecords {
 
   /** Whether it is certain that no other member holds anything. */
   get isAlone(): boolean {
-    return !this.isAnyoneMissing && isAlone(this.#runtime.run((replica) => replica.status()));
+    return this.#runtime.run((replica) => !replica.isAnyoneMissing && isAlone(replica));
   }
 
   /** Whether some member that may hold a session cannot be asked now. */

@@ -8,6 +8,7 @@
 import type { AckResult, Millis, SessionId } from "session-mesh";
 import {
   type SessionRecords,
+  type Shown,
   shownSince,
   type TokenCookie,
   TokenSlots,
@@ -171,8 +172,17 @@ export class Sessions {
     const version = isUpToDate ? versionOf(key.copy) : NO_VERSION;
     const { acks, degraded } = isWrite ? await this.#acknowledgements.of(key.writtenSeq) : NO_ACKS;
     const status = isWrite ? "committed" : "unchanged";
-    const cookies = await this.#share(key.session, save);
-    return { status, acks, degraded, cookies, version, leaseMs: this.#renew(id, version, save) };
+    // The session may have changed while the peers were awaited.
+    const now = this.#keys.sessionKey(id);
+    const isSame = now.session === key.session;
+    const revisions = (isSame ? now.copy : this.#records.describe(key.session))?.revisions ?? [];
+    const unshared = this.#records.unshared(key.session, revisions);
+    if (unshared.revisions.length > 0) {
+      const cookies = await this.#share(key.session, { unshared, revisions, lost: [] }, save);
+      return { status, acks, degraded, cookies, version, leaseMs: 0 };
+    }
+    const leaseMs = isSame && versionOf(now.copy) === version ? this.#lease(now, save) : 0;
+    return { status, acks, degraded, cookies: [], version, leaseMs };
   }
 
   /** Ends a session, whether or not this node has it. Waits for all unsuspected peers. */
@@ -183,15 +193,6 @@ export class Sessions {
     const isReplaced = !this.#reread(key).isLive && this.#graceLeftMs(key) > 0;
     if (!isReplaced) key.logOut({ regenerated, isSettled });
     return this.#records.awaitAcks({ seq: this.#keys.seq, acks: "all" });
-  }
-
-  /** Leases what was saved, unless the session changed while the peers were awaited. */
-  #renew(id: KeyId, version: string, save: Save): Millis {
-    if (!save.lease) return 0;
-    const key = this.#keys.sessionKey(id);
-    if (!key.copy || versionOf(key.copy) !== version) return 0;
-    const { revisions } = this.#records.unshared(key.session, key.copy.revisions);
-    return revisions.length > 0 ? 0 : this.#lease(key, save);
   }
 
   /**
@@ -245,16 +246,11 @@ export class Sessions {
   }
 
   /** Issues tokens for what a member may lack. If they cannot say it all, waits for all peers. */
-  async #share(session: SessionId, save: Save): Promise<readonly TokenCookie[]> {
-    const revisions = this.#records.describe(session)?.revisions;
-    if (!revisions) return [];
-    const unshared = this.#records.unshared(session, revisions);
-    if (unshared.revisions.length === 0) return [];
+  async #share(session: SessionId, shown: Shown, save: Save): Promise<readonly TokenCookie[]> {
     const tokens = this.#tokens(save.tokens);
-    const shown = { unshared, revisions, lost: [] };
     const issued = save.isTokenless ? undefined : tokens.issue(session, shown);
     if (issued?.isWhole) return issued.cookies;
-    const { degraded } = await this.#records.awaitAcks({ seq: unshared.seq, acks: "all" });
+    const { degraded } = await this.#records.awaitAcks({ seq: shown.unshared.seq, acks: "all" });
     if (!issued) return [];
     return degraded ? [...issued.cookies, tokens.more] : issued.cookies;
   }

@@ -9,6 +9,9 @@ const SLAB_BYTES = 64 * 1024;
 const COPIED_BYTES_MAX = 16 * 1024;
 /** Room for the header of any reply: a type, 20 digits, sign and line end. */
 const HEADER_BYTES_MAX = 32;
+/** Up to this length a loop is faster than a call of `Buffer.write`. */
+const SHORT_TEXT_MAX = 32;
+const ASCII = /^[ -~]*$/;
 const CR = 13;
 const LF = 10;
 
@@ -104,6 +107,11 @@ export class ReplyEncoder {
   }
 
   #bulk(value: Uint8Array | string): void {
+    if (typeof value === "string" && ASCII.test(value)) {
+      this.#header(36, value.length);
+      this.#raw(value);
+      return this.#raw("\r\n");
+    }
     const bytes = typeof value === "string" ? Buffer.from(value) : value;
     const length = bytes.length;
     this.#header(36, length);
@@ -127,7 +135,7 @@ export class ReplyEncoder {
     if (typeof value === "number" && value >= 0 && value < 10) {
       slab[this.#end++] = 48 + value;
     } else {
-      this.#end += slab.write(String(value), this.#end, "latin1");
+      this.#put(String(value));
     }
     this.#lineEnd();
   }
@@ -144,7 +152,15 @@ export class ReplyEncoder {
       return;
     }
     this.#reserve(text.length);
-    this.#end += this.#slab.write(text, this.#end, "latin1");
+    this.#put(text);
+  }
+
+  /** Room must be reserved. */
+  #put(text: string): void {
+    const slab = this.#slab;
+    if (text.length > SHORT_TEXT_MAX) slab.write(text, this.#end, "latin1");
+    else for (let i = 0; i < text.length; i++) slab[this.#end + i] = text.charCodeAt(i);
+    this.#end += text.length;
   }
 
   #lineEnd(): void {

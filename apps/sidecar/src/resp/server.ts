@@ -106,7 +106,9 @@ export class RedisServer implements Door {
 
   /** Resolves with the port, or with 0 for a path. */
   async listen(address: RedisAddress): Promise<number> {
-    const server = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true });
+    // A local client cannot vanish unnoticed, and PHP connects anew for each request.
+    const keepAlive = "host" in address && !isLoopbackHost(address.host);
+    const server = createServer({ noDelay: true, keepAlive, allowHalfOpen: true });
     server.on("connection", (socket) => this.#accept(socket));
     if ("path" in address) await listenOnPath(server, address.path, address.mode);
     else await bind(server, { ...address, backlog: BACKLOG });
@@ -345,7 +347,7 @@ export class Connection {
           break;
         }
         this.#start(args, frame);
-        if (performance.now() >= endMs) this.#letOthersGo();
+        if (this.#decoder.heldBytes > 0 && performance.now() >= endMs) this.#letOthersGo();
       }
       started++;
     }
@@ -357,7 +359,7 @@ export class Connection {
 
   /** Continues a long pipeline in a later turn. */
   #letOthersGo(): void {
-    if (this.#isBlocked || this.#decoder.heldBytes === 0) return;
+    if (this.#isBlocked) return;
     this.#isBlocked = true;
     void nextTurn().then(() => this.#unblock());
   }
@@ -493,8 +495,9 @@ export class Connection {
 
   #endWhenAnswered(): void {
     if (this.#isBlocked || this.#replies.length > 0 || this.#socket.isPaused()) return;
-    // A client that keeps an idle connection would not close its half before it needs it again.
-    this.#socket.destroySoon();
+    // Once both directions are empty, no shutdown has to precede the close.
+    if (this.#socket.readableEnded && this.#socket.writableLength === 0) this.#socket.destroy();
+    else this.#socket.destroySoon();
   }
 }
 
