@@ -14,6 +14,7 @@ import {
   writerOf,
 } from "./model/node.suite.js";
 import { ChangeLog } from "./replication.js";
+import { packItem } from "./wire.js";
 import { sessionId, TableNode } from "./session/model/table.suite.js";
 
 const awaitAcks = (node: TestNode, seq: number, acks: number | "all", deadlineMs?: number) =>
@@ -461,4 +462,19 @@ test("bounds hold, floors only rise, and above them nothing is missing", () => {
       });
     }),
   );
+});
+
+test.each([50, 100, 1_000])("P1: a log of %i changes returns packed ones unaltered", (entries) => {
+  const log = new ChangeLog({ ...DEFAULT_LIMITS, changeLogEntriesMax: entries });
+  const node = new TableNode(11);
+  const changes = Array.from({ length: 400 }, (_, n) => {
+    const id = String(n >> 2).padStart(22, "A") as SessionId;
+    const change = n % 4 === 3 ? node.destroy(id) : node.write(id, (value) => (value["n"] = n));
+    log.pack(log.append(change) - 10);
+    return change;
+  });
+  const kept = changes.slice(log.deltaFloorSeq);
+  const returned = kept.map((_, i) => log.itemAt(log.deltaFloorSeq + i + 1));
+  expect(returned.map((change) => change && packItem(change))).toEqual(kept.map(packItem));
+  expect(returned[0] !== kept[0], "was packed").toBe(entries > 50);
 });

@@ -19,6 +19,7 @@ import { type Item, itemBytes, type PushMessage } from "./messages.js";
 import type { Audits } from "./repair.js";
 import type { Sessions } from "./sessions.js";
 import type { Storage } from "./storage.js";
+import { packItems, unpackItems } from "./wire.js";
 
 /** Whole sessions replace their changes only from this many changes in all, and per session. */
 const CHANGES_MIN = 16;
@@ -32,6 +33,10 @@ const PROCESSES_PER_MEMBER_MAX = 4;
 
 /** A new node that would get more whole sessions than this from the log gets them in bulk (P9). */
 const NEWCOMER_STATES_MAX = 1_000;
+
+/** Changes that all peers were sent are packed in blocks of this many, unless they are large. */
+const BLOCK_CHANGES = 64;
+const BLOCK_BYTES_MAX: Bytes = 256 * 1_024;
 
 /** One peer's position in the change log. `sentSeq ≥ mergedSeq ≥ ackedSeq`. */
 export interface Stream {
@@ -105,6 +110,7 @@ export class Pusher {
   push(item: Item): number {
     const { pushBatchBytesMax, pushDelayMs } = this.#context.limits;
     const seq = this.log.append(item);
+    let sentToAllSeq = seq;
     for (const stream of this.#streams.values()) {
       const delayMs = stream.inFlight.length === 0 ? 0 : pushDelayMs;
       if (this.log.bytesAfter(stream.sentSeq) >= pushBatchBytesMax) {
@@ -113,7 +119,9 @@ export class Pusher {
         stream.flushDelayMs = delayMs;
         this.#context.schedule({ kind: "push-flush", peer: stream.peer }, delayMs);
       }
+      sentToAllSeq = Math.min(sentToAllSeq, stream.sentSeq);
     }
+    this.log.pack(sentToAllSeq);
     return seq;
   }
 
@@ -264,10 +272,12 @@ export class Pusher {
     let seq = fromSeqExclusive;
     while (seq < headSeq && bytes < this.#context.limits.pushBatchBytesMax) {
       seq += 1;
-      const item = this.log.itemAt(seq);
-      assert(item !== undefined, "a change lost its delta above the floor", seq);
+      const change = this.log.itemAt(seq);
+      assert(change !== undefined, "a change lost its delta above the floor", seq);
+      // A change that fails validation when it is unpacked would be a gap for the peer too.
+      const item = change.kind === "unreadable" ? this.#sessions.wholeItem(change.session) : change;
       // The session may have expired, and another one may have its id by now.
-      if (!this.#sessions.table.isCurrent(seq, item)) continue;
+      if (!item || !this.#sessions.table.isCurrent(seq, item)) continue;
       items.push(item);
       bytes += itemBytes(item);
     }
@@ -679,11 +689,15 @@ export class ChangeLog {
   floorSeq = 0;
   readonly #limits: Limits;
   // Three rings and not one of objects: a change then leaves nothing for the garbage collector.
-  readonly #items: (Item | undefined)[] = [undefined];
+  /** Each change, or the block that it was packed into. */
+  readonly #items: (Item | Uint8Array | undefined)[] = [undefined];
   readonly #sessions: (SessionId | undefined)[] = [undefined];
   /** The bytes of each change and all before it. */
   readonly #totals: Bytes[] = [0];
   #totalBytes: Bytes = 0;
+  /** Where the next block begins. */
+  #packedSeq = 0;
+  #lastUnpacked: { readonly block: Uint8Array; readonly items: readonly Item[] } | undefined;
 
   constructor(limits: Limits) {
     this.#limits = limits;
@@ -708,8 +722,30 @@ export class ChangeLog {
     return this.headSeq;
   }
 
+  /**
+   * Packs the next block if it ends by `toSeq`. Few changes are ever sent again, and as objects they
+   * would all live long enough to burden the garbage collector.
+   */
+  pack(toSeq: number): void {
+    const floorSeq = Math.ceil(this.deltaFloorSeq / BLOCK_CHANGES) * BLOCK_CHANGES;
+    const fromSeq = Math.max(this.#packedSeq, floorSeq);
+    const endSeq = fromSeq + BLOCK_CHANGES;
+    if (endSeq > toSeq) return;
+    this.#packedSeq = endSeq;
+    if (this.bytesAfter(fromSeq) - this.bytesAfter(endSeq) > BLOCK_BYTES_MAX) return;
+    const items: Item[] = [];
+    for (let seq = fromSeq + 1; seq <= endSeq; seq++) items.push(this.itemAt(seq) as Item);
+    const block = packItems(items);
+    for (let seq = fromSeq + 1; seq <= endSeq; seq++) this.#items[this.#slot(seq)] = block;
+  }
+
   itemAt(seq: number): Item | undefined {
-    return seq > this.deltaFloorSeq ? this.#items[this.#slot(seq)] : undefined;
+    const entry = seq > this.deltaFloorSeq ? this.#items[this.#slot(seq)] : undefined;
+    if (!(entry instanceof Uint8Array)) return entry;
+    if (this.#lastUnpacked?.block !== entry) {
+      this.#lastUnpacked = { block: entry, items: unpackItems(entry) };
+    }
+    return this.#lastUnpacked.items[(seq - 1) % BLOCK_CHANGES];
   }
 
   sessionAt(seq: number): SessionId | undefined {

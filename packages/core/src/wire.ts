@@ -89,6 +89,8 @@ const packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
 
 // Bytes are copied, or a few of them would keep their whole frame or record alive.
 const unpackr = new Unpackr({ useRecords: false, copyBuffers: true });
+// Except in a push: merging an update copies what it keeps.
+const pushUnpackr = new Unpackr({ useRecords: false, copyBuffers: false });
 
 // Encoding
 
@@ -196,6 +198,15 @@ export function packItem(item: Item): Uint8Array {
   return new Uint8Array(packr.pack(itemToWire(item)));
 }
 
+/** Local changes as one block of the change log. */
+export function packItems(items: readonly Item[]): Uint8Array {
+  return new Uint8Array(packr.pack(items.map(itemToWire)));
+}
+
+export function unpackItems(block: Uint8Array): Item[] {
+  return readItems(pushUnpackr.unpack(block));
+}
+
 const EMPTY: Wire = [];
 
 function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>): Wire {
@@ -220,13 +231,11 @@ function withoutTail(wire: unknown[]): Wire {
 }
 
 function unknownToWire(unknown: Envelope["unknown"]): Wire {
-  return [...unknown].map(([name, { join, value, stamp }]) => [
-    name,
-    join,
-    value,
-    stamp.hlc,
-    stamp.writer,
-  ]);
+  const wire = [];
+  for (const [name, { join, value, stamp }] of unknown) {
+    wire.push([name, join, value, stamp.hlc, stamp.writer]);
+  }
+  return wire;
 }
 
 function commitToWire(commit: Commit): Wire {
@@ -243,13 +252,17 @@ export interface DecodeError {
   readonly unknownType: number | undefined;
 }
 
-/** Decodes a frame; never throws. */
+/** The first byte of a push: an array of four. */
+const PUSH_HEAD = 0x94;
+
+/** Decodes a frame; never throws. The updates in a push share its memory. */
 export function decodeFrame(frame: Uint8Array): Message | DecodeError {
   if (!isWellFormed(frame)) return failure("not one well-formed MessagePack value");
   try {
     // A plain view: a Buffer would make its copies Buffers too.
     const bytes = new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength);
-    const wire = readArray(unpackr.unpack(bytes), "message");
+    const isPush = bytes[0] === PUSH_HEAD && bytes[1] === MESSAGE_CODES.push;
+    const wire = readArray((isPush ? pushUnpackr : unpackr).unpack(bytes), "message");
     const [code] = wire;
     const decode = typeof code === "number" ? DECODERS.get(code) : undefined;
     if (decode) return decode(wire);
@@ -494,7 +507,7 @@ function readItem(value: unknown): Item | undefined {
 
 /** An item that another node could not read. This one may be able to. */
 function readPassedOn(id: SessionId, [, , reason, inner]: readonly unknown[]): Item {
-  const packed = readBytes(inner);
+  const packed = readBytes(inner).slice();
   const unreadable: UnreadableItem = {
     kind: "unreadable",
     session: id,
@@ -581,17 +594,23 @@ function readIdleTime(value: unknown): number {
 const JOINS: readonly Join[] = ["max", "min", "or", "last"];
 
 function readUnknownFields(value: unknown): ReadonlyMap<string, UnknownField> {
-  return new Map(
-    readArray(value, "unknown fields").map((field): [string, UnknownField] => {
-      const [name, join, inner, fieldHlc, fieldWriter] = readArray(field, "unknown field");
-      const known = JOINS.find((candidate) => candidate === join);
-      if (!known) throw new Malformed("an unknown field has an unknown join");
-      return [
-        readText(name, "field name"),
-        { join: known, value: inner, stamp: readStamp(fieldHlc, fieldWriter) },
-      ];
-    }),
-  );
+  const fields = new Map<string, UnknownField>();
+  for (const field of readArray(value, "unknown fields")) {
+    const w = readArray(field, "unknown field");
+    const join = JOINS[JOINS.indexOf(w[1] as Join)];
+    if (!join) throw new Malformed("an unknown field has an unknown join");
+    const name = readText(w[0], "field name");
+    fields.set(name, { join, value: withOwnBytes(w[2]), stamp: readStamp(w[3], w[4]) });
+  }
+  return fields;
+}
+
+/** Replaces views of the frame in a decoded value with copies. */
+function withOwnBytes(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) return value.slice();
+  if (Array.isArray(value)) return value.map(withOwnBytes);
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withOwnBytes(part)]));
 }
 
 function readCommit(value: unknown): Commit {
