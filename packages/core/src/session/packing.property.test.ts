@@ -1,6 +1,9 @@
 /** Packing gives back what was packed, whatever it was, and makes sessions smaller. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import type { Hlc, WriterId } from "../ids.js";
+import { SessionDocument } from "./document.js";
+import { encodeAppended } from "./update.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import { PackedDocument, RecordReader, RecordWriter } from "./records.js";
 
@@ -69,7 +72,7 @@ test("returns base and deltas, whether they were added before or after a record"
     (base, deltas, at) => {
       let document = base ? PackedDocument.of(base) : new PackedDocument();
       deltas.forEach((delta, i) => {
-        document.append(delta);
+        document.append(delta, false);
         if (i === at) document = throughRecord(document);
       });
       expect(document.unpack()).toEqual({ base, deltas });
@@ -87,3 +90,54 @@ function throughRecord(document: PackedDocument): PackedDocument {
   const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: bytes.length });
   return PackedDocument.read(reader);
 }
+
+test("P1: dropping overwritten deltas gives the same document as applying them all", () => {
+  const keys = ["/a", "/b", "/a/b", "/é", "/", "a", "", "/l~@x", "/n~-b", "/a~?"];
+  const values = [1, -300, 0.5, 0.1, "", "u".repeat(200), true, null, Uint8Array.of(117), [1]];
+  const commit = fc.record({
+    writer: fc.constantFrom(11, 11, 11, 11, 2 ** 52),
+    // Mostly the clock rises. It can also stand still, go back, or be invalid.
+    step: fc.constantFrom(0, 0, 0, 0, 0, -2, -9, 0.5),
+    payloads: fc.array(fc.constantFrom<unknown>(...values, undefined), { minLength: 3 }),
+    isRecorded: fc.boolean(),
+  });
+  const names = fc.array(fc.constantFrom(...keys, "/a", "/b"), { minLength: 1, maxLength: 3 });
+  let droppedCount = 0;
+  const property = fc.property(fc.array(fc.tuple(names, fc.array(commit))), (runs) => {
+    const [expected, actual] = [SessionDocument.create(), SessionDocument.create()];
+    const clocks = new Map<number, number>();
+    let packed = new PackedDocument();
+    let hlc = 454_990_233_600_001 as Hlc;
+    for (const [written, commits] of runs) {
+      for (const { writer, step, payloads, isRecorded } of commits) {
+        hlc = (hlc + 2) as Hlc;
+        const entries = written.map((key, i) =>
+          payloads[i] === undefined ? [key, hlc + step] : [key, hlc + step, payloads[i]],
+        );
+        const clock = clocks.get(writer) ?? 0;
+        clocks.set(writer, clock + entries.length);
+        const delta = encodeAppended({ writer: writer as WriterId, clock, entries });
+        expect(expected.apply(delta, 1).verdict).toBe("applied");
+        packed.append(delta, true);
+        if (isRecorded) packed = throughRecord(packed);
+        droppedCount += 1;
+      }
+    }
+    droppedCount -= packed.deltaCount;
+    for (const delta of packed.unpack().deltas) actual.apply(delta, 1);
+    expect(actual.encode().join()).toBe(expected.encode().join());
+  });
+  fc.assert(property, { numRuns: 500 });
+  expect(droppedCount).toBeGreaterThan(300);
+});
+
+test("a peer keeps a session packed and small while the same attributes are overwritten", () => {
+  const [writer, peer, id] = [new TableNode(11), new TableNode(22), sessionId(1)];
+  for (let n = 1; n <= 500; n++) {
+    peer.integrate(writer.write(id, (value) => Object.assign(value, { n, text: `at ${n}` })));
+    if (n % 7 === 0) peer.table.tick();
+  }
+  expect(peer.table.counts.hot).toBe(0);
+  expect(peer.table.counts.bytes).toBeLessThan(300);
+  expect(peer.table.toItem(id)).toEqual(writer.table.toItem(id));
+});

@@ -4,6 +4,7 @@
  */
 import { assert } from "../errors.js";
 import {
+  isHlc,
   type Bytes,
   type Millis,
   PARTITION_COUNT,
@@ -11,6 +12,7 @@ import {
   SESSION_ID_LENGTH,
   type SessionId,
 } from "../ids.js";
+import { HLC_LIMIT } from "./update.js";
 import type { Tombstone } from "../messages.js";
 import { tombstoneForgottenAtMs } from "./envelope.js";
 
@@ -31,38 +33,42 @@ function copy(from: Uint8Array, fromAt: number, to: Uint8Array, toAt: number, co
 export class RecordWriter {
   #bytes = new Uint8Array(CAPACITY_MIN);
   #view = new DataView(this.#bytes.buffer);
-  #at = 0;
+  length: Bytes = 0;
 
   begin(): this {
-    this.#at = 0;
+    this.length = 0;
     return this;
   }
 
   /** The record, valid until the next one begins. */
   end(): Uint8Array<ArrayBuffer> {
-    return this.#bytes.subarray(0, this.#at);
+    return this.#bytes.subarray(0, this.length);
+  }
+
+  copyTo(target: Uint8Array, at: number): void {
+    copy(this.#bytes, 0, target, at, this.length);
   }
 
   /** An integer below 2^32 in four bytes. */
   uint32(value: number): this {
     this.#reserve(4);
-    this.#view.setUint32(this.#at, value);
-    this.#at += 4;
+    this.#view.setUint32(this.length, value);
+    this.length += 4;
     return this;
   }
 
   /** Any number in eight bytes. */
   float(value: number): this {
     this.#reserve(8);
-    this.#view.setFloat64(this.#at, value);
-    this.#at += 8;
+    this.#view.setFloat64(this.length, value);
+    this.length += 8;
     return this;
   }
 
   /** A number below 256 in one byte. */
   byte(value: number): this {
     this.#reserve(1);
-    this.#bytes[this.#at++] = value;
+    this.#bytes[this.length++] = value;
     return this;
   }
 
@@ -70,16 +76,16 @@ export class RecordWriter {
   number(value: number): this {
     this.#reserve(10);
     if (!Number.isSafeInteger(value) || value < 0 || Object.is(value, -0)) {
-      this.#bytes.set(FLOAT_HEAD, this.#at);
-      this.#at += 2;
+      this.#bytes.set(FLOAT_HEAD, this.length);
+      this.length += 2;
       return this.float(value);
     }
     let rest = value;
     while (rest >= 0x80) {
-      this.#bytes[this.#at++] = (rest & 0x7f) | 0x80;
+      this.#bytes[this.length++] = (rest & 0x7f) | 0x80;
       rest = rest > 0x7fff_ffff ? Math.floor(rest / 128) : rest >>> 7;
     }
-    this.#bytes[this.#at++] = rest;
+    this.#bytes[this.length++] = rest;
     return this;
   }
 
@@ -92,15 +98,15 @@ export class RecordWriter {
   /** Bytes, without their length. */
   raw(bytes: Uint8Array, from = 0, count: Bytes = bytes.length): this {
     this.#reserve(count);
-    copy(bytes, from, this.#bytes, this.#at, count);
-    this.#at += count;
+    copy(bytes, from, this.#bytes, this.length, count);
+    this.length += count;
     return this;
   }
 
   #reserve(count: number): void {
-    if (this.#at + count <= this.#bytes.length) return;
-    const bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.#at + count));
-    bytes.set(this.#bytes.subarray(0, this.#at));
+    if (this.length + count <= this.#bytes.length) return;
+    const bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.length + count));
+    bytes.set(this.#bytes.subarray(0, this.length));
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer);
   }
@@ -171,6 +177,7 @@ export class RecordReader {
 // its key and clock with the one before. Packing leaves that out. Bytes that only look like an entry
 // are replaced and restored in the same way, so unpacking returns any input unchanged.
 //
+//   document = [packed], { varint(entries dropped before this delta), packed }
 //   packed   = varint(2 × length + 1), { literals, entry }, literals   or   varint(2 × length), bytes
 //   literals = varint(count), bytes
 //   entry    = suffixLength × 4 + isSameClock × 2 + isTriple, [varint(suffixLength)],
@@ -180,7 +187,12 @@ export class RecordReader {
 const BYTES = 116;
 const ARRAY = 117;
 const TEXT = 119;
+const TRUE = 120;
+const FALSE = 121;
 const FLOAT = 123;
+const FLOAT32 = 124;
+const INTEGER = 125;
+const NULL = 126;
 
 const CLOCK_BYTES = 8;
 const KEY_BYTES_MAX = 127;
@@ -200,10 +212,12 @@ export class PackedDocument {
   deltaCount = 0;
   #hasBase = false;
   #bytes = NO_BYTES;
+  /** The size of the last delta with its head if it is a small commit, and otherwise 0. */
+  #tailLength: Bytes = 0;
 
   static of(base: Uint8Array): PackedDocument {
     const document = new PackedDocument();
-    document.#bytes = packUpdate(base).slice();
+    document.#bytes = packUpdate(packWriter.begin(), base).end().slice();
     document.#hasBase = true;
     document.length = document.#bytes.length;
     return document;
@@ -211,7 +225,7 @@ export class PackedDocument {
 
   /** The length of `of(base)`, without allocating it. */
   static lengthOf(base: Uint8Array): Bytes {
-    return packUpdate(base).length;
+    return packUpdate(packWriter.begin(), base).length;
   }
 
   static read(reader: RecordReader): PackedDocument {
@@ -221,6 +235,7 @@ export class PackedDocument {
     document.length = length;
     document.deltaCount = head >>> 1;
     document.#hasBase = head % 2 === 1;
+    document.#tailLength = reader.number();
     document.#bytes = new Uint8Array(length + DELTA_ROOM_BYTES);
     reader.copyTo(document.#bytes, 0, length);
     return document;
@@ -228,22 +243,49 @@ export class PackedDocument {
 
   write(out: RecordWriter): void {
     out.number(this.length).number(2 * this.deltaCount + Number(this.#hasBase));
-    out.raw(this.#bytes, 0, this.length);
+    out.number(this.#tailLength).raw(this.#bytes, 0, this.length);
   }
 
-  /** Appends a delta and returns its packed size. */
-  append(delta: Uint8Array): Bytes {
-    const packed = packUpdate(delta);
-    const length = this.length + packed.length;
-    if (length > this.#bytes.length) {
-      const bytes = new Uint8Array(length + DELTA_ROOM_BYTES + (this.length >>> 3));
-      bytes.set(this.#bytes);
-      this.#bytes = bytes;
-    }
-    this.#bytes.set(packed, this.length);
-    this.length = length;
+  /**
+   * Adds a validated delta and returns the change in size. If it directly follows the last delta and
+   * overwrites all of its entries, it takes that one's place.
+   */
+  append(delta: Uint8Array, followsDirectly: boolean): Bytes {
+    const before = this.length;
+    const isSmall = entryCountAt(delta, 0) > 0;
+    const dropped = isSmall && followsDirectly ? this.#dropTailFor(delta) : 0;
+    const out = packWriter.begin().number(dropped);
+    // A small commit stays as it is, to be compared with the next one.
+    if (isSmall) out.number(2 * delta.length);
+    else packUpdate(out, delta);
+    const added = out.length + (isSmall ? delta.length : 0);
+    this.#resize(this.length + added);
+    out.copyTo(this.#bytes, this.length);
+    if (isSmall) this.#bytes.set(delta, this.length + out.length);
+    this.length += added;
     this.deltaCount += 1;
-    return packed.length;
+    this.#tailLength = isSmall ? added : 0;
+    return this.length - before;
+  }
+
+  /** Returns how many entries in a row are dropped before `delta`. */
+  #dropTailFor(delta: Uint8Array): number {
+    if (this.#tailLength === 0) return 0;
+    const bytes = this.#bytes;
+    const tailAt = this.length - this.#tailLength;
+    const count = overwrittenCount(delta, bytes, afterVarint(bytes, afterVarint(bytes, tailAt)));
+    if (count === 0) return 0;
+    this.length = tailAt;
+    this.deltaCount -= 1;
+    return varintAt(bytes, tailAt) + count;
+  }
+
+  #resize(length: Bytes): void {
+    const capacity = length + DELTA_ROOM_BYTES + (this.length >>> 3);
+    if (length <= this.#bytes.length && this.#bytes.length <= 2 * capacity) return;
+    const bytes = new Uint8Array(capacity);
+    copy(this.#bytes, 0, bytes, 0, this.length);
+    this.#bytes = bytes;
   }
 
   unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {
@@ -252,15 +294,20 @@ export class PackedDocument {
     const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: this.length });
     const base = this.#hasBase ? unpackUpdate(reader) : undefined;
     const deltas: Uint8Array[] = [];
-    while (deltas.length < this.deltaCount) deltas.push(unpackUpdate(reader));
+    for (let i = 0; i < this.deltaCount; i++) {
+      const dropped = reader.number();
+      const delta = unpackUpdate(reader);
+      if (dropped > 0) deltas.push(updateOfDropped(dropped, delta));
+      deltas.push(delta);
+    }
     return { base, deltas };
   }
 }
 
-/** The result is valid until the next call. */
-function packUpdate(update: Uint8Array): Uint8Array<ArrayBuffer> {
+function packUpdate(out: RecordWriter, update: Uint8Array): RecordWriter {
   const { length } = update;
-  const out = packWriter.begin().number(2 * length + 1);
+  const start = out.length;
+  out.number(2 * length + 1);
   let literalsAt = 0;
   let lastKeyAt = 0;
   let lastKeyLength = 0;
@@ -285,13 +332,13 @@ function packUpdate(update: Uint8Array): Uint8Array<ArrayBuffer> {
     lastKeyAt = keyAt;
     lastKeyLength = keyLength;
     literalsAt = clockAt + CLOCK_BYTES;
-    at = literalsAt + longValueLength(update, literalsAt);
+    // A value can be long, and has no entries in it.
+    at = afterScalar(update, literalsAt) || literalsAt;
   }
   out.number(length - literalsAt).raw(update, literalsAt, length - literalsAt);
-  const packed = out.end();
-  if (packed.length < length) return packed;
-  out.begin().number(2 * length);
-  return out.raw(update).end();
+  if (out.length - start < length) return out;
+  out.length = start;
+  return out.number(2 * length).raw(update);
 }
 
 /** Whether the array at `at` begins with a short text and a float. */
@@ -302,18 +349,6 @@ function isEntryAt(bytes: Uint8Array, at: number): boolean {
   const hasKey =
     (arity === 2 || arity === 3) && bytes[at + 2] === TEXT && keyLength <= KEY_BYTES_MAX;
   return hasKey && clockAt + CLOCK_BYTES <= bytes.length && bytes[clockAt - 1] === FLOAT;
-}
-
-/** The length of a long text or byte string at `at`, or 0. It need not be searched for entries. */
-function longValueLength(bytes: Uint8Array, at: number): Bytes {
-  if (at + 0x80 > bytes.length || (bytes[at] !== TEXT && bytes[at] !== BYTES)) return 0;
-  let length = 0;
-  for (let i = 0; i < 4; i++) {
-    const byte = bytes[at + 1 + i] as number;
-    length |= (byte & 0x7f) << (7 * i);
-    if (byte < 0x80) break;
-  }
-  return length;
 }
 
 function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes): Bytes {
@@ -353,6 +388,93 @@ function unpackUpdate(reader: RecordReader): Uint8Array {
   }
   assert(at === out.length, "unpacked more than was packed", at - out.length);
   return out;
+}
+
+// Overwritten deltas
+//
+// Most writes set the same attributes as the write before. An open document would drop the earlier
+// entries (M2), and a packed one can tell the same from the bytes of two small commits:
+//
+//   commit = 1, 1, writer, clock, ENTRIES_ITEM, writer, clock - 1, count, entries, deletions
+
+/** The info bytes of Yjs items that continue their writer's array. */
+const ENTRIES_ITEM = 0x88;
+const DROPPED_ITEM = 0x81;
+const SMALL_COMMIT_ENTRIES_MAX = 8;
+const SLASH = 0x2f;
+const TILDE = 0x7e;
+const clockView = new DataView(new ArrayBuffer(CLOCK_BYTES));
+
+/** The offset of `count` if the update at `start` is a small commit, and otherwise 0. */
+function entryCountAt(bytes: Uint8Array, start: number): number {
+  if (bytes[start] !== 1 || bytes[start + 1] !== 1) return 0;
+  const infoAt = afterVarint(bytes, afterVarint(bytes, start + 2));
+  if (bytes[infoAt] !== ENTRIES_ITEM) return 0;
+  const countAt = afterVarint(bytes, afterVarint(bytes, infoAt + 1));
+  return (bytes[countAt] as number) <= SMALL_COMMIT_ENTRIES_MAX ? countAt : 0;
+}
+
+/** The number of entries in the commit at `start` if `next` overwrites each, and otherwise 0. */
+function overwrittenCount(next: Uint8Array, last: Uint8Array, start: number): number {
+  let nextAt = entryCountAt(next, 0);
+  let lastAt = entryCountAt(last, start);
+  const count = next[nextAt++] as number;
+  if (count !== last[lastAt++] || varintAt(next, 2) !== varintAt(last, start + 2)) return 0;
+  for (let left = count; ; left--) {
+    if (next[nextAt] !== ARRAY || !isEntryAt(next, nextAt) || next[nextAt + 4] !== SLASH) return 0;
+    const hasValue = next[nextAt + 1] === 3;
+    for (const end = nextAt + 5 + (next[nextAt + 3] as number); nextAt < end; nextAt++) {
+      // A tilde marks list elements and counters, where the later entry does not always win.
+      if (next[nextAt] !== last[lastAt++] || next[nextAt] === TILDE) return 0;
+    }
+    if (!(hlcAt(next, nextAt) > hlcAt(last, lastAt))) return 0;
+    if (left === 1) return count;
+    nextAt += CLOCK_BYTES;
+    lastAt += CLOCK_BYTES;
+    if (!hasValue) continue;
+    nextAt = afterScalar(next, nextAt);
+    lastAt = afterScalar(last, lastAt);
+    if (nextAt === 0 || lastAt === 0) return 0;
+  }
+}
+
+/** The update that stands for `count` dropped entries right before `delta`. */
+function updateOfDropped(count: number, delta: Uint8Array): Uint8Array {
+  const writer = varintAt(delta, 2);
+  const clock = varintAt(delta, afterVarint(delta, 2)) - count;
+  const out = packWriter.begin().byte(1).byte(1).number(writer).number(clock).byte(DROPPED_ITEM);
+  out.number(writer).number(clock - 1);
+  return out.number(count).byte(0).end().slice();
+}
+
+/** NaN for an invalid clock. The document keeps such an entry without comparing it. */
+function hlcAt(bytes: Uint8Array, at: number): number {
+  for (let i = 0; i < CLOCK_BYTES; i++) clockView.setUint8(i, bytes[at + i] as number);
+  const hlc = clockView.getFloat64(0);
+  return isHlc(hlc) && hlc <= HLC_LIMIT ? hlc : Number.NaN;
+}
+
+/** Returns 0 if the value at `at` is not a scalar. */
+function afterScalar(bytes: Uint8Array, at: number): number {
+  const tag = bytes[at];
+  if (tag === TEXT || tag === BYTES) return afterVarint(bytes, at + 1) + varintAt(bytes, at + 1);
+  if (tag === INTEGER) return afterVarint(bytes, at + 1);
+  if (tag === FLOAT || tag === FLOAT32) return at + (tag === FLOAT ? 9 : 5);
+  return tag === TRUE || tag === FALSE || tag === NULL ? at + 1 : 0;
+}
+
+function afterVarint(bytes: Uint8Array, start: number): number {
+  let at = start;
+  while ((bytes[at] as number) >= 0x80) at += 1;
+  return at + 1;
+}
+
+function varintAt(bytes: Uint8Array, start: number): number {
+  let value = 0;
+  for (let at = afterVarint(bytes, start) - 1; at >= start; at--) {
+    value = value * 128 + ((bytes[at] as number) & 0x7f);
+  }
+  return value;
 }
 
 // Records by session id

@@ -295,14 +295,21 @@ export class Session {
     const inspected = inspectUpdate(update, format, hlcMax);
     if (!inspected) return OUTCOMES.rejected;
     let vector = this.stateVector;
+    let followsDirectly = true;
     for (const { writer, fromInclusive, toExclusive } of inspected.ranges) {
-      if (fromInclusive > versionOf(vector, writer)) return OUTCOMES.gap;
+      const known = versionOf(vector, writer);
+      if (fromInclusive > known) return OUTCOMES.gap;
+      if (fromInclusive < known) followsDirectly = false;
       vector = withVersion(vector, writer, toExclusive);
     }
     const isNew = vector !== this.stateVector;
     this.stateVector = vector;
-    if (format === 2) this.#pack(inspected.bytes);
-    else if (isNew) this.#addedBytes += (this.#packed ??= new PackedDocument()).append(update);
+    if (format === 2) {
+      this.#pack(inspected.bytes);
+    } else if (isNew) {
+      this.#packed ??= new PackedDocument();
+      this.#addedBytes += this.#packed.append(update, followsDirectly);
+    }
     return isNew ? OUTCOMES.applied : OUTCOMES.known;
   }
 
@@ -369,7 +376,7 @@ export class Session {
   /** Whether so many deltas wait that the document is better opened. More are likely to come. */
   shouldTurnHot(deltasMax: number): boolean {
     const deltaCount = this.#packed?.deltaCount ?? 0;
-    return deltaCount > deltasMax || (deltaCount > 1 && this.#hasGrownBy(COLD_ADDED_BYTES));
+    return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
   }
 
   /** The document, which this opens if necessary. */

@@ -42,7 +42,7 @@ describe("bytes", () => {
     const [author, node] = [new TableNode(22), new TableNode(33, { hotSessionsMax: 2 })];
     for (let i = 0; i < 100; i++) {
       const session = sessionId(i % 4);
-      node.integrate(author.write(session, (value) => (value["text"] = "x".repeat(100 + i))));
+      node.integrate(author.write(session, (value) => (value[i % 3] = "x".repeat(100 + i))));
     }
     expect(node.table.counts).toMatchObject({ hot: 2, cold: 2 });
     expect(node.table.counts.bytes).toBeLessThan(4 * 2_500);
