@@ -34,7 +34,7 @@ test.each([
 });
 
 test("puts off a bounded number of digests, and works them off in slices", () => {
-  const node = new TableNode(11);
+  const node = new TableNode(11, { hotBytesMax: 2 ** 32 });
   for (let i = 0; i < DIRTY_SESSIONS_MAX + 10; i++) node.write(sessionId(i), () => {});
   const dirtyCount = (): number => [...node.table.sessions()].filter((s) => s.isDirty).length;
   expect(dirtyCount()).toBe(DIRTY_SESSIONS_MAX);
@@ -81,7 +81,7 @@ test("keeps idle sessions hot while they take little memory", () => {
 });
 
 test("keeps most sessions hot when slightly more take turns than fit", () => {
-  const node = new TableNode(11, { hotSessionsMax: 2_000 });
+  const node = new TableNode(11, { hotSessionsMax: 2_000, hotBytesMax: 2 ** 32 });
   const evictionsOf = (from: number, count: number, n: number): number => {
     node.events.length = 0;
     for (let i = from; i < from + count; i++) node.write(sessionId(i), (value) => (value[n] = i));
@@ -107,4 +107,13 @@ test("P4: collects a session by its shortened idle time, hot or packed", () => {
     table.collect(nowMs + limits.clockMarginMs + 3_000, () => true);
     expect([...table.ids()]).toEqual([sessionId(2)]);
   }
+});
+
+test("packs a burst of new sessions, except those that are written again", () => {
+  const node = new TableNode(11, { hotBytesMax: 1_000_000 });
+  for (const i of [0, 1, 1]) node.write(sessionId(i), (value) => (value["n"] = i));
+  for (let i = 2; i < 300; i++) node.write(sessionId(i), (value) => (value["n"] = i));
+  expect(node.table.counts.hot).toBeLessThan(100);
+  expect([0, 1, 299].map((i) => node.table.get(sessionId(i))?.isHot)).toEqual([false, true, true]);
+  expect(node.read(sessionId(0))).toEqual({ n: 0 });
 });

@@ -82,6 +82,8 @@ const IDLE_SHARE = 1 / 32;
 const OVERLOAD_MS: Millis = 5_000;
 /** The room for newcomers under overload. It lets a session stay hot from read to commit. */
 const NEWCOMERS_MAX = 256;
+/** A new session is packed if this many more are created before its second commit. */
+const UNPROVEN_MAX = 64;
 
 export type TableContext = Pick<Context, "limits" | "elapsedMs" | "emit">;
 
@@ -139,6 +141,8 @@ export class SessionTable {
   #newest: Session | undefined;
   /** The latest sessions for which others were evicted, oldest first. */
   readonly #newcomers = new Set<Session>();
+  /** The latest sessions that were created here, oldest first. */
+  readonly #created: SessionId[] = [];
   #hotCount = 0;
   #hotBytes: Bytes = 0;
   #bytes: Bytes = 0;
@@ -211,6 +215,7 @@ export class SessionTable {
 
   /** The caller has checked that the id has neither a session nor a tombstone. */
   create(id: SessionId, envelope: Envelope): Session {
+    if (this.#created.push(id) > UNPROVEN_MAX) this.#packIfUnproven(this.#created.shift());
     this.#records.set(id, PLACEHOLDER);
     const session = this.use(new Session(id, envelope, this.digester));
     this.#changed(session);
@@ -568,8 +573,7 @@ export class SessionTable {
       this.#moveToNewest(session);
       if (this.#oldest === session) return;
       const victim = this.#victimFor(session);
-      this.#delist(victim);
-      this.#flush(victim);
+this.#pack(victim);
       this.#context.emit({ type: "session-evicted", session: victim.id });
     }
   }
@@ -593,10 +597,21 @@ export class SessionTable {
     const keptBytes = this.#context.limits.hotBytesMax * IDLE_SHARE;
     const targetBytes = Math.max(keptBytes, this.#hotBytes - IDLE_BYTES_PER_TICK);
     while (this.#hotBytes > targetBytes && this.#oldest && this.#oldest.listedAtMs <= idleSinceMs) {
-      const session = this.#oldest;
-      this.#delist(session);
-      this.#flush(session);
+this.#pack(this.#oldest);
     }
+  }
+
+  /** Many visitors never return. A burst of them must not fill the heap or evict other sessions. */
+  #packIfUnproven(id: SessionId | undefined): void {
+    if (this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
+    const session = id && this.#objects.get(id);
+    if (!session || !isListed(session)) return;
+    if (session.revisions.length === 2 && session.revisions[1] === 1) this.#pack(session);
+  }
+
+  #pack(session: Session): void {
+    this.#delist(session);
+    this.#flush(session);
   }
 
   #delist(session: Session): void {
