@@ -141,7 +141,7 @@ export const DEFAULT_LIMITS: Limits = {
   sessionsBytesMax: 1_024 * MIB,
   tombstonesMax: 4_000_000,
   sessionBytesMax: 1 * MIB,
-  hotBytesMax: 96 * MIB,
+  hotBytesMax: 192 * MIB,
   hotSessionsMax: 50_000,
   coldDeltasMax: 64,
   listRemovalsMax: 0,

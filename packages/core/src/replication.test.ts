@@ -476,5 +476,7 @@ test.each([50, 100, 1_000])("P1: a log of %i changes returns packed ones unalter
   const kept = changes.slice(log.deltaFloorSeq);
   const returned = kept.map((_, i) => log.itemAt(log.deltaFloorSeq + i + 1));
   expect(returned.map((change) => change && packItem(change))).toEqual(kept.map(packItem));
+  const ids = kept.map((_, i) => log.sessionAt(log.deltaFloorSeq + i + 1));
+  expect(ids).toEqual(kept.map(({ session }) => session));
   expect(returned[0] !== kept[0], "was packed").toBe(entries > 50);
 });

@@ -13,7 +13,14 @@
 import { type Limits, setNewest } from "./config.js";
 import type { AckOutcome, Context, Ticket } from "./context.js";
 import { assert } from "./errors.js";
-import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
+import {
+  type Bytes,
+  type Millis,
+  type NodeId,
+  SESSION_ID_LENGTH,
+  type SessionId,
+  type WriterId,
+} from "./ids.js";
 import type { Membership } from "./membership.js";
 import { type Item, itemBytes, type PushMessage } from "./messages.js";
 import type { Audits } from "./repair.js";
@@ -691,7 +698,8 @@ export class ChangeLog {
   // Three rings and not one of objects: a change then leaves nothing for the garbage collector.
   /** Each change, or the block that it was packed into. */
   readonly #items: (Item | Uint8Array | undefined)[] = [undefined];
-  readonly #sessions: (SessionId | undefined)[] = [undefined];
+  /** The id of each change's session, or the ids of its whole block in one string. */
+  readonly #sessions: (string | undefined)[] = [undefined];
   /** The bytes of each change and all before it. */
   readonly #totals: Bytes[] = [0];
   #totalBytes: Bytes = 0;
@@ -736,7 +744,11 @@ export class ChangeLog {
     const items: Item[] = [];
     for (let seq = fromSeq + 1; seq <= endSeq; seq++) items.push(this.itemAt(seq) as Item);
     const block = packItems(items);
-    for (let seq = fromSeq + 1; seq <= endSeq; seq++) this.#items[this.#slot(seq)] = block;
+    const ids = items.map(({ session }) => session).join("");
+    for (let seq = fromSeq + 1; seq <= endSeq; seq++) {
+      this.#items[this.#slot(seq)] = block;
+      this.#sessions[this.#slot(seq)] = ids;
+    }
   }
 
   itemAt(seq: number): Item | undefined {
@@ -749,7 +761,10 @@ export class ChangeLog {
   }
 
   sessionAt(seq: number): SessionId | undefined {
-    return seq > this.floorSeq ? this.#sessions[this.#slot(seq)] : undefined;
+    const ids = seq > this.floorSeq ? this.#sessions[this.#slot(seq)] : undefined;
+    if (ids === undefined) return undefined;
+    const at = ids.length > SESSION_ID_LENGTH ? ((seq - 1) % BLOCK_CHANGES) * SESSION_ID_LENGTH : 0;
+    return ids.slice(at, at + SESSION_ID_LENGTH) as SessionId;
   }
 
   /** The bytes of all changes after this one; infinite if some have lost their deltas. */

@@ -532,13 +532,15 @@ export class RecordMap {
     let slot = this.#slotOf(partition, session);
     if (slot >= 0) {
       const address = addressIn(partition, slot);
-      const spareBytes = this.#slab.roomOf(address) - SESSION_ID_LENGTH - record.length;
-      if (spareBytes >= 0 && spareBytes <= SPARE_BYTES_MAX) {
+      const oldBytes = this.#slab.roomOf(address) - SESSION_ID_LENGTH;
+      const spareBytes = oldBytes - record.length;
+      if (spareBytes >= 0 && spareBytes <= (record.length > 0 ? SPARE_BYTES_MAX : UNIT_BYTES - 1)) {
         const { bytes, fromInclusive } = this.#slab.viewOf(address);
         bytes.set(record, fromInclusive + SESSION_ID_LENGTH);
         return;
       }
-      const roomBytes = spareBytes < 0 ? Math.min(SPARE_BYTES_MAX, record.length * ROOM_SHARE) : 0;
+      const hasGrown = spareBytes < 0 && oldBytes >= UNIT_BYTES;
+      const roomBytes = hasGrown ? Math.min(SPARE_BYTES_MAX, record.length * ROOM_SHARE) : 0;
       partition.slots[slot] = this.#store(session, record, Math.floor(roomBytes)) + 1;
       this.#slab.free(address);
       return;
@@ -658,6 +660,13 @@ export class RecordMap {
     }
     slots[gap] = 0;
   }
+}
+
+/** An empty record, which only lists its session. */
+export const PLACEHOLDER: Uint8Array = NO_BYTES;
+
+export function isPlaceholder({ fromInclusive, toExclusive }: RecordView): boolean {
+  return toExclusive - fromInclusive < UNIT_BYTES;
 }
 
 /** The id under which a record is stored. */

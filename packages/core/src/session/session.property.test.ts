@@ -4,10 +4,10 @@ import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import type { UnknownField } from "../messages.js";
 import { SessionDigester } from "./digests.js";
-import { createEnvelope, lifetimeAt, NO_STAMP } from "./envelope.js";
+import { createEnvelope, NO_STAMP } from "./envelope.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import type { RecordView } from "./records.js";
-import { changedAtIn, digestIn, lifetimesIn, PLACEHOLDER, Session } from "./session.js";
+import { changedAtIn, digestIn, lifetimesIn, Session } from "./session.js";
 
 const S = sessionId(1);
 const digester = new SessionDigester([7, 9]);
@@ -92,10 +92,6 @@ test("makes no record of a field that it could not return unchanged", () => {
   };
   const odd = [Number.NaN, "\ud800", 5n, undefined, new Date(0), new Map(), [new Set()], { a: 1n }];
   expect([...odd, "plain"].filter(hasRecord)).toEqual(["plain"]);
-});
-
-test("P4: a placeholder reads as expired, so the object gets checked", () => {
-  expect(lifetimeAt(lifetimesIn(viewOf(PLACEHOLDER)), 1)).toBe("over");
 });
 
 test("P4: sends another node's touch with the next local commit only", () => {

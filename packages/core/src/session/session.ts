@@ -525,9 +525,6 @@ const recordWriter = new RecordWriter();
 /** Audits and the search for expired sessions read these offsets without unpacking the record. */
 const AT = { a: 0, b: 4, changedAt: 8, absoluteExpiresAt: 16, usedAt: 24, idle: 32 } as const;
 
-/** The record of a session that is an object. It reads as expired, so the object gets checked. */
-export const PLACEHOLDER: Uint8Array = new Uint8Array(AT.idle + 8);
-
 /** The digest in a record. */
 export function digestIn({ view, fromInclusive }: RecordView): Digest {
   return { a: view.getUint32(fromInclusive + AT.a), b: view.getUint32(fromInclusive + AT.b) };

@@ -55,7 +55,7 @@ import {
   withFields,
   withVagueUse,
 } from "./envelope.js";
-import { RecordMap, sessionOf, Tombstones } from "./records.js";
+import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf, Tombstones } from "./records.js";
 import {
   type Applied,
   changedAtIn,
@@ -63,7 +63,6 @@ import {
   lifetimesIn,
   type LocalChange,
   OUTCOMES,
-  PLACEHOLDER,
   Session,
 } from "./session.js";
 
@@ -77,7 +76,7 @@ const EXPIRY_CHECKS_PER_CALL = 20_000;
 /** A hot session is packed when it has not been used for this long. */
 const IDLE_MS: Millis = 10_000;
 /** Idle sessions may keep this share of `hotBytesMax`, so a small site never unpacks anything. */
-const IDLE_SHARE = 1 / 32;
+const IDLE_SHARE = 1 / 64;
 /** The table is overloaded if it has to evict sessions that were used this recently. */
 const OVERLOAD_MS: Millis = 5_000;
 /** The room for newcomers under overload. It lets a session stay hot from read to commit. */
@@ -444,11 +443,12 @@ export class SessionTable {
   #expiredIn(partition: number, deadMs: Millis): SessionSummary[] {
     const expired: SessionSummary[] = [];
     this.#records.visit(partition, (record) => {
-      const recorded = lifetimesIn(record);
-      if (lifetimeAt(recorded, deadMs) === "live") return;
+      const recorded = isPlaceholder(record) ? undefined : lifetimesIn(record);
+      if (recorded && lifetimeAt(recorded, deadMs) === "live") return;
       const id = sessionOf(record);
       const object = this.#objects.get(id);
       const lifetimes = object ?? recorded;
+      assert(lifetimes !== undefined, "a placeholder has no object", id);
       if (lifetimeAt(lifetimes, deadMs) === "live") return;
       expired.push({
         session: id,
@@ -573,7 +573,7 @@ export class SessionTable {
       this.#moveToNewest(session);
       if (this.#oldest === session) return;
       const victim = this.#victimFor(session);
-this.#pack(victim);
+      this.#pack(victim);
       this.#context.emit({ type: "session-evicted", session: victim.id });
     }
   }
@@ -597,7 +597,7 @@ this.#pack(victim);
     const keptBytes = this.#context.limits.hotBytesMax * IDLE_SHARE;
     const targetBytes = Math.max(keptBytes, this.#hotBytes - IDLE_BYTES_PER_TICK);
     while (this.#hotBytes > targetBytes && this.#oldest && this.#oldest.listedAtMs <= idleSinceMs) {
-this.#pack(this.#oldest);
+      this.#pack(this.#oldest);
     }
   }
 
