@@ -91,6 +91,10 @@ async function bareStoreBeside(peer: Store): Promise<Result[]> {
 
 async function compare(workload: Workload, ours: Store, peer: Store): Promise<Result[]> {
   const results: Result[] = [];
+  // Creates nearly all keys. Otherwise a slow machine would measure mostly the creation of keys.
+  for (const store of [ours, peer]) {
+    await redisBenchmark(store, { workload, pipelined: 16, requests: 5 * KEYS });
+  }
   for (const pipelined of [1, 16]) {
     const sized = async (store: Store): Promise<() => Promise<Load>> => {
       let requests = TRIAL_REQUESTS;
