@@ -145,9 +145,9 @@ function refuseGrowth(views: Fields, { contents, deleted }: Touched, limits: Dif
 /** Collects operations. A method that returns a boolean tells whether it found a change. */
 class Differ {
   readonly operations: Operation[] = [];
-  readonly #identities: ReadonlyMap<unknown, View>;
+  readonly #identities: Base["identities"];
 
-  constructor(identities: ReadonlyMap<unknown, View>) {
+  constructor(identities: Base["identities"]) {
     this.#identities = identities;
   }
 
@@ -404,7 +404,7 @@ function isEdit(view: View, content: Content): boolean {
 function matchItems(
   views: readonly View[],
   items: readonly Content[],
-  identities: ReadonlyMap<unknown, View>,
+  identities: Base["identities"],
 ): Matching {
   const matching = new Matching(views, items);
   matching.matchIdentities(identities);
@@ -429,7 +429,7 @@ class Matching {
     this.#isUsed = views.map(() => false);
   }
 
-  matchIdentities(identities: ReadonlyMap<unknown, View>): void {
+  matchIdentities(identities: Base["identities"]): void {
     if (identities.size === 0) return;
     // Match by key, because an element gets a new view whenever it is written.
     const indexOf = new Map(this.#views.map(({ key }, i) => [key, i]));
@@ -650,8 +650,11 @@ function areKnown(view: View, value: unknown, identities: Base["identities"]): b
     });
   }
   if (view.shown !== "object") return true;
-  for (const [name, field] of view.fields) {
-    const live = (value as Record<string, unknown>)[name];
+  const { names, views, primitives } = view.fields;
+  for (let i = 0; i < names.length; i++) {
+    if (primitives[i] !== undefined) continue;
+    const field = views[i] as View;
+    const live = (value as Record<string, unknown>)[names[i] as string];
     if (holdsElements(field) && !areKnown(field, live, identities)) return false;
   }
   return true;

@@ -94,7 +94,7 @@ export interface View {
   /** The latest live entry at or beneath the path. */
   readonly latest: Entry;
   /** Cached results. A modified copy of a view must reset this. */
-  memo: { bytes?: Bytes; holdsElements?: boolean } | undefined;
+  memo: { bytes?: Bytes; holdsElements?: boolean; primitives?: readonly unknown[] } | undefined;
 }
 
 type ViewMap = ReadonlyMap<string, View>;
@@ -263,7 +263,7 @@ export interface Base {
   /** Undefined for a session that holds nothing. */
   readonly root: View | undefined;
   /** The list element that each object was read from. */
-  readonly identities: ReadonlyMap<unknown, View>;
+  readonly identities: Pick<ReadonlyMap<unknown, View>, "get" | "size"> & Iterable<[unknown, View]>;
   /** Every object and list handed out. */
   readonly handedOut: readonly unknown[];
   /** The counters that the request declared or reset. */
@@ -277,13 +277,42 @@ export interface Snapshot {
   readonly base: Base;
 }
 
+/** Up to this many elements, a linear search is cheaper than hashing fresh objects. */
+const SEARCHED_ELEMENTS_MAX = 32;
+
+/** A map from object to list element that is cheap to fill, since most requests never consult it. */
+class Identities {
+  /** Objects and their views, alternating. */
+  readonly #pairs: unknown[] = [];
+  #index: Map<unknown, View> | undefined;
+
+  add(object: unknown, view: View): void {
+    this.#pairs.push(object, view);
+  }
+
+  get size(): number {
+    return this.#pairs.length / 2;
+  }
+
+  get(object: unknown): View | undefined {
+    if (this.size > SEARCHED_ELEMENTS_MAX) return (this.#index ??= new Map(this)).get(object);
+    const at = this.#pairs.indexOf(object);
+    return at % 2 === 0 ? (this.#pairs[at + 1] as View) : undefined;
+  }
+
+  *[Symbol.iterator](): Iterator<[unknown, View]> {
+    const pairs = this.#pairs;
+    for (let i = 0; i < pairs.length; i += 2) yield [pairs[i], pairs[i + 1] as View];
+  }
+}
+
 /** The parts of a `Base` that are collected while reading. */
 interface Notes {
-  identities: Map<unknown, View> | undefined;
+  identities: Identities | undefined;
   readonly handedOut: unknown[];
 }
 
-const NO_IDENTITIES: ReadonlyMap<unknown, View> = new Map();
+const NO_IDENTITIES = new Identities();
 
 /** Copies what `root` shows into plain data. */
 export function readSnapshot(root: View | undefined): Snapshot {
@@ -327,16 +356,16 @@ function plainObject({ fields }: View, notes: Notes): JsonObject {
   return object as JsonObject;
 }
 
-function plainList({ items }: View, notes: Notes): JsonValue[] {
-  const list: JsonValue[] = [];
+function plainList(view: View, notes: Notes): JsonValue[] {
+  const list = ((view.memo ??= {}).primitives ??= view.items.map(primitiveOf)).slice();
   notes.handedOut.push(list);
-  for (const item of items) {
-    const value = plainValue(item, notes);
-    list.push(value);
-    if (typeof value !== "object" || value === null) continue;
-    (notes.identities ??= new Map()).set(value, item);
+  for (let i = 0; i < list.length; i++) {
+    if (list[i] !== undefined) continue;
+    const item = view.items[i] as View;
+    list[i] = plainValue(item, notes);
+    (notes.identities ??= new Identities()).add(list[i], item);
   }
-  return list;
+  return list as JsonValue[];
 }
 
 /** Records the objects and lists inside an atomic value. */
@@ -429,11 +458,10 @@ function equalsNumber(value: number | undefined, content: Content): boolean {
 
 function equalsObject(view: View, fields: ReadonlyMap<string, Content>): boolean {
   if (fields.size !== view.fields.size) return false;
-  for (const [name, field] of view.fields) {
+  return view.fields.names.every((name, i) => {
     const content = fields.get(name);
-    if (!content || !equalsView(field, content)) return false;
-  }
-  return true;
+    return content !== undefined && equalsView(view.fields.views[i] as View, content);
+  });
 }
 
 /** A text that equal values share and unequal ones do not. */
