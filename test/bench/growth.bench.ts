@@ -93,5 +93,9 @@ async function prepare({ mesh, pids }: Nodes, shape: Shape): Promise<() => Promi
     const { acks } = await opened.session.commit(ACKNOWLEDGED);
     if (acks < 1) throw new Error("not acknowledged");
   };
+  // A session with only one commit is kept packed. Unpacking it is not the cost of a write.
+  for (let done = 0; done < ids.length; done += shape.inFlight) {
+    await Promise.all(Array.from({ length: shape.inFlight }, write));
+  }
   return () => load(write, { inFlight: shape.inFlight, durationMs: DURATION_MS, pids });
 }
