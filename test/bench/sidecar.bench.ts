@@ -15,6 +15,7 @@ import { startBareStore } from "./bare-store-process.js";
 import { phpBench, type Store } from "./php-site.js";
 import { type RedisServer, startRedis } from "./redis.js";
 import { compareLoads, informative, type Load, type Result } from "./result.js";
+import { sidecarWaits } from "./sidecar-waits.js";
 import { cpuMicrosOf, interleave } from "./workload.js";
 
 const run = promisify(execFile);
@@ -77,6 +78,7 @@ export async function sidecarBench(isBrief: boolean): Promise<Result[]> {
     for (const { stop } of sidecars) await stop();
     await redis.stop();
   }
+  if (!isBrief) results.push(...(await sidecarWaits()));
   return results;
 }
 
