@@ -1,6 +1,6 @@
 /**
  * Redis' own tests, unchanged, against a sidecar that has a neighbour: strings, hashes, numbers, ends,
- * keys, scans and the protocol.
+ * keys, scans, transactions and the protocol.
  *
  * They are not in this repository: redis-suite/fetch.sh gets them from Debian's source package. Not
  * here: what is left out of them (redis-suite/left-out.ts).
@@ -18,13 +18,14 @@ import { type Sidecar, startSidecars } from "./sidecars.js";
 
 const SUITE = process.env.REDIS_SUITE ?? join(homedir(), ".cache/session-mesh/redis-suite");
 
-const UNITS = "type/string type/hash type/incr expire keyspace scan protocol quit other".split(" ");
+const UNITS =
+  "type/string type/hash type/incr expire keyspace scan protocol quit other multi".split(" ");
 
 /** Tests that need what a sidecar does not claim to have are marked so by the suite itself. */
 const TAGS = "-needs:debug -needs:repl -needs:save -needs:config-maxmemory -slow";
 
 /** How many tests pass at least: the suite of 7.0.15 has this many of what is supported. */
-const PASSED_MIN = 240;
+const PASSED_MIN = 260;
 
 const DEADLINE_MS = 400_000;
 
@@ -48,7 +49,7 @@ describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
       const skipFile = join(scratch.path, "left-out.txt");
       writeFileSync(skipFile, LEFT_OUT.flatMap(({ tests }) => tests).join("\n"));
       const { passed, failed } = verdictsOf(await runSuite(sidecars[0]?.address.port, skipFile));
-      // Lists, sets and transactions are also met in the midst of tests of something else.
+      // Lists and sets are also met in the midst of tests of something else.
       const real = failed.filter((failure) => !/ERR unknown command/i.test(failure));
       expect(real).toEqual([]);
       expect(passed).toBeGreaterThanOrEqual(PASSED_MIN);

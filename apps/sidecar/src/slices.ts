@@ -38,11 +38,17 @@ function giveTurn(): void {
 }
 
 async function finish<T>(steps: Steps<T>, awaited: Promise<unknown> | undefined): Promise<T> {
-  await (awaited ?? nextTurn());
-  for (;;) {
+  for (let next = awaited; ;) {
+    try {
+      await (next ?? nextTurn());
+    } catch (failure) {
+      // Runs the work's `finally` blocks, which release its keys.
+      steps.throw(failure);
+      throw failure;
+    }
     const step = doSlice(steps);
     if (step.done) return step.value;
-    await (step.value ?? nextTurn());
+    next = step.value;
   }
 }
 

@@ -26,6 +26,12 @@ export function nameOf({ args }: CommandStep): string {
   return (args[0] ?? "").toUpperCase();
 }
 
+/** Whether the replies to a command can be compared byte for byte, as they are inside EXEC's. */
+export function isExact(name: string): boolean {
+  const isUnordered = UNORDERED.has(name) || ["HGETALL", "SCAN", "HSCAN"].includes(name);
+  return !isUnordered && !RANDOM.has(name) && !(name in LIVES_MS);
+}
+
 /** Whether `ours` is a reply that Redis might have given where it gave `theirs`. */
 export function isSame(step: CommandStep, theirs: Frame, ours: Frame): boolean {
   const name = nameOf(step);

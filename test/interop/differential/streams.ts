@@ -7,6 +7,7 @@
  */
 import { createPrng, type Prng } from "../../../packages/core/src/context.js";
 import type { CommandStep, Step } from "../transcript.js";
+import { isExact } from "./comparison.js";
 import { type Draw, keyOf } from "./draws.js";
 import { hashCommands } from "./hash-commands.js";
 import { keyCommands } from "./key-commands.js";
@@ -32,6 +33,7 @@ export function streamOf(seed: number, commands: number): Step[] {
   while (steps.length < commands) {
     if (random.chance(0.015)) steps.push(...expiring(random));
     else if (random.chance(0.01)) steps.push(...longLived(random));
+    else if (random.chance(0.03)) steps.push(...transaction(random));
     else steps.push(command(random, steps.at(-1)));
   }
   return steps;
@@ -54,6 +56,28 @@ function spoiled(random: Prng, args: readonly string[]): string[] {
   if (random.chance(0.02)) return [spelt, ...rest, random.pick(NOISE)];
   if (random.chance(0.005)) return [`${spelt}X`, ...rest];
   return [spelt, ...rest];
+}
+
+/** A transaction, often with watched keys, while another connection works on the same keys. */
+function transaction(random: Prng): Step[] {
+  const [own, other] = random.chance(0.5) ? (["a", "b"] as const) : (["b", "a"] as const);
+  const steps: CommandStep[] = [];
+  const maybe = (chance: number, args: string[], connection: string = own): void => {
+    const isPipelined = steps.at(-1)?.connection === connection && random.chance(0.5);
+    if (random.chance(chance)) steps.push({ connection, args, isPipelined });
+  };
+  maybe(0.6, ["WATCH", keyOf(random), keyOf(random), keyOf(random)]);
+  maybe(0.1, ["UNWATCH"]);
+  maybe(0.95, ["MULTI"]);
+  for (let count = random.range(0, 6); count > 0; count--) {
+    const args = random.pick([...stringCommands, ...hashCommands, ...keyCommands])(random);
+    const connection = random.chance(0.3) ? other : own;
+    if (isExact(args[0] ?? "")) maybe(1, spoiled(random, args), connection);
+    maybe(0.1, random.pick([["MULTI"], ["WATCH", "k"], ["UNWATCH"], ["SELECT", "0"], ["GET"]]));
+  }
+  maybe(1, random.chance(0.8) ? ["EXEC"] : random.pick([["DISCARD"], ["RESET"], ["EXEC", "x"]]));
+  maybe(1, ["UNWATCH"]);
+  return steps;
 }
 
 /** A key of its own that is given a longer life than sessions have. */

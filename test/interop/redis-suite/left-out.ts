@@ -38,6 +38,19 @@ export const LEFT_OUT: readonly LeftOut[] = [
     ],
   },
   {
+    why: "transactions around Lua, SAVE, SHUTDOWN and maxmemory, which a sidecar does not have",
+    tests: [
+      "/.* and script timeout",
+      "MULTI with SAVE",
+      "MULTI with SHUTDOWN",
+      "MULTI with config error",
+    ],
+  },
+  {
+    why: "there is no SWAPDB, and these would leave their keys watched for the next test",
+    tests: ["/SWAPDB .*touch.*"],
+  },
+  {
     why: "CLIENT TRACKING: no keys are kept at clients",
     tests: ["RESET clears client state"],
   },

@@ -15,6 +15,7 @@ import { dbOf, type Key, type KeyId, keyIdOf, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
 import { MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
 import { Sessions } from "./sessions.js";
+import { Watches } from "./watches.js";
 
 const DAY_MS: Millis = 86_400_000;
 const LOCAL_KEYS = ["*_LOCK", "*.lock.*", "lock:*"];
@@ -69,6 +70,7 @@ export class Keyspace {
   readonly scripts: Set<string> = new Set<string>();
   /** What the MESH.* commands work on. */
   readonly sessions: Sessions;
+  readonly watches: Watches = new Watches();
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
   readonly #acknowledgements: Acknowledgements;
@@ -81,9 +83,10 @@ export class Keyspace {
     const { localKeys = LOCAL_KEYS, localKeysMax = LOCAL_KEYS_MAX } = options;
     const { lifetimeMs = 30 * DAY_MS, merge = [] } = options;
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
+    const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
-    this.#local = new LocalKeys(localKeys, localKeysMax);
-    this.#keys = new MeshKeys(mesh, { lifetimeMs, merge, isLocal });
+    this.#local = new LocalKeys(localKeys, localKeysMax, onWrite);
+    this.#keys = new MeshKeys(mesh, { lifetimeMs, merge, isLocal, onWrite });
     this.#acknowledgements = new Acknowledgements(mesh.records, options.acks ?? "all");
     this.#onDegraded = options.onDegraded ?? "ok";
     this.sessions = new Sessions(this.#keys, options.sessionAcks ?? 1);
@@ -112,6 +115,7 @@ export class Keyspace {
 
   /** Reads a key as this node has it, without asking the peers. */
   key(id: KeyId, nowMs: Millis = this.nowMs(), clientId?: number): Key {
+    if (this.#reservations.of(id)?.settled.has(id)) this.#keys.settle(id);
     return this.#keys.key(id, nowMs, clientId) ?? this.#local.key(id, nowMs);
   }
 
@@ -119,10 +123,10 @@ export class Keyspace {
   one(client: Client, name: Buffer, run: (key: Key) => Reply): Outcome {
     const { clientId, db } = client;
     const id = keyIdOf(db, name);
-    const released = this.#reservations.released([id]);
+    const released = this.#reservations.released([id], clientId);
     if (released) return released.then(() => this.one(client, name, run));
     const key = this.key(id, this.nowMs(), clientId);
-    const pulling = pullIfMissing(key);
+    const pulling = this.#pullIfMissing(id, key);
     if (pulling) {
       return pulling.then(() => this.#whenFree([id], ([pulled]) => run(pulled as Key), clientId));
     }
@@ -137,8 +141,9 @@ export class Keyspace {
 
   /** Starts to fetch a missing key that a pipelined command is about to need. */
   prefetch(db: number, name: Buffer): void {
+    const id = keyIdOf(db, name);
     // The command itself reports a failure.
-    pullIfMissing(this.key(keyIdOf(db, name)))?.catch(() => {});
+    this.#pullIfMissing(id, this.key(id))?.catch(() => {});
   }
 
   /** Runs a command on a few keys, all of them at once. */
@@ -154,7 +159,7 @@ export class Keyspace {
   /** {@link Keyspace.many} for keys of several databases; one named twice is one key. */
   manyIn(ids: readonly KeyId[], run: (keys: readonly Key[]) => Reply, clientId?: number): Outcome {
     const nowMs = this.#keys.nowMs();
-    const pulling = ids.flatMap((id) => pullIfMissing(this.key(id, nowMs)) ?? []);
+    const pulling = ids.flatMap((id) => this.#pullIfMissing(id, this.key(id, nowMs)) ?? []);
     if (pulling.length === 0) return this.#whenFree(ids, run, clientId);
     return Promise.all(pulling).then(() => this.#whenFree(ids, run, clientId));
   }
@@ -176,17 +181,8 @@ export class Keyspace {
     names: readonly Buffer[],
     work: (keys: Iterable<Key>) => Steps<Reply>,
   ): Steps<Reply | Deferred> {
-    const { ids, settled } = yield* this.#pullMissing(db, names);
-    for (;;) {
-      const released = this.#reservations.released(ids);
-      if (!released) break;
-      yield released;
-    }
-    const release = this.#reservations.reserve(ids);
-    const key = (id: KeyId): Key => {
-      if (settled.has(id)) this.#keys.settle(id);
-      return this.key(id, this.#keys.nowMs(), clientId);
-    };
+    const { ids, release } = yield* this.#reserve(clientId, idsOf(db, names));
+    const key = (id: KeyId): Key => this.key(id, this.#keys.nowMs(), clientId);
     const keys = {
       *[Symbol.iterator]() {
         for (const id of ids) yield key(id);
@@ -199,18 +195,43 @@ export class Keyspace {
     }
   }
 
+  /** Fetches these keys, and lets only this client's commands use them until `work` is done. */
+  exclusively<T>({ clientId }: Client, ids: readonly KeyId[], work: Steps<T>): T | Promise<T> {
+    return inSlices(this.#exclusively(clientId, ids, work));
+  }
+
+  *#exclusively<T>(clientId: number, ids: readonly KeyId[], work: Steps<T>): Steps<T> {
+    const { release } = yield* this.#reserve(clientId, ids);
+    try {
+      return yield* work;
+    } finally {
+      release();
+    }
+  }
+
+  *#reserve(clientId: number, wanted: Iterable<KeyId>): Steps<{ ids: KeyId[]; release(): void }> {
+    const { ids, settled } = yield* this.#pullMissing(wanted);
+    for (;;) {
+      const released = this.#reservations.released(ids, clientId);
+      if (!released) return { ids, release: this.#reservations.reserve(ids, clientId, settled) };
+      yield released;
+    }
+  }
+
+  /** A reserved key has been fetched already. */
+  #pullIfMissing(id: KeyId, key: Key): Promise<boolean> | undefined {
+    const isMissing = key instanceof MeshKey && key.mayLiveOn;
+    return isMissing && !this.#reservations.of(id) ? key.pullOnce() : undefined;
+  }
+
   /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */
-  *#pullMissing(
-    db: number,
-    names: readonly Buffer[],
-  ): Steps<{ ids: KeyId[]; settled: Set<KeyId> }> {
+  *#pullMissing(wanted: Iterable<KeyId>): Steps<{ ids: KeyId[]; settled: Set<KeyId> }> {
     const ids: KeyId[] = [];
     const settled = new Set<KeyId>();
     let asking = new Map<KeyId, Promise<unknown>>();
-    for (const name of names) {
-      const id = keyIdOf(db, name);
+    for (const id of wanted) {
       ids.push(id);
-      const pulling = asking.has(id) ? undefined : pullIfMissing(this.key(id));
+      const pulling = asking.has(id) ? undefined : this.#pullIfMissing(id, this.key(id));
       if (pulling) {
         const asked = pulling.then((isSettled) => isSettled && settled.add(id));
         // The rejection is handled below, possibly in a later slice.
@@ -275,7 +296,7 @@ export class Keyspace {
     run: (keys: readonly Key[]) => Reply,
     clientId?: number,
   ): Outcome {
-    const released = this.#reservations.released(ids);
+    const released = this.#reservations.released(ids, clientId);
     if (released) return released.then(() => this.#whenFree(ids, run, clientId));
     const nowMs = this.#keys.nowMs();
     const keys = new Map(ids.map((id) => [id, this.key(id, nowMs, clientId)]));
@@ -325,8 +346,8 @@ export class Keyspace {
   }
 }
 
-function pullIfMissing(key: Key): Promise<boolean> | undefined {
-  return key instanceof MeshKey && key.mayLiveOn ? key.pullOnce() : undefined;
+function* idsOf(db: number, names: readonly Buffer[]): Iterable<KeyId> {
+  for (const name of names) yield keyIdOf(db, name);
 }
 
 function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
@@ -342,27 +363,40 @@ function refusalOf(thrown: unknown): Reply {
   throw thrown;
 }
 
-/** Keys of a command that runs in slices. Other commands wait for them, so it appears atomic. */
-class Reservations {
-  readonly #released = new Map<KeyId, Promise<void>>();
+interface Reservation {
+  readonly clientId: number;
+  /** The missing keys about which the peers' answers were conclusive. */
+  readonly settled: ReadonlySet<KeyId>;
+  readonly released: Promise<void>;
+}
 
-  /** Resolves when the first reserved key among these is released. Undefined if all are free. */
-  released(ids: readonly KeyId[]): Promise<void> | undefined {
-    if (this.#released.size === 0) return undefined;
+/** Keys of work that runs in slices. Other clients wait for them, so the work appears atomic. */
+class Reservations {
+  readonly #byKey = new Map<KeyId, Reservation>();
+
+  of(id: KeyId): Reservation | undefined {
+    return this.#byKey.size === 0 ? undefined : this.#byKey.get(id);
+  }
+
+  /** Resolves when the first key that another client has reserved is released, if there is one. */
+  released(ids: readonly KeyId[], clientId: number | undefined): Promise<void> | undefined {
+    if (this.#byKey.size === 0) return undefined;
     for (const id of ids) {
-      const released = this.#released.get(id);
-      if (released) return released;
+      const reservation = this.#byKey.get(id);
+      if (reservation && reservation.clientId !== clientId) return reservation.released;
     }
     return undefined;
   }
 
-  /** Reserves free keys, and returns the function that releases them. */
-  reserve(ids: readonly KeyId[]): () => void {
+  /** Reserves the keys that are free, and returns the function that releases them. */
+  reserve(ids: readonly KeyId[], clientId: number, settled: ReadonlySet<KeyId>): () => void {
     let resolve = (): void => {};
     const released = new Promise<void>((settle) => (resolve = settle));
-    for (const id of ids) this.#released.set(id, released);
+    const reservation = { clientId, settled, released };
+    const free = ids.filter((id) => !this.of(id));
+    for (const id of free) this.#byKey.set(id, reservation);
     return () => {
-      for (const id of ids) this.#released.delete(id);
+      for (const id of free) this.#byKey.delete(id);
       resolve();
     };
   }

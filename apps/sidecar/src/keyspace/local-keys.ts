@@ -17,7 +17,11 @@ export class LocalKeys {
   readonly #patterns: readonly Buffer[];
   readonly #keysMax: number;
 
-  constructor(patterns: readonly string[], keysMax: number) {
+  constructor(
+    patterns: readonly string[],
+    keysMax: number,
+    readonly onWrite: (id: KeyId) => void,
+  ) {
     this.#patterns = patterns.map((pattern) => Buffer.from(pattern));
     this.#keysMax = keysMax;
   }
@@ -52,6 +56,7 @@ export class LocalKeys {
   set(id: KeyId, value: LocalValue, nowMs: Millis): void {
     if (!this.#values.has(id) && this.#values.size >= this.#keysMax) this.#sweep(nowMs);
     this.#values.set(id, value);
+    this.onWrite(id);
   }
 
   delete(id: KeyId): boolean {
@@ -131,6 +136,7 @@ class LocalKey implements Key {
   setFields(fields: ReadonlyMap<string, Uint8Array>): number {
     const known = this.#fields ?? new Map<string, Uint8Array>();
     const before = known.size;
+    this.#keys.onWrite(this.#id);
     for (const [name, bytes] of fields) known.set(name, new Uint8Array(bytes));
     if (before === 0) {
       this.#keys.set(this.#id, { content: known, endMs: undefined }, this.nowMs);
@@ -141,6 +147,7 @@ class LocalKey implements Key {
   deleteFields(names: readonly string[]): number {
     const fields = this.#fields;
     const count = names.filter((name) => fields?.delete(name) === true).length;
+    if (count > 0) this.#keys.onWrite(this.#id);
     if (fields?.size === 0) this.#keys.delete(this.#id);
     return count;
   }
@@ -154,6 +161,7 @@ class LocalKey implements Key {
   expire(expiry: Expiry): void {
     const value = this.#value;
     if (!value || expiry === "keep") return;
+    this.#keys.onWrite(this.#id);
     value.endMs = expiry === "never" ? undefined : expiry.atMs;
   }
 

@@ -90,6 +90,7 @@ interface MeshKeysOptions {
   readonly lifetimeMs: Millis;
   readonly merge: readonly BlobRule[];
   isLocal(id: KeyId): boolean;
+  onWrite(id: KeyId): void;
 }
 
 /** The state that all keys of the mesh share on this node. */
@@ -97,6 +98,7 @@ export class MeshKeys {
   readonly mesh: Mesh;
   readonly records: SessionRecords;
   readonly names: SealedNames;
+  readonly onWrite: (id: KeyId) => void;
   readonly readings: Readings = new Readings();
   /** The length of a window. */
   readonly lifetimeMs: Millis;
@@ -115,7 +117,8 @@ export class MeshKeys {
   #offsetMs: Millis = 0;
   #cachedAtMs: Millis = 0;
 
-  constructor(mesh: Mesh, { lifetimeMs, merge, isLocal }: MeshKeysOptions) {
+  constructor(mesh: Mesh, { lifetimeMs, merge, isLocal, onWrite }: MeshKeysOptions) {
+    this.onWrite = onWrite;
     this.mesh = mesh;
     this.records = mesh.records;
     this.names = new SealedNames(mesh.records);
@@ -557,6 +560,7 @@ export class MeshKey implements Key {
 
   #commit(operations: readonly Operation[], expiry: Expiry, isShrinking = false): void {
     const { copy, nowMs } = this;
+    this.#keys.onWrite(this.#entry.id);
     const isWrite = operations.length > 0;
     const end = endChange(copy, { expiry, isLive: this.isLive, isWrite, nowMs });
     if (!isWrite && copy && !end) return;

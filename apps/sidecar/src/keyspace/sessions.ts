@@ -270,7 +270,7 @@ function isStandIn(copy: Copy): boolean {
 }
 
 /** A text that changes whenever the visible content of a copy does. */
-function versionOf(copy: Copy | undefined): string {
+export function versionOf(copy: Copy | undefined): string {
   if (!copy) return NO_VERSION;
   const revisions = copy.revisions.join(".");
   const since = shownSince({ unknown: copy.fields });

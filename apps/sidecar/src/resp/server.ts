@@ -23,6 +23,7 @@ import { ReplyCache } from "./reply-cache.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
 import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
+import type { Transaction } from "./transaction.js";
 import { bind, listenOnPath } from "./socket-file.js";
 
 const SWEEP_MS = 500;
@@ -223,6 +224,8 @@ export class Connection {
   isNoTouch = false;
   lastCommandName = "NULL";
   lastCommandAt: number;
+  /** Exists from WATCH or MULTI on. */
+  transaction: Transaction | undefined;
   readonly keyspace: Keyspace;
   readonly connectedAt: number;
   /** Since when a command is incomplete, in `performance.now()`; undefined when none is. */
@@ -257,6 +260,7 @@ export class Connection {
     socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("drain", () => this.#resume());
     socket.on("end", () => this.end());
+    socket.on("close", () => this.transaction?.end());
   }
 
   /** Computed on demand, because it takes a system call. */
@@ -292,7 +296,7 @@ export class Connection {
 
   /** Bytes in and out together. */
   get heldBytes(): number {
-    return this.receivedBytes + this.backlogBytes;
+    return this.receivedBytes + this.backlogBytes + (this.transaction?.heldBytes ?? 0);
   }
 
   /**
@@ -381,7 +385,8 @@ export class Connection {
   }
 
   #answerFromCache(frame: string): boolean {
-    if (!this.#isAuthenticated || this.#replies.length > 0) return false;
+    if (!this.#isAuthenticated || this.#replies.length > 0 || this.transaction?.isOpen)
+      return false;
     const cached = this.door.replyCache.find(frame, this);
     if (!cached) return false;
     this.#decoder.skip();
@@ -398,14 +403,20 @@ export class Connection {
     const found = table.lookUp(args);
     if ("kind" in found) {
       if (isBrowser(args[0])) return this.#refuse();
-      return this.#replies.add(found, this.protocol);
+      return this.#reject(args, found);
     }
     this.lastCommandName = found.name;
     const refusal =
       this.#isAuthenticated || found.flags.includes("no_auth")
         ? refusalOf(found, { args, argumentCount: this.#decoder.argumentCount }, this.door.settings)
         : NOT_AUTHENTICATED;
-    if (refusal) this.#replies.add(refusal, this.protocol);
+    if (refusal) return this.#reject(args, refusal);
+    const queued = this.transaction?.queue({
+      command: found,
+      args,
+      run: this.#call.bind(this, found),
+    });
+    if (queued) this.#replies.add(queued, this.protocol);
     else {
       const outcome = this.#call(found, args);
       this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
@@ -414,6 +425,19 @@ export class Connection {
         this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
       }
     }
+  }
+
+  /** A refused command fails the open transaction, and a refused EXEC ends it. */
+  #reject(args: readonly Buffer[], refusal: Reply): void {
+    const isExec = args[0]?.toString("latin1", 0, 5).toLowerCase() === "exec";
+    if (isExec && refusal.kind === "error") {
+      this.transaction?.end();
+      const reason = refusal.text.replace(/^ERR /, "");
+      const reply = error(`EXECABORT Transaction discarded because of: ${reason}`);
+      return this.#replies.add(reply, this.protocol);
+    }
+    this.transaction?.abort();
+    this.#replies.add(refusal, this.protocol);
   }
 
   /** Lets a pipeline of misses cost one exchange with the peers instead of one each. */

@@ -104,11 +104,15 @@ function lines(clients: readonly Connection[]): Reply {
 function describe(client: Connection): string {
   const now = Date.now();
   const seconds = (since: number): number => Math.max(0, Math.floor((now - since) / 1_000));
-  const flags = `${client.isNoEvict ? "e" : ""}${client.isNoTouch ? "T" : ""}` || "N";
+  const { transaction } = client;
+  const queuedCount = transaction?.isOpen ? transaction.queued.length : -1;
+  const flags =
+    `${transaction?.isOpen ? "x" : ""}${client.isNoEvict ? "e" : ""}${client.isNoTouch ? "T" : ""}` ||
+    "N";
   return [
     `id=${client.clientId} addr=${client.remote} laddr=${client.local} fd=-1 name=${client.name}`,
     `age=${seconds(client.connectedAt)} idle=${seconds(client.lastCommandAt)} flags=${flags}`,
-    `db=${client.db} sub=0 psub=0 ssub=0 multi=-1 qbuf=${client.receivedBytes} qbuf-free=0`,
+    `db=${client.db} sub=0 psub=0 ssub=0 multi=${queuedCount} qbuf=${client.receivedBytes} qbuf-free=0`,
     `argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=${client.backlogBytes}`,
     `tot-mem=${client.receivedBytes + client.backlogBytes} events=r cmd=${client.lastCommandName}`,
     `user=${client.user || "default"} redir=-1 resp=${client.protocol}`,

@@ -58,6 +58,7 @@ function quit(_args: readonly Buffer[], context: Connection): Reply {
 }
 
 function reset(_args: readonly Buffer[], context: Connection): Reply {
+  context.transaction?.end();
   context.db = 0;
   context.name = "";
   context.protocol = 2;

@@ -35,12 +35,16 @@ function move(args: Args, context: CommandContext): Outcome {
   }
   const name = args[1] as Buffer;
   const ids = [keyIdOf(context.db, name), keyIdOf(Number(given), name)];
-  return context.keyspace.manyIn(ids, ([source, target]) => {
-    if (!source || !target || source.type === "none" || target.type !== "none") return ZERO;
-    copyTo(target, source);
-    source.remove();
-    return ONE;
-  });
+  return context.keyspace.manyIn(
+    ids,
+    ([source, target]) => {
+      if (!source || !target || source.type === "none" || target.type !== "none") return ZERO;
+      copyTo(target, source);
+      source.remove();
+      return ONE;
+    },
+    context.clientId,
+  );
 }
 
 /** Counts the keys that `is` true of, those named twice twice. */
@@ -113,12 +117,16 @@ function copy(args: Args, context: CommandContext): Outcome {
     return error("ERR source and destination objects are the same");
   }
   const ids = [keyIdOf(context.db, from), keyIdOf(db, to)];
-  return context.keyspace.manyIn(ids, ([source, target]) => {
-    if (!source || !target || source.type === "none") return ZERO;
-    if (target.type !== "none" && !isReplacing) return ZERO;
-    copyTo(target, source);
-    return ONE;
-  });
+  return context.keyspace.manyIn(
+    ids,
+    ([source, target]) => {
+      if (!source || !target || source.type === "none") return ZERO;
+      if (target.type !== "none" && !isReplacing) return ZERO;
+      copyTo(target, source);
+      return ONE;
+    },
+    context.clientId,
+  );
 }
 
 /** How Redis would keep it, by what it is. */

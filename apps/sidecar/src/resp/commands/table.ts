@@ -14,6 +14,7 @@ import { numberCommands } from "./number-commands.js";
 import { scanCommands } from "./scan-commands.js";
 import { scriptCommands } from "./script-commands.js";
 import { stringCommands } from "./string-commands.js";
+import { transactionCommands } from "./transaction-commands.js";
 
 export const dataCommands: readonly Command[] = [
   ...stringCommands,
@@ -35,6 +36,7 @@ export function createCommandTable(): CommandTable<Connection> {
     configCommands,
     infoCommands,
     dataCommands,
+    transactionCommands,
     [watchCommand],
   );
 }

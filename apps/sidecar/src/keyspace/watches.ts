@@ -1,0 +1,46 @@
+/**
+ * The keys that clients WATCH. A write on this node is reported as it happens, even one that changes
+ * nothing. Merged changes and expiry show when the key's state is compared.
+ */
+import type { Key, KeyId } from "./key.js";
+import { MeshKey } from "./mesh-keys.js";
+import { versionOf } from "./sessions.js";
+
+/** The keys that one client watches. */
+export class Watch {
+  /** The state of each key when it was first watched. */
+  readonly states: Map<KeyId, string> = new Map();
+  isWritten = false;
+
+  hasChanged(id: KeyId, key: Key): boolean {
+    return this.isWritten || this.states.get(id) !== stateOf(key);
+  }
+}
+
+export class Watches {
+  readonly #byKey = new Map<KeyId, Set<Watch>>();
+
+  add(watch: Watch, id: KeyId, key: Key): void {
+    if (watch.states.has(id)) return;
+    watch.states.set(id, stateOf(key));
+    this.#byKey.set(id, (this.#byKey.get(id) ?? new Set<Watch>()).add(watch));
+  }
+
+  remove(watch: Watch): void {
+    for (const id of watch.states.keys()) {
+      const watches = this.#byKey.get(id);
+      watches?.delete(watch);
+      if (watches?.size === 0) this.#byKey.delete(id);
+    }
+  }
+
+  noteWrite(id: KeyId): void {
+    if (this.#byKey.size === 0) return;
+    for (const watch of this.#byKey.get(id) ?? []) watch.isWritten = true;
+  }
+}
+
+function stateOf(key: Key): string {
+  if (!(key instanceof MeshKey)) return key.type;
+  return `${key.type} ${key.session} ${versionOf(key.copy)} ${key.expiresAtMs}`;
+}

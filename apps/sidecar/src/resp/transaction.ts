@@ -1,0 +1,225 @@
+/**
+ * The transaction of one connection: the keys it watches, and the commands queued since MULTI.
+ *
+ * EXEC fetches and reserves all their keys, and then runs the commands in slices. Other clients of
+ * this node wait only if they need one of those keys.
+ */
+import { type KeyId, keyIdOf } from "../keyspace/key.js";
+import { Watch } from "../keyspace/watches.js";
+import type { Steps } from "../slices.js";
+import { type Command, type CommandContext, refusalOfName } from "./command.js";
+import { parseInteger } from "./commands/numbers.js";
+import type { RedisSettings } from "./redis-settings.js";
+import {
+  array,
+  type Deferred,
+  error,
+  NULL_ARRAY,
+  OK,
+  type Outcome,
+  type Reply,
+  simple,
+} from "./reply.js";
+
+/** The estimated memory of an argument, a watched key or a reply, beside its bytes. */
+const ITEM_BYTES = 128;
+
+/** The commands that run at once between MULTI and EXEC. */
+const IMMEDIATE = new Set(["multi", "exec", "discard", "watch", "reset", "quit"]);
+
+const QUEUED = simple("QUEUED");
+const ABORTED = error("EXECABORT Transaction discarded because of previous errors.");
+const NOT_ALLOWED = error("ERR Command not allowed inside a transaction");
+const REPLY_DROPPED = error(
+  "ERR the command ran, but the replies of its transaction exceed `redis.clientsBytesMax`; " +
+    "read less at a time, or raise it",
+);
+
+type Connection = CommandContext & {
+  readonly door: { readonly settings: RedisSettings };
+  transaction: Transaction | undefined;
+};
+
+interface Queued {
+  readonly command: Pick<Command, "name" | "firstKey" | "lastKey" | "step">;
+  readonly run: (args: readonly Buffer[]) => Outcome;
+  readonly args: readonly Buffer[];
+}
+
+/** EXEC, DISCARD, UNWATCH and RESET end it; the connection then starts another one. */
+export class Transaction {
+  /** Whether MULTI was sent. */
+  isOpen = false;
+  heldBytes = 0;
+  readonly queued: Queued[] = [];
+  readonly #connection: Connection;
+  readonly #watch = new Watch();
+  /** The keys that are watched or named by a queued command. */
+  readonly #ids = new Set<KeyId>();
+  /** The database after the last queued SELECT. */
+  #db: number | undefined;
+  #isAborted = false;
+  #hasEnded = false;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  watch(names: readonly Buffer[]): Outcome {
+    const { db, keyspace } = this.#connection;
+    const ids = names.map((name) => keyIdOf(db, name));
+    const added = ids.filter((id) => !this.#ids.has(id));
+    const refusal = this.#admit(added, sizeOfAll(added));
+    if (!refusal) return keyspace.exclusively(this.#connection, added, this.#watchAll(added));
+    // EXEC must not run unguarded if the client overlooks the error.
+    this.#isAborted = true;
+    return refusal;
+  }
+
+  *#watchAll(ids: readonly KeyId[]): Steps<Reply> {
+    const { keyspace } = this.#connection;
+    for (const id of ids) {
+      if (this.#hasEnded) break;
+      keyspace.watches.add(this.#watch, id, keyspace.key(id));
+      yield;
+    }
+    return OK;
+  }
+
+  /** Queues a command and returns its reply. Undefined if the command has to run now. */
+  queue(next: Queued): Reply | undefined {
+    const { command, args } = next;
+    if (!this.isOpen || IMMEDIATE.has(command.name)) return undefined;
+    if (this.#isAborted) return QUEUED;
+    const refusal = command.name.startsWith("mesh.")
+      ? NOT_ALLOWED
+      : this.#admit(this.#idsOf(next), sizeOfAll(args));
+    if (refusal) {
+      this.abort();
+      return refusal;
+    }
+    if (command.name === "select") this.#db = this.#databaseOf(args[1]) ?? this.#db;
+    this.queued.push({ ...next, args: args.map((arg) => Buffer.from(arg)) });
+    return QUEUED;
+  }
+
+  /** Makes EXEC fail, because a command after MULTI was refused. */
+  abort(): void {
+    if (this.isOpen) this.#isAborted = true;
+  }
+
+  execute(): Outcome {
+    const connection = this.#connection;
+    if (!this.#isAborted) {
+      return connection.keyspace.exclusively(connection, [...this.#ids], this.#run());
+    }
+    this.end();
+    return ABORTED;
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    this.#connection.keyspace.watches.remove(this.#watch);
+    this.#connection.transaction = undefined;
+  }
+
+  *#run(): Steps<Reply | Deferred> {
+    const connection = this.#connection;
+    // A connection that has closed meanwhile no longer hears of writes to its watched keys.
+    const mayRun = (yield* this.#isUnchanged()) && !this.#hasEnded;
+    this.end();
+    if (!mayRun) return NULL_ARRAY;
+    const results: (Reply | Deferred)[] = [];
+    let roomBytes = connection.door.settings.clientsBytesMax;
+    const keep = (result: Reply | Deferred): void => {
+      // A failure is reported when the replies are collected, possibly in a later slice.
+      if (result.kind === "deferred") result.reply.catch(() => {});
+      else roomBytes -= sizeOfReply(result);
+      results.push(roomBytes < 0 && result.kind !== "deferred" ? REPLY_DROPPED : result);
+    };
+    for (const { run, args } of this.queued) {
+      const outcome = run(args);
+      if (outcome instanceof Promise) yield outcome.then(keep);
+      else keep(outcome);
+      yield;
+    }
+    if (results.every((result) => result.kind !== "deferred")) return array(results);
+    return { kind: "deferred", reply: collect(results) };
+  }
+
+  *#isUnchanged(): Steps<boolean> {
+    for (const id of this.#watch.states.keys()) {
+      if (this.#watch.hasChanged(id, this.#connection.keyspace.key(id))) return false;
+      yield;
+    }
+    return true;
+  }
+
+  /** Accounts for more keys and bytes, or returns the error for the bound that they exceed. */
+  #admit(ids: readonly KeyId[], bytes: number): Reply | undefined {
+    const { keysMax, clientsBytesMax } = this.#connection.door.settings;
+    const added = new Set(ids.filter((id) => !this.#ids.has(id)));
+    if (this.queued.length >= keysMax) return tooLarge("commands", "keysMax", keysMax);
+    if (this.#ids.size + added.size > keysMax) return tooLarge("keys", "keysMax", keysMax);
+    if (this.heldBytes + bytes > clientsBytesMax) {
+      return tooLarge("bytes", "clientsBytesMax", clientsBytesMax);
+    }
+    for (const id of added) this.#ids.add(id);
+    this.heldBytes += bytes;
+    return undefined;
+  }
+
+  /** Every key that a command can touch. With one missing, two transactions could deadlock. */
+  #idsOf(queued: Queued): KeyId[] {
+    const { command, args } = queued;
+    const names = keyNamesOf(queued);
+    const ids = names.map((name) => keyIdOf(this.#db ?? this.#connection.db, name));
+    if (command.name !== "move" && command.name !== "copy") return ids;
+    for (const option of args.slice(command.lastKey + 1)) {
+      const db = this.#databaseOf(option);
+      if (db !== undefined) ids.push(keyIdOf(db, names.at(-1) as Buffer));
+    }
+    return ids;
+  }
+
+  #databaseOf(argument: Buffer | undefined): number | undefined {
+    const db = Number(parseInteger(argument));
+    return db >= 0 && db < this.#connection.door.settings.databasesMax ? db : undefined;
+  }
+}
+
+function keyNamesOf({ command, args }: Queued): Buffer[] {
+  const { name, firstKey, lastKey, step } = command;
+  if (name.startsWith("eval")) {
+    const names = args.slice(3, 3 + Number(parseInteger(args[2]) ?? 0));
+    return names.filter((each) => !refusalOfName(each));
+  }
+  if (firstKey === 0) return [];
+  const end = lastKey < 0 ? args.length : lastKey + 1;
+  return args.slice(firstKey, end).filter((_, at) => at % step === 0);
+}
+
+async function collect(results: readonly (Reply | Deferred)[]): Promise<Reply> {
+  const replies: Reply[] = [];
+  for (const result of results) {
+    replies.push(result.kind === "deferred" ? await result.reply : result);
+  }
+  return array(replies);
+}
+
+function sizeOfAll(items: readonly (Buffer | string)[]): number {
+  return items.reduce((sum, item) => sum + item.length + ITEM_BYTES, 0);
+}
+
+function sizeOfReply(reply: Reply): number {
+  if ("items" in reply) return reply.items.reduce((sum, item) => sum + sizeOfReply(item), 0);
+  if ("text" in reply) return ITEM_BYTES + reply.text.length;
+  return ITEM_BYTES + (reply.kind === "bulk" ? reply.value.length : 0);
+}
+
+function tooLarge(what: string, bound: string, value: number): Reply {
+  return error(
+    `ERR the transaction has more ${what} than \`redis.${bound}\` of ${value}; ` +
+      "split it, or raise the bound",
+  );
+}

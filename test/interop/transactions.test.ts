@@ -1,0 +1,66 @@
+/** Transactions where a sidecar is more than one Redis server: peers, slices and bounds. */
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { RespConnection } from "./resp-connection.js";
+import { encodeCommand, valueOf } from "./resp-frame.js";
+import { type Sidecar, startSidecars } from "./sidecars.js";
+
+vi.setConfig({ testTimeout: 60_000 });
+
+const KEYS_MAX = 3_000;
+
+let sidecars: Sidecar[] = [];
+beforeAll(async () => {
+  sidecars = await startSidecars(2, { redis: { listen: "127.0.0.1:0", keysMax: KEYS_MAX } });
+}, 60_000);
+afterAll(() => Promise.all(sidecars.map(({ stop }) => stop())));
+
+/** A client that pipelines lines, and returns the last reply. */
+async function client(machine = 0): Promise<(...lines: string[]) => Promise<unknown>> {
+  const connection = await RespConnection.open((sidecars[machine] as Sidecar).address);
+  onTestFinished(() => connection.close());
+  return async (...lines) => {
+    const bytes = Buffer.concat(lines.map((line) => encodeCommand(line.split(" "))));
+    return (await connection.send(bytes, lines.length)).slice(-1).map(valueOf)[0];
+  };
+}
+
+test("the other machine has all writes when EXEC answers", async () => {
+  const [here, there] = [await client(), await client(1)];
+  await here("MSET a 1 b 1");
+  const lines = ["INCR a", "MSET b 2 c 3", "MOVE c 1", "SELECT 1", "GET c"];
+  expect(await here("MULTI", ...lines, "EXEC")).toEqual([2, "OK", 1, "OK", "3"]);
+  expect(await there("MGET a b c")).toEqual(["2", "2", null]);
+});
+
+test.each([
+  { key: "w", machine: 1, lines: ["SET w 2", "SET w 1"] },
+  { key: "w", machine: 1, lines: ["DEL w", "SET w 1"] },
+  { key: "w", machine: 1, lines: ["EXPIRE w 100"] },
+  { key: "w", machine: 0, lines: ["SET w 1"] },
+  { key: "lock:w", machine: 0, lines: ["SET lock:w 2"] },
+])("WATCH notices $lines on machine $machine", async ({ key, machine, lines }) => {
+  const [watcher, writer] = [await client(), await client(machine)];
+  await watcher(`SET ${key} 1`, `WATCH ${key}`);
+  await writer(`GET ${key}`);
+  expect(await watcher("MULTI", "PING", "EXEC")).toEqual(["PONG"]);
+  await watcher(`WATCH ${key}`);
+  await writer(...lines);
+  expect(await watcher("MULTI", "PING", "EXEC")).toBeNull();
+});
+
+test("long transactions on one key do not interleave", async () => {
+  const clients = [await client(), await client()];
+  const lines = Array<string>(KEYS_MAX).fill("INCR count");
+  for (const send of clients) await send("MULTI", ...lines);
+  for (const counts of (await Promise.all(clients.map((send) => send("EXEC")))) as number[][]) {
+    expect(Math.max(...counts) - Math.min(...counts)).toBe(KEYS_MAX - 1);
+  }
+});
+
+test("a transaction above keysMax is refused and writes nothing", async () => {
+  const send = await client();
+  const lines = Array<string>(KEYS_MAX + 1).fill("INCR refused");
+  await expect(send("MULTI", ...lines)).rejects.toThrow("redis.keysMax");
+  await expect(send("EXEC")).rejects.toThrow("EXECABORT");
+  expect(await send("GET refused")).toBeNull();
+});
