@@ -9,6 +9,8 @@ import { spawnSync } from "node:child_process";
 const PROOFS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "redis-server": ["redis-server", "--version"],
   "redis-tools": ["redis-benchmark", "--version"],
+  memcached: ["memcached", "-V"],
+  "libmemcached-tools": ["memcflush", "--version"],
   tcl: ["tclsh", "/dev/null"],
   "php-cli": ["php", "--version"],
   "php-redis": ["php", "-r", "exit(extension_loaded('redis') ? 0 : 1);"],

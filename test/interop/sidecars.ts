@@ -16,6 +16,8 @@ import { type Address, RespConnection } from "./resp-connection.js";
 export interface Sidecar {
   /** Where Redis clients connect. */
   readonly address: Address;
+  /** NaN unless `memcached` is configured. */
+  readonly memcachedPort: number;
   /** Where other sidecars dial it. */
   readonly mesh: string;
   /** Where the admin answers, where it is configured. */
@@ -72,9 +74,10 @@ async function startSidecar(config: SidecarConfig, program: readonly string[]): 
     rmSync(directory, { recursive: true, force: true });
   };
   try {
-    const { mesh, redis, admin } = await placesOf(child);
+    const { mesh, redis, memcached, admin } = await placesOf(child);
     const port = Number(/:(\d+)$/.exec(redis[0] ?? "")?.[1]);
-    return { address: { port }, mesh, admin, pid: child.pid as number, stop };
+    const memcachedPort = Number(memcached?.[0]?.split(":").at(-1));
+    return { address: { port }, memcachedPort, mesh, admin, pid: child.pid as number, stop };
   } catch (error) {
     await stop();
     throw error;
@@ -84,6 +87,7 @@ async function startSidecar(config: SidecarConfig, program: readonly string[]): 
 interface Places {
   readonly mesh: string;
   readonly redis: readonly string[];
+  readonly memcached?: readonly string[];
   readonly admin?: string;
 }
 

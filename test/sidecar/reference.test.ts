@@ -6,7 +6,7 @@ import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../apps/sidecar/src/config/keys.js";
 import { loadConfig } from "../../apps/sidecar/src/config/load.js";
-import { registerDoorMetrics } from "../../apps/sidecar/src/resp/door-metrics.js";
+import { registerDoorMetrics } from "../../apps/sidecar/src/door-metrics.js";
 import { ROOT } from "../tidy/sources.js";
 import { openDoor } from "./front-door.js";
 

@@ -30,6 +30,10 @@ export const CONFIG_ERRORS = {
     problem: "`redis.listen` on {host} needs `redis.password`: others could read every session.",
     remedy: "Set one, listen on 127.0.0.1, or set `redis.allowUnauthenticated` to true.",
   },
+  SM_CONFIG_MEMCACHED_OPEN: {
+    problem: "`memcached.listen` on {host} has no password: others could read every session.",
+    remedy: "Listen on 127.0.0.1, or set `memcached.allowUnauthenticated` to true.",
+  },
   SM_CONFIG_DRAIN_TOO_SHORT: {
     problem:
       "`drain.deadlineMs` ({deadlineMs}) is too short for `drain.readinessDelayMs` ({readinessDelayMs}).",
@@ -63,6 +67,10 @@ export const CONFIG_ERRORS = {
 
 /** Ports that cannot be opened. */
 export const LISTEN_ERRORS = {
+  SM_MEMCACHED_LISTEN: {
+    problem: "Cannot listen on {place} ({reason}).",
+    remedy: "Stop memcached if it has this port, or correct `memcached.listen`.",
+  },
   SM_REDIS_LISTEN: {
     problem: "Cannot listen on {place} ({reason}).",
     remedy: "Correct `redis.listen`, or create the directory of the socket.",

@@ -1,16 +1,25 @@
 /** `session-mesh serve`: a mesh node with its front doors, until it is told to go. */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { createMesh, drainOnSignal, type Mesh, MeshError, type MeshOptions } from "session-mesh";
-import { type Admin, createAdmin } from "session-mesh/admin";
+import {
+  createMesh,
+  type Door,
+  drainOnSignal,
+  type Mesh,
+  MeshError,
+  type MeshOptions,
+} from "session-mesh";
+import { createAdmin } from "session-mesh/admin";
 import { messageOf } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
+import type { DoorAddress, SocketDoor } from "./door.js";
 import { LISTEN_ERRORS } from "./errors.js";
 import { Keyspace } from "./keyspace/keyspace.js";
+import { MemcachedServer } from "./memcached/server.js";
 import { readTls } from "./mesh-tls.js";
 import { createCommandTable } from "./resp/commands/table.js";
-import { registerDoorMetrics } from "./resp/door-metrics.js";
-import { type RedisAddress, RedisServer } from "./resp/server.js";
+import { registerDoorMetrics } from "./door-metrics.js";
+import { RedisServer } from "./resp/server.js";
 import { openStorage } from "./storage.js";
 
 /** Where a node that serves is found; `serve` prints it as one line of JSON once all doors are open. */
@@ -20,6 +29,7 @@ export interface ServingPlaces {
   readonly mesh: string;
   /** `host:port` and paths. */
   readonly redis: readonly string[];
+  readonly memcached?: readonly string[];
   readonly admin?: string;
 }
 
@@ -43,6 +53,8 @@ export async function serve(config: Config, log: (line: string) => void): Promis
   }
 }
 
+type DoorName = "redis" | "memcached";
+
 interface Opening {
   readonly log: (line: string) => void;
   readonly opened: Closer[];
@@ -53,43 +65,61 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   opened.push(() => mesh.close({ drain: false }));
   const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
   if (admin) opened.push(() => admin.close());
-  const server = createRedisServer(config, { mesh, admin, log });
-  opened.push(() => server.close(0));
-  const redis: string[] = [];
-  for (const address of config.redis.listen) redis.push(await listen(server, address));
+  const keyspace = new Keyspace(mesh, config.keys);
+  const onFailure = failureLogger(mesh, log);
+  const doors: SocketDoor[] = [];
+  const open = async (name: DoorName, door: SocketDoor): Promise<string[]> => {
+    doors.push(door);
+    opened.push(() => door.close(0));
+    if (admin) registerDoorMetrics(admin.registry, door, name);
+    const places: string[] = [];
+    for (const address of config[name]?.listen ?? [])
+      places.push(await listen(name, door, address));
+    return places;
+  };
+  const settings = withoutUndefined(config.redis);
+  const table = createCommandTable();
+  const redis = await open(
+    "redis",
+    new RedisServer({ settings, table, keyspace, node: mesh.node, onFailure }),
+  );
+  const memcached =
+    config.memcached &&
+    (await open(
+      "memcached",
+      new MemcachedServer({ settings: config.memcached, keyspace, onFailure }),
+    ));
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
-  drainOnSignal(mesh, server, { ...config.drain, log });
+  drainOnSignal(mesh, together(doors), { ...config.drain, log });
   return {
     node: mesh.node,
     mesh: mesh.address,
     redis,
+    ...(memcached && { memcached }),
     ...(adminUrl === undefined ? {} : { admin: adminUrl }),
   };
 }
 
-function createRedisServer(
-  { redis, keys }: Config,
-  { mesh, admin, log }: { mesh: Mesh; admin: Admin | undefined; log: (line: string) => void },
-): RedisServer {
-  const server = new RedisServer({
-    settings: withoutUndefined(redis),
-    table: createCommandTable(),
-    keyspace: new Keyspace(mesh, keys),
-    node: mesh.node,
-    onFailure: (failure, commandName) => {
-      // A write may wait for peers that do not answer for longer than this node can stay.
-      if (failure instanceof MeshError && failure.code === "closed") return;
-      const trace = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure);
-      log(
-        `[session-mesh] ${mesh.node}: A bug made ${commandName} fail. Please report this: (SM_COMMAND_FAILED)\n${trace}`,
-      );
-    },
-  });
-  if (admin) registerDoorMetrics(admin.registry, server);
-  return server;
+function together(doors: readonly Door[]): Door {
+  return {
+    announce: () => doors.forEach((door) => door.announce()),
+    close: async (deadlineMs) =>
+      void (await Promise.all(doors.map((door) => door.close(deadlineMs)))),
+  };
 }
 
-async function listen(server: RedisServer, address: RedisAddress): Promise<string> {
+function failureLogger(mesh: Mesh, log: (line: string) => void): SocketDoor["onFailure"] {
+  return (failure, commandName) => {
+    // A write may wait for peers that do not answer for longer than this node can stay.
+    if (failure instanceof MeshError && failure.code === "closed") return;
+    const trace = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure);
+    log(
+      `[session-mesh] ${mesh.node}: A bug made ${commandName} fail. Please report this: (SM_COMMAND_FAILED)\n${trace}`,
+    );
+  };
+}
+
+async function listen(name: DoorName, server: SocketDoor, address: DoorAddress): Promise<string> {
   const place = "path" in address ? address.path : hostPort(address.host, address.port);
   try {
     const port = await server.listen(address);
@@ -98,7 +128,8 @@ async function listen(server: RedisServer, address: RedisAddress): Promise<strin
     // Node reports a missing directory as missing permission.
     const isNowhere = "path" in address && !existsSync(dirname(address.path));
     const reason = isNowhere ? "its directory does not exist" : (cause as Error).message;
-    const text = messageOf("SM_REDIS_LISTEN", LISTEN_ERRORS.SM_REDIS_LISTEN, { place, reason });
+    const id = name === "redis" ? "SM_REDIS_LISTEN" : "SM_MEMCACHED_LISTEN";
+    const text = messageOf(id, LISTEN_ERRORS[id], { place, reason });
     throw new MeshError("listen", text, { cause });
   }
 }

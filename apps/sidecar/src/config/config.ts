@@ -2,7 +2,8 @@
 import type { Limits } from "session-mesh";
 import type { KeyspaceOptions } from "../keyspace/keyspace.js";
 import type { RedisSettings } from "../resp/redis-settings.js";
-import type { RedisAddress } from "../resp/server.js";
+import type { DoorAddress } from "../door.js";
+import type { MemcachedSettings } from "../memcached/server.js";
 
 /** Files of TLS between nodes. */
 export interface TlsFiles {
@@ -41,6 +42,7 @@ export interface Config {
     | undefined;
   readonly admin?: AdminConfig | undefined;
   readonly redis: RedisConfig;
+  readonly memcached?: MemcachedConfig | undefined;
   readonly keys: Required<KeyspaceOptions>;
   readonly drain: { readonly readinessDelayMs: number; readonly deadlineMs: number };
 }
@@ -55,9 +57,14 @@ export interface AdminConfig {
   readonly origins?: readonly string[] | undefined;
 }
 
+interface MemcachedConfig extends MemcachedSettings {
+  readonly listen: readonly DoorAddress[];
+  readonly allowUnauthenticated: boolean;
+}
+
 /** The Redis front door: where it listens, its credentials, and its bounds. */
 export interface RedisConfig extends Omit<RedisSettings, "password"> {
-  readonly listen: readonly RedisAddress[];
+  readonly listen: readonly DoorAddress[];
   readonly password?: string | undefined;
   readonly passwordFile?: string | undefined;
   readonly allowUnauthenticated: boolean;

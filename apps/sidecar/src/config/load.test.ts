@@ -230,7 +230,11 @@ describe("what is wrong is said with its key and its remedy", () => {
     ["a line end in a name", { node: "web-1\r" }, [/`node` .* must not contain control char/]],
     ["a long name", { cluster: "x".repeat(65) }, [/`cluster` .* must have at most 64 characters/]],
     ["a short key", { idKey: "short" }, [/`idKey` .* at least 16 characters; make one with/]],
-    ["what is still to come", { memcached: {} }, [/`memcached` .* is not supported yet/]],
+    [
+      "a memcached port beyond loopback",
+      { memcached: { listen: "0.0.0.0:11211" } },
+      [/SM_CONFIG_MEMCACHED_OPEN/],
+    ],
     ["a secret twice", { idKey: KEY, idKeyFile: "/x" }, [/are both set. Remove one/]],
     [
       "a file that is not there",

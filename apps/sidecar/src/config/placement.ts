@@ -1,4 +1,5 @@
 /** Whether a node may stand where its configuration puts it: closed to strangers, each door. */
+import type { DoorAddress } from "../door.js";
 import { isLoopbackAddress, isLoopbackHost } from "../loopback.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
@@ -6,7 +7,12 @@ import { configProblem } from "../errors.js";
 
 /** Throws a ConfigError that says what to change. */
 export function checkPlacement(config: Config): void {
-  const problems = [...idKeyProblems(config), ...redisProblems(config), ...drainProblems(config)];
+  const problems = [
+    ...idKeyProblems(config),
+    ...redisProblems(config),
+    ...memcachedProblems(config),
+    ...drainProblems(config),
+  ];
   if (problems.length > 0) throw new ConfigError(problems);
 }
 
@@ -27,10 +33,22 @@ function idKeyProblems({ idKey, listen, advertise, seeds }: Config): string[] {
 
 function redisProblems({ redis }: Config): string[] {
   if (redis.password !== undefined || redis.allowUnauthenticated) return [];
-  const open = redis.listen.flatMap((address) => ("host" in address ? [address.host] : []));
-  return open
-    .filter((host) => !isLoopbackHost(host))
-    .map((host) => configProblem("SM_CONFIG_PASSWORD_REQUIRED", { host }));
+  return openHosts(redis.listen).map((host) =>
+    configProblem("SM_CONFIG_PASSWORD_REQUIRED", { host }),
+  );
+}
+
+function memcachedProblems({ memcached }: Config): string[] {
+  if (!memcached || memcached.allowUnauthenticated) return [];
+  return openHosts(memcached.listen).map((host) =>
+    configProblem("SM_CONFIG_MEMCACHED_OPEN", { host }),
+  );
+}
+
+function openHosts(addresses: readonly DoorAddress[]): string[] {
+  return addresses
+    .flatMap((address) => ("host" in address ? [address.host] : []))
+    .filter((host) => !isLoopbackHost(host));
 }
 
 function drainProblems({ drain: { readinessDelayMs, deadlineMs } }: Config): string[] {

@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS } from "session-mesh";
 import { z } from "zod";
 import { DEFAULT_REDIS_SETTINGS } from "../resp/redis-settings.js";
 import type { Config } from "./config.js";
-import { redisListenSchema } from "./redis-listen.js";
+import { listenSchema } from "./listen.js";
 
 /** What is known of a key beyond its shape. (No interface: zod takes any record for it.) */
 export type KeyNotes = {
@@ -126,7 +126,7 @@ const admin = object({
 const bounds = DEFAULT_REDIS_SETTINGS;
 
 const redis = object({
-  listen: redisListenSchema.meta(
+  listen: listenSchema("redis", 6_379).meta(
     notes(
       '`"host:port"`, `"/path/of.sock"`, `{ host, port }`, `{ path, mode }`, or a list of these',
     ),
@@ -193,6 +193,21 @@ const redis = object({
   frameDeadlineMs: durationMs(100)
     .default(bounds.frameDeadlineMs)
     .meta(notes("time from the first byte of a command to its last")),
+});
+
+const memcached = object({
+  listen: listenSchema("memcached", 11_211).meta(notes("in the same forms as `redis.listen`")),
+  allowUnauthenticated: flag()
+    .default(false)
+    .meta(notes("allow connections from other machines; anyone who can connect reads all items")),
+  valueBytesMax: count(1_024)
+    .default(1_048_576)
+    .meta(notes("largest value; a larger one is refused, and the old one stays")),
+  clientsMax: redis.shape.clientsMax,
+  replyBacklogBytesMax: redis.shape.replyBacklogBytesMax,
+  repliesWaitingMax: redis.shape.repliesWaitingMax,
+  clientsBytesMax: redis.shape.clientsBytesMax,
+  frameDeadlineMs: redis.shape.frameDeadlineMs,
 });
 
 const keys = object({
@@ -291,7 +306,7 @@ export const configSchema: z.ZodType<Config> = object({
   storage: storage.optional(),
   admin: admin.optional(),
   redis: redis.prefault({ listen: undefined }),
-  memcached: z.undefined("is not supported yet; remove it").optional(),
+  memcached: memcached.optional(),
   keys: keys.prefault({}),
   drain: drain.prefault({}),
 });

@@ -39,6 +39,10 @@ export interface Key {
   readonly nowMs: Millis;
   /** The bytes of a string, not to be changed; undefined for anything else. */
   readonly bytes: Uint8Array | undefined;
+  /** What was stored with a string. It always belongs to the write whose value is visible. */
+  readonly tag: Uint8Array | undefined;
+  /** Identifies the latest write to the value. */
+  readonly lastWrite: string;
   /** The number of fields of a hash, else 0. */
   readonly fieldCount: number;
   /** The value of a field. */
@@ -47,8 +51,8 @@ export interface Key {
   fields(): [name: string, value: Uint8Array][];
   /** Records that the client receives the value, on which its next write may build. */
   noteRead(): void;
-  /** Makes it a string, whatever it was. */
-  setBytes(bytes: Uint8Array, expiry: Expiry): void;
+  /** Makes it a string, whatever it was. With a tag, an equal value is written too. */
+  setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void;
   /** Sets hash fields, and returns how many are new. */
   setFields(fields: ReadonlyMap<string, Uint8Array>): number;
   /** Deletes hash fields, and returns how many existed. A hash without fields does not exist. */
@@ -77,6 +81,9 @@ const KEY_BYTES = 32;
 
 /** The field of the envelope that holds the sealed name. */
 export const NAME_FIELD = "n";
+
+/** The database of memcached's items. It is beyond those that Redis clients can select. */
+export const MEMCACHED_DB = 1_024;
 
 export type KeyId = string;
 

@@ -11,7 +11,7 @@ import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/repl
 import { inSlices, type Steps } from "../slices.js";
 import { Acknowledgements } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
-import { dbOf, type Key, type KeyId, keyIdOf, RefusedWrite } from "./key.js";
+import { dbOf, type Key, type KeyId, keyIdOf, MEMCACHED_DB, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
 import { MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
 import { Sessions } from "./sessions.js";
@@ -77,6 +77,7 @@ export class Keyspace {
   readonly #onDegraded: "ok" | "fail";
   readonly #reservations = new Reservations();
   #degradedCount = 0;
+  #clientIdLast = 0;
   #lastKey: Key | undefined;
 
   constructor(mesh: Mesh, options: KeyspaceOptions = {}) {
@@ -100,6 +101,11 @@ export class Keyspace {
   /** The estimated memory of the blobs that clients have read. */
   get readingsBytes(): number {
     return this.#keys.readings.bytes;
+  }
+
+  /** An id that is unique across all doors. */
+  newClientId(): number {
+    return ++this.#clientIdLast;
   }
 
   /** Forgets a client that has disconnected. */
@@ -248,7 +254,7 @@ export class Keyspace {
     return { ids, settled };
   }
 
-  /** Removes every key of a database, or of all, that is held here. */
+  /** Removes every key of a database, or of all of Redis', that is held here. */
   async flush(db: number | undefined): Promise<Reply | Deferred> {
     const before = this.#keys.seq;
     await this.walk(db, (ids) => {
@@ -261,7 +267,9 @@ export class Keyspace {
   /** The keys of one step of a scan. A key stays in its partition, so a scan misses none. */
   idsIn(db: number | undefined, step: number): KeyId[] {
     if (step === PARTITION_COUNT) {
-      return [...this.#local.ids(this.nowMs())].filter((id) => db === undefined || dbOf(id) === db);
+      return [...this.#local.ids(this.nowMs())].filter((id) =>
+        db === undefined ? dbOf(id) !== MEMCACHED_DB : dbOf(id) === db,
+      );
     }
     const sessions = this.mesh.records.held(step);
     const ids = [...this.#keys.keysIn(sessions, db)];

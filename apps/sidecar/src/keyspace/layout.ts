@@ -7,6 +7,7 @@
  *   /i/<field>/<base>   what HINCRBY added to it
  *   /m/<name>           a field of a split blob: a register
  *   /o                  the blob's format and the order of its fields
+ *   /t, /u              the tag of a string and of a split blob, written with each value
  *
  * A counter applies only while its register holds <base>, so setting another number also discards
  * concurrent increments. <base> is empty without a register. If a document holds both a string and
@@ -115,6 +116,10 @@ export class RecordContent {
     return order && blob && joinBlob(blob, order.format);
   }
 
+  get tag(): Uint8Array | undefined {
+    return registerBytes(this.#root.fields.get(this.#parts ? "u" : "t"));
+  }
+
   /** The fields of a split blob in their stored order, followed by concurrently added ones. */
   get blob(): BlobFields | undefined {
     const order = this.#order;
@@ -202,6 +207,18 @@ export function setBytesOperations(
   }
   operations.push({ kind: "set", key: VALUE_KEY, content: { kind: "scalar", value: bytes } });
   return operations;
+}
+
+/** Adds a tag to the operations that write a string or a split blob. */
+export function withTag(
+  operations: Operation[],
+  tag: Uint8Array | undefined,
+  isSplit = false,
+): Operation[] {
+  if (!tag) return operations;
+  const key = fieldKey("", isSplit ? "u" : "t");
+  const content = { kind: "scalar", value: new Uint8Array(tag) } as const;
+  return [...operations.filter((other) => other.key !== key), { kind: "set", key, content }];
 }
 
 /** A client's write of a split blob. */

@@ -10,12 +10,15 @@ interface LocalValue {
   /** A string, or the fields of a hash. */
   content: Uint8Array | Map<string, Uint8Array>;
   endMs: Millis | undefined;
+  tag?: Uint8Array | undefined;
+  writeNumber?: number;
 }
 
 export class LocalKeys {
   readonly #values = new Map<KeyId, LocalValue>();
   readonly #patterns: readonly Buffer[];
   readonly #keysMax: number;
+  #writeCount = 0;
 
   constructor(
     patterns: readonly string[],
@@ -55,6 +58,7 @@ export class LocalKeys {
 
   set(id: KeyId, value: LocalValue, nowMs: Millis): void {
     if (!this.#values.has(id) && this.#values.size >= this.#keysMax) this.#sweep(nowMs);
+    value.writeNumber = ++this.#writeCount;
     this.#values.set(id, value);
     this.onWrite(id);
   }
@@ -113,6 +117,14 @@ class LocalKey implements Key {
     return content instanceof Map ? undefined : content;
   }
 
+  get tag(): Uint8Array | undefined {
+    return this.#value?.tag;
+  }
+
+  get lastWrite(): string {
+    return String(this.#value?.writeNumber);
+  }
+
   get fieldCount(): number {
     return this.#fields?.size ?? 0;
   }
@@ -127,10 +139,14 @@ class LocalKey implements Key {
 
   noteRead(): void {}
 
-  setBytes(bytes: Uint8Array, expiry: Expiry): void {
+  setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void {
     const kept = this.#value?.endMs;
     const endMs = expiry === "keep" ? kept : expiry === "never" ? undefined : expiry.atMs;
-    this.#keys.set(this.#id, { content: new Uint8Array(bytes), endMs }, this.nowMs);
+    this.#keys.set(
+      this.#id,
+      { content: new Uint8Array(bytes), endMs, tag: tag && new Uint8Array(tag) },
+      this.nowMs,
+    );
   }
 
   setFields(fields: ReadonlyMap<string, Uint8Array>): number {
@@ -154,7 +170,7 @@ class LocalKey implements Key {
 
   add(by: bigint, from: bigint, field?: string): void {
     const sum = Buffer.from((from + by).toString(), "latin1");
-    if (field === undefined) this.setBytes(sum, "keep");
+    if (field === undefined) this.setBytes(sum, "keep", this.tag);
     else this.setFields(new Map([[field, sum]]));
   }
 

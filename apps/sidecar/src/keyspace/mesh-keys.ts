@@ -45,6 +45,7 @@ import {
   setBlobOperations,
   setBytesOperations,
   setFieldOperations,
+  withTag,
 } from "./layout.js";
 
 /** How long a miss that all peers confirmed is trusted. */
@@ -163,8 +164,10 @@ export class MeshKeys {
     for (const session of sessions) {
       const copy = this.records.describe(session);
       if (!copy || !isLive(copy, nowMs)) continue;
-      const id = this.names.open(copy.fields.get(NAME_FIELD)?.value);
-      if (id === undefined || (db !== undefined && dbOf(id) !== db)) continue;
+      const opened = this.names.open(copy.fields.get(NAME_FIELD)?.value);
+      // A sealed name has only the low byte of its database. The session decides the rest.
+      if (opened === undefined || (db !== undefined && dbOf(opened) !== db % 256)) continue;
+      const id = db === undefined ? opened : String.fromCharCode(db) + opened.slice(1);
       if (this.sessionKey(id).session === session) yield id;
     }
   }
@@ -457,6 +460,15 @@ export class MeshKey implements Key {
     return this.#content?.bytes;
   }
 
+  get tag(): Uint8Array | undefined {
+    return this.#content?.tag;
+  }
+
+  get lastWrite(): string {
+    const latest = this.copy?.root?.latest;
+    return latest ? `${latest.hlc} ${latest.writer} ${latest.clock}` : "";
+  }
+
   get fieldCount(): number {
     return this.#content?.fieldCount ?? 0;
   }
@@ -473,17 +485,19 @@ export class MeshKey implements Key {
     if (this.#reader) this.#keys.readings.read(this.#reader, this.#content?.blob);
   }
 
-  setBytes(bytes: Uint8Array, expiry: Expiry): void {
+  setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void {
     if (expiry !== "keep") this.#moveToCurrentWindow();
     this.#refuseAbove(bytes.length);
+    const split = this.#blobOperations(bytes);
     const operations =
-      this.#blobOperations(bytes) ??
+      split ??
       setBytesOperations(
         this.mayLiveOn ? undefined : this.copy?.root,
         new Uint8Array(bytes),
-        this.#content?.bytes,
+        tag ? undefined : this.#content?.bytes,
       );
-    this.#commit(operations, expiry === "keep" && !this.#content ? "never" : expiry);
+    const tagged = withTag(operations, tag, split !== undefined);
+    this.#commit(tagged, expiry === "keep" && !this.#content ? "never" : expiry);
   }
 
   setFields(fields: ReadonlyMap<string, Uint8Array>): number {
@@ -529,7 +543,7 @@ export class MeshKey implements Key {
     const result = new Uint8Array(Buffer.from((from + by).toString(), "latin1"));
     const set = (): Operation[] =>
       field === undefined
-        ? setBytesOperations(root, result, undefined)
+        ? withTag(setBytesOperations(root, result, undefined), this.tag)
         : setFieldOperations(root, field, result);
     const operations = [...this.#clearExpired(), ...(added ?? set())];
     this.#commit(operations, this.#content ? "keep" : "never");

@@ -2,11 +2,10 @@
  * The Redis server and its connections: bytes become commands, and replies leave in their order.
  *
  * A connection stops reading while its client does not read its replies, or while too many of them
- * wait. Twice a second the server closes connections that do not finish a command in time, or that
- * hold too much memory together.
+ * wait.
  */
-import { createServer, type Server, type Socket } from "node:net";
-import type { Door } from "session-mesh";
+import type { Socket } from "node:net";
+import { type DoorCounts, type DoorOptions, noCounts, SocketDoor } from "../door.js";
 import type { Keyspace } from "../keyspace/keyspace.js";
 import { isLoopbackHost } from "../loopback.js";
 import { nextTurn, sliceEndMs } from "../slices.js";
@@ -24,14 +23,6 @@ import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
 import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
 import type { Transaction } from "./transaction.js";
-import { bind, listenOnPath } from "./socket-file.js";
-
-const SWEEP_MS = 500;
-/** Connections that wait to be accepted; the kernel may allow fewer (net.core.somaxconn). */
-const BACKLOG = 4_096;
-/** How long a refused client may take to disconnect. */
-const REFUSED_LINGER_MS = 1_000;
-const FULL = "-ERR max number of clients reached\r\n";
 
 /** How much is encoded before it is written to the socket. */
 const FLUSH_BYTES = 256 * 1024;
@@ -45,80 +36,28 @@ const BROKEN = error("ERR internal error, see the log of session-mesh");
 /** How many pipelined commands have their keys fetched while one waits for the peers. */
 const PREFETCHED_MAX = 64;
 
-/** The limit for which a connection was closed. */
-export type Bound =
-  | "clientsMax"
-  | "handshakeDeadlineMs"
-  | "frameDeadlineMs"
-  | "clientsBytesMax"
-  | "frame";
-
-/** Totals since the start. */
-export interface DoorCounts {
-  connectionCount: number;
-  commandCount: number;
-  errorReplyCount: number;
-  readonly closedByBound: Record<Bound, number>;
-}
-
-/** Where to listen: a TCP address (port 0: any), or a path with the mode of its file. */
-export type RedisAddress =
-  | { readonly host: string; readonly port: number }
-  | { readonly path: string; readonly mode: number };
-
-export interface RedisServerOptions {
-  readonly settings: RedisSettings;
+export interface RedisServerOptions extends DoorOptions<RedisSettings> {
   readonly table: CommandTable<Connection>;
-  readonly keyspace: Keyspace;
   /** The node's name. */
   readonly node: string;
-  /** Called when a command throws. The client gets an error, and the node continues. */
-  onFailure(failure: unknown, commandName: string): void;
 }
 
 /** Call `listen` once for each address. */
-export class RedisServer implements Door {
-  readonly settings: RedisSettings;
+export class RedisServer extends SocketDoor<Connection, RedisSettings> {
   readonly table: CommandTable<Connection>;
   readonly node: string;
   readonly startedAt: number = Date.now();
-  readonly counts: DoorCounts = noCounts();
   #forgotten: DoorCounts = noCounts();
-  /** The first TCP port; 0 without one. */
-  port = 0;
-  readonly keyspace: Keyspace;
-  readonly onFailure: RedisServerOptions["onFailure"];
-  readonly clients: Map<number, Connection> = new Map();
   /** Shared by all connections: each empties it before its turn ends. */
   readonly encoder: ReplyEncoder = new ReplyEncoder();
   readonly replyCache: ReplyCache;
-  readonly #servers: Server[] = [];
-  #sweeper: NodeJS.Timeout | undefined;
-  #clientIdLast = 0;
+  protected readonly fullReply = "-ERR max number of clients reached\r\n";
 
   constructor(options: RedisServerOptions) {
-    this.keyspace = options.keyspace;
-    this.onFailure = options.onFailure;
+    super(options);
     this.replyCache = new ReplyCache(options.keyspace);
-    this.settings = options.settings;
     this.table = options.table;
     this.node = options.node;
-  }
-
-  /** Resolves with the port, or with 0 for a path. */
-  async listen(address: RedisAddress): Promise<number> {
-    // A local client cannot vanish unnoticed, and PHP connects anew for each request.
-    const keepAlive = "host" in address && !isLoopbackHost(address.host);
-    const server = createServer({ noDelay: true, keepAlive, allowHalfOpen: true });
-    server.on("connection", (socket) => this.#accept(socket));
-    if ("path" in address) await listenOnPath(server, address.path, address.mode);
-    else await bind(server, { ...address, backlog: BACKLOG });
-    this.#servers.push(server);
-    this.#sweeper ??= setInterval(() => this.#sweep(), SWEEP_MS).unref();
-    const bound = server.address();
-    const port = typeof bound === "object" && bound !== null ? bound.port : 0;
-    this.port ||= port;
-    return port;
   }
 
   /** For INFO: the counts since CONFIG RESETSTAT. Metrics are never reset. */
@@ -130,85 +69,8 @@ export class RedisServer implements Door {
     this.#forgotten = structuredClone(this.counts);
   }
 
-  /** The Redis protocol cannot ask a client to leave. */
-  announce(): void {}
-
-  /** Stops accepting, answers pending commands and closes. At the deadline it drops them. */
-  async close(deadlineMs: number): Promise<void> {
-    clearInterval(this.#sweeper);
-    const closed = this.#servers.map(
-      (server) => new Promise<void>((resolve) => server.close(() => resolve())),
-    );
-    for (const connection of this.clients.values()) connection.end();
-    const deadline = setTimeout(() => {
-      for (const connection of this.clients.values()) connection.destroy();
-    }, deadlineMs);
-    await Promise.all(closed);
-    clearTimeout(deadline);
-  }
-
-  #accept(socket: Socket): void {
-    socket.on("error", () => socket.destroy());
-    if (this.clients.size >= this.settings.clientsMax) {
-      this.counts.closedByBound.clientsMax++;
-      // Unread input would make the kernel reset the connection before the error is read.
-      socket.resume().setTimeout(REFUSED_LINGER_MS, () => socket.destroy());
-      socket.end(FULL);
-      return;
-    }
-    this.counts.connectionCount++;
-    const clientId = ++this.#clientIdLast;
-    const connection = new Connection(clientId, socket, this);
-    this.clients.set(clientId, connection);
-    socket.once("close", () => {
-      this.clients.delete(clientId);
-      this.keyspace.left(clientId);
-    });
-  }
-
-  #sweep(): void {
-    const now = performance.now();
-    const { handshakeDeadlineMs, frameDeadlineMs } = this.settings;
-    for (const connection of this.clients.values()) {
-      const since = connection.unfinishedSince;
-      if (since === undefined) continue;
-      const [deadlineMs, bound] = connection.isWelcome
-        ? ([frameDeadlineMs, "frameDeadlineMs"] as const)
-        : ([handshakeDeadlineMs, "handshakeDeadlineMs"] as const);
-      if (now - since <= deadlineMs) continue;
-      // After a stall of this process, timers run before sockets are read. So a connection is
-      // closed only if it is still late at the next sweep.
-      if (connection.lateSince === since) this.#closeFor(bound, connection);
-      connection.lateSince = since;
-    }
-    this.#boundBytes();
-  }
-
-  /** The memory of incomplete commands, unread replies and readings of blobs. */
-  clientsBytes(): number {
-    let total = this.keyspace.readingsBytes;
-    for (const connection of this.clients.values()) total += connection.heldBytes;
-    return total;
-  }
-
-  /** Closes the largest connections until the total is within `clientsBytesMax`. */
-  #boundBytes(): void {
-    const { clientsBytesMax } = this.settings;
-    let total = this.clientsBytes();
-    if (total <= clientsBytesMax) return;
-    const largestFirst = [...this.clients.values()].sort(
-      (one, other) => other.heldBytes - one.heldBytes,
-    );
-    for (const connection of largestFirst) {
-      if (total <= clientsBytesMax) return;
-      total -= connection.heldBytes;
-      this.#closeFor("clientsBytesMax", connection);
-    }
-  }
-
-  #closeFor(bound: Bound, connection: Connection): void {
-    this.counts.closedByBound[bound]++;
-    connection.destroy();
+  protected connect(clientId: number, socket: Socket): Connection {
+    return new Connection(clientId, socket, this);
   }
 }
 
@@ -534,21 +396,6 @@ function addressOf(host: string | undefined, port: number | undefined): string {
 /** A web page can post a form to this port, whose lines would run as commands. */
 function isBrowser(commandName: Buffer | undefined): boolean {
   return commandName !== undefined && /^(post|host:)$/i.test(commandName.toString("latin1", 0, 6));
-}
-
-function noCounts(): DoorCounts {
-  return {
-    connectionCount: 0,
-    commandCount: 0,
-    errorReplyCount: 0,
-    closedByBound: {
-      clientsMax: 0,
-      handshakeDeadlineMs: 0,
-      frameDeadlineMs: 0,
-      clientsBytesMax: 0,
-      frame: 0,
-    },
-  };
 }
 
 function difference(counts: DoorCounts, earlier: DoorCounts): DoorCounts {

@@ -1,12 +1,12 @@
-/** What the Redis front door shows among the node's metrics. */
+/** What a door shows among the node's metrics. */
 import { Counter, Gauge, type Registry } from "prom-client";
-import type { RedisServer } from "./server.js";
+import type { SocketDoor } from "./door.js";
 
 /** Registers the metrics; their values are taken when they are read. */
-export function registerDoorMetrics(registry: Registry, server: RedisServer): void {
+export function registerDoorMetrics(registry: Registry, server: SocketDoor, name = "redis"): void {
   const { counts, settings } = server;
-  const shown = { registry, prefix: "session_mesh_redis" };
-  gauge(shown, "clients", "Connections of Redis clients", () => server.clients.size);
+  const shown = { registry, prefix: `session_mesh_${name}` };
+  gauge(shown, "clients", "Open connections", () => server.clients.size);
   gauge(shown, "clients_bytes", "What connections hold, in and out", () => server.clientsBytes());
   counter(shown, "connections_total", "Connections taken in", () => counts.connectionCount);
   counter(shown, "commands_total", "Commands started", () => counts.commandCount);

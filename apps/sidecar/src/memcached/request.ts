@@ -1,0 +1,25 @@
+/** A decoded command, in the form that all three memcached protocols share. */
+import type { Item } from "./item.js";
+
+/** Dalli 5 asks for at least this version. */
+export const VERSION = "1.6.27";
+
+export const KEY_BYTES_MAX = 250;
+
+/** The bytes of a reply, or text with one character for each byte. Empty for no reply. */
+export type Answer = Buffer | string;
+
+export type Statistics = [name: string, value: string | number][];
+
+/** Encodes a failure of the sidecar, such as a limit that was reached. */
+export type Refusal = (reason: string) => Answer;
+
+export type Request =
+  | { kind: "item"; key: Buffer; run(item: Item): Answer; refuse: Refusal }
+  | { kind: "flush"; exptime: number; answer: Answer; refuse: Refusal }
+  | { kind: "stats"; group: string; run(statistics: Statistics | undefined): Answer }
+  /** After `quit` and `garbage`, the connection closes. */
+  | { kind: "answer" | "error" | "quit" | "garbage"; answer: Answer };
+
+/** The requests of a connection. Yields undefined while it needs more bytes. */
+export type Requests = Generator<Request | undefined, void>;
