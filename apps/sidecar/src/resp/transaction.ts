@@ -125,8 +125,7 @@ export class Transaction {
 
   *#run(): Steps<Reply | Deferred> {
     const connection = this.#connection;
-    // A connection that has closed meanwhile no longer hears of writes to its watched keys.
-    const mayRun = (yield* this.#isUnchanged()) && !this.#hasEnded;
+    const mayRun = yield* this.#isUnchanged();
     this.end();
     if (!mayRun) return NULL_ARRAY;
     const results: (Reply | Deferred)[] = [];
@@ -149,6 +148,8 @@ export class Transaction {
 
   *#isUnchanged(): Steps<boolean> {
     for (const id of this.#watch.states.keys()) {
+      // A connection that has closed meanwhile no longer hears of writes to its watched keys.
+      if (this.#hasEnded) return false;
       if (this.#watch.hasChanged(id, this.#connection.keyspace.key(id))) return false;
       yield;
     }
