@@ -8,7 +8,8 @@ import { BUILT, type Sidecar, startSidecars } from "../interop/sidecars.js";
 import { atMost, type Result } from "./result.js";
 
 const FIRST_KEYS = 1_000;
-const FIRST_KEYS_MS_MAX = 2_000;
+/** The bulk test of connect-redis counts its keys, which live for one second. */
+const FIRST_KEYS_MS_MAX = 1_000;
 /** The default of `redis.keysMax`. */
 const HUGE_KEYS = 100_000;
 const WAIT_MS_MAX = 50;
