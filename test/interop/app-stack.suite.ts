@@ -7,7 +7,9 @@
  * it has read the session and before it writes), `/show` (the session as JSON) and `/logout`.
  * Not here: how an application is started (one test file a stack).
  */
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { connect } from "node:net";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Browser } from "../express/cluster.js";
 import type { AppProcess } from "./app-process.js";
 import { startGate } from "./gate.js";
@@ -23,6 +25,8 @@ export interface Stack {
   readonly idleSeconds: number;
   /** The database its sessions are in. */
   readonly db?: number;
+  /** For a memcached client: the session's key, from the value of its cookie. */
+  readonly memcachedKey?: (cookie: string) => string;
   /** What is left of two overlapping requests on two machines that set different keys. */
   readonly overlap: Overlap;
   /** What a request does that had read the session before the user logged out, and writes it after. */
@@ -37,6 +41,9 @@ const TEST_DEADLINE_MS = 60_000;
 
 /** What sidecars shorten longer idle times to (docs/recipes/flask.md). */
 const IDLE_CAP_SECONDS = 30 * 86_400;
+
+/** The TTL of a key that does not exist. */
+const GONE = -2;
 
 /** `back`: the session is there again, as with any store of whole sessions. `refused`: it stays gone. */
 export type LateWrite = "back" | "refused";
@@ -92,26 +99,27 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
     });
 
     test("P4: a session ends on both machines when its idle time is over", async () => {
-      const near = await databaseOf(stack, machinesOf().addresses[0]);
-      const far = await databaseOf(stack, machinesOf().addresses[1]);
-      const before = await keysOf(near);
+      const { addresses } = machinesOf();
+      const before = stack.memcachedKey ? [] : await redisKeys(stack, addresses[0]);
       const browser = new Browser();
       await browser.get(`${at(0)}/login?user=ada`);
-      const [key, ...more] = (await keysOf(near)).filter((name) => !before.includes(name));
-      expect(more).toEqual([]);
-      for (const connection of [near, far]) {
-        const seconds = Number(await connection.call("TTL", key as string));
+      const keys = stack.memcachedKey
+        ? [...browser.cookies.values()].map(stack.memcachedKey)
+        : (await redisKeys(stack, addresses[0])).filter((name) => !before.includes(name));
+      expect(keys).toHaveLength(1);
+      const key = keys[0] as string;
+      for (const machine of addresses) {
+        const seconds = await secondsLeft(stack, machine, key);
         expect(seconds).toBeGreaterThan(Math.min(stack.idleSeconds, IDLE_CAP_SECONDS) - 60);
         expect(seconds).toBeLessThanOrEqual(stack.idleSeconds);
       }
-      expect(await far.call("PEXPIRE", key as string, "50")).toBe(1);
-      for (const connection of [near, far])
-        await vi.waitFor(async () =>
-          expect(await connection.call("EXISTS", key as string)).toBe(0),
-        );
+      if (stack.memcachedKey)
+        expect(await askMemcached(addresses[1], `touch ${key} 1`)).toBe("TOUCHED");
+      else expect(await askRedis(stack, addresses[1], ["PEXPIRE", key, "50"])).toBe(1);
+      for (const machine of addresses) {
+        await expect.poll(() => secondsLeft(stack, machine, key), { timeout: 5_000 }).toBe(GONE);
+      }
       for (const index of [0, 1]) expect(await show(browser, index)).toEqual({});
-      near.close();
-      far.close();
     });
 
     test(`two overlapping requests on two machines leave ${stack.overlap}`, async () => {
@@ -149,12 +157,23 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
   });
 }
 
-async function databaseOf({ db = 0 }: Stack, machine: Address): Promise<RespConnection> {
-  const connection = await RespConnection.open(machine);
-  await connection.call("SELECT", String(db));
-  return connection;
+async function secondsLeft(stack: Stack, machine: Address, key: string): Promise<number> {
+  if (!stack.memcachedKey) return Number(await askRedis(stack, machine, ["TTL", key]));
+  const reply = await askMemcached(machine, `mg ${key} t`);
+  return reply === "EN" ? GONE : Number(reply.replace("HD t", ""));
 }
 
-async function keysOf(connection: RespConnection): Promise<string[]> {
-  return (await connection.call("KEYS", "*")) as string[];
+async function redisKeys(stack: Stack, machine: Address): Promise<string[]> {
+  return (await askRedis(stack, machine, ["KEYS", "*"])) as string[];
+}
+
+async function askRedis({ db = 0 }: Stack, machine: Address, args: string[]): Promise<unknown> {
+  const connection = await RespConnection.open(machine);
+  await connection.call("SELECT", String(db));
+  return connection.call(...args).finally(() => connection.close());
+}
+
+/** Sends one text command on a connection of its own, and returns the reply. */
+export async function askMemcached({ port }: Address, line: string): Promise<string> {
+  return (await text(connect(port, "127.0.0.1").end(`${line}\r\n`))).trim();
 }

@@ -17,6 +17,10 @@ const PROOFS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "python3-django-redis": ["/usr/bin/python3", "-c", "import django, django_redis"],
   "python3-flask-session": ["/usr/bin/python3", "-c", "import flask_session, redis"],
   "ruby-redis-actionpack": ["/usr/bin/ruby", "-e", "gem 'redis-actionpack'"],
+  "php-memcached": ["php", "-r", "exit(extension_loaded('memcached') ? 0 : 1);"],
+  "python3-pymemcache": ["/usr/bin/python3", "-c", "import pymemcache"],
+  "python3-pylibmc": ["/usr/bin/python3", "-c", "import pylibmc"],
+  "ruby-dalli": ["/usr/bin/ruby", "-e", "gem 'dalli'; gem 'connection_pool'"],
   "ruby-webrick": ["/usr/bin/ruby", "-e", "require 'webrick'"],
 };
 

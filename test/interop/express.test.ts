@@ -2,20 +2,10 @@
  * Express with connect-redis 7, 8 and 9, each with every client that it supports, as the recipe says
  * (docs/recipes/express.md): unmodified packages, against two sidecars and against a redis-server.
  */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { afterAll } from "vitest";
-import { ROOT } from "../tidy/sources.js";
-import { startApp } from "./app-process.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
+import { startExpress } from "./apps.js";
 import { ONE_TARGET, sidecarsWith } from "./machines.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
-import type { Address } from "./resp-connection.js";
-
-/** Where packages of the tests are found, and no file is tracked. */
-const SCRATCH = join(ROOT, "test/node_modules", `.interop-${process.pid}`);
-
-afterAll(() => rmSync(SCRATCH, { recursive: true, force: true }));
 
 const [withNodeRedis = ""] = recipeBlocks("express", "js");
 const [ioredis = ""] = recipeBlocks("express", "js ioredis");
@@ -39,22 +29,13 @@ function recipe(store: string, client: string): string {
     .replace(/"(io)?redis"/, JSON.stringify(client));
 }
 
-let written = 0;
-
 function stack(store: string, client: string): Stack {
   return {
     name: `${store} over ${client}`,
     idleSeconds: 1800,
     overlap: "later",
     lateWrite: "back",
-    start: (machine: Address) => {
-      mkdirSync(SCRATCH, { recursive: true });
-      const path = join(SCRATCH, `app-${written++}.mjs`);
-      const routes = join(ROOT, "test/interop/apps/express-routes.js");
-      const serving = `\nimport { serve } from ${JSON.stringify(routes)};\nserve(app);\n`;
-      writeFileSync(path, aimedAt(machine, recipe(store, client)) + serving);
-      return startApp({ program: "env", args: (port) => [`PORT=${port}`, "node", path] });
-    },
+    start: (machine) => startExpress(aimedAt(machine, recipe(store, client))),
   };
 }
 

@@ -2,13 +2,13 @@
  * PHP with phpredis' session handler, as the recipe says (docs/recipes/php.md), with and without locks:
  * against two sidecars and against a redis-server.
  */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { Browser } from "../express/cluster.js";
-import { ROOT } from "../tidy/sources.js";
-import { type AppProcess, scratchDirectory, startApp } from "./app-process.js";
+import { scratchDirectory, startApp } from "./app-process.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
+import { startPhp } from "./apps.js";
 import { missing } from "./debian.js";
 import { startGate } from "./gate.js";
 import { sidecarsWith, TARGETS } from "./machines.js";
@@ -25,27 +25,12 @@ const [merging = ""] = recipeBlocks("php", "json");
 const [locking = ""] = recipeBlocks("php", "ini locking");
 const [health = ""] = recipeBlocks("php", "php");
 
-let written = 0;
-
-function startPhp(machine: Address, ini: string): Promise<AppProcess> {
-  const directory = join(scratch.path, String(written++));
-  mkdirSync(directory);
-  writeFileSync(join(directory, "sessions.ini"), aimedAt(machine, ini));
-  const index = join(ROOT, "test/interop/apps/index.php");
-  return startApp({
-    program: "php",
-    args: (port) => ["-S", `127.0.0.1:${port}`, index],
-    // An empty first part stands for the directory that PHP itself would read.
-    env: { PHP_INI_SCAN_DIR: `:${directory}`, PHP_CLI_SERVER_WORKERS: "3" },
-  });
-}
-
 const phpStack = (name: string, ini: string): Stack => ({
   name,
   idleSeconds: 1440,
   overlap: "later",
   lateWrite: "back",
-  start: (machine) => startPhp(machine, ini),
+  start: (machine) => startPhp(aimedAt(machine, ini)),
 });
 
 describe.skipIf(lacking !== "")(`php${lacking}`, () => {
@@ -86,7 +71,7 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
   for (const target of TARGETS) {
     test(`${target.name}: phpredis with locks: two requests on one machine wait for one another, and both stay`, async () => {
       const machines = await target.start();
-      const php = await startPhp(machines.addresses[0], plain + locking);
+      const php = await startPhp(aimedAt(machines.addresses[0], plain + locking));
       try {
         const browser = new Browser();
         await browser.get(`${php.origin}/login?user=ada`);
