@@ -97,6 +97,7 @@ describe.skipIf(missing.length > 0)(
         const size = ["--seconds", "1", "--users", "16"];
         const { code, printed } = await run(["--headless", ...size, "--report", file]);
         expect(printed).not.toContain("FAIL");
+        expect(printed).toContain("starting Tomcat and Apache");
         expect(code).toBe(0);
         const report = JSON.parse(await readFile(file, "utf8"));
         expect(report).toMatchObject({

@@ -2,12 +2,12 @@
  * Three sidecars in a mesh, with a Tomcat each: two that run version 1 of the application, and one that
  * runs version 2 and keeps what cannot be carried to itself.
  */
-import type { TomcatRelease } from "@session-mesh/tomcat";
 import { type Sidecar, startSidecars } from "../interop/sidecars.js";
-import { type Tomcat, TomcatFactory } from "./tomcats.js";
+import { type Release, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 /** What the suites run against. */
 export interface Cluster {
+  readonly release: Release;
   readonly factory: TomcatFactory;
   readonly sidecars: readonly Sidecar[];
   readonly first: Tomcat;
@@ -21,7 +21,7 @@ export interface Cluster {
 const PATIENT = { ackDeadlineMs: 5_000 };
 
 /** Starts all of it. */
-export async function startCluster(release: TomcatRelease): Promise<Cluster> {
+export async function startCluster(release: Release): Promise<Cluster> {
   const factory = new TomcatFactory(release);
   const sidecars: Sidecar[] = [];
   const stop = async (): Promise<void> => {
@@ -32,13 +32,14 @@ export async function startCluster(release: TomcatRelease): Promise<Cluster> {
     sidecars.push(...(await startSidecars(3, PATIENT)));
     const [a, b, c] = sidecars.map(portOf) as [number, number, number];
     const manager = { timeoutMs: 10_000 };
-    const other = { ...manager, allow: "shop java.lang", unserializable: "skip" };
+    const other = { ...manager, allow: "shop javax.naming", unserializable: "skip" };
+    const attributes = 'sessionCookieDomain="shop.example" usePartitioned="true"';
     const [first, second, newer] = await Promise.all([
       factory.start(a, { manager }),
       factory.start(b, { manager }),
-      factory.start(c, { manager: other, version: 2 }),
+      factory.start(c, { manager: other, version: 2, attributes }),
     ]);
-    return { factory, sidecars, first, second, newer, stop };
+    return { release, factory, sidecars, first, second, newer, stop };
   } catch (error) {
     await stop();
     throw error;

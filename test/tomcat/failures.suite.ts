@@ -66,13 +66,16 @@ export function failures(cluster: () => Cluster): void {
 
     test("P3, P5: a leased session is read without the sidecar until it changes elsewhere", async () => {
       const { factory } = cluster();
-      const [near, far] = (await startSidecars(2)) as [Sidecar, Sidecar];
+      const manager = { password: "a password for the sidecar" };
+      const config = { redis: { listen: "127.0.0.1:0", password: manager.password } };
+      const [near, far] = (await startSidecars(2, config)) as [Sidecar, Sidecar];
       started.push(near, far);
       const [here, there] = await Promise.all([
-        factory.start(near.address.port),
-        factory.start(far.address.port),
+        factory.start(near.address.port, { manager }),
+        factory.start(far.address.port, { manager }),
       ]);
       const redis = await RespConnection.open(near.address);
+      expect(String(await redis.call("AUTH", manager.password))).toContain("OK");
       const commandCount = async (): Promise<number> =>
         Number(
           /total_commands_processed:(\d+)/.exec(String(await redis.call("INFO", "stats")))?.[1],

@@ -278,14 +278,20 @@ function expectations(cluster: () => Cluster): void {
     await user.get(first, "set?name=x&value=1");
     expect((await user.get(first, "object?name=o&value=web.Opaque")).status).toBe(500);
     expect(first.log()).toContain('attribute "o": web.Opaque is not Serializable; make it so');
-    expect((await user.get(first, "object?name=o&value=java.lang.Exception")).status).toBe(500);
-    expect(first.log()).toContain('attribute "o": name java.lang.Exception, or its package');
-    expect((await user.get(first, "object?name=o&value=nested web.Opaque")).status).toBe(500);
-    expect(first.log()).toContain("java.io.NotSerializableException: web.Opaque; make its classes");
-    expect((await user.get(first, "object?name=o&value=nested java.lang.Exception")).status).toBe(
+    expect((await user.get(first, "object?name=o&value=javax.naming.NamingException")).status).toBe(
       500,
     );
-    expect(first.log()).toMatch(/java\.lang\.Exception; not among the classes that `allow` names/);
+    expect(first.log()).toContain(
+      'attribute "o": name javax.naming.NamingException, or its package',
+    );
+    expect((await user.get(first, "object?name=o&value=nested web.Opaque")).status).toBe(500);
+    expect(first.log()).toContain("java.io.NotSerializableException: web.Opaque; make its classes");
+    expect(
+      (await user.get(first, "object?name=o&value=nested javax.naming.NamingException")).status,
+    ).toBe(500);
+    expect(first.log()).toMatch(
+      /javax\.naming\.NamingException; not among the classes that `allow` names/,
+    );
     expect((await user.get(first, "get?name=x")).text).toBe("1");
   });
 }
@@ -322,10 +328,10 @@ function deploy(cluster: () => Cluster): void {
   test("what is not allowed here is not read, and stays what it is", async () => {
     const { first, newer } = cluster();
     const user = new Browser();
-    await user.get(newer, "object?name=e&value=java.lang.Exception");
+    await user.get(newer, "object?name=e&value=javax.naming.NamingException");
     expect((await user.get(first, "get?name=e")).text).toBe("null");
     await user.get(first, "set?name=x&value=1");
-    expect((await user.get(newer, "get?name=e")).text).toBe("java.lang.Exception");
+    expect((await user.get(newer, "get?name=e")).text).toBe("javax.naming.NamingException");
   });
 
   test("where it is configured so, what cannot be carried stays on its Tomcat", async () => {

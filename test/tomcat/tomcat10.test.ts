@@ -1,5 +1,6 @@
 /** Sessions of Tomcat 10.1 in the mesh: the suites, on two Tomcats and a third with another version. */
 import { afterAll, beforeAll, describe } from "vitest";
+import { attributes } from "./attributes.suite.js";
 import { type Cluster, startCluster } from "./cluster.js";
 import { failures } from "./failures.suite.js";
 import { responses } from "./responses.suite.js";
@@ -20,5 +21,6 @@ describe.skipIf(missing !== undefined)("Tomcat 10.1", { timeout: 60_000 }, () =>
   const started = (): Cluster => cluster;
   responses(started);
   sessions(started);
+  attributes(started);
   failures(started);
 });

@@ -14,18 +14,29 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { compileJar, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
+import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
 
 const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");
 const START_DEADLINE_MS = 60_000;
 
+/** Tomcat 11 runs the jar that is made for 10.1. */
+export type Release = TomcatRelease | "11";
+
+function jarsOf(release: Release): readonly string[] {
+  if (release !== "11") return tomcatLibraries(release);
+  return librariesOf(process.env.TOMCAT11_LIB ?? join(homedir(), ".cache/session-mesh/tomcat11"));
+}
+
 /** Why the tests of a release cannot run here; undefined if they can. */
-export function missingFor(release: TomcatRelease): string | undefined {
+export function missingFor(release: Release): string | undefined {
   if (spawnSync("javac", ["-version"]).error) return "no javac: install default-jdk-headless";
-  if (tomcatLibraries(release).length > 0) return undefined;
+  if (release === "11") {
+    return jarsOf(release).length > 0 ? missingFor("10") : "no jars: run test/tomcat/fetch.sh";
+  }
+  if (jarsOf(release).length > 0) return undefined;
   return `no jars of Tomcat ${release}: install libtomcat${release}-java`;
 }
 
@@ -77,14 +88,14 @@ function distributable(descriptor: string): string {
 
 /** A release of Tomcat with the manager and the application compiled for it. */
 export class TomcatFactory {
-  readonly #release: TomcatRelease;
+  readonly #release: Release;
   readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-test-"));
   readonly #running = new Set<Tomcat>();
   #count = 0;
 
-  constructor(release: TomcatRelease) {
+  constructor(release: Release) {
     this.#release = release;
-    compileJar(join(this.#directory, "manager.jar"), tomcatLibraries(release));
+    compileJar(join(this.#directory, "manager.jar"), jarsOf(release === "11" ? "10" : release));
     this.#compile(join(SOURCES, "server"), "server");
   }
 
@@ -101,11 +112,17 @@ export class TomcatFactory {
       readonly manager?: ManagerOptions;
       /** What its ids end with, as sticky balancers want it. */
       readonly route?: string;
+      /** Attributes of the Context element, as XML. */
+      readonly attributes?: string;
+      /** Also serves the application at /second, with the same session cookie. */
+      readonly hasSecondApp?: boolean;
     } = {},
   ): Promise<Tomcat> {
-    const { version = 1, manager = {}, route } = options;
-    const java = route === undefined ? QUICK_START : [...QUICK_START, `-DjvmRoute=${route}`];
-    return this.#start(version, { context: contextOf(port, manager), java });
+    const { version = 1, manager = {}, route, attributes = "", hasSecondApp = false } = options;
+    const java = [...QUICK_START, `-DsecondApp=${hasSecondApp}`];
+    if (route !== undefined) java.push(`-DjvmRoute=${route}`);
+    const context = contextOf(port, manager).replace("<Context", `<Context ${attributes}`);
+    return this.#start(version, { context, java });
   }
 
   /** Starts one for measuring, its sidecar at `port`. */
@@ -157,7 +174,7 @@ export class TomcatFactory {
   }
 
   async #run(words: readonly string[], java: readonly string[]): Promise<Tomcat> {
-    const path = [join(this.#directory, "server"), this.jar, ...tomcatLibraries(this.#release)];
+    const path = [join(this.#directory, "server"), this.jar, ...jarsOf(this.#release)];
     const scan = "-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar";
     const main = [scan, "-cp", path.join(":"), "server.Server", ...words];
     const child = spawn("java", [...java, ...main], { stdio: ["pipe", "pipe", "pipe"] });
@@ -205,7 +222,7 @@ export class TomcatFactory {
       });
     const out = join(this.#directory, to);
     mkdirSync(out, { recursive: true });
-    const path = tomcatLibraries(this.#release).join(":");
+    const path = jarsOf(this.#release).join(":");
     const javac = spawnSync("javac", ["-nowarn", "-d", out, "-cp", path, ...files], {
       encoding: "utf8",
     });

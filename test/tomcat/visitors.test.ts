@@ -48,8 +48,8 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
     factories.push(...TOMCATS.map((release) => new TomcatFactory(release)));
     const [nine, ten] = factories as [TomcatFactory, TomcatFactory];
     [first, second] = await Promise.all([
-      nine.start(portOf(sidecar), { route: "one" }),
-      ten.start(portOf(other)),
+      nine.start(portOf(sidecar), { route: "one", hasSecondApp: true }),
+      ten.start(portOf(other), { hasSecondApp: true }),
     ]);
   });
   afterAll(async () => {
@@ -211,6 +211,25 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       const fresh = new Browser();
       fresh.cookies.set("JSESSIONID", ids.create(nowMs));
       expect(await isStale(fresh, first, "get?name=x")).toEqual(["null", "1"]);
+    });
+
+    test("a dead id hides no live session, and two applications share the cookie after it", async () => {
+      const [key, nowMs] = (await ask(sidecar, "MESH.IDKEY")) as [string, number];
+      const ids = new RawIds([Buffer.from(key, "base64url")]);
+      for (const dead of [ids.create(nowMs - 7 * DAY_MS), ids.create(nowMs), "0123456789ABCDEF"]) {
+        const [live, user] = [new Browser(), new Browser()];
+        await live.get(first, "set?name=x&value=1");
+        live.cookies.set("JSESSIONID", `${dead}; JSESSIONID=${live.id}`);
+        user.cookies.set("JSESSIONID", dead);
+        for (const tomcat of [first, second]) {
+          expect((await live.get(tomcat, "get?name=x")).text).toBe("1");
+        }
+        for (const [at, tomcat] of [first, second, first].entries()) {
+          for (const app of ["", "/second"]) {
+            expect((await user.get(tomcat, `${app}/do/count?name=n`)).text).toBe(`${at + 1}`);
+          }
+        }
+      }
     });
 
     test("a Tomcat whose sidecar is older makes ids of its own, and keeps nothing under them", async () => {

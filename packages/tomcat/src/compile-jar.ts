@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The releases that the manager is made for. 11 is untested. */
+/** The releases that the manager is made for. Tomcat 11 uses the jar of 10.1. */
 export const TOMCATS = ["9", "10"] as const;
 
 /** 9, or 10 for 10.1. */

@@ -17,6 +17,14 @@
     <url-pattern>/login</url-pattern>
     <url-pattern>/secure</url-pattern>
   </servlet-mapping>
+  <servlet>
+    <servlet-name>attributes</servlet-name>
+    <servlet-class>web.Attributes</servlet-class>
+  </servlet>
+  <servlet-mapping>
+    <servlet-name>attributes</servlet-name>
+    <url-pattern>/attributes/*</url-pattern>
+  </servlet-mapping>
   <error-page><location>/error-page</location></error-page>
   <security-constraint>
     <web-resource-collection>

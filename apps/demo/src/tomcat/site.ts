@@ -71,6 +71,7 @@ export class Site {
     const built = await buildWebapps(join(folder, "webapps"));
     const webapps = options.hasSameClasses ? { ...built, v2: built.v1 } : built;
     const jars = options.manager === "mesh" ? [await tomcatJar(join(folder, "jars"))] : [];
+    say("starting Tomcat and Apache on both machines, and HAProxy");
     const common = { ...options, jars, secret: crypto.randomUUID() };
     const places = await Promise.all(machines.all.map((one) => openPlace(one, machines, common)));
     for (const { tomcat, sidecar } of places) {

@@ -28,6 +28,10 @@ public final class Server {
     host.setAppBase(new File(arguments[0], "apps").getAbsolutePath());
     Context context = tomcat.addWebapp("", new File(arguments[1]).getAbsolutePath());
     context.setBackgroundProcessorDelay(1);
+    if (Boolean.getBoolean("secondApp")) {
+      tomcat.addWebapp("/second", context.getDocBase()).setSessionCookiePath("/");
+      context.setSessionCookiePath("/");
+    }
     if (arguments.length > 2) {
       int[] ports = {Integer.parseInt(arguments[2]), Integer.parseInt(arguments[3])};
       Replication.of(host, ports);

@@ -2,17 +2,20 @@ package sessionmesh.tomcat;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InvalidClassException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
-import java.io.ObjectStreamException;
+import java.io.OptionalDataException;
 import java.io.OutputStream;
+import java.io.StreamCorruptedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
+import java.util.NoSuchElementException;
 
 /**
  * One attribute as bytes: a letter, then text for strings and numbers, a JDK stream for all else.
@@ -59,13 +62,52 @@ final class AttributeCodec {
       // A lone surrogate has no UTF-8; such a string goes as an object.
       if (text(bytes).equals(value)) return bytes;
     }
-    for (int tries = 1; ; tries++) {
+    return stream(value);
+  }
+
+  /**
+   * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
+   * notice that and write a wrong count, so bytes that differ from `before` are read back. If other
+   * requests are running, two passes must also agree.
+   */
+  byte[] snapshot(Object value, byte[] before, boolean hasOthers) throws IOException {
+    if (isImmutable(value)) return encode(value);
+    Exception cause = null;
+    for (int tries = 0; tries < TRIES; tries++) {
       try {
-        return stream(value);
-      } catch (ConcurrentModificationException error) {
-        // Another request of this session was changing it at that moment.
-        if (tries == TRIES) throw new IOException("another thread keeps changing it", error);
+        byte[] bytes = stream(value);
+        if (Arrays.equals(bytes, before)) return bytes;
+        if (hasOthers && !Arrays.equals(bytes, stream(value))) continue;
+        cause = findTear(bytes);
+        if (cause == null) return bytes;
+      } catch (ConcurrentModificationException
+          | IndexOutOfBoundsException
+          | NoSuchElementException error) {
+        cause = error;
       }
+    }
+    throw new BusyException(cause);
+  }
+
+  /** The value changed during every attempt to encode it. */
+  static final class BusyException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BusyException(Exception cause) {
+      super("another thread keeps changing it", cause);
+    }
+  }
+
+  /** Returns the error that shows a broken stream, or null. */
+  private Exception findTear(byte[] bytes) {
+    try {
+      decode(bytes);
+      return null;
+    } catch (OptionalDataException | StreamCorruptedException | EOFException error) {
+      return error;
+    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
+      // A fault of the class, which another attempt would not fix. The server that reads it logs it.
+      return null;
     }
   }
 
@@ -109,7 +151,7 @@ final class AttributeCodec {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
     try (AllowedOutput out = new AllowedOutput(bytes)) {
-      out.writeAllowed(value);
+      out.writeObject(value);
     }
     return bytes.toByteArray();
   }
@@ -130,28 +172,15 @@ final class AttributeCodec {
     return new InvalidClassException(className, "not among the classes that `allow` names");
   }
 
-  /**
-   * Refuses at once what no server would read. What went wrong is itself written into the stream before
-   * it is thrown: that must pass, or it would be reported in place of the class that is meant.
-   */
+  /** Refuses classes that no server would read. */
   private final class AllowedOutput extends ObjectOutputStream {
-    private Class<?> failure;
-
     AllowedOutput(OutputStream out) throws IOException {
       super(out);
     }
 
     @Override
     protected void annotateClass(Class<?> type) throws IOException {
-      if (failure != null || type.isPrimitive() || allowed.allows(type, loader)) return;
-      if (!ObjectStreamException.class.isAssignableFrom(type)) throw notAllowed(type.getName());
-      failure = type;
-    }
-
-    /** Throws where such a failure was part of the object, and none of its writing. */
-    void writeAllowed(Object value) throws IOException {
-      writeObject(value);
-      if (failure != null) throw notAllowed(failure.getName());
+      if (!type.isPrimitive() && !allowed.allows(type, loader)) throw notAllowed(type.getName());
     }
 
     @Override

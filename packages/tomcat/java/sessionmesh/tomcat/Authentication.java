@@ -1,6 +1,7 @@
 package sessionmesh.tomcat;
 
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 
 /**
- * What Tomcat's own log-in keeps in a session, as fields of the mesh: who it is, with his roles, and,
+ * What Tomcat's own log-in keeps in a session, as fields of the mesh: the user and the roles, and,
  * while a FORM login goes on, the request that it began with.
  *
  * Never a password, and no principal but Tomcat's own: others stay on this server, and its user logs in
@@ -41,6 +42,8 @@ final class Authentication {
                   + " jakarta.servlet.http.Cookie",
               false),
           SavedRequest.class.getClassLoader());
+
+  private static final Constructor<GenericPrincipal> NEW_PRINCIPAL = principalConstructor();
 
   private Authentication() {}
 
@@ -75,7 +78,7 @@ final class Authentication {
     }
   }
 
-  /** Whether a FORM login has been asked for, and nobody has logged in. */
+  /** Whether a FORM login has been asked for, and is not complete. */
   static boolean isAsked(StandardSession session) {
     boolean isAsked = session.getNote(NOTES + REQUEST) != null;
     return isAsked && session.getNote(NOTES + FORM_PRINCIPAL) == null;
@@ -106,8 +109,27 @@ final class Authentication {
 
   private static Principal principal(String[] parts) {
     if (parts == null || parts.length < 2) return null;
-    List<String> roles = Arrays.asList(parts).subList(2, parts.length);
-    return new GenericPrincipal(parts[1], null, new ArrayList<>(roles));
+    List<String> roles = new ArrayList<>(Arrays.asList(parts).subList(2, parts.length));
+    try {
+      return NEW_PRINCIPAL.getParameterCount() == 2
+          ? NEW_PRINCIPAL.newInstance(parts[1], roles)
+          : NEW_PRINCIPAL.newInstance(parts[1], null, roles);
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+    }
+  }
+
+  /** Tomcat 9 has only the constructor with a password, and Tomcat 11 only the one without. */
+  private static Constructor<GenericPrincipal> principalConstructor() {
+    try {
+      return GenericPrincipal.class.getConstructor(String.class, List.class);
+    } catch (NoSuchMethodException onTomcat9) {
+      try {
+        return GenericPrincipal.class.getConstructor(String.class, String.class, List.class);
+      } catch (NoSuchMethodException error) {
+        throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+      }
+    }
   }
 
   private static byte[] request(Object note) {

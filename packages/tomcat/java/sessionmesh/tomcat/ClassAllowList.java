@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Which classes may be written to a session and read from one: values and collections of the JDK, what
@@ -18,6 +19,7 @@ final class ClassAllowList {
       new HashSet<>(
           Arrays.asList(
               "java.math",
+              "java.text",
               "java.time",
               "java.time.chrono",
               "java.time.zone",
@@ -29,6 +31,10 @@ final class ClassAllowList {
   private static final Set<String> JDK_CLASSES =
       new HashSet<>(
           Arrays.asList(
+              "java.awt.Dimension",
+              "java.awt.Point",
+              "java.awt.Rectangle",
+              "java.io.File",
               "java.lang.Boolean",
               "java.lang.Byte",
               "java.lang.Character",
@@ -40,15 +46,26 @@ final class ClassAllowList {
               "java.lang.Number",
               "java.lang.Object",
               "java.lang.Short",
+              "java.lang.StackTraceElement",
               "java.lang.String",
               "java.lang.String$CaseInsensitiveComparator",
               "java.lang.StringBuffer",
               "java.lang.StringBuilder",
+              "java.lang.Throwable",
               "java.net.URI",
               "java.sql.Date",
               "java.sql.Time",
               "java.sql.Timestamp",
+              "javax.crypto.spec.SecretKeySpec",
+              "javax.security.auth.x500.X500Principal",
               "sun.util.calendar.ZoneInfo"));
+
+  /** Excludes JMX, JNDI and RMI: their exceptions can run code or hold remote references. */
+  private static final Pattern JDK_EXCEPTIONS =
+      Pattern.compile(
+          "(java\\.(io|lang|lang\\.reflect|net|nio\\.file|security|security\\.cert|sql|time\\.format)"
+              + "|javax\\.(crypto|net\\.ssl|security\\.auth\\.login|servlet)|jakarta\\.servlet)"
+              + "\\.\\w*(Exception|Error)");
 
   private final String[] named;
   private final boolean isWebappAllowed;
@@ -74,7 +91,7 @@ final class ClassAllowList {
       boolean isWithin = name.length() > each.length() && ".$".indexOf(name.charAt(each.length())) >= 0;
       if (name.equals(each) || (isWithin && name.startsWith(each))) return true;
     }
-    return false;
+    return JDK_EXCEPTIONS.matcher(name).matches();
   }
 
   /** Whether a class may pass; `loader` is the web application's. */

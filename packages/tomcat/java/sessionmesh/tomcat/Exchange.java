@@ -15,7 +15,6 @@ import org.apache.coyote.ActionCode;
 import org.apache.coyote.ActionHook;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
-import org.apache.tomcat.util.http.CookieProcessorBase;
 import org.apache.tomcat.util.http.MimeHeaders;
 
 /**
@@ -188,18 +187,8 @@ final class Exchange implements ActionHook {
   }
 
   void setToken(MeshManager manager, String name, String value) {
-    StringBuilder cookie = new StringBuilder(name).append('=').append(value);
-    cookie.append("; Max-Age=").append(TOKEN_AGE_SECONDS);
-    cookie.append("; Path=").append(manager.cookiePath());
-    if (request.isSecure()) cookie.append("; Secure");
-    cookie.append("; HttpOnly");
-    Object processor = manager.getContext().getCookieProcessor();
-    if (processor instanceof CookieProcessorBase) {
-      String sameSite = ((CookieProcessorBase) processor).getSameSiteCookies().getValue();
-      boolean isSaid = !"Unset".equalsIgnoreCase(sameSite);
-      if (isSaid) cookie.append("; SameSite=").append(sameSite);
-    }
-    cookies.put(name, cookie.toString());
+    String scope = CookieAttributes.of(manager.getContext(), request, response);
+    cookies.put(name, name + "=" + value + "; Max-Age=" + TOKEN_AGE_SECONDS + scope + "; HttpOnly");
   }
 
   /** The gate: before anything leaves, what it may tell of is saved. */

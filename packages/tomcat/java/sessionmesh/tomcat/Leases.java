@@ -60,6 +60,8 @@ final class Leases {
     IDLE,
     /** Its reply is not complete yet. */
     ASKED,
+    /** CHANGED overtook the reply, which is therefore out of date. */
+    OVERTAKEN,
     /** All leases that have ended are known. */
     WATCHING
   }
@@ -167,7 +169,7 @@ final class Leases {
   private void onLine(String text) throws IOException {
     if (text.equals("+OK")) return;
     if (text.equals("+CHANGED")) {
-      state = State.IDLE;
+      state = state == State.ASKED ? State.OVERTAKEN : State.IDLE;
       return;
     }
     if (text.startsWith("*")) {
@@ -179,8 +181,8 @@ final class Leases {
     } else {
       throw new RespConnection.ErrorReply(text);
     }
-    if (itemsLeft > 0 || state != State.ASKED) return;
-    state = State.WATCHING;
+    if (itemsLeft > 0) return;
+    state = state == State.ASKED ? State.WATCHING : State.IDLE;
     port = channel.socket().getLocalPort();
   }
 

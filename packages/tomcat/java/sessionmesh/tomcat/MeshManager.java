@@ -10,7 +10,6 @@ import org.apache.catalina.LifecycleState;
 import org.apache.catalina.Session;
 import org.apache.catalina.Valve;
 import org.apache.catalina.session.StandardSession;
-import org.apache.catalina.util.SessionConfig;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 
@@ -30,7 +29,8 @@ public final class MeshManager extends ManagerOptions {
   private static final Log LOG = LogFactory.getLog(MeshManager.class);
 
   static final String UNSUPPORTED =
-      "[session-mesh] This Tomcat is not supported. Use Tomcat 9 or 10.1. (SM_TOMCAT_UNSUPPORTED)";
+      "[session-mesh] This Tomcat is not supported. Use Tomcat 9, 10.1 or 11."
+          + " (SM_TOMCAT_UNSUPPORTED)";
   static final String CHANGE_LOST =
       "[session-mesh] A session change was not saved, and it is too late to fail the request."
           + " Fix the cause below. (SM_TOMCAT_CHANGE_LOST)";
@@ -180,9 +180,9 @@ public final class MeshManager extends ManagerOptions {
   /** What a request gets that came with an id under which nothing was found. */
   private MeshSession missing(String id, SyncedSession.Verdict verdict, Exchange exchange) {
     if (verdict == SyncedSession.Verdict.NONE) return null;
-    if (verdict == SyncedSession.Verdict.CLOSED) return placeholder(id, exchange);
     // Before the valve, Tomcat only asks which of several ids is meant: one that is found, if any is.
     if (exchange == null) return null;
+    if (verdict == SyncedSession.Verdict.CLOSED) return placeholder(id, exchange);
     exchange.isUnknown();
     boolean isForeign = verdict == SyncedSession.Verdict.FOREIGN;
     return MeshSession.standIn(this, id, isForeign ? generateSessionId() : id);
@@ -197,7 +197,7 @@ public final class MeshManager extends ManagerOptions {
   }
 
   private MeshSession placeholder(String id, Exchange exchange) {
-    if (exchange != null) exchange.isUnknown();
+    exchange.isUnknown();
     return MeshSession.placeholder(this, id);
   }
 
@@ -230,10 +230,6 @@ public final class MeshManager extends ManagerOptions {
 
   boolean isSkipping() {
     return "skip".equals(unserializable);
-  }
-
-  String cookiePath() {
-    return SessionConfig.getSessionCookiePath(getContext());
   }
 
   /** Refuses at once, where the application can be shown the line, what could not be saved later. */

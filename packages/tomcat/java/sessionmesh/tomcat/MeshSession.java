@@ -100,6 +100,12 @@ final class MeshSession extends SyncedSession {
   }
 
   private void rest() {
+    try {
+      // Requests that end together can each leave an attribute to the other.
+      if (content.hasDeferred() && !isSpoiled) save(null, null);
+    } catch (RuntimeException error) {
+      owner.onLostChange(error);
+    }
     content.rest();
     if (isSpoiled || !isShared()) owner.forget(this);
   }

@@ -3,7 +3,6 @@ package sessionmesh.tomcat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.apache.juli.logging.Log;
@@ -28,6 +28,7 @@ import org.apache.juli.logging.LogFactory;
  *    take its place, and no other request saves it, until that is done.
  * 4. Bytes that cannot be read here (a class of another version) are hidden, and stay as they are until
  *    the application sets or removes that name.
+ * 5. An object that another request is changing keeps its last whole bytes; that request saves it.
  *
  * Its monitor guards it, and is never held while the sidecar is waited for.
  */
@@ -46,7 +47,9 @@ final class SessionContent {
   private final Set<String> unreadable = new HashSet<>();
   private final Set<String> complained = new HashSet<>();
   private final List<Detached> detached = new ArrayList<>();
+  private final AtomicInteger requests;
   private long accesses;
+  private boolean hasDeferred;
 
   /** An object that a request still holds, though another server's value has taken its place. */
   private static final class Detached {
@@ -74,9 +77,11 @@ final class SessionContent {
   SessionContent(
       ConcurrentMap<String, Object> values,
       MeshManager manager,
+      AtomicInteger requests,
       BiPredicate<String, Object> isLocal,
       Consumer<String> onRead) {
     this.values = values;
+    this.requests = requests;
     this.codec = manager.codec();
     this.isSkipping = manager.isSkipping();
     this.isLocal = isLocal;
@@ -154,6 +159,8 @@ final class SessionContent {
    */
   synchronized Draft draft(Map<String, byte[]> own, boolean isWhole) {
     Draft draft = new Draft();
+    boolean hasOthers = requests.get() > 1;
+    hasDeferred = false;
     if (isWhole) draft.change.set.putAll(stored);
     for (Map.Entry<String, byte[]> each : own.entrySet()) {
       if (!Arrays.equals(each.getValue(), stored.get(each.getKey()))) {
@@ -161,7 +168,7 @@ final class SessionContent {
       }
     }
     for (Detached each : detached) {
-      byte[] bytes = bytesOf(each.name, each.value);
+      byte[] bytes = bytesOf(each.name, each.value, each.bytes, hasOthers);
       if (bytes == null || codec.isSame(each.bytes, bytes)) continue;
       put(draft, ATTRIBUTE + each.name, bytes);
       draft.returned.add(each);
@@ -170,7 +177,7 @@ final class SessionContent {
       if (changing.containsKey(name)) continue;
       Object value = values.get(name);
       byte[] before = stored.get(ATTRIBUTE + name);
-      byte[] bytes = value == null ? null : bytesOf(name, value);
+      byte[] bytes = value == null ? null : bytesOf(name, value, before, hasOthers);
       boolean isKept = value != null && bytes == null;
       if (isKept || (bytes == null ? before == null : codec.isSame(before, bytes))) continue;
       put(draft, ATTRIBUTE + name, bytes);
@@ -209,8 +216,14 @@ final class SessionContent {
     }
   }
 
-  /** No request holds anything of it any more. */
+  /** Whether an attribute was left for another request to save. */
+  synchronized boolean hasDeferred() {
+    return hasDeferred;
+  }
+
+  /** Stops tracking the objects that were handed out, unless a new request has begun. */
   synchronized void rest() {
+    if (requests.get() > 0) return;
     touched.clear();
     detached.clear();
   }
@@ -234,7 +247,7 @@ final class SessionContent {
 
   private boolean isChanged(String name, Object value, byte[] before) {
     if (value == null) return before != null;
-    byte[] bytes = bytesOf(name, value);
+    byte[] bytes = bytesOf(name, value, before, requests.get() > 0);
     return bytes == null || !codec.isSame(before, bytes);
   }
 
@@ -247,12 +260,17 @@ final class SessionContent {
     }
   }
 
-  /** Null where the attribute is to stay on this server. */
-  private byte[] bytesOf(String name, Object value) {
+  /** Null where the attribute is to stay on this server, or another request is changing it. */
+  private byte[] bytesOf(String name, Object value, byte[] before, boolean hasOthers) {
     if (isLocal.test(name, value)) return null;
     try {
-      return codec.encode(value);
+      return codec.snapshot(value, before, hasOthers);
     } catch (IOException | RuntimeException error) {
+      boolean isBusy = error instanceof AttributeCodec.BusyException;
+      if (isBusy && hasOthers) {
+        hasDeferred = true;
+        return null;
+      }
       String text =
           "attribute \""
               + name
@@ -261,7 +279,6 @@ final class SessionContent {
               + " cannot be replicated: "
               + error;
       if (!isSkipping) {
-        boolean isBusy = error.getCause() instanceof ConcurrentModificationException;
         String remedy =
             isBusy
                 ? "; change a copy, and set that"

@@ -65,7 +65,7 @@ abstract class SyncedSession extends StandardSession {
   SyncedSession(MeshManager manager) {
     super(manager);
     owner = manager;
-    content = new SessionContent(attributes, manager, this::exclude, this::onRead);
+    content = new SessionContent(attributes, manager, requests, this::exclude, this::onRead);
   }
 
   /** Takes in what the mesh has by now; `exchange` may be null. */
