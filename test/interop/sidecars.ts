@@ -54,7 +54,8 @@ export async function startSidecars(
       const seeds = started.map(({ mesh }) => mesh);
       started.push(await startSidecar({ ...PATIENT, seeds, ...config }, program));
     }
-    for (const { address } of started) await linked(address, count - 1);
+    const { password } = (config.redis ?? {}) as { password?: string };
+    for (const { address } of started) await linked(address, count - 1, password);
   } catch (error) {
     for (const sidecar of started) await sidecar.stop();
     throw error;
@@ -112,18 +113,19 @@ function placesOf(child: ChildProcessByStdio<null, Readable, Readable>): Promise
   });
 }
 
-async function linked(address: Address, peers: number): Promise<void> {
+async function linked(address: Address, peers: number, password?: string): Promise<void> {
   const deadlineMs = performance.now() + START_DEADLINE_MS;
   while (performance.now() < deadlineMs) {
-    if ((await peersOf(address)) >= peers) return;
+    if ((await peersOf(address, password)) >= peers) return;
     await new Promise((resolve) => setTimeout(resolve, 25));
   }
   throw new Error(`a sidecar is not linked to ${peers} peers within ${START_DEADLINE_MS} ms`);
 }
 
-async function peersOf(address: Address): Promise<number> {
+async function peersOf(address: Address, password?: string): Promise<number> {
   const connection = await RespConnection.open(address);
   try {
+    if (password !== undefined) await connection.call("AUTH", password);
     const info = (await connection.call("MESH.INFO")) as unknown[];
     return Number(info[info.indexOf("peers") + 1]);
   } finally {
