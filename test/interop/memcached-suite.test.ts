@@ -10,7 +10,17 @@ import { missing } from "./debian.js";
 import { type Sidecar, startSidecars } from "./sidecars.js";
 
 const SUITE = process.env.MEMCACHED_SUITE ?? join(homedir(), ".cache/session-mesh/memcached-suite");
-const FILES = ["metaget"];
+const FILES = [
+  "metaget",
+  "cas",
+  "flags",
+  "incrdecr",
+  "noreply",
+  "bogus-commands",
+  "binary-get",
+  "multiversioning",
+  "quit",
+];
 const DEADLINE_MS = 60_000;
 
 const noTools = missing("libmemcached-tools");

@@ -50,7 +50,11 @@ function serveVerb(): Command {
   verb.exitOverride();
   return verb.action(async ({ config: path, ...flags }: Record<string, string>) => {
     const { config, warnings } = loadConfig({ file: path, environment: process.env, flags });
-    const files = openFilesWarning(config.redis.clientsMax, readLimits());
+    const files = openFilesWarning(
+      config.redis.clientsMax,
+      readLimits(),
+      config.memcached?.clientsMax,
+    );
     for (const warning of [...warnings, ...(files === undefined ? [] : [files])]) {
       log(`session-mesh: ${warning}`);
     }

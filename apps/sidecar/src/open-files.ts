@@ -21,11 +21,15 @@ export function readLimits(): string | undefined {
 export function openFilesWarning(
   clientsMax: number,
   limits: string | undefined,
+  memcachedClientsMax = 0,
 ): string | undefined {
   const filesMax = Number(/^Max open files\s+(\d+)/m.exec(limits ?? "")?.[1] ?? Infinity);
-  if (filesMax >= clientsMax + OTHERS) return undefined;
+  const needed = clientsMax + memcachedClientsMax + OTHERS;
+  if (filesMax >= needed) return undefined;
+  const also =
+    memcachedClientsMax > 0 ? ` and \`memcached.clientsMax\` is ${memcachedClientsMax}` : "";
   return (
-    `\`redis.clientsMax\` is ${clientsMax}, but this process can open only ${filesMax} files. Raise ` +
-    `LimitNOFILE (or ulimit -n) to at least ${clientsMax + OTHERS}, or lower \`redis.clientsMax\`.`
+    `\`redis.clientsMax\` is ${clientsMax}${also}, but this process can open only ${filesMax} files. Raise ` +
+    `LimitNOFILE (or ulimit -n) to at least ${needed}, or lower \`redis.clientsMax\`.`
   );
 }

@@ -147,6 +147,7 @@ function arithmetic(sign: bigint): Decoder {
     if (extras.length !== 20 || packet.value.length > 0) return undefined;
     const exptime = extras.readUInt32BE(16);
     return onItem(packet, (item) => {
+      if (item.exists && item.value.length === 0) return failure(header, "notNumeric");
       const status = item.compare(packet.cas);
       let result: bigint | undefined = extras.readBigUInt64BE(8);
       if (status === "done") result = item.count(sign * extras.readBigUInt64BE(0));

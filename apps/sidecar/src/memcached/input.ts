@@ -11,6 +11,12 @@ export class Input {
   #buffer = NOTHING;
   #start = 0;
   #end = 0;
+  #lineBytes = 0;
+
+  /** Includes the line of a command that is still running. */
+  get heldBytes(): number {
+    return this.length + this.#lineBytes;
+  }
 
   get length(): number {
     return this.#end - this.#start;
@@ -31,6 +37,7 @@ export class Input {
   /** Waits for the next command, and returns its first byte without consuming it. */
   *begin(): Reading<number> {
     this.isUnfinished = false;
+    this.#lineBytes = 0;
     while (this.length === 0) yield;
     this.isUnfinished = true;
     return this.#buffer.readUInt8(this.#start);
@@ -56,6 +63,7 @@ export class Input {
       searched = this.length;
       if ((at < 0 ? searched : at) > bytesMax) return undefined;
       if (at < 0) continue;
+      this.#lineBytes = at;
       const line = this.#take(at + 1);
       return line.toString("latin1", 0, line[at - 1] === 0x0d ? at - 1 : at);
     }

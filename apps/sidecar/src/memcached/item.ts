@@ -204,7 +204,7 @@ export class Item {
     const isBelowZero = value === ZERO;
     if (isBelowZero || newCas !== undefined || this.#has(CHOSEN_CAS)) {
       this.write({ value: Buffer.from(String(to)), flags, newCas });
-    } else if (to !== from) this.#key.add(to - from, from);
+    } else if (String(to) !== value.toString("latin1")) this.#key.add(to - from, from);
     return to;
   }
 
@@ -231,9 +231,10 @@ export class Item {
   }
 }
 
+/** Like memcached, it ignores what follows a space or a zero byte. */
 function numberIn(value: Uint8Array): bigint | undefined {
-  if (value.length > NUMBER_BYTES_MAX) return undefined;
-  return unsignedOf(asBuffer(value).toString("latin1").trim());
+  const [start = ""] = asBuffer(value).toString("latin1", 0, NUMBER_BYTES_MAX).split("\0");
+  return unsignedOf(start.trimStart().split(/\s/)[0]);
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {

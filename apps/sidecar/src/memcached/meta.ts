@@ -181,6 +181,7 @@ function count(item: Item, flags: Flags, sign: bigint): Answer {
   let result: bigint | undefined = unsignedOf(flags.get("J")) ?? 0n;
   const isNew = vivify(item, flags, Buffer.from(String(result)));
   if (!isNew) {
+    if (item.exists && item.value.length === 0) return NOT_A_NUMBER;
     const status = item.compare(unsignedOf(flags.get("C")) || undefined);
     if (status !== "done") return statusLine(status, flags);
     result = item.count(sign * (unsignedOf(flags.get("D")) ?? 1n), unsignedOf(flags.get("E")));

@@ -154,7 +154,7 @@ class MemcachedConnection {
   }
 
   get heldBytes(): number {
-    return this.#input.length + this.#slotsBytes + this.#socket.writableLength;
+    return this.#input.heldBytes + this.#slotsBytes + this.#socket.writableLength;
   }
 
   end(): void {
