@@ -140,9 +140,10 @@ export class Mesh {
   /**
    * Whether the replica has all that the authors of what it has had seen. Until then an element that
    * was moved may show before it was made, which the model, knowing no moves, cannot follow.
+   * And a range may bring a removal ahead of its commit. Real nodes treat such a state as a gap.
    */
   #isComplete({ has }: Replica): boolean {
-    if (!this.#hasMoves) return true;
+    if (!this.#hasMoves && this.removalsMax === 0) return true;
     return this.commits.every(
       (commit) =>
         has.has(commit) ||
