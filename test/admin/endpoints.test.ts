@@ -122,7 +122,7 @@ describe("requests", () => {
 
   test("an unknown path is told what there is; a query string is ignored", async () => {
     const { origin } = await startAdmin(await alone());
-    const { status, text } = await ask(`${origin}/status`);
+    const { status, text } = await ask(`${origin}/nothing`);
     expect(status).toBe(404);
     expect(text).toContain("/healthz, /readyz, /drained, /metrics, /members, /events");
     expect(await ask(`${origin}/healthz?verbose`)).toMatchObject({ status: 200 });

@@ -60,7 +60,7 @@ import {
 } from "./reads.js";
 import { type AuditResult, Audits, Retention } from "./repair.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
-import type { Member } from "./roster.js";
+import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
 import { type MergePath, type Restored, Sessions } from "./sessions.js";
@@ -585,6 +585,11 @@ export class Replica {
 
   #statusOf({ fact, link, adminUrl }: Pick<Member, "fact" | "link" | "adminUrl">): MemberStatus {
     const stream = this.#pusher.streamTo(fact.node);
+    const peer = this.#membership.roster.get(fact.node);
+    const nowMs = this.#context.elapsedMs();
+    const leadMs = link === undefined ? undefined : peer?.wallLeadMs;
+    const lostAtMs =
+      link === undefined ? (this.#pusher.lostAtMs(fact.node) ?? peer?.sinceMs) : undefined;
     return {
       node: fact.node,
       writer: fact.writer,
@@ -598,6 +603,11 @@ export class Replica {
       ackedSeq: stream?.mergedSeq,
       inFlightBytes: stream?.inFlightBytes,
       isBehind: this.#pusher.isBehind(fact.node),
+      lagMs: peer && isExpected(fact) ? this.#pusher.lagMs(fact.node) : 0,
+      stateForMs: peer && Math.round(nowMs - peer.sinceMs),
+      unlinkedForMs: lostAtMs === undefined ? undefined : Math.round(nowMs - lostAtMs),
+      clockOffsetMs:
+        leadMs === undefined ? undefined : Math.round(leadMs + nowMs - this.#context.wallMs()),
     };
   }
 
@@ -626,6 +636,14 @@ export interface MemberStatus {
   readonly inFlightBytes: Bytes | undefined;
   /** It is linked, but has merged none of this node's changes for seconds. */
   readonly isBehind: boolean;
+  /** The age of this node's oldest change that it has not confirmed; 0 if there is none. */
+  readonly lagMs?: Millis;
+  /** How long it has been in its state; undefined for this node. */
+  readonly stateForMs?: Millis | undefined;
+  /** How long it has had no link; undefined with a link, and for this node. */
+  readonly unlinkedForMs?: Millis | undefined;
+  /** How far its clock is ahead of this node's; undefined without a link. */
+  readonly clockOffsetMs?: Millis | undefined;
 }
 
 /** The state of a node, for readiness, metrics and operators. */

@@ -45,6 +45,9 @@ const NEWCOMER_STATES_MAX = 1_000;
 const BLOCK_CHANGES = 64;
 const BLOCK_BYTES_MAX: Bytes = 256 * 1_024;
 
+/** How many points of the log have a time. Beyond that, the older half is thinned out. */
+const LOG_TIMES_MAX = 1_024;
+
 /** One peer's position in the change log. `sentSeq ≥ mergedSeq ≥ ackedSeq`. */
 export interface Stream {
   readonly peer: NodeId;
@@ -98,6 +101,10 @@ export class Pusher {
   readonly #skipped = new Map<NodeId, Skipped>();
   /** For each peer, a change that it is expected to merge soon. */
   readonly #lagMarks = new Map<NodeId, { seq: number; atMs: Millis; isBehind: boolean }>();
+  /** When each link ended, and how far its peer had merged. */
+  readonly #lost = new Map<NodeId, { mergedSeq: number; atMs: Millis }>();
+  /** The head of the log at each tick that found it moved. */
+  #logTimes: { readonly seq: number; readonly atMs: Millis }[] = [];
   /** Peers that keep pace share one push, which is encoded once. */
   #lastPush: PushMessage | undefined;
   #lastPushHeadSeq = 0;
@@ -197,11 +204,13 @@ export class Pusher {
   }
 
   peerUp(peer: NodeId): void {
+    this.#noteLost(peer);
     this.#streams.delete(peer);
     this.#pending.set(peer, createStream(peer, -1));
   }
 
   peerDown(peer: NodeId): void {
+    this.#noteLost(peer);
     this.#streams.delete(peer);
     this.#pending.delete(peer);
   }
@@ -233,9 +242,45 @@ export class Pusher {
     return this.#lagMarks.get(peer)?.isBehind === true;
   }
 
+  /** The age of the oldest local change that a peer has not confirmed, from the tick after it. */
+  lagMs(peer: NodeId): Millis {
+    const mergedSeq = this.#mergedSeq(peer);
+    const times = this.#logTimes;
+    if (mergedSeq >= (times.at(-1)?.seq ?? 0)) return 0;
+    const oldest = times.find(({ seq }) => seq > mergedSeq);
+    return oldest ? Math.round(this.#context.elapsedMs() - oldest.atMs) : 0;
+  }
+
+  lostAtMs(peer: NodeId): Millis | undefined {
+    return this.#lost.get(peer)?.atMs;
+  }
+
+  #mergedSeq(peer: NodeId): number {
+    return (this.#streams.get(peer) ?? this.#lost.get(peer))?.mergedSeq ?? 0;
+  }
+
+  #noteLost(peer: NodeId): void {
+    const lost = { mergedSeq: this.#mergedSeq(peer), atMs: this.#context.elapsedMs() };
+    setNewest(this.#lost, peer, lost, this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX);
+  }
+
+  #noteLogTime(atMs: Millis): void {
+    const times = this.#logTimes;
+    if (this.log.headSeq === (times.at(-1)?.seq ?? 0)) return;
+    if (times.push({ seq: this.log.headSeq, atMs }) <= LOG_TIMES_MAX) return;
+    // The points at which members stand are kept, so a long partition keeps its age.
+    const needed = new Set<number>();
+    for (const { fact } of this.#membership.roster.members()) {
+      const mergedSeq = this.#mergedSeq(fact.node);
+      needed.add(times.findIndex(({ seq }) => seq > mergedSeq));
+    }
+    this.#logTimes = times.filter((_, i) => i % 2 === 0 || i > LOG_TIMES_MAX / 2 || needed.has(i));
+  }
+
   /** Reports peers that are linked but merge nothing. Their users see old sessions. */
   tick(): void {
     const nowMs = this.#context.elapsedMs();
+    this.#noteLogTime(nowMs);
     const { roster } = this.#membership;
     const { headSeq } = this.log;
     for (const peer of this.#lagMarks.keys())

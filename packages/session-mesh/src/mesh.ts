@@ -14,6 +14,7 @@ import {
 } from "@session-mesh/core";
 import type { Discovery } from "./discovery.js";
 import { meshError } from "./errors.js";
+import { Inspector } from "./observe/inspector.js";
 import { OperatorLog } from "./operator-log.js";
 import type { CheckedOptions } from "./options.js";
 import { isStaying } from "./others.js";
@@ -83,6 +84,8 @@ export class Mesh {
   readonly limits: Limits;
   /** For `createObservers`: short texts to other members, linked or not. */
   readonly signalling: MeshSignalling;
+  /** For the admin endpoint and the command. */
+  readonly inspector: Inspector;
   readonly #parts: MeshParts;
   readonly #events = new EventEmitter<{ event: [Event] }>();
   readonly #beginning: Event[] = [];
@@ -146,6 +149,7 @@ export class Mesh {
       acks: options.acks,
       isStorageAwaited: options.durability === "disk",
     });
+    this.inspector = new Inspector(this, config.cluster, this.#users);
   }
 
   /** Where peers can dial this node. */
@@ -306,6 +310,7 @@ export class Mesh {
 
   #emit(body: EventBody, atMs: Millis): void {
     this.#log.hear(body);
+    this.inspector.hear(body);
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
     // Not a copy: copying would compute `digest`, which few listeners read.

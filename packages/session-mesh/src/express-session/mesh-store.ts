@@ -56,6 +56,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     requireMesh(mesh, "MeshStore");
     this.#sessions = mesh.sessions;
     this.#settings = storeSettings(options);
+    mesh.inspector.prefixes.add(this.#settings.prefix);
     this.#writer = new SessionWriter(mesh.sessions, this.#settings);
   }
 

@@ -4,6 +4,7 @@
  *   /healthz   200 until the mesh met a bug of its own        /members  whom the node knows, what it holds
  *   /readyz    200 while the node may have traffic            /metrics  Prometheus text
  *   /drained   200 once the node can be stopped without loss  /events   events as they happen (SSE)
+ *   /status, /cluster   problems of this node, of all nodes   /lookup, /census  one session, all
  *   /visualizer/   the page that shows them, where its directory was given
  *   /rooms/PLACE   where visitors of its rooms meet, where `rooms` says so (WebSocket)
  *
@@ -31,6 +32,7 @@ import { Metrics } from "./metrics.js";
 import type { PageFiles } from "./page-files.js";
 import { RoomRelay } from "./room-relay.js";
 import { refuseUpgrade } from "../transports/refuse-upgrade.js";
+import { queryOf } from "./session-query.js";
 import { VERSION } from "./version.js";
 
 export type { AdminOptions } from "./admin-options.js";
@@ -48,7 +50,7 @@ const SESSIONS = "/sessions/";
 
 /** What a page of another site may send, where it may read at all. */
 const PREFLIGHT = {
-  "access-control-allow-headers": "authorization",
+  "access-control-allow-headers": "authorization, x-session-cookie, x-session-user",
   "access-control-allow-methods": "GET, HEAD",
   "access-control-max-age": "600",
 };
@@ -86,6 +88,7 @@ export class Admin {
     this.#mesh = mesh;
     this.#page = page;
     this.#isRevealing = reveal;
+    if (reveal) mesh.inspector.isRevealing = true;
     // What a reader begins with may not be why it is cut off.
     this.#openingBytesMax = streamBytesMax / 2;
     this.#access = new Access(rules, (origin) => this.#isMember(origin));
@@ -99,6 +102,16 @@ export class Admin {
       ["/metrics", (_request, response) => this.#answerMetrics(response)],
       ["/members", (_request, response) => answer(response, 200, mesh.status())],
       ["/events", (request, response) => this.#answerEvents(request, response)],
+      ["/status", (_request, response) => answer(response, 200, mesh.inspector.report())],
+      [
+        "/cluster",
+        async (_request, response) => answer(response, 200, await mesh.inspector.cluster()),
+      ],
+      [
+        "/census",
+        async (_request, response) => answer(response, 200, await mesh.inspector.census()),
+      ],
+      ["/lookup", (request, response) => this.#answerLookup(request, response)],
     ]);
     for (const event of mesh.beginning) this.#metrics.hear(event);
     mesh.on("event", this.#hear);
@@ -245,6 +258,15 @@ export class Admin {
     const session = revealed(this.#mesh, pathOf(request).slice(SESSIONS.length));
     answer(response, session ? 200 : 404, session ?? { error: "that is no session's hash" });
   };
+
+  async #answerLookup(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const withValues = this.#isRevealing && this.#access.isNear(request);
+    try {
+      answer(response, 200, await this.#mesh.inspector.lookup(queryOf(request), withValues));
+    } catch (error) {
+      answer(response, 400, { error: (error as Error).message });
+    }
+  }
 
   #answerDrained(response: ServerResponse): void {
     const state = this.#drain.state(this.#mesh.status());

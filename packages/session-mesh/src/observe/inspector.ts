@@ -1,0 +1,248 @@
+/** Answers an operator's questions about this node and its peers. It changes no session. */
+import { setImmediate } from "node:timers/promises";
+import {
+  type Bytes,
+  type EventBody,
+  isSessionId,
+  type JsonObject,
+  type Millis,
+  PARTITION_COUNT,
+  type Refusal,
+  type SessionDescription,
+  type SessionId,
+  sizeOfView,
+} from "@session-mesh/core";
+import type { SessionRecords } from "../session-records.js";
+import type { Sessions } from "../sessions.js";
+import type { MeshSignalling } from "../transports/mesh-signalling.js";
+import type { Users } from "../users.js";
+import {
+  byCause,
+  type NodeReport,
+  type Problem,
+  type ReportedMesh,
+  reportOf,
+} from "./node-report.js";
+import { PeerQuestions } from "./peer-questions.js";
+import { idsIn, type SessionQuery } from "./session-query.js";
+
+/** These keep an answer within the length of a signal. */
+const SESSIONS_MAX = 50;
+const PROBLEMS_MAX = 12;
+const LAGS_MAX = 64;
+const NAMES_MAX = 500;
+
+/** A refused node dials again within seconds, so an older refusal is over. */
+const REFUSAL_MS: Millis = 15_000;
+
+/** A census yields to requests after this long. */
+const SLICE_MS: Millis = 5;
+
+type Mesh = ReportedMesh & {
+  readonly node: string;
+  readonly records: SessionRecords;
+  readonly sessions: Sessions;
+  readonly signalling: MeshSignalling;
+};
+
+/** A session on one node. */
+interface SessionCopy {
+  readonly name: SessionId;
+  readonly status: "live" | "expired" | "destroyed";
+  readonly createdAtMs?: Millis;
+  readonly expiresAtMs?: Millis;
+  readonly absoluteExpiresAtMs?: Millis;
+  readonly bytes?: Bytes;
+  readonly digest?: SessionDescription["digest"];
+  readonly value?: JsonObject;
+}
+
+/** The answer of `/lookup`. A peer without `sessions` did not answer. */
+export interface Lookup {
+  readonly node: string;
+  /** May exceed the number of sessions that are listed. */
+  readonly count: number;
+  readonly sessions: readonly SessionCopy[];
+  readonly peers: readonly { node: string; sessions: readonly SessionCopy[] | undefined }[];
+}
+
+/** The answer of `/census`. */
+export interface Census {
+  readonly node: string;
+  readonly live: number;
+  readonly expired: number;
+  readonly bytes: Bytes;
+  readonly ageMs: { newest: Millis; median: Millis; oldest: Millis };
+}
+
+type Vitals = Omit<NodeReport, "members"> & { readonly lags: readonly [string, Millis][] };
+
+/** The answer of `/cluster`. A member without `report` did not answer. */
+export interface ClusterReport {
+  readonly node: string;
+  readonly problems: readonly Problem[];
+  readonly members: readonly (NodeReport["members"][number] & { report: Vitals | undefined })[];
+}
+
+/** The operator's view of a mesh. */
+export class Inspector {
+  /** Whether an admin with `reveal` exists. */
+  isRevealing = false;
+  /** What the stores on this node put before an id. */
+  readonly prefixes: Set<string> = new Set([""]);
+  /** The sessions that an id may name. A front door with its own naming replaces this. */
+  namesOf = (id: string): SessionId[] =>
+    [...this.prefixes].map((prefix) => this.#mesh.records.nameOf(prefix + id));
+  readonly #mesh: Mesh;
+  readonly #cluster: string;
+  readonly #users: Users | undefined;
+  readonly #questions: PeerQuestions<"vitals" | SessionId[]>;
+  readonly #startedAtMs = performance.now();
+  #diskError = "";
+  #refused: { readonly refusal: Refusal; readonly atMs: Millis } | undefined;
+  #census: Promise<Census> | undefined;
+
+  constructor(mesh: Mesh, cluster: string, users: Users | undefined) {
+    this.#mesh = mesh;
+    this.#cluster = cluster;
+    this.#users = users;
+    this.#questions = new PeerQuestions(mesh.signalling.about("inspect"), (question) =>
+      question === "vitals"
+        ? vitalsOf(this.report())
+        : this.#copies(question.filter(isSessionId), false),
+    );
+  }
+
+  /** Keeps what the replica's status does not say. */
+  hear(event: EventBody): void {
+    if (event.type === "persist-failed") this.#diskError = event.reason;
+    if (event.type === "peer-refused" && event.code === "proof" && !event.byPeer) {
+      this.#refused = { refusal: event, atMs: performance.now() };
+    }
+  }
+
+  /** This node's own view. */
+  report(): NodeReport {
+    const nowMs = performance.now();
+    const refusals = [...this.#mesh.status().refusals];
+    if (this.#refused && nowMs - this.#refused.atMs < REFUSAL_MS)
+      refusals.push(this.#refused.refusal);
+    const uptimeMs = Math.round(nowMs - this.#startedAtMs);
+    return reportOf(this.#mesh, {
+      cluster: this.#cluster,
+      uptimeMs,
+      diskError: this.#diskError,
+      refusals,
+    });
+  }
+
+  /** The views of all members that answer. A member's lag is the largest that any of them sees. */
+  async cluster(): Promise<ClusterReport> {
+    const own = this.report();
+    const members = own.members.filter(({ state }) => state !== "left");
+    const reports = await Promise.all(
+      members.map(async ({ node, isSelf, state }) => {
+        if (isSelf) return vitalsOf(own);
+        return state === "down" || state === "gone"
+          ? undefined
+          : this.#questions.ask<Vitals>(node, "vitals");
+      }),
+    );
+    const problems = new Map<string, Problem>();
+    for (const problem of [own, ...reports].flatMap((report) => report?.problems ?? [])) {
+      const key = `${problem.id} ${problem.node} ${problem.remedy}`;
+      if (!problems.has(key)) problems.set(key, problem);
+    }
+    const lags = reports.flatMap((report) => report?.lags ?? []);
+    return {
+      node: own.node,
+      problems: [...problems.values()].sort(byCause),
+      members: members.map((member, i) => {
+        const seen = lags.filter(([node]) => node === member.node).map(([, lagMs]) => lagMs);
+        return { ...member, lagMs: Math.max(member.lagMs ?? 0, ...seen), report: reports[i] };
+      }),
+    };
+  }
+
+  /** Finds sessions. Peers are sent only hashes, and never answer with values. */
+  async lookup({ user, cookie, isEverywhere }: SessionQuery, withValues: boolean): Promise<Lookup> {
+    const mesh = this.#mesh;
+    const all =
+      user === undefined
+        ? idsIn(cookie).flatMap(this.namesOf)
+        : mesh.sessions.ofUser(user).map(({ name }) => name);
+    const names = [...new Set(all)];
+    const sessions = this.#copies(names, withValues);
+    const asked = isEverywhere ? mesh.status().members : [];
+    const peers = asked
+      .filter(({ isSelf, state }) => !isSelf && state !== "left" && state !== "gone")
+      .map(async ({ node }) => ({
+        node,
+        sessions: await this.#questions.ask<SessionCopy[]>(node, names.slice(0, NAMES_MAX)),
+      }));
+    const count = user === undefined ? sessions.length : names.length;
+    return { node: mesh.node, count, sessions, peers: await Promise.all(peers) };
+  }
+
+  /** Counts this node's sessions without unpacking them. Concurrent callers share one pass. */
+  census(): Promise<Census> {
+    return (this.#census ??= this.#count().finally(() => (this.#census = undefined)));
+  }
+
+  async #count(): Promise<Census> {
+    const { records, node } = this.#mesh;
+    const nowMs = records.nowMs();
+    const ages: Millis[] = [];
+    let expired = 0;
+    let yieldedAtMs = performance.now();
+    for (let partition = 0; partition < PARTITION_COUNT; partition++) {
+      for (const name of records.held(partition)) {
+        if (this.#users?.isHolder(name)) continue;
+        const copy = records.describe(name);
+        if (copy?.lifetime === "live") ages.push(Math.max(0, nowMs - copy.createdAtMs));
+        else expired += 1;
+      }
+      if (performance.now() - yieldedAtMs < SLICE_MS) continue;
+      await setImmediate();
+      yieldedAtMs = performance.now();
+    }
+    const sorted = Float64Array.from(ages).sort();
+    const at = (index: number): Millis => Math.round(sorted.at(index) ?? 0);
+    const ageMs = { newest: at(0), median: at(ages.length >> 1), oldest: at(-1) };
+    return { node, live: ages.length, expired, bytes: this.#mesh.status().sessions.bytes, ageMs };
+  }
+
+  #copies(names: readonly SessionId[], withValues: boolean): SessionCopy[] {
+    const { records } = this.#mesh;
+    const copies: SessionCopy[] = [];
+    for (const name of names) {
+      if (copies.length === SESSIONS_MAX) break;
+      const copy = records.look(name);
+      if (copy.status === "destroyed") copies.push({ name, status: "destroyed" });
+      if (copy.status !== "held") continue;
+      const read = withValues ? records.read(name) : undefined;
+      copies.push({
+        name,
+        status: copy.lifetime === "live" ? "live" : "expired",
+        createdAtMs: copy.createdAtMs,
+        expiresAtMs: copy.expiresAtMs,
+        absoluteExpiresAtMs: copy.absoluteExpiresAtMs,
+        bytes: copy.root ? sizeOfView(copy.root) : 0,
+        digest: copy.digest,
+        ...(read?.status === "found" && { value: read.value }),
+      });
+    }
+    return copies;
+  }
+}
+
+function vitalsOf({ members, ...report }: NodeReport): Vitals {
+  const lags = members.flatMap(({ node, lagMs }): [string, Millis][] =>
+    lagMs ? [[node, lagMs]] : [],
+  );
+  return {
+    ...report,
+    problems: report.problems.slice(0, PROBLEMS_MAX),
+    lags: lags.slice(0, LAGS_MAX),
+  };
+}

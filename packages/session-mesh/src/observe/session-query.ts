@@ -1,0 +1,37 @@
+/** What an operator looks for. It travels in headers, because proxies log URLs. */
+import type { IncomingMessage } from "node:http";
+import { unescape } from "node:querystring";
+
+/** How many cookies of one header are tried. */
+const COOKIES_MAX = 32;
+
+/** A user, or else a cookie. */
+export interface SessionQuery {
+  readonly user: string | undefined;
+  readonly cookie: string;
+  /** Whether the peers are asked too. */
+  readonly isEverywhere: boolean;
+}
+
+/** Reads the query of a request. Throws if it has none. */
+export function queryOf({ headers, url = "" }: IncomingMessage): SessionQuery {
+  const user = unescape(String(headers["x-session-user"] ?? "")) || undefined;
+  const cookie = unescape(String(headers["x-session-cookie"] ?? ""));
+  if ((user === undefined) === (cookie === "")) {
+    throw new TypeError("Send one of the headers x-session-cookie and x-session-user.");
+  }
+  return { user, cookie, isEverywhere: url.endsWith("?everywhere") };
+}
+
+/** The ids that a text may mean: an id, a cookie's value, `name=value`, or a whole header. */
+export function idsIn(text: string): string[] {
+  const ids = text.split(";", COOKIES_MAX).flatMap((pair) => {
+    const value = pair.slice(pair.indexOf("=") + 1);
+    return [pair, value].flatMap((each) => {
+      const plain = unescape(each.trim().replace(/^"|"$/g, ""));
+      // A signature or Tomcat's route follows the last dot.
+      return [plain, plain.replace(/^s:/, "").replace(/\.[^.]*$/, "")];
+    });
+  });
+  return [...new Set(ids)].filter((id) => id !== "");
+}
