@@ -11,6 +11,7 @@ const PROOFS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "redis-tools": ["redis-benchmark", "--version"],
   memcached: ["memcached", "-V"],
   "libmemcached-tools": ["memcflush", "--version"],
+  prometheus: ["promtool", "--version"],
   tcl: ["tclsh", "/dev/null"],
   "php-cli": ["php", "--version"],
   "php-redis": ["php", "-r", "exit(extension_loaded('redis') ? 0 : 1);"],

@@ -152,6 +152,7 @@ describe("with a peer", () => {
       warnings: [],
       node: "a",
       ready: false,
+      message: "Not ready: the node is leaving. Restart it once it has drained.",
       reasons: ["the node is leaving"],
     });
     expect((await fetchFrom(url)).text).toBe("quick");

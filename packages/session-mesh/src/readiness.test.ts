@@ -47,6 +47,7 @@ test("a node that has met nobody is not ready, and says for how long", () => {
   expect(judgeReadiness(fillingTo(0, 999), facts)).toEqual({
     ready: false,
     reasons,
+    message: expect.stringMatching(/^Not ready: no other node .* check `seeds`/),
     warnings: [],
     filled: 0,
   });
@@ -58,6 +59,7 @@ test("a node that is being filled is not ready, and says how far it is", () => {
     ready: false,
     warnings: [],
     filled: 0.456,
+    message: expect.stringContaining("Wait for the transfer"),
     reasons: [
       "45 % of the sessions that the other nodes hold are here; " +
         "ready without the rest if none arrives for 10 s",
@@ -73,6 +75,7 @@ test("required peers are waited for without end", () => {
 
 test("a seed that refuses keeps a node unready beyond the grace, and the reason says why", () => {
   const judged = judgeReadiness({ ...status, refusals: [refused] }, facts);
+  expect(judged.message).toMatch(/Set the same `\w+` on all nodes/);
   expect(judged.reasons).toEqual([
     `seed ${SEED} refuses this node (proof): it does not know the secret`,
   ]);

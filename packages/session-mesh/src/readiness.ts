@@ -4,6 +4,8 @@ import type { Refusal, ReplicaStatus } from "@session-mesh/core";
 /** Whether a node may have traffic, and if not, why. */
 export interface Readiness {
   readonly ready: boolean;
+  /** Why the node is not ready and what to do. Absent when it is ready. */
+  readonly message?: string;
   /** One line each, for people. */
   readonly reasons: readonly string[];
   /** What keeps sessions from reaching other nodes or the disk, one line each; the node may be ready. */
@@ -27,18 +29,59 @@ type Status = Pick<
   | ("filling" | "storage" | "unreadableCount")
 >;
 
+interface Obstacle {
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+const CHECK_SEEDS = "If other nodes are running, check `seeds` and the firewall.";
+
+const REMEDIES = {
+  proof: "Set the same `secret` on all nodes.",
+  cluster: "Set the same `cluster` on all nodes, or remove the address from `seeds`.",
+  "id-key": "Set the same `idKey` on all nodes.",
+  protocol: "Run adjacent versions.",
+  clock: "Set the clocks, for example with NTP.",
+  "members-full": "Raise `limits.membersMax`, or remove nodes.",
+  "node-id": "Give each node its own `node` name.",
+};
+
+/** A newer peer may refuse with a code that this version does not know. */
+function remedyFor({ code }: Refusal): string {
+  return Object.entries(REMEDIES).find(([known]) => known === code)?.[1] ?? "Read the seed's log.";
+}
+
 /** Judges. Once a node is filled, peers that are lost do not make it unready. */
 export function judgeReadiness(status: Status, facts: ReadinessFacts): Readiness {
-  const reasons: string[] = [];
-  if (!facts.isAlive) reasons.push("the mesh met a bug of its own and stopped");
-  if (facts.isLeaving || status.isDraining) reasons.push("the node is leaving");
+  const obstacles: Obstacle[] = [];
+  if (!facts.isAlive) {
+    obstacles.push({
+      reason: "the mesh met a bug of its own and stopped",
+      remedy: "Restart the process and report the stack trace in its log.",
+    });
+  }
+  if (facts.isLeaving || status.isDraining) {
+    obstacles.push({ reason: "the node is leaving", remedy: "Restart it once it has drained." });
+  }
   if (!status.isClockSafe) {
     const offMs = Math.round(Math.abs(status.clockOffsetMs));
-    reasons.push(`the clock is ${offMs} ms off the other nodes'`);
+    obstacles.push({
+      reason: `the clock is ${offMs} ms off the other nodes'`,
+      remedy: REMEDIES.clock,
+    });
   }
-  reasons.push(...joinReasons(status, facts));
-  const warnings = warningsOf(status);
-  return { ready: reasons.length === 0, reasons, warnings, filled: status.filling.share };
+  obstacles.push(...joinObstacles(status, facts));
+  const ready = obstacles.length === 0;
+  const message = obstacles
+    .map(({ reason, remedy }) => `Not ready: ${reason}. ${remedy}`)
+    .join(" ");
+  return {
+    ready,
+    ...(!ready && { message }),
+    reasons: obstacles.map(({ reason }) => reason),
+    warnings: warningsOf(status),
+    filled: status.filling.share,
+  };
 }
 
 function warningsOf({ members, refusals, storage, unreadableCount }: Status): string[] {
@@ -59,24 +102,38 @@ function describeRefusal({ address, code, detail, byPeer }: Refusal): string {
   return `${address === "" ? "a peer" : address} ${what} (${code}): ${detail}`;
 }
 
-function joinReasons(
+function joinObstacles(
   { hasJoined, refusals, members, filling }: Status,
   { seeds, requirePeers }: ReadinessFacts,
-): string[] {
+): Obstacle[] {
   const refused = refusals.filter(({ address }) => !hasJoined && seeds.includes(address));
   if (refused.length > 0) {
-    return refused.map((refusal) => `seed ${describeRefusal(refusal)}`);
+    return refused.map((refusal) => ({
+      reason: `seed ${describeRefusal(refusal)}`,
+      remedy: remedyFor(refusal),
+    }));
   }
   const isLinked = members.some((member) => member.isLinked);
   if (requirePeers && !isLinked && !hasJoined) {
-    return ["no seed was reached yet, and `requirePeers` is set"];
+    return [{ reason: "no seed was reached yet, and `requirePeers` is set", remedy: CHECK_SEEDS }];
   }
   if (filling.isFilled) return [];
   const graceS = Math.ceil(filling.graceLeftMs / 1_000);
-  if (!isLinked) return [`no other node was reached yet; ready alone in ${graceS} s at the latest`];
+  if (!isLinked) {
+    return [
+      {
+        reason: `no other node was reached yet; ready alone in ${graceS} s at the latest`,
+        remedy: CHECK_SEEDS,
+      },
+    ];
+  }
   const percent = Math.floor(filling.share * 100);
   return [
-    `${percent} % of the sessions that the other nodes hold are here; ` +
-      `ready without the rest if none arrives for ${graceS} s`,
+    {
+      reason:
+        `${percent} % of the sessions that the other nodes hold are here; ` +
+        `ready without the rest if none arrives for ${graceS} s`,
+      remedy: "Wait for the transfer to finish.",
+    },
   ];
 }
