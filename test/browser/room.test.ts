@@ -53,7 +53,7 @@ describe.skipIf(!hasChromium)("a room of tabs", { timeout: TIMEOUT_MS }, () => {
 /** Adds to the cart on the tab's own node; what it was. */
 async function add(tab: Page): Promise<string> {
   await tab.bringToFront();
-  const own = tab.locator(".node", { hasText: "this tab" }).locator(".node-name");
+  const own = tab.locator(".node", { hasText: "this tab" }).locator(".node-name, .node-host");
   const change = tab.getByRole("group", { name: `Change it on ${await own.innerText()}` });
   const button = change.getByText(/^Add/);
   const item = (await button.innerText()).replace("Add ", "");

@@ -63,6 +63,52 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.close();
   });
 
+  test("the focus leads through the steps, and both sides' writes keep their tint", async () => {
+    const page = await open("", { width: 1_024, height: 768 });
+    await page.getByText("coffee").first().waitFor();
+    await page.getByRole("button", { name: "Cut here" }).press("Enter");
+    await page.getByRole("button", { name: "n1, cannot reach 3 nodes" }).waitFor();
+    expect(await page.locator(".legend li").allInnerTexts()).toEqual([
+      "Side 1: n1",
+      "Side 2: n2, n3, n4",
+    ]);
+    const step = (hasText: string) => page.locator("button:focus", { hasText }).press("Enter");
+    await step("Add tea");
+    await step("Add bread");
+    await page.getByText("n2: cart + bread").waitFor();
+    await step("Heal");
+    await page.locator(".copies .tinted").nth(3).waitFor();
+    expect(await page.locator(".side-writes li").allInnerTexts()).toEqual([
+      "n1: cart + tea",
+      "n2: cart + bread",
+    ]);
+    const clipped = await page.evaluate(`[...document.querySelectorAll(".stories, .panel, .chips")]
+      .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight)
+      .map((box) => box.className)`);
+    expect(clipped).toEqual([]);
+    await page.getByLabel("Pace").selectOption("4");
+    await page.locator(".tinted").first().waitFor({ state: "detached" });
+    await page.close();
+  });
+
+  test("the mesh stands still when the user prefers reduced motion", async () => {
+    const page = await open();
+    await page.getByRole("button", { name: "Cut here" }).waitFor();
+    const distinctFrames = () =>
+      page.evaluate<number>(`(async () => {
+        const frames = new Set();
+        for (let frame = 0; frame < 20; frame++) {
+          await new Promise(requestAnimationFrame);
+          if (frame > 3) frames.add(document.querySelector(".mesh canvas").toDataURL());
+        }
+        return frames.size;
+      })()`);
+    await expect.poll(distinctFrames, { timeout: 20_000 }).toBeGreaterThan(1);
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    expect(await distinctFrames()).toBe(1);
+    await page.close();
+  });
+
   test("an address leads to a run whose past has its values, whoever saw them", async () => {
     const write = (city: string): string =>
       `write~n1~ada~${encodeURIComponent(JSON.stringify({ city }))}`;
@@ -84,6 +130,20 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.setInputFiles('input[type="file"]', file);
     await page.getByRole("button", { name: "violation" }).click();
     await page.getByRole("alert").getByText(`A promise was broken: ${checker}`).waitFor();
+    await page.close();
+  });
+
+  test("a recorded wrong value stands beside the expected one, with the difference marked", async () => {
+    const file = join(folder, "wrong-value.jsonl");
+    await recordCanary("double-count", file);
+    const page = await open();
+    await page.setInputFiles('input[type="file"]', file);
+    await page.locator(".comparison mark").first().waitFor();
+    const [expected, seen] = await page.locator(".comparison figure").allInnerTexts();
+    expect([expected, seen]).toEqual([
+      expect.stringMatching(/^Expected.*\d/s),
+      expect.stringMatching(/^Seen.*\d/s),
+    ]);
     await page.close();
   });
 

@@ -52,6 +52,13 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   chapter.current = chapterOf(picture, session, chapter.current);
   const running = nodes.filter((node) => picture.nodes.get(node)?.state !== "down");
   const isInviting = chapter.current === "whole" && !story && !stage.source.ownNode;
+  if (stage.source.kind === "simulated" && picture.nodes.size === 0 && !stage.isPast) {
+    return (
+      <p class="wait" role="status">
+        Starting a simulated cluster in this page …
+      </p>
+    );
+  }
   return (
     <>
       <TopBar stage={stage} theatre={theatre} />
@@ -59,7 +66,7 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
       <main>
         <Stories stage={stage} theatre={theatre} />
         <Violation stage={stage} />
-        <MeshPanel stage={stage} session={id} inviteAround={isInviting ? running[0] : undefined} />
+        <MeshPanel stage={stage} inviteAround={isInviting ? running[0] : undefined} />
         <Session stage={stage} session={session} nodes={nodes} show={show} />
         <Matrix stage={stage} session={id} open={open} />
         <Timeline stage={stage} />

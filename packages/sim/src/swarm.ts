@@ -102,8 +102,8 @@ export class SwarmRun {
     } catch (error) {
       if (error instanceof Halted) return undefined;
       if (!(error instanceof SimulationFailure)) throw error;
-      const { checker, detail } = error.failure;
-      this.simulator.tell({ type: "violation", checker, detail });
+      const { checker, detail, values } = error.failure;
+      this.simulator.tell({ type: "violation", checker, detail, ...(values && { values }) });
       return error.failure;
     }
     return undefined;

@@ -51,7 +51,12 @@ export class Marks {
         if (fact.node !== "-" || this.all.at(-1)?.atMs === atMs) return;
         return this.#add({ atMs, kind: kindOf(fact.text), text: fact.text });
       case "violation":
-        return this.#add({ atMs, kind: "violation", text: `${fact.checker}: ${fact.detail}` });
+        return this.#add({
+          atMs,
+          kind: "violation",
+          text: `${fact.checker}: ${fact.detail}`,
+          ...(fact.values && { values: fact.values }),
+        });
     }
   }
 

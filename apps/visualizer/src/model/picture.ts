@@ -75,6 +75,8 @@ export interface SessionPicture {
 export interface Mark {
   readonly atMs: Millis;
   readonly kind: "fault" | "deploy" | "heal" | "violation";
+  /** What a checker compared. */
+  readonly values?: { readonly expected: string; readonly seen: string };
   readonly text: string;
 }
 

@@ -20,7 +20,7 @@ export const CART: Story = {
     {
       atMs: 2_500,
       deed: { do: "write", node: "n1", session: "ada", patch: { user: "ada", cart: ["bread"] } },
-      says: "Ada logs in at n1. A moment later every server has her session: the same colour means the same data.",
+      says: "Ada logs in at n1. A moment later every server has her session.",
     },
     {
       atMs: 8_000,

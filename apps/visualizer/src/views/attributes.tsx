@@ -1,18 +1,19 @@
 /**
  * What a session holds, field by field, with its value on each node; what differs is marked.
- *
- * Not here: how one value looks (value.tsx, field.tsx).
  */
 import type { JsonValue } from "@session-mesh/core";
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../sources/source.js";
+import { attributesOf, isEqual } from "./changes.js";
 import { Field } from "./field.js";
+import type { SideWrites } from "./side-writes.js";
 import { Value } from "./value.js";
 
 type Write = (node: string, patch: Readonly<Record<string, JsonValue>>) => void;
 
 interface Properties {
   readonly columns: readonly CopyLook[];
+  readonly sideWrites: readonly SideWrites[];
   /** Undefined where the visitor can only look. */
   readonly write: Write | undefined;
 }
@@ -27,8 +28,8 @@ const STATUS: Readonly<Record<CopyLook["status"], string>> = {
   unseen: "values not seen",
 };
 
-/** See the file's comment. */
-export function Attributes({ columns, write }: Properties): preact.JSX.Element {
+/** One row for each field. */
+export function Attributes({ columns, sideWrites, write }: Properties): preact.JSX.Element {
   const values = columns.map(attributesOf);
   const keys = [...new Set(values.flatMap((value) => Object.keys(value)))].toSorted();
   const statuses = new Set(columns.map(({ status }) => status));
@@ -48,6 +49,10 @@ export function Attributes({ columns, write }: Properties): preact.JSX.Element {
         // Whose values are not known has no say in what differs.
         const held = all.filter((_, index) => !isUnknown(columns[index]));
         const differs = new Set(held.map((value) => JSON.stringify(value))).size > 1;
+        const tintOf = (part: JsonValue | undefined): string | undefined =>
+          sideWrites.find(({ changes }) =>
+            changes.some((change) => change.key === key && isEqual(change.value, part)),
+          )?.colour;
         return (
           <tr key={key} data-differs={differs}>
             <th scope="row">
@@ -63,10 +68,11 @@ export function Attributes({ columns, write }: Properties): preact.JSX.Element {
                       value={value}
                       label={`${key} on ${node}`}
                       differs={differs}
+                      tint={tintOf(value)}
                       write={(changed) => write(node, { [key]: changed })}
                     />
                   ) : (
-                    <Value value={value} others={held} />
+                    <Value value={value} others={held} tintOf={tintOf} />
                   )}
                 </td>
               );
@@ -123,10 +129,4 @@ function isText(value: JsonValue | undefined): value is string | number | undefi
 
 function isUnknown(copy: CopyLook | undefined): boolean {
   return copy?.status === "unreachable" || copy?.status === "hidden" || copy?.status === "unseen";
-}
-
-function attributesOf({ value }: CopyLook): Readonly<Record<string, JsonValue>> {
-  return value !== null && typeof value === "object" && !Array.isArray(value)
-    ? (value as Readonly<Record<string, JsonValue>>)
-    : {};
 }

@@ -1,57 +1,60 @@
-/**
- * The colour of what a node holds: equal fingerprints have equal colours, and two that differ in one
- * session never look alike.
- *
- * Not here: the page's own colours (style/theme.css).
- */
+/** One colour while nodes agree, and a fixed colour for each side while they do not. */
 import type { Picture, SessionPicture } from "../model/picture.js";
+import { sidesOf } from "./invitation.js";
 
-/** Hues of the same lightness, so that none says more than another. */
-const HUE_COUNT = 12;
-const HUES = Array.from({ length: HUE_COUNT }, (_, index) => (index * 360) / HUE_COUNT + 15);
+/** Blue and orange come first: they stay apart with the common kinds of colour blindness. */
+const HUES = [245, 60, 330, 110, 20, 290, 200, 85, 355, 135, 265, 40];
 
-/** The colours by theme, strings made once: thousands of cells are painted a frame. */
+/** The strings are made once, because thousands of cells are painted in a frame. */
 const PALETTES = {
-  light: HUES.map((hue) => `oklch(0.76 0.12 ${hue})`),
-  dark: HUES.map((hue) => `oklch(0.7 0.115 ${hue})`),
+  light: { whole: "oklch(0.84 0.06 165)", sides: HUES.map((hue) => `oklch(0.77 0.13 ${hue})`) },
+  dark: { whole: "oklch(0.72 0.06 165)", sides: HUES.map((hue) => `oklch(0.73 0.13 ${hue})`) },
 };
 
 /** Which of the two themes is shown. */
 export type Theme = keyof typeof PALETTES;
 
-/** A colour for each node's copy; none where it has none or is down, or the session is destroyed. */
+/** Running nodes that reach one another. */
+export interface Side {
+  readonly nodes: readonly string[];
+  readonly colour: string;
+}
+
+function colourAt(index: number, theme: Theme): string {
+  return PALETTES[theme].sides[index % HUES.length] as string;
+}
+
+/** The sides of the network: a single one unless it is partitioned. */
+export function colouredSides(picture: Picture, theme: Theme): Side[] {
+  return sidesOf(picture).map((nodes, index, all) => ({
+    nodes,
+    colour: all.length > 1 ? colourAt(index, theme) : PALETTES[theme].whole,
+  }));
+}
+
+/** The colour of each running node's side. */
+export function nodeColours(sides: readonly Side[]): Map<string, string> {
+  return new Map(sides.flatMap(({ nodes, colour }) => nodes.map((node) => [node, colour])));
+}
+
+/** A colour for each running node that holds the session. Equal copies have equal colours. */
 export function coloursOf(
   session: SessionPicture | undefined,
   nodes: Picture["nodes"],
   theme: Theme,
-): Map<string, string | undefined> {
-  const taken = new Map<string, number>();
-  const colours = new Map<string, string | undefined>();
-  for (const [node, copy] of session?.copies ?? []) {
-    const isDown = nodes.get(node)?.state === "down";
-    if (copy === undefined || copy === "destroyed" || isDown) {
-      colours.set(node, undefined);
-      continue;
-    }
-    if (!taken.has(copy)) taken.set(copy, freeHue(hash(copy), new Set(taken.values())));
-    colours.set(node, PALETTES[theme][taken.get(copy) ?? 0]);
+): Map<string, string> {
+  const colours = new Map<string, string>();
+  if (!session) return colours;
+  const versions: (string | undefined)[] = [];
+  for (const { name, state } of nodes.values()) {
+    if (state === "down") continue;
+    const copy = session.copies.get(name);
+    if (!versions.includes(copy)) versions.push(copy);
+    if (copy === undefined || copy === "destroyed") continue;
+    colours.set(
+      name,
+      session.isDiverged ? colourAt(versions.indexOf(copy), theme) : PALETTES[theme].whole,
+    );
   }
   return colours;
-}
-
-function freeHue(wanted: number, taken: ReadonlySet<number>): number {
-  for (let index = 0; index < HUE_COUNT; index++) {
-    // A step of five visits all twelve, far ones first.
-    const hue = (wanted + index * 5) % HUE_COUNT;
-    if (!taken.has(hue)) return hue;
-  }
-  return wanted;
-}
-
-function hash(text: string): number {
-  let sum = 0;
-  for (let index = 0; index < text.length; index++) {
-    sum = (Math.imul(sum, 31) + text.charCodeAt(index)) >>> 0;
-  }
-  return sum % HUE_COUNT;
 }

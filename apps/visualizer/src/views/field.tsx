@@ -7,12 +7,14 @@ interface Properties {
   readonly label: string;
   /** Whether another node has something else there. */
   readonly differs: boolean;
+  /** The colour of the side that wrote the value. */
+  readonly tint?: string | undefined;
   /** Null deletes the field. */
   readonly write: (value: JsonValue) => void;
 }
 
-/** See the file's comment. */
-export function Field({ value, label, differs, write }: Properties): preact.JSX.Element {
+/** An input that looks like text. */
+export function Field({ value, label, differs, tint, write }: Properties): preact.JSX.Element {
   // What is being typed stays, whatever arrives meanwhile.
   const [draft, setDraft] = useState<string>();
   const shown = String(value ?? "");
@@ -24,7 +26,8 @@ export function Field({ value, label, differs, write }: Properties): preact.JSX.
   };
   return (
     <input
-      class="field"
+      class={tint ? "field tinted" : "field"}
+      style={{ "--tint": tint }}
       aria-label={label}
       data-differs={differs}
       placeholder="–"

@@ -1,8 +1,6 @@
 /**
  * The one large sentence: what a story tells, or what the visitor may do next, and the button that heals
  * what he cut. And the stories.
- *
- * Not here: which chapter it is (invitation.ts), and what stories tell (stories/).
  */
 import { BUILD, isOfAnotherBuild } from "../build.js";
 import type { Stage } from "../stage.js";
@@ -10,6 +8,7 @@ import { STORIES } from "../stories/stories.js";
 import { speakingAt, type Story } from "../stories/story.js";
 import type { Theatre } from "../theatre.js";
 import { type Chapter, isCutLink } from "./invitation.js";
+import { useNextStep } from "./next-step.js";
 import { violationOf } from "./violation.js";
 
 interface Properties {
@@ -22,6 +21,7 @@ interface Properties {
 /** See the file's comment. It stays in sight on a phone, where what it asks for is further down. */
 export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Element {
   const { picture, story, source } = stage;
+  useNextStep(chapter, !story && !stage.isPast && source.kind === "simulated");
   const isEmpty = picture.nodes.size === 0;
   const isCut = picture.links.some(isCutLink);
   const sentence = story

@@ -1,7 +1,5 @@
 /**
  * Draws the mesh on a canvas: links, what passes over them, cuts, and the line that the visitor draws.
- *
- * Not here: nodes, which are buttons on top of it (mesh.tsx), and where things lie (mesh-layout.ts).
  */
 import type { LinkPicture, Picture } from "../model/picture.js";
 import type { Paper, Pen } from "./canvas.js";
@@ -34,6 +32,7 @@ export interface MeshScene {
  */
 export class MeshDrawing {
   readonly #sheet = new OffscreenCanvas(1, 1);
+  readonly #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   #links: ImageBitmap | undefined;
   /** What is on {@link #links}. */
   #drawn = "";
@@ -43,7 +42,9 @@ export class MeshDrawing {
     if (size.width < 1 || size.height < 1) return;
     pen.drawImage(this.#linksOf(paper, scene), 0, 0, size.width, size.height);
     pen.fillStyle = colour("traffic");
-    for (const link of scene.picture.links) drawTraffic(pen, link, scene);
+    if (!this.#reducedMotion.matches) {
+      for (const link of scene.picture.links) drawTraffic(pen, link, scene);
+    }
     pen.lineCap = "round";
     pen.strokeStyle = colour("accent");
     if (scene.hint && !scene.knife) drawDashed(pen, scene.hint, 2);

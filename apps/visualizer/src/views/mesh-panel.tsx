@@ -1,17 +1,20 @@
 /** The mesh with what the visitor may do to all of it. */
 import type { Stage } from "../stage.js";
+import { colouredSides } from "./colours.js";
 import { isApart } from "./invitation.js";
 import { Mesh } from "./mesh.js";
 
+/** In characters. A longer list of names is replaced by a count. */
+const LEGEND_NAMES_MAX = 30;
+
 interface Properties {
   readonly stage: Stage;
-  readonly session: string | undefined;
   /** A node to invite the visitor to cut off. */
   readonly inviteAround: string | undefined;
 }
 
-/** See the file's comment. */
-export function MeshPanel({ stage, session, inviteAround }: Properties): preact.JSX.Element {
+/** The drawing, its legend and its controls. */
+export function MeshPanel({ stage, inviteAround }: Properties): preact.JSX.Element {
   const { picture, source } = stage;
   const running = [...picture.nodes.values()].filter(({ state }) => state !== "down").length;
   return (
@@ -39,9 +42,28 @@ export function MeshPanel({ stage, session, inviteAround }: Properties): preact.
         )}
         {source.ownNode && <MuteButton stage={stage} node={source.ownNode} />}
       </header>
-      <Mesh stage={stage} session={session} inviteAround={inviteAround} />
+      <Mesh stage={stage} inviteAround={inviteAround} />
+      <Legend stage={stage} />
       <Network stage={stage} />
     </section>
+  );
+}
+
+function Legend({ stage }: { readonly stage: Stage }): preact.JSX.Element {
+  const sides = colouredSides(stage.picture, stage.theme);
+  return (
+    <ul class="legend" aria-label="Colours">
+      {sides.map(({ nodes, colour }, index) => {
+        const names = nodes.join(", ");
+        const count = nodes.length === 1 ? "1 node" : `${nodes.length} nodes`;
+        const members = names.length > LEGEND_NAMES_MAX ? count : names;
+        return (
+          <li key={index} title={names} style={{ "--copy": colour }}>
+            {sides.length > 1 ? `Side ${index + 1}` : "Connected"}: {members}
+          </li>
+        );
+      })}
+    </ul>
   );
 }
 

@@ -1,15 +1,13 @@
 /**
  * The mesh, to look at and to break: links are cut by a click or by a line drawn through them, nodes
  * are buttons that open what can be done to them.
- *
- * Not here: how links are drawn (mesh-drawing.ts) and where things lie (mesh-layout.ts).
  */
 import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../model/failure-site.js";
 import type { LinkPicture, NodePicture, Picture } from "../model/picture.js";
 import type { Stage } from "../stage.js";
 import { Canvas } from "./canvas.js";
-import { coloursOf } from "./colours.js";
+import { colouredSides, nodeColours } from "./colours.js";
 import { isCutLink } from "./invitation.js";
 import { MeshDrawing } from "./mesh-drawing.js";
 import { lineAround, linkAt, linksAcross, type Point, ringOf, type Size } from "./mesh-layout.js";
@@ -21,16 +19,17 @@ const DRAG_MIN = 8;
 /** Nodes with less width each are drawn small. */
 const NODE_ROOM = 70;
 
+/** Longer names stand below their disc. */
+const DISC_NAME_MAX = 5;
+
 interface Properties {
   readonly stage: Stage;
-  /** The session whose copies colour the nodes. */
-  readonly session: string | undefined;
   /** A node to invite the visitor to cut off. */
   readonly inviteAround: string | undefined;
 }
 
-/** See the file's comment. */
-export function Mesh({ stage, session, inviteAround }: Properties): preact.JSX.Element {
+/** Nodes have the colour of their side. */
+export function Mesh({ stage, inviteAround }: Properties): preact.JSX.Element {
   const { picture } = stage;
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   const [chosen, choose] = useState<string>();
@@ -40,7 +39,7 @@ export function Mesh({ stage, session, inviteAround }: Properties): preact.JSX.E
   const knife = useKnife(stage, places, () => choose(undefined));
   const canCut = stage.source.deeds.has("cut");
   const hint = canCut && inviteAround ? lineAround(inviteAround, places) : undefined;
-  const colours = coloursOf(picture.sessions.get(session ?? ""), picture.nodes, stage.theme);
+  const colours = nodeColours(colouredSides(picture, stage.theme));
   const node = picture.nodes.get(chosen ?? "");
 
   return (
@@ -49,6 +48,7 @@ export function Mesh({ stage, session, inviteAround }: Properties): preact.JSX.E
       data-many={picture.nodes.size * NODE_ROOM > size.width}
       {...(canCut ? knife.handlers : {})}
       data-cuts={canCut}
+      data-long={names.some((name) => name.length > DISC_NAME_MAX)}
     >
       <Canvas
         stage={stage}
@@ -118,12 +118,15 @@ function NodeButton(properties: {
   readonly choose: () => void;
 }): preact.JSX.Element {
   const { stage, node, place, colour, isChosen, choose } = properties;
-  const state = node.state === "running" ? (doubtOf(node) ?? "running") : node.state;
+  const state =
+    node.state === "running" ? (unreachedBy(node, stage.picture) ?? "running") : node.state;
+  const isLong = node.name.length > DISC_NAME_MAX;
   const said = node.name === stage.source.ownNode ? "this tab" : state;
   return (
     <button
       type="button"
       class="node"
+      title={node.name}
       data-state={node.state}
       data-holds={colour !== undefined}
       data-broken={node.name === brokenIn(stage.picture)}
@@ -134,21 +137,25 @@ function NodeButton(properties: {
       onClick={choose}
     >
       <span class="node-disc" />
-      <span class="node-name">{node.name}</span>
-      {said !== "running" && <span class="node-state">{said}</span>}
+      {!isLong && <span class="node-name">{node.name}</span>}
+      <span class="node-label">
+        {isLong && <span class="node-host">{node.name}</span>}
+        {said !== "running" && <span class="node-state">{said}</span>}
+      </span>
     </button>
   );
 }
 
-/** Who misses a node that runs. */
-function doubtOf({ name, seenBy }: NodePicture): string | undefined {
-  const missing = [...seenBy].filter(
-    ([other, state]) => other !== name && (state === "suspect" || state === "down"),
-  );
-  if (missing.length === 0) return undefined;
-  return missing.length > 2
-    ? `missed by ${missing.length}`
-    : `missed by ${missing.map(([other]) => other).join(", ")}`;
+/** The running nodes that this node suspects or considers down, in words. */
+function unreachedBy({ name }: NodePicture, { nodes }: Picture): string | undefined {
+  const unreached = [...nodes.values()].filter((other) => {
+    const seen = other.seenBy.get(name);
+    return other.name !== name && other.state !== "down" && (seen === "suspect" || seen === "down");
+  });
+  const [first] = unreached;
+  if (!first) return undefined;
+  if (unreached.length > 1) return `cannot reach ${unreached.length} nodes`;
+  return `cannot reach ${first.name.length > DISC_NAME_MAX ? "1 node" : first.name}`;
 }
 
 function cutAll(stage: Stage, links: readonly LinkPicture[]): void {

@@ -27,6 +27,7 @@ export function SessionEdit({ stage, session, copy, turn }: Properties): preact.
       {deeds.has("push") && (
         <button
           type="button"
+          class="add"
           onClick={() => {
             stage.act({ do: "push", node, session, list: "cart", item });
             sell(sold + 1);

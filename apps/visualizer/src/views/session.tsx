@@ -1,17 +1,16 @@
 /**
  * One session on the nodes side by side: what each holds, what differs, and how to change it there.
- *
- * Not here: its past (session-history.tsx), and the small forms (session-edit.tsx).
  */
 import type { Picture, SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
 import type { Stage } from "../stage.js";
 import { Attributes } from "./attributes.js";
-import { coloursOf } from "./colours.js";
+import { colouredSides, coloursOf, nodeColours } from "./colours.js";
 import { useCopies } from "./copies.js";
 import { spanText } from "./time.js";
 import { SessionEdit } from "./session-edit.js";
 import { SessionHistory } from "./session-history.js";
+import { SideWritesList, useSideWrites } from "./side-writes.js";
 import { revisionsText, writersOf } from "./writers.js";
 
 interface Properties {
@@ -22,10 +21,13 @@ interface Properties {
   readonly show: (nodes: readonly string[]) => void;
 }
 
-/** See the file's comment. */
+/** The panel of the selected session. */
 export function Session({ stage, session, nodes, show }: Properties): preact.JSX.Element {
   const copies = useCopies(stage, session);
-  const colours = coloursOf(session, stage.picture.nodes, stage.theme);
+  const sideWrites = useSideWrites(stage, session, copies);
+  const sides = colouredSides(stage.picture, stage.theme);
+  const colours =
+    sides.length > 1 ? nodeColours(sides) : coloursOf(session, stage.picture.nodes, stage.theme);
   const isDown = (node: string): boolean => stage.picture.nodes.get(node)?.state === "down";
   const columns = nodes.map((node): CopyLook => {
     if (isDown(node)) return { node, status: "unreachable" };
@@ -54,6 +56,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
             </tr>
           </thead>
           <Attributes
+            sideWrites={sideWrites}
             columns={columns}
             write={
               session && stage.source.deeds.has("write")
@@ -79,6 +82,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
           )}
         </table>
       </div>
+      <SideWritesList writes={sideWrites} />
       {session && <SessionHistory session={session} nodes={stage.picture.nodes} />}
     </section>
   );

@@ -4,6 +4,7 @@ import type { Fact } from "../model/fact.js";
 import { failureSite } from "../model/failure-site.js";
 import type { Mark } from "../model/picture.js";
 import type { Stage } from "../stage.js";
+import { compare } from "./comparison.js";
 import { factText } from "./fact-text.js";
 import { promiseOf } from "./promises.js";
 import { clockText, exactSecondsOf, secondsOf } from "./time.js";
@@ -24,11 +25,12 @@ export function violationOf(stage: Stage): Mark | undefined {
   return stage.picture.marks.find(({ kind }) => kind === "violation");
 }
 
-/** See the file's comment. */
+/** Renders nothing if the run keeps its promises. */
 export function Violation({ stage }: { readonly stage: Stage }): preact.JSX.Element | null {
   const violation = violationOf(stage);
   if (!violation) return null;
   const checker = violation.text.split(":", 1)[0] ?? "";
+  const { values } = violation;
   const promise = promiseOf(checker);
   const detail = violation.text.slice(checker.length + 2);
   return (
@@ -40,15 +42,38 @@ export function Violation({ stage }: { readonly stage: Stage }): preact.JSX.Elem
         <dl>
           {promise && <dt>Promised</dt>}
           {promise && <dd>{promise}</dd>}
-          <dt>Seen</dt>
+          <dt>{values ? "Report" : "Seen"}</dt>
           <dd>{readable(detail, stage)}</dd>
         </dl>
+        {values && (
+          <div class="comparison">
+            <Compared title="Expected" text={values.expected} other={values.seen} />
+            <Compared title="Seen" text={values.seen} other={values.expected} />
+          </div>
+        )}
         <button type="button" onClick={() => stage.jump("violation")}>
           Go there
         </button>
       </div>
       <Trail stage={stage} session={failureSite({ detail }).session} />
     </section>
+  );
+}
+
+function Compared({
+  title,
+  text,
+  other,
+}: Record<"title" | "text" | "other", string>): preact.JSX.Element {
+  return (
+    <figure>
+      <figcaption>{title}</figcaption>
+      <code>
+        {compare(text, other).map((token, index) =>
+          token.isOdd ? <mark key={index}>{token.text}</mark> : token.text,
+        )}
+      </code>
+    </figure>
   );
 }
 

@@ -173,7 +173,10 @@ export class Checkers {
       const { writes, incrementsTried } = record;
       const account = { writes, isOwed: (write: Write) => held.has(write), incrementsTried };
       const breach = breachOf(result.value as FilledValue, account);
-      if (breach) this.#fail(breach.checker, run, `${session} ${breach.detail}`);
+      if (breach) {
+        const detail = `on ${run.machine}: ${session} ${breach.detail}`;
+        this.#simulator.fail(breach.checker, detail, breach.values);
+      }
       return;
     }
     if (record.isDestroyTried) return;

@@ -78,6 +78,6 @@ export class Copies {
     if (before === undefined || before === text) return;
     const cut = (whole: string): string => whole.slice(0, 400);
     const detail = `on ${run.machine}: ${session} under one digest: ${cut(text)} and ${cut(before)}`;
-    this.#simulator.fail("equal digests", detail);
+    this.#simulator.fail("equal digests", detail, { expected: before, seen: text });
   }
 }

@@ -63,7 +63,8 @@ export class LawChecker {
     this.#modelCount += 1;
     const [is, due] = [unordered(value), view ? textOf(view) : "{}"];
     if (is !== due) {
-      this.#fail("M1-M12", run, `${session} at ${revisions.join()} ${differing(is, due)}`);
+      const detail = `on ${run.machine}: ${session} at ${revisions.join()} ${differing(is, due)}`;
+      this.#simulator.fail("M1-M12", detail, { expected: due, seen: is });
     }
     return view;
   }

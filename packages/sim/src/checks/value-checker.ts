@@ -5,6 +5,7 @@
  * Not here: which writes are owed where (checkers.ts).
  */
 import type { JsonValue } from "@session-mesh/core";
+import type { Comparison } from "../trace/happening.js";
 import type { Trace } from "./session-record.js";
 
 /** A session as its users fill it, as far as traces are looked for in it. */
@@ -27,6 +28,7 @@ export interface Account<Write extends { readonly trace: Trace }> {
 export interface Breach {
   readonly checker: string;
   readonly detail: string;
+  readonly values: Comparison;
 }
 
 /** The first thing that is wrong with `value`. */
@@ -41,12 +43,28 @@ export function breachOf<Write extends { readonly trace: Trace }>(
     const { trace } = write;
     if (trace.kind === "increment") countMin += trace.by;
     if (isThere(trace, value, log)) continue;
-    return { checker: "P1", detail: `lacks ${JSON.stringify(trace)}` };
+    const seen = trace.kind === "mark" ? Object.keys(value.marks ?? {}) : [...log];
+    const lost = trace.kind === "mark" ? trace.name : "value" in trace && trace.value;
+    return {
+      checker: "P1",
+      detail: `lacks ${JSON.stringify(trace)}`,
+      values: compared([...seen, lost], seen),
+    };
   }
   const count = value.count ?? 0;
-  if (count < countMin) return { checker: "M8", detail: `counts ${count}, owed ${countMin}` };
+  if (count < countMin) {
+    return {
+      checker: "M8",
+      detail: `counts ${count}, owed ${countMin}`,
+      values: { expected: `at least ${countMin}`, seen: `${count}` },
+    };
+  }
   if (count > incrementsTried) {
-    return { checker: "M11", detail: `counts ${count}, only ${incrementsTried} were made` };
+    return {
+      checker: "M11",
+      detail: `counts ${count}, only ${incrementsTried} were made`,
+      values: { expected: `at most ${incrementsTried}`, seen: `${count}` },
+    };
   }
   return doubled(value, log);
 }
@@ -58,9 +76,17 @@ function isThere(trace: Trace, { marks }: FilledValue, log: ReadonlySet<JsonValu
 
 function doubled(value: FilledValue, log: ReadonlySet<JsonValue>): Breach | undefined {
   if (log.size !== (value.log?.length ?? 0)) {
-    return { checker: "M5", detail: "doubles an element" };
+    return { checker: "M5", detail: "doubles an element", values: compared([...log], value.log) };
   }
   const ids = (value.things ?? []).map(({ id }) => id);
   if (new Set(ids).size === ids.length) return undefined;
-  return { checker: "M7", detail: `doubles a thing: ${ids.join()}` };
+  return {
+    checker: "M7",
+    detail: `doubles a thing: ${ids.join()}`,
+    values: compared([...new Set(ids)], ids),
+  };
+}
+
+function compared(expected: unknown, seen: unknown): Comparison {
+  return { expected: JSON.stringify(expected), seen: JSON.stringify(seen) };
 }

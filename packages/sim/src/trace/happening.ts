@@ -35,7 +35,18 @@ export type Happening =
   | { readonly type: "event"; readonly node: string; readonly event: EventBody }
   /** A line of the trace, for people: faults among them. `node` is `-` for the whole. */
   | { readonly type: "note"; readonly node: string; readonly text: string }
-  | { readonly type: "violation"; readonly checker: string; readonly detail: string };
+  | {
+      readonly type: "violation";
+      readonly checker: string;
+      readonly detail: string;
+      readonly values?: Comparison;
+    };
+
+/** Two values that a checker found to differ, as text. */
+export interface Comparison {
+  readonly expected: string;
+  readonly seen: string;
+}
 
 /** Hears of everything that happens, when it happens in true time. */
 export type Recorder = (happened: { readonly atMs: Millis } & Happening) => void;

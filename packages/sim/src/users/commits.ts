@@ -219,7 +219,8 @@ export class Commits {
     if (result.status !== "found") return;
     const [is, left] = [canonical(result.value), canonical(snapshot.value)];
     if (is === left) return;
-    this.#fail("P5 own commit", run, `${session}: ${is.slice(0, 400)} for ${left.slice(0, 400)}`);
+    const detail = `on ${run.machine}: ${session}: ${is.slice(0, 400)} for ${left.slice(0, 400)}`;
+    this.#parts.simulator.fail("P5 own commit", detail, { expected: left, seen: is });
   }
 
   /** No session grows by a write of its own far beyond the limit. */

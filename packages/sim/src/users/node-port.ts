@@ -20,6 +20,7 @@ import type {
   ReplicaConfig,
   Ticket,
 } from "@session-mesh/core";
+import type { Comparison } from "../trace/happening.js";
 
 /** Time, chance, and the end of a run. */
 export interface Course {
@@ -30,7 +31,7 @@ export interface Course {
   /** Runs a step later. */
   after(delayMs: Millis, run: () => void): void;
   /** Ends the run: a promise was broken. */
-  fail(checker: string, detail: string): never;
+  fail(checker: string, detail: string, values?: Comparison): never;
 }
 
 /** What is asked of a replica. */

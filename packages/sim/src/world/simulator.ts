@@ -5,7 +5,7 @@
  */
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
 import { EventQueue } from "./event-queue.js";
-import type { Happening, Recorder } from "../trace/happening.js";
+import type { Comparison, Happening, Recorder } from "../trace/happening.js";
 import { Trace, type TraceLog } from "../trace/trace.js";
 
 /** What broke, when and where. */
@@ -13,6 +13,7 @@ export interface Failure {
   /** Which checker found it, by the promise or law it holds. */
   readonly checker: string;
   readonly detail: string;
+  readonly values?: Comparison;
   readonly atMs: Millis;
 }
 
@@ -87,7 +88,7 @@ export class Simulator {
   }
 
   /** Ends the run: a promise was broken. */
-  fail(checker: string, detail: string): never {
-    throw new SimulationFailure({ checker, detail, atMs: this.#nowMs });
+  fail(checker: string, detail: string, values?: Comparison): never {
+    throw new SimulationFailure({ checker, detail, atMs: this.#nowMs, ...(values && { values }) });
   }
 }
