@@ -1,6 +1,12 @@
 /** The metrics of real meshes, read over real HTTP: they agree with the status and with the events. */
 import { once } from "node:events";
-import { createMemoryStorage, createMesh, type Event, type Mesh } from "session-mesh";
+import {
+  createMemoryNetwork,
+  createMemoryStorage,
+  createMesh,
+  type Event,
+  type Mesh,
+} from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { startCluster, until, whenOver } from "../express/cluster.js";
@@ -266,4 +272,21 @@ test("the text is what Prometheus reads: every metric has a help and a type", as
     [...text.matchAll(new RegExp(`^# ${kind} (\\S+)`, "gm"))].map((match) => match[1] ?? "");
   expect(named("HELP")).toEqual(named("TYPE"));
   expect(named("HELP").every((name) => name.startsWith("session_mesh_"))).toBe(true);
+});
+
+test("the replication lag grows while an unreachable peer lacks a write", async () => {
+  const network = createMemoryNetwork();
+  const shared = { secret: "a secret of this test that is long enough", log: () => {} };
+  const transport = network.transport("b");
+  const a = await createMesh({ ...shared, node: "a", transport: network.transport("a") });
+  const b = await createMesh({ ...shared, node: "b", transport, seeds: ["memory://a"] });
+  for (const mesh of [a, b]) whenOver(() => mesh.close({ drain: false }));
+  await until("b is ready", () => b.readiness().ready);
+  const { origin } = await startAdmin(a);
+  const lag = async () => (await samples(origin)).get("replication_lag_seconds");
+  expect(await lag()).toBe(0);
+  await transport.close();
+  await write(a, 1);
+  await expect.poll(lag, { timeout: 10_000 }).toBeGreaterThan(0.1);
+  expect(await lag()).toBeLessThan(30);
 });

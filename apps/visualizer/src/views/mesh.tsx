@@ -12,6 +12,7 @@ import { isCutLink } from "./invitation.js";
 import { MeshDrawing } from "./mesh-drawing.js";
 import { lineAround, linkAt, linksAcross, type Point, ringOf, type Size } from "./mesh-layout.js";
 import { NodeMenu } from "./node-menu.js";
+import { shortName } from "./short-name.js";
 
 /** A line shorter than this is a click. */
 const DRAG_MIN = 8;
@@ -139,7 +140,7 @@ function NodeButton(properties: {
       <span class="node-disc" />
       {!isLong && <span class="node-name">{node.name}</span>}
       <span class="node-label">
-        {isLong && <span class="node-host">{node.name}</span>}
+        {isLong && <span class="node-host">{shortName(node.name, stage.picture.nodes)}</span>}
         {said !== "running" && <span class="node-state">{said}</span>}
       </span>
     </button>

@@ -2,6 +2,7 @@
 import { hlcToMillis, type Law, type Stamp } from "@session-mesh/core";
 import type { MergePicture, Picture, SessionPicture } from "../model/picture.js";
 import { LAWS } from "./laws.js";
+import { shortName } from "./short-name.js";
 import { clockText, secondsOf } from "./time.js";
 import { writersOf } from "./writers.js";
 
@@ -20,7 +21,8 @@ export function SessionHistory({
   readonly nodes: Picture["nodes"];
 }): preact.JSX.Element {
   const writers = writersOf(session, nodes);
-  const writerOf = ({ writer }: Stamp): string => writers.get(writer) ?? "a former node";
+  const short = (name: string): string => shortName(name, nodes);
+  const writerOf = ({ writer }: Stamp): string => short(writers.get(writer) ?? "a former node");
   return (
     <div class="history">
       <div>
@@ -33,7 +35,7 @@ export function SessionHistory({
               <li key={`${write.stamp.hlc} ${write.stamp.writer}`}>
                 <span class="when">{secondsOf(write.atMs)}</span>
                 <span>
-                  <b>{write.node}</b>{" "}
+                  <b>{short(write.node)}</b>{" "}
                   {write.operations === 1 ? "1 change" : `${write.operations} changes`}
                   <span class="quiet clock">
                     <span class="hidden">clock</span> {clockText(hlcToMillis(write.stamp.hlc))}
@@ -58,7 +60,7 @@ export function SessionHistory({
                   {BOTH_STAY.has(merge.law) ? " and " : " won over "}
                   <b>{writerOf(merge.loser)}</b>
                   {BOTH_STAY.has(merge.law) && " met"}
-                  <span class="quiet"> on {nodes.join(", ")}</span>
+                  <span class="quiet"> on {nodes.map(short).join(", ")}</span>
                   <span class="quiet law">
                     {merge.law} {LAWS[merge.law]}
                   </span>

@@ -10,6 +10,7 @@ import { useCopies } from "./copies.js";
 import { spanText } from "./time.js";
 import { SessionEdit } from "./session-edit.js";
 import { SessionHistory } from "./session-history.js";
+import { shortName } from "./short-name.js";
 import { SideWritesList, useSideWrites } from "./side-writes.js";
 import { revisionsText, writersOf } from "./writers.js";
 
@@ -50,7 +51,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
               <td />
               {columns.map(({ node }) => (
                 <th key={node} scope="col" style={{ "--copy": colours.get(node) ?? "transparent" }}>
-                  {node}
+                  {shortName(node, stage.picture.nodes)}
                 </th>
               ))}
             </tr>
@@ -112,7 +113,7 @@ function Columns(properties: {
           style={{ "--copy": colours.get(node) ?? "transparent" }}
           onClick={() => toggle(node)}
         >
-          {node}
+          {shortName(node, stage.picture.nodes)}
         </button>
       ))}
     </div>

@@ -62,6 +62,9 @@ function memberGauges(registry: Registry): Setter {
   const unconfirmed = gauge(registry, "unconfirmed_changes_max", {
     help: "Changes made here that the slowest linked peer has not confirmed",
   });
+  const lag = gauge(registry, "replication_lag_seconds", {
+    help: "Age of the oldest change made here that a member lacks, connected or not",
+  });
   const behind = gauge(registry, "peers_behind", {
     help: "Linked members that have taken in nothing of what changed here for 5 seconds",
   });
@@ -73,6 +76,7 @@ function memberGauges(registry: Registry): Setter {
     const peers = others.filter(({ isLinked }) => isLinked);
     linked.set(peers.length);
     behind.set(peers.filter(({ isBehind }) => isBehind).length);
+    lag.set(Math.max(0, ...others.map(({ lagMs = 0 }) => lagMs)) / 1_000);
     refusals.set(status.refusals.length);
     unconfirmed.set(Math.max(0, ...peers.map(({ ackedSeq = 0 }) => status.seq - ackedSeq)));
   };
