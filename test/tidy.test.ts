@@ -26,6 +26,8 @@ const ENTRIES = new Set([
   "packages/tomcat/src/index.ts",
   "packages/tomcat/src/build.ts",
   "packages/session-mesh/src/records.ts",
+  "packages/session-mesh/src/command/bin.ts",
+  "packages/session-mesh/src/command/run.ts",
   "apps/demo/src/main.ts",
   "apps/visualizer/src/simulation/worker.ts",
   "apps/visualizer/src/room/worker.ts",

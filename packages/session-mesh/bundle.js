@@ -52,8 +52,10 @@ await make();
 async function make() {
   rmSync("dist", { recursive: true, force: true });
   const { exports } = JSON.parse(readFileSync(`${HERE}/package.json`, "utf8"));
+  // Apps get the command as a binary, and cannot import it.
+  delete exports["./command"];
   const sources = Object.values(exports).flatMap((each) => each["session-mesh-source"] ?? []);
-  await bundleModules(sources);
+  await bundleModules([...sources, "./src/command/bin.ts"]);
   await bundleCommonJs(sources);
   for (const file of filesIn("dist", ".js")) replaceIn(file, ...YJS_MARK);
   declareTypes();

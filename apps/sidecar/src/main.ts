@@ -7,13 +7,14 @@
  * configuration is wrong, which no restart mends; 1 for everything else.
  */
 import { Command, CommanderError, Option } from "commander";
-import { MeshError } from "session-mesh";
+import { MeshError, type MeshOptions } from "session-mesh";
+import { runCommand, VERBS } from "session-mesh/command";
 import { ConfigError } from "./config/config-error.js";
 import { CONFIG_KEYS } from "./config/keys.js";
 import { loadConfig } from "./config/load.js";
 import { configError } from "./errors.js";
 import { openFilesWarning, readLimits } from "./open-files.js";
-import { serve } from "./serve.js";
+import { meshOptions, serve } from "./serve.js";
 import { tomcatJarVerb } from "./tomcat-jar.js";
 
 /** `EX_CONFIG` of sysexits.h. */
@@ -30,7 +31,18 @@ const program = new Command("session-mesh").description(
   "Shares HTTP sessions between app servers in any language, without a session server",
 );
 program.exitOverride().addCommand(serveVerb()).addCommand(tomcatJarVerb(log).exitOverride());
-await program.parseAsync().catch(fail);
+for (const [name, { summary }] of VERBS) program.command(name).description(summary);
+const given = process.argv.slice(2);
+const args = given[0] === "help" ? [...given.slice(1), "--help"] : given;
+if (VERBS.has(args[0] ?? "")) process.exitCode = await runCommand(args, readForDoctor);
+else await program.parseAsync().catch(fail);
+
+/** Leaves out the storage, which a running node may have open. */
+async function readForDoctor(file: string): Promise<MeshOptions> {
+  const { config, warnings } = loadConfig({ file, environment: process.env, flags: {} });
+  for (const warning of warnings) log(`session-mesh: ${warning}`);
+  return meshOptions({ ...config, storage: undefined }, log);
+}
 
 function serveVerb(): Command {
   const verb = new Command("serve").description(

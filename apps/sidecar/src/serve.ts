@@ -15,6 +15,7 @@ import type { AdminConfig, Config } from "./config/config.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { LISTEN_ERRORS } from "./errors.js";
 import { Keyspace } from "./keyspace/keyspace.js";
+import { sessionsOfId } from "./keyspace/session-search.js";
 import { MemcachedServer } from "./memcached/server.js";
 import { readTls } from "./mesh-tls.js";
 import { createCommandTable } from "./resp/commands/table.js";
@@ -66,6 +67,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
   if (admin) opened.push(() => admin.close());
   const keyspace = new Keyspace(mesh, config.keys);
+  mesh.inspector.namesOf = (id) => sessionsOfId(keyspace, id);
   const onFailure = failureLogger(mesh, log);
   const doors: SocketDoor[] = [];
   const open = async (name: DoorName, door: SocketDoor): Promise<string[]> => {
@@ -138,7 +140,11 @@ function hostPort(host: string, port: number): string {
   return `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
-async function meshOptions(config: Config, log: (line: string) => void): Promise<MeshOptions> {
+/** The options of the node that a configuration describes. */
+export async function meshOptions(
+  config: Config,
+  log: (line: string) => void,
+): Promise<MeshOptions> {
   const { node, cluster, advertise, seeds, secret, idKey, joinGraceMs, requirePeers } = config;
   const { host, port, tls: files } = config.listen;
   const tls = files && readTls(files);

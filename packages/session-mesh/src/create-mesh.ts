@@ -3,6 +3,8 @@ import { randomBytes } from "node:crypto";
 import type { Server } from "node:http";
 import { hostname } from "node:os";
 import type { NodeId, WriterId } from "@session-mesh/core";
+import { controlHandler } from "./command/control-handler.js";
+import { ControlSocket } from "./command/control-socket.js";
 import { Discovery } from "./discovery.js";
 import { createNameLookup } from "./discovery-lookup.js";
 import { Mesh } from "./mesh.js";
@@ -30,8 +32,11 @@ export async function createMesh(options: MeshOptions = {}): Promise<Mesh> {
   checkPlacement(checked);
   const worker = await takeWorkerPort(checked);
   try {
-    const mesh = await assemble(worker?.options ?? checked, worker?.server);
+    const control = new ControlSocket();
+    const mesh = await assemble(worker?.options ?? checked, worker?.server, control);
     await mesh.start();
+    // A network in memory belongs to a test, which no operator looks for.
+    if (!checked.transport?.isLoopback) control.open(controlHandler(mesh));
     return mesh;
   } catch (error) {
     worker?.server.close();
@@ -40,7 +45,11 @@ export async function createMesh(options: MeshOptions = {}): Promise<Mesh> {
 }
 
 /** `opened` is the mesh's port, where it is open already. */
-async function assemble(given: CheckedOptions, opened: Server | undefined): Promise<Mesh> {
+async function assemble(
+  given: CheckedOptions,
+  opened: Server | undefined,
+  control: ControlSocket,
+): Promise<Mesh> {
   const { cluster } = given;
   const { idKey, digestKey, idKeyPrints } = deriveNamingKeys(cluster, given.idKey, nodeCrypto);
   const storage = await openDevelopmentStorage(given, { cluster, idKey });
@@ -68,6 +77,7 @@ async function assemble(given: CheckedOptions, opened: Server | undefined): Prom
     idKey,
     discovery,
     signalling,
+    onClosed: () => control.close(),
     transport: checked.transport ?? createTransport({ ...checked, opened }, discovery, signalling),
   });
 }

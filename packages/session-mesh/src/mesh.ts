@@ -24,6 +24,7 @@ import { SessionRecords } from "./session-records.js";
 import { Sessions } from "./sessions.js";
 import { StoredSessions } from "./storage/stored-sessions.js";
 import { SystemRuntime } from "./system-runtime.js";
+import { DialBack, isCheckFrame } from "./transports/dial-back.js";
 import { Links, type LinksObserver } from "./transports/links.js";
 import type { Credentials } from "./transports/handshake.js";
 import type { MeshSignalling } from "./transports/mesh-signalling.js";
@@ -67,6 +68,7 @@ export interface MeshParts {
   readonly transport: Transport;
   readonly signalling: MeshSignalling;
   readonly discovery: Discovery;
+  readonly onClosed?: () => void;
 }
 
 function printOfSecret(secret: string, key: Uint8Array): string {
@@ -270,6 +272,7 @@ export class Mesh {
     this.#runtime.feed((replica) => replica.stop());
     this.#runtime.end(meshError("SM_MESH_CLOSED", {}));
     await this.#links.closeAll("the node leaves");
+    this.#parts.onClosed?.();
     await this.#stored.close();
     return { ...outcome, isStored, isLast };
   }
@@ -291,9 +294,13 @@ export class Mesh {
 
   #observer(): LinksObserver {
     const runtime = this.#runtime;
+    const dialBack = new DialBack(this.#parts);
     return {
       opened: (link, address) => runtime.feed((replica) => replica.linkOpened(link, { address })),
-      received: (link, frame) => runtime.feed((replica) => replica.receive(link, frame)),
+      received: (link, frame) => {
+        if (isCheckFrame(frame)) dialBack.answer(frame, (answer) => this.#links.send(link, answer));
+        else runtime.feed((replica) => replica.receive(link, frame));
+      },
       closed: (link, reason) => runtime.feed((replica) => replica.linkClosed(link, reason)),
       dialFailed: (address, failure) => {
         this.#log.dialFailed(address, failure);

@@ -5,6 +5,9 @@ import { unescape } from "node:querystring";
 /** How many cookies of one header are tried. */
 const COOKIES_MAX = 32;
 
+/** A shorter part of a header is a setting such as "dark", which could match an unrelated key. */
+const ID_LENGTH_MIN = 16;
+
 /** A user, or else a cookie. */
 export interface SessionQuery {
   readonly user: string | undefined;
@@ -33,5 +36,5 @@ export function idsIn(text: string): string[] {
       return [plain, plain.replace(/^s:/, "").replace(/\.[^.]*$/, "")];
     });
   });
-  return [...new Set(ids)].filter((id) => id !== "");
+  return [...new Set([text, ...ids.filter((id) => id.length >= ID_LENGTH_MIN)])];
 }

@@ -1,0 +1,79 @@
+/** What a node does for its control socket: the admin's reads, a logout, and a drain. */
+import type { IncomingMessage, RequestListener } from "node:http";
+import type { SessionId } from "@session-mesh/core";
+import type { Mesh } from "../mesh.js";
+import { queryOf, type SessionQuery } from "../observe/session-query.js";
+
+/** Ending a sidecar's key can uncover its instance of an earlier period. */
+const INSTANCES_MAX = 3;
+
+/** The answer of `/logout`. */
+export interface Logout {
+  readonly ended: number;
+  readonly unconfirmed: readonly string[];
+}
+
+/** Answers with JSON, and with status 400 and `error` for a failure. */
+export function controlHandler(mesh: Mesh): RequestListener {
+  return (request, response) => {
+    void route(mesh, request)
+      .then((body) => response.end(JSON.stringify(body)))
+      .catch(({ message }: Error) =>
+        response.writeHead(400).end(JSON.stringify({ error: message })),
+      );
+  };
+}
+
+async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
+  const { inspector } = mesh;
+  const [path, query] = (request.url ?? "").split("?");
+  switch (`${request.method} ${path}`) {
+    case "GET /status":
+      return inspector.report();
+    case "GET /cluster":
+      return inspector.cluster();
+    case "GET /census":
+      return inspector.census();
+    case "GET /lookup":
+      return inspector.lookup(queryOf(request), inspector.isRevealing);
+    case "POST /logout":
+      return logOut(mesh, queryOf(request));
+    case "POST /drain": {
+      const deadlineMs = Number(new URLSearchParams(query).get("deadlineMs"));
+      return mesh.drain(Number.isSafeInteger(deadlineMs) && deadlineMs > 0 ? { deadlineMs } : {});
+    }
+    default:
+      throw new Error("The node does not know this request. Use the command of its version.");
+  }
+}
+
+async function logOut(mesh: Mesh, query: SessionQuery): Promise<Logout> {
+  const { user } = query;
+  const ended =
+    user === undefined
+      ? await endByCookie(mesh, query)
+      : (await mesh.sessions.revoke({ user })).destroyedCount;
+  const { seq } = mesh.status();
+  await mesh.records.awaitAcks({ seq, acks: "all" });
+  const unconfirmed = mesh
+    .status()
+    .members.filter(
+      ({ isSelf, state, ackedSeq = -1 }) => !isSelf && state !== "left" && ackedSeq < seq,
+    );
+  return { ended, unconfirmed: unconfirmed.map(({ node }) => node) };
+}
+
+async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): Promise<number> {
+  const ended = new Set<SessionId>();
+  for (let round = 0; round < INSTANCES_MAX; round++) {
+    const found = await inspector.lookup({ ...query, isEverywhere: round === 0 }, false);
+    for (const { name, status } of [found, ...found.peers].flatMap((each) => each.sessions ?? [])) {
+      // A copy that has expired here may be live on an unreachable node.
+      if (status === "destroyed" || ended.has(name)) continue;
+      if (records.look(name).status === "absent") await records.pull(name);
+      records.destroy(name);
+      if (records.look(name).status === "destroyed") ended.add(name);
+    }
+  }
+  return ended.size;
+}

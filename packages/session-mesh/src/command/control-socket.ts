@@ -1,0 +1,96 @@
+/** The Unix socket by which the command reaches a local node. Its folder's mode is the only guard. */
+import { randomBytes } from "node:crypto";
+import { lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:fs";
+import { createServer, type RequestListener, type Server } from "node:http";
+import { connect } from "node:net";
+import { join, resolve } from "node:path";
+
+/** Systems cut longer socket paths short. */
+const PATH_BYTES_MAX = 103;
+const CONNECTIONS_MAX = 64;
+const SOCKET_NAME = /^node-\d+-[0-9a-f]{8}\.sock$/;
+
+const openPaths = new Set<string>();
+let isSwept = false;
+
+/** Ignores TMPDIR, which differs between a service and its operator's shell. */
+export function controlFolder(): string {
+  return resolve(
+    process.env["SESSION_MESH_CONTROL_DIR"] || `/tmp/session-mesh-${process.getuid?.()}`,
+  );
+}
+
+/** The sockets in the folder. Throws if another user could have put one there. */
+export function controlSockets(): string[] {
+  const folder = controlFolder();
+  const stats = lstatSync(folder, { throwIfNoEntry: false });
+  if (!stats) return [];
+  if (!stats.isDirectory() || stats.uid !== process.getuid?.() || (stats.mode & 0o077) !== 0) {
+    throw new Error(
+      `${folder} must be a folder of this user with mode 0700. Correct it, and restart the node.`,
+    );
+  }
+  return readdirSync(folder)
+    .filter((name) => SOCKET_NAME.test(name))
+    .map((name) => join(folder, name));
+}
+
+/** Never keeps the process alive, and never fails. */
+export class ControlSocket {
+  #server: Server | undefined;
+  #path = "";
+
+  open(handler: RequestListener): void {
+    if (process.env["SESSION_MESH_CONTROL_DIR"] === "off" || !process.getuid) return;
+    try {
+      const path = join(
+        controlFolder(),
+        `node-${process.pid}-${randomBytes(4).toString("hex")}.sock`,
+      );
+      if (Buffer.byteLength(path) > PATH_BYTES_MAX) return;
+      mkdirSync(controlFolder(), { recursive: true, mode: 0o700 });
+      sweepOnce(controlSockets());
+      const server = createServer(handler).on("error", () => {});
+      server.maxConnections = CONNECTIONS_MAX;
+      server.on("connection", (socket) => socket.unref());
+      // Without `exclusive`, a worker's socket would belong to the primary process.
+      this.#server = server.listen({ path, exclusive: true }).unref();
+      this.#path = path;
+      if (openPaths.size === 0) process.on("exit", removeAll);
+      openPaths.add(path);
+    } catch {
+      // A read-only file system is common. The command explains a missing socket.
+    }
+  }
+
+  /** Closing the server removes its file. */
+  close(): void {
+    this.#server?.close();
+    openPaths.delete(this.#path);
+    if (openPaths.size === 0) process.off("exit", removeAll);
+  }
+}
+
+/** Removes the sockets of killed processes. */
+function sweepOnce(paths: readonly string[]): void {
+  if (isSwept) return;
+  isSwept = true;
+  for (const path of paths) {
+    const socket = connect(path, () => socket.destroy()).unref();
+    socket.on("error", ({ code }: NodeJS.ErrnoException) => {
+      if (code === "ECONNREFUSED") remove(path);
+    });
+  }
+}
+
+function removeAll(): void {
+  for (const path of openPaths) remove(path);
+}
+
+function remove(path: string): void {
+  try {
+    unlinkSync(path);
+  } catch {
+    // Another process was first.
+  }
+}

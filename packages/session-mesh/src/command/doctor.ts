@@ -1,0 +1,202 @@
+/** `session-mesh doctor`: checks a node's options and its paths to the seeds, without joining. */
+import { setTimeout as delay } from "node:timers/promises";
+import { decodeFrame, type Millis } from "@session-mesh/core";
+import { isLoopbackAddress } from "../addresses.js";
+import { REFUSAL_REMEDIES } from "../log-lines.js";
+import { deriveNamingKeys } from "../naming-keys.js";
+import { duration } from "../observe/node-report.js";
+import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "../options.js";
+import {
+  bareLinks,
+  checkText,
+  DialBack,
+  type Endpoint,
+  type Identity,
+  isCheckFrame,
+  visit,
+} from "../transports/dial-back.js";
+import { createCredentials } from "../transports/handshake.js";
+import { nodeCrypto } from "../transports/node-crypto.js";
+import { createWebSocketTransport } from "../transports/ws.js";
+import { counted, EXIT, type Outcome } from "./output.js";
+
+const RETRY_MS: Millis = 500;
+
+/** A doctor on another machine needs this one for its own next attempt. */
+const LINGER_MS: Millis = 2_500;
+
+interface Check {
+  readonly result: "ok" | "failed" | "untested";
+  readonly text: string;
+}
+
+/** Waits up to `waitMs` for seeds that do not answer yet. */
+export async function doctor(read: () => Promise<MeshOptions>, waitMs: Millis): Promise<Outcome> {
+  let options: CheckedOptions;
+  try {
+    options = checkOptions(await read());
+    checkPlacement(options);
+  } catch (error) {
+    const lines = (error as Error).message.split("\n");
+    return { ...outcomeOf(lines.map((text) => ({ result: "failed", text }))), code: EXIT.usage };
+  }
+  return outcomeOf(await new Examination(options).run(waitMs));
+}
+
+function outcomeOf(checks: readonly Check[]): Outcome {
+  const failed = checks.filter(({ result }) => result === "failed").length;
+  const headline = failed > 0 ? `${counted(failed, "check")} failed.` : "No check failed.";
+  const lines = [headline, "", ...checks.map(({ result, text }) => `${result.padEnd(9)}${text}`)];
+  return { code: failed > 0 ? EXIT.problem : EXIT.ok, json: { checks }, lines };
+}
+
+class Examination {
+  readonly #options: CheckedOptions;
+  readonly #endpoint: Endpoint;
+  readonly #idKeyPrints: Identity["idKeyPrints"];
+  readonly #checks: Check[] = [{ result: "ok", text: "The configuration is valid." }];
+  #address = "";
+  #mayBeNeeded = false;
+
+  constructor(options: CheckedOptions) {
+    const { cluster, secrets, idKey, listen, limits, tls } = options;
+    this.#options = options;
+    this.#idKeyPrints = deriveNamingKeys(cluster, idKey, nodeCrypto).idKeyPrints;
+    this.#endpoint = {
+      credentials: createCredentials(cluster, secrets, nodeCrypto),
+      transport: createWebSocketTransport(listen, { frameBytesMax: limits.frameBytesMax, tls }),
+    };
+  }
+
+  async run(waitMs: Millis): Promise<Check[]> {
+    const dialBack = new DialBack(this.#endpoint);
+    const identify = (): Identity => ({
+      address: this.#address,
+      wallMs: Date.now(),
+      idKeyPrints: this.#idKeyPrints,
+    });
+    const links = bareLinks(this.#endpoint, {
+      received: (link, frame) => {
+        if (isCheckFrame(frame))
+          dialBack.answer(frame, (answer) => links.send(link, answer), identify);
+        else links.close(link, "this is a doctor, not a node");
+      },
+    });
+    try {
+      const listening = await links.listen().catch((error: Error) => this.#findOwnNode(error));
+      this.#address = this.#options.advertise ?? listening;
+      const seeds = this.#options.seeds.filter((seed) => seed !== this.#address);
+      const untilMs = performance.now() + waitMs;
+      await Promise.all(seeds.map((seed) => this.#examine(seed, untilMs)));
+      if (seeds.length === 0)
+        this.#checks.push({
+          result: "untested",
+          text: "The network: `seeds` names no other node.",
+        });
+      if (seeds.length === 0) await delay(waitMs);
+      else if (this.#mayBeNeeded) await delay(LINGER_MS);
+    } finally {
+      await links.closeAll("checked");
+    }
+    return this.#checks;
+  }
+
+  /** The port may be taken by the node that this file configures. */
+  async #findOwnNode(error: Error): Promise<string> {
+    const { listen, advertise } = this.#options;
+    if (!("port" in listen)) throw error;
+    const host = listen.host.includes(":") ? `[${listen.host}]` : listen.host;
+    const address = advertise ?? `${listen.tls ? "wss" : "ws"}://${host}:${listen.port}`;
+    this.#check(
+      !(await visit(this.#endpoint, address)),
+      `A node of this cluster runs at ${address}.`,
+      error.message,
+    );
+    return address;
+  }
+
+  async #examine(seed: string, untilMs: Millis): Promise<void> {
+    const got: {
+      identity?: Identity;
+      atMs?: Millis;
+      answer?: { failure?: string; identity?: Identity };
+    } = {};
+    const heard = (frame: Uint8Array): void => {
+      const hello = isCheckFrame(frame) ? undefined : decodeFrame(frame);
+      if (!hello) got.answer = JSON.parse(checkText(frame));
+      const identity =
+        hello?.type === "hello"
+          ? { address: hello.member.address, wallMs: hello.wallMs, idKeyPrints: hello.idKeyPrints }
+          : got.answer?.identity;
+      if (identity) Object.assign(got, { identity, atMs: Date.now() });
+    };
+    const back = { address: this.#address, heard };
+    let failure = await visit(this.#endpoint, seed, back);
+    while (failure?.code === "unreachable" && performance.now() < untilMs) {
+      await delay(RETRY_MS);
+      failure = await visit(this.#endpoint, seed, back);
+    }
+    if (got.answer?.identity || (failure && failure.code !== "unreachable"))
+      this.#mayBeNeeded = true;
+    if (failure) {
+      const remedy =
+        failure.code === "unreachable"
+          ? "Start a node or a doctor there, and open the port."
+          : REFUSAL_REMEDIES[failure.code];
+      this.#checks.push({ result: "failed", text: `${seed}: ${failure.detail}. ${remedy}` });
+      return;
+    }
+    this.#checks.push({ result: "ok", text: `${seed} answers, with the same cluster and secret.` });
+    if (isLoopbackAddress(this.#address) && !isLoopbackAddress(seed)) {
+      this.#checks.push({
+        result: "failed",
+        text: `Other machines cannot dial ${this.#address}. Set \`listen.host\` or \`advertise\`.`,
+      });
+    } else if (got.answer) {
+      const reason = got.answer.failure;
+      this.#check(
+        reason === undefined,
+        `${seed} can dial ${this.#address}.`,
+        `${seed} cannot dial ${this.#address} (${reason}). Correct \`advertise\`, or open the port.`,
+      );
+    } else
+      this.#checks.push({
+        result: "untested",
+        text: `${seed} did not dial back. It may run an older version.`,
+      });
+    if (got.identity) await this.#compare(seed, got.identity, got.atMs ?? Date.now());
+  }
+
+  async #compare(
+    seed: string,
+    { address, wallMs, idKeyPrints }: Identity,
+    atMs: Millis,
+  ): Promise<void> {
+    if (idKeyPrints) {
+      this.#check(
+        idKeyPrints.exact === this.#idKeyPrints?.exact,
+        `${seed} has the same idKey.`,
+        `${seed} has another idKey. ${REFUSAL_REMEDIES["id-key"]}`,
+      );
+    } else
+      this.#checks.push({ result: "untested", text: `${seed} is too old to compare its idKey.` });
+    const offMs = Math.abs(wallMs - atMs);
+    const clock = `The clock of ${seed} is ${duration(offMs)} ${wallMs > atMs ? "ahead" : "behind"}.`;
+    this.#check(
+      offMs <= this.#options.limits.clockMarginMs,
+      clock,
+      `${clock} ${REFUSAL_REMEDIES.clock}`,
+    );
+    if (address === seed) return;
+    const says = `${seed} advertises ${address}`;
+    this.#check(
+      !(await visit(this.#endpoint, address)),
+      `${says}, which answers.`,
+      `${says}, which does not answer. Correct its \`advertise\`.`,
+    );
+  }
+
+  #check(isOk: boolean, ok: string, failed: string): void {
+    this.#checks.push(isOk ? { result: "ok", text: ok } : { result: "failed", text: failed });
+  }
+}

@@ -1,0 +1,85 @@
+/** Finds the node that the operator means, and asks it. */
+import http, { type IncomingMessage, type RequestOptions } from "node:http";
+import https from "node:https";
+import { text } from "node:stream/consumers";
+import type { NodeReport } from "../observe/node-report.js";
+import { controlFolder, controlSockets } from "./control-socket.js";
+import { CommandError, EXIT } from "./output.js";
+
+const ANSWER_MS = 15_000;
+const LOCAL_ANSWER_MS = 3_000;
+
+/** A control socket, or the URL of an admin endpoint. */
+export type Target = { readonly socketPath: string } | { readonly url: string };
+
+/** Sends one request and returns its JSON. */
+export async function ask<Answer>(
+  target: Target,
+  path: string,
+  { timeout = ANSWER_MS, ...options }: RequestOptions = {},
+): Promise<Answer> {
+  const isRemote = "url" in target;
+  const url = `${isRemote ? target.url : "http://localhost"}${path}`;
+  const token = process.env["SESSION_MESH_ADMIN_TOKEN"];
+  const fail = (what: string): CommandError =>
+    new CommandError(EXIT.unreachable, `${isRemote ? target.url : "The node"} ${what}`);
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const all = { ...options, ...target, agent: false, signal: AbortSignal.timeout(timeout) };
+    const request = (url.startsWith("https:") ? https : http).request(url, all, resolve);
+    request.on("error", reject);
+    if (isRemote && token) request.setHeader("authorization", `Bearer ${token}`);
+    request.end();
+  }).catch(({ code }: NodeJS.ErrnoException) => {
+    throw fail(`does not answer (${code}). Check that it runs, or ask another node.`);
+  });
+  const { statusCode } = response;
+  const body = await text(response)
+    .then(JSON.parse)
+    .catch(() => undefined);
+  if (statusCode === 200 && typeof body === "object" && body && (!isRemote || body.node))
+    return body;
+  if (statusCode === 401) throw fail("needs its admin token. Set SESSION_MESH_ADMIN_TOKEN to it.");
+  if (statusCode === 400 && body?.error) throw new CommandError(EXIT.usage, String(body.error));
+  if (statusCode !== 404 && body?.error) throw fail(`refuses: ${body.error}`);
+  throw fail("is not an admin endpoint, or runs an older version. Check the port.");
+}
+
+/** Without a name, any local node will do if all are in one cluster, unless `isExact` is set. */
+export async function localNode(name: string | undefined, isExact: boolean): Promise<Target> {
+  const all = await localNodes();
+  const nodes = all.filter(({ report }) => name === undefined || report.node === name);
+  const [first] = nodes;
+  const isMember = ({ report }: LocalNode): boolean =>
+    first?.report.members.some(({ writer }) => writer === report.members[0]?.writer) === true;
+  if (first && (nodes.length === 1 || (!isExact && nodes.every(isMember)))) return first.target;
+  const names = all.map(({ report }) => report.node).join(", ");
+  throw new CommandError(
+    EXIT.usage,
+    `Choose one of the nodes on this machine with --node: ${names}.`,
+  );
+}
+
+interface LocalNode {
+  readonly target: Target;
+  readonly report: NodeReport;
+}
+
+/** The nodes that answer on this machine, by name. Throws if there is none. */
+export async function localNodes(): Promise<LocalNode[]> {
+  const asked = controlSockets().map(async (socketPath) => {
+    const target = { socketPath };
+    return {
+      target,
+      report: await ask<NodeReport>(target, "/status", { timeout: LOCAL_ANSWER_MS }),
+    };
+  });
+  const nodes = (await Promise.allSettled(asked)).flatMap((each) =>
+    each.status === "fulfilled" ? [each.value] : [],
+  );
+  if (nodes.length > 0) return nodes.sort((a, b) => a.report.node.localeCompare(b.report.node));
+  throw new CommandError(
+    EXIT.unreachable,
+    `No node answers in ${controlFolder()}. If one runs here, use its user, ` +
+      "and set SESSION_MESH_CONTROL_DIR for both to a short path that it can write.",
+  );
+}

@@ -1,0 +1,47 @@
+/** What a verb prints, and how it ends. */
+
+/** The exit codes. The last two are from sysexits.h. */
+export const EXIT = { ok: 0, problem: 1, unconfirmed: 2, unreachable: 69, usage: 78 } as const;
+
+/** The result of a verb. The first line is its verdict. */
+export interface Outcome {
+  readonly code: number;
+  readonly json: object;
+  readonly lines: readonly string[];
+}
+
+/** Ends the command with a message. */
+export class CommandError extends Error {
+  readonly exitCode: number;
+
+  constructor(exitCode: number, message: string) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+}
+
+/** Names and values come from other machines, and must not steer the terminal. */
+export const printable = (line: string): string =>
+  line.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, " ");
+
+/** Aligns rows in columns. */
+export function table(rows: readonly (readonly string[])[]): string[] {
+  const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
+  return rows.map((row) =>
+    widths
+      .map((width, i) => (row[i] ?? "-").padEnd(width))
+      .join("  ")
+      .trimEnd(),
+  );
+}
+
+/** A size for people. */
+export function size(bytes: number): string {
+  const units = Object.entries({ GiB: 2 ** 30, MiB: 2 ** 20, KiB: 2 ** 10 });
+  const [unit, factor] = units.find(([, each]) => bytes >= 10 * each) ?? ["B", 1];
+  return `${Math.round(bytes / factor)} ${unit}`;
+}
+
+/** "1 node", "2 nodes". */
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;

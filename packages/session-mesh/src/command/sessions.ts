@@ -1,0 +1,100 @@
+/** `session-mesh sessions` and `session-mesh logout`. */
+import type { OutgoingHttpHeaders } from "node:http";
+import type { Census, Lookup } from "../observe/inspector.js";
+import { duration } from "../observe/node-report.js";
+import type { Logout } from "./control-handler.js";
+import { ask, type Target } from "./node-client.js";
+import { CommandError, counted, EXIT, type Outcome, size, table } from "./output.js";
+
+/** Escaped, it still fits into Node's 16 KiB of headers. */
+const COOKIE_BYTES_MAX = 5_000;
+
+/** Names the user, or else the cookie on the first line of standard input. */
+export async function readQuery(user: string | undefined): Promise<OutgoingHttpHeaders> {
+  if (user === "") throw new CommandError(EXIT.usage, "--user is empty. Give the user's id.");
+  if (user !== undefined) return { "x-session-user": encodeURIComponent(user) };
+  if (process.stdin.isTTY) process.stderr.write("Cookie or session id: ");
+  let input = "";
+  for await (const chunk of process.stdin.setEncoding("utf8")) {
+    input += chunk;
+    if (process.stdin.isTTY || input.length > COOKIE_BYTES_MAX) break;
+  }
+  const cookie = input.trim();
+  if (cookie.includes("\n") || Buffer.byteLength(input) > COOKIE_BYTES_MAX) {
+    throw new CommandError(
+      EXIT.usage,
+      `Give one cookie: one line of up to ${COOKIE_BYTES_MAX} bytes.`,
+    );
+  }
+  return cookie === "" ? {} : { "x-session-cookie": encodeURIComponent(cookie) };
+}
+
+/** How many, how old, how large. */
+export async function census(target: Target): Promise<Outcome> {
+  const json = await ask<Census>(target, "/census");
+  const { node, live, expired, bytes, ageMs } = json;
+  const lines = [`${node} has ${counted(live, "live session")}, and ${expired} expired.`];
+  if (live > 0) {
+    const ages = Object.entries(ageMs).map(([name, ms]) => `${name} ${duration(ms)}`);
+    lines.push(
+      `Age:  ${ages.join(", ")}`,
+      `Size: ${size(bytes)} in memory, ${size(bytes / (live + expired))} on average`,
+    );
+  }
+  return { code: EXIT.ok, json, lines };
+}
+
+/** The copies of a cookie's or a user's sessions on all nodes. */
+export async function lookUp(target: Target, headers: OutgoingHttpHeaders): Promise<Outcome> {
+  const json = await ask<Lookup>(target, "/lookup?everywhere", { headers });
+  const nodes = [json, ...json.peers];
+  const copies = nodes.flatMap(({ sessions = [] }) => sessions);
+  const live = new Set(copies.filter(({ status }) => status === "live").map(({ name }) => name));
+  const lines = [
+    live.size > 0 ? `Found ${counted(live.size, "live session")}.` : "No live session found.",
+  ];
+  if (json.count > json.sessions.length)
+    lines[0] = `Found ${json.count} live sessions. The latest ${json.sessions.length} follow.`;
+  for (const name of new Set(copies.map((copy) => copy.name))) {
+    const rows = nodes.map(({ node, sessions }) => {
+      const copy = sessions?.find((each) => each.name === name);
+      if (!copy) return [node, sessions ? "absent" : "no answer"];
+      const times = [copy.createdAtMs, copy.expiresAtMs, copy.absoluteExpiresAtMs].map(fromNow);
+      return [node, copy.status, ...times, size(copy.bytes ?? 0)];
+    });
+    lines.push(
+      "",
+      `Session ${name}`,
+      ...table([["NODE", "STATE", "CREATED", "EXPIRES", "AT THE LATEST", "SIZE"], ...rows]),
+    );
+    const value = json.sessions.find((copy) => copy.name === name)?.value;
+    if (value) lines.push(...JSON.stringify(value, undefined, 2).split("\n"));
+  }
+  const silent = json.peers.filter(({ sessions }) => !sessions).map(({ node }) => node);
+  if (silent.length > 0) lines.push(`No answer from: ${silent.join(", ")}.`);
+  return { code: live.size > 0 ? EXIT.ok : EXIT.problem, json, lines };
+}
+
+/** Ends sessions, and names the nodes that may still serve them. */
+export async function logOut(target: Target, headers: OutgoingHttpHeaders): Promise<Outcome> {
+  const json = await ask<Logout>(target, "/logout", { method: "POST", headers });
+  const names = json.unconfirmed.join(", ");
+  if (json.ended === 0) {
+    const doubt = names ? ` Not confirmed by ${names}: try there too.` : "";
+    return { code: EXIT.problem, json, lines: [`No session found.${doubt}`] };
+  }
+  const rest = names
+    ? `Not confirmed by ${names}: the logout takes effect there on reconnection.`
+    : "All nodes have confirmed.";
+  return {
+    code: names ? EXIT.unconfirmed : EXIT.ok,
+    json,
+    lines: [`Ended ${counted(json.ended, "session")}. ${rest}`],
+  };
+}
+
+function fromNow(atMs: number | undefined): string {
+  if (typeof atMs !== "number") return "-";
+  const ms = atMs - Date.now();
+  return ms > 0 ? `in ${duration(ms)}` : `${duration(-ms)} ago`;
+}

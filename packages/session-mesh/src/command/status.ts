@@ -1,0 +1,75 @@
+/** `session-mesh status`: a verdict, the members, and the other problems. */
+import type { ClusterReport } from "../observe/inspector.js";
+import { duration } from "../observe/node-report.js";
+import { ask, localNodes, type Target } from "./node-client.js";
+import { counted, EXIT, type Outcome, size, table } from "./output.js";
+
+const HEADINGS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
+
+/** Asks the first local node, and names local nodes outside its cluster. */
+export async function localStatus(): Promise<Outcome> {
+  const nodes = await localNodes();
+  const first = nodes.reduce((a, b) => (b.report.members.length > a.report.members.length ? b : a));
+  const known = new Set<string>(first.report.members.map(({ node }) => node));
+  const others = nodes.map(({ report }) => report.node).filter((node) => !known.has(node));
+  const outcome = await status(first.target);
+  if (others.length === 0) return outcome;
+  const line = `On this machine but not in this cluster: ${others.join(", ")}. Ask with --node.`;
+  return { ...outcome, lines: [...outcome.lines, line] };
+}
+
+/** The cluster as one node sees it. */
+export async function status(target: Target): Promise<Outcome> {
+  const cluster = await ask<ClusterReport>(target, "/cluster");
+  const members = [...cluster.members].sort((a, b) => a.node.localeCompare(b.node));
+  const [worst, ...rest] = cluster.problems.map(({ text, remedy }) => `${text} ${remedy}`);
+  const headline = worst ?? calmHeadline(members);
+  const guides = new Set(cluster.problems.map(({ id }) => `See docs/MONITORING.md#${id}`));
+  return {
+    code: worst === undefined ? EXIT.ok : EXIT.problem,
+    json: { headline, ...cluster, members },
+    lines: [
+      headline,
+      "",
+      ...table([HEADINGS, ...members.map(rowOf)]),
+      "",
+      ...rest,
+      ...guides,
+      `As seen by ${cluster.node}.`,
+    ],
+  };
+}
+
+function calmHeadline(members: ClusterReport["members"]): string {
+  const alive = members.filter(({ state }) => state === "alive");
+  const notes = members.flatMap(({ node, state, isDraining, report }) => {
+    if (state === "gone") return `${node} was down for so long that it no longer counts.`;
+    if (isDraining) return `${node} is draining.`;
+    return report ? [] : `${node} gave no details: it is busy, or runs an older version.`;
+  });
+  const verdict =
+    alive.length === 1
+      ? "1 node runs alone, so its sessions have no second copy."
+      : `No problem found: ${counted(alive.length, "node")} run and are connected.`;
+  return [verdict, ...notes].join(" ");
+}
+
+function rowOf(member: ClusterReport["members"][number]): string[] {
+  const { node, report, lagMs = 0 } = member;
+  const offsetMs = report?.clockOffsetMs ?? member.clockOffsetMs;
+  const figures = report
+    ? [report.version, duration(report.uptimeMs), String(report.sessions), size(report.memoryBytes)]
+    : ["-", "-", "-", "-"];
+  const clock = offsetMs === undefined ? "-" : `${offsetMs > 0 ? "+" : ""}${duration(offsetMs)}`;
+  return [node, stateOf(member), ...figures, clock, duration(lagMs)];
+}
+
+function stateOf(member: ClusterReport["members"][number]): string {
+  const { state, report } = member;
+  if (state !== "alive")
+    return `${state} ${duration(member.unlinkedForMs ?? member.stateForMs ?? 0)}`;
+  if (!member.isSelf && !member.isLinked) return "no link";
+  if (member.isDraining) return "draining";
+  if (report?.problems.some(({ id }) => id === "storage-failing")) return "disk fails";
+  return report?.isReady === false ? "not ready" : "up";
+}
