@@ -106,6 +106,6 @@ function unknownVariables(environment: ConfigSources["environment"]): string[] {
   const known = new Set(CONFIG_KEYS.map(({ variable }) => variable));
   return Object.keys(environment)
     .filter((name) => name.startsWith("SESSION_MESH_") && !known.has(name))
-    .filter((name) => name !== "SESSION_MESH_CONFIG")
+    .filter((name) => name !== "SESSION_MESH_CONFIG" && name !== "SESSION_MESH_CONTROL_DIR")
     .map((name) => `The variable ${name} is ignored: no configuration key has that name.`);
 }

@@ -100,6 +100,7 @@ export class Inspector {
   readonly #startedAtMs = performance.now();
   #diskError = "";
   #refused: { readonly refusal: Refusal; readonly atMs: Millis } | undefined;
+  #lastRefusalAtMs = 0;
   #census: Promise<Census> | undefined;
 
   constructor(mesh: Mesh, cluster: string, users: Users | undefined) {
@@ -116,6 +117,7 @@ export class Inspector {
   /** Keeps what the replica's status does not say. */
   hear(event: EventBody): void {
     if (event.type === "persist-failed") this.#diskError = event.reason;
+    if (event.type === "peer-refused") this.#lastRefusalAtMs = performance.now();
     if (event.type === "peer-refused" && event.code === "proof" && !event.byPeer) {
       this.#refused = { refusal: event, atMs: performance.now() };
     }
@@ -124,7 +126,8 @@ export class Inspector {
   /** This node's own view. */
   report(): NodeReport {
     const nowMs = performance.now();
-    const refusals = [...this.#mesh.status().refusals];
+    const isRecent = nowMs - this.#lastRefusalAtMs < REFUSAL_MS;
+    const refusals = isRecent ? [...this.#mesh.status().refusals] : [];
     if (this.#refused && nowMs - this.#refused.atMs < REFUSAL_MS)
       refusals.push(this.#refused.refusal);
     const uptimeMs = Math.round(nowMs - this.#startedAtMs);
