@@ -36,8 +36,8 @@ export class Scene {
   hear(fact: Fact): void {
     this.pass(fact.atMs);
     if (fact.type === "violation") {
-      const { atMs, checker, detail } = fact;
-      this.#violation ??= { atMs, checker, detail };
+      const { atMs, checker, detail, values } = fact;
+      this.#violation ??= { atMs, checker, detail, ...(values && { values }) };
     }
     this.mesh.hear(fact);
     if (fact.type === "node-started") this.sessions.empty(fact.atMs, fact.node);
