@@ -31,6 +31,8 @@ const CHANGE_BYTES = 300;
 /** How often the changes that a log keeps may be sent to one node: a link may break in between. */
 const LOG_SENDINGS_MAX = 2;
 
+const PULL = 15;
+
 /** Types of frames that carry sessions. */
 const PUSH = 7;
 const SYNC = 13;
@@ -46,7 +48,7 @@ const CHUNKS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, RANGED]);
  */
 const REPAIR: ReadonlySet<number | undefined> = new Set([
   ...[PUSH, SYNC, PULLED],
-  ...[9, 10, 11, 12, 14, 15],
+  ...[9, 10, 11, 12, 14, PULL],
 ]);
 
 interface Repair {
@@ -66,6 +68,8 @@ export class Traffic {
   #repair: Repair | undefined;
   #isQuiet = false;
   #repairs = 0;
+  /** Pulls since the heal that have no answer yet. */
+  #openPulls = 0;
   readonly #frameBytesMax: Bytes;
   /** Smaller frames are no chunk that is too large. */
   readonly #chunkBytesMin: Bytes;
@@ -150,13 +154,22 @@ export class Traffic {
       this.#simulator.fail("frames", detail);
     }
     if (CHUNKS.has(frame[1]) && frame.length > this.#chunkBytesMin) this.#checkChunk(from, frame);
-    if (this.#repair && REPAIR.has(frame[1])) {
+    if (this.#repair && REPAIR.has(frame[1]) && !this.#answersEarlierPull(frame)) {
       const { byType } = this.#repair;
       const type = frame[1] ?? 0;
       this.#repair.bytes += frame.length;
       byType.set(type, (byType.get(type) ?? 0) + frame.length);
     }
     if (this.#isQuiet && CARRIERS.has(frame[1])) this.#checkQuiet(from, frame);
+  }
+
+  /** Pulls that a fault held back arrive after the heal. Their answers are no repair. */
+  #answersEarlierPull([, type]: Uint8Array): boolean {
+    if (type === PULL) this.#openPulls += 1;
+    if (type !== PULLED) return false;
+    if (this.#openPulls === 0) return true;
+    this.#openPulls -= 1;
+    return false;
   }
 
   /** A chunk that was large enough without its last item should have gone without it. */

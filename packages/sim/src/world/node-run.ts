@@ -154,7 +154,13 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** For how long some ticket is past its deadline; below 0 where none is. */
   get overdueMs(): Millis {
-    return this.#isPaused ? Number.NEGATIVE_INFINITY : this.elapsedMs() - this.#waits.untilMs;
+    return this.#isPaused ? Number.NEGATIVE_INFINITY : this.#lateMs(this.#waits.untilMs);
+  }
+
+  /** After a pause, a request that shared another one's pull may have to ask again. */
+  #lateMs(untilMs: Millis): Millis {
+    const resumedUntilMs = this.#resumedAtMs + this.config.limits.pullDeadlineMs;
+    return this.elapsedMs() - Math.max(untilMs, resumedUntilMs);
   }
 
   pause(): void {
@@ -243,9 +249,7 @@ export class NodeRun implements Endpoint, Runtime {
     const { simulator } = this.#port;
     const wait = this.#waits.end(ticket);
     if (!wait) return simulator.fail("settled once", `${this.machine}: ticket ${ticket}`);
-    // After a pause some ask again, as those do that ask for what is asked for already.
-    const resumedUntilMs = this.#resumedAtMs + this.config.limits.pullDeadlineMs;
-    const lateMs = this.elapsedMs() - Math.max(wait.untilMs, resumedUntilMs);
+    const lateMs = this.#lateMs(wait.untilMs);
     if (lateMs > LATE_MS) {
       simulator.fail(
         "waits end",
