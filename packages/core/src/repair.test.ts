@@ -165,6 +165,16 @@ describe("a periodic round", () => {
     expect([a.read(1), b.read(2)]).toEqual(["absent", "absent"]);
   });
 
+  test("P4: drops an expired session although a neighbour in its partition differs", () => {
+    const { a, pass, periodic } = pair(1, { idleMs: 1_000 });
+    pass(70_000);
+    a.write(64);
+    expect(partitionOf(sessionId(64))).toBe(partitionOf(sessionId(0)));
+    periodic();
+    pass(300_000);
+    expect([a.read(0), a.read(64)]).toEqual(["absent", "expired"]);
+  });
+
   test("P7: leaves expired sessions to a thorough round", () => {
     const { a, b, pass, thorough } = pair(0, { idleMs: 1_000 });
     a.write(1);

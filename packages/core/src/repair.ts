@@ -253,6 +253,7 @@ export class Audits {
     }
     const differing = [...new Set(sessions.map(partitionOf))].sort((a, b) => a - b);
     this.#retention.compared(round.peer, differing);
+    this.#retention.comparedSessions(round.peer, sessions);
     this.#sendLists(round, "cells", [{ partitions: [], entries, differing, lacking }]);
   }
 
@@ -517,6 +518,8 @@ export class Retention {
   readonly #sessions: Sessions;
   /** The last comparison with each member, and when the partitions that differed were last equal. */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
+  /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
+  readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
   /** Expired sessions, and when each member was seen with the same copy or none. */
   readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
   #sweep = this.#settled.keys();
@@ -535,6 +538,14 @@ export class Retention {
       if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
     }
     this.#comparisons.set(peer, { moment: this.#now(), earlier });
+  }
+
+  /**
+   * All sessions except `differing` are equal on `peer` now. Without this, two expired sessions in
+   * one partition could keep each other from being dropped.
+   */
+  comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
+    this.#exact.set(peer, { moment: this.#now(), differing: new Set(differing) });
   }
 
   /** When the session's partition was last equal on `peer`; 0 for never. */
@@ -556,6 +567,7 @@ export class Retention {
   /** The peer's process ended, and its data with it. */
   forget(peer: NodeId): void {
     this.#comparisons.delete(peer);
+    this.#exact.delete(peer);
     for (const moments of this.#settled.values()) moments.delete(peer);
   }
 
@@ -579,7 +591,9 @@ export class Retention {
 
   #cannotRevive(member: NodeId, summary: SessionSummary): boolean {
     const { session, changedAtMs } = summary;
+    const exact = this.#exact.get(member);
     const moments = [
+      exact && !exact.differing.has(session) ? exact.moment : NEVER,
       this.#equalAt(member, partitionOf(session)),
       this.#settled.get(session)?.get(member) ?? NEVER,
     ];
