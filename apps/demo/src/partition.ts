@@ -27,6 +27,10 @@ export class Partition {
   constructor(cluster: Cluster, common: Balancer) {
     this.#cluster = cluster;
     this.#common = common;
+    // A visitor cuts and mends links too.
+    cluster.cuts.listen((_a, _b, isCut) => {
+      if (!isCut) this.#healedAtMs = performance.now();
+    });
   }
 
   /** The route of a user, who is always on the same side. */
@@ -42,7 +46,7 @@ export class Partition {
 
   /** See {@link Route}. */
   wasCutSince(sinceMs: number): boolean {
-    return this.#isCut || this.#healedAtMs >= sinceMs;
+    return this.#isCut || this.#cluster.cuts.all.length > 0 || this.#healedAtMs >= sinceMs;
   }
 
   /** Sends users to their side, and cuts the links between the halves; resolves to who is where. */

@@ -5,6 +5,7 @@
  * Not here: the command line and the process's end (main.ts).
  */
 import { writeFile } from "node:fs/promises";
+import { Auditor } from "./auditor.js";
 import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
 import { Cluster } from "./cluster.js";
 import { ControlRoom } from "./control/control-room.js";
@@ -75,8 +76,9 @@ export async function run(options: DemoOptions): Promise<Outcome> {
     tally,
     ledgers,
     retired,
+    isAudited: options.isPlayed,
     story: () => {
-      if (options.isPlayed) return playedByVisitor(say);
+      if (options.isPlayed) return playedByVisitor(new Auditor(cluster, ledgers, retired), say);
       controlRoom.refusal = JUDGED;
       return playStoryline({ cluster, partition, tally, say, isEnoughApart: isEnough });
     },
@@ -118,9 +120,10 @@ function print(
 }
 
 /** Never over: Ctrl-C ends it. */
-function playedByVisitor(say: (line: string) => void): Promise<never> {
+function playedByVisitor(auditor: Auditor, say: (line: string) => void): Promise<never> {
   say("you are in control: cut, kill, pause and deploy in the visualizer; press Ctrl-C to end");
-  return new Promise(() => {});
+  say("losses are counted by an audit, which runs whenever the cluster is whole again");
+  return auditor.watch(say);
 }
 
 function printUrls(

@@ -22,6 +22,8 @@ interface CrowdOptions {
   readonly ledgers: Ledger[];
   /** What ended otherwise than by a logout. */
   readonly retired: Ended[];
+  /** Users leave it to an audit to decide what is lost. */
+  readonly isAudited?: boolean;
   /** Plays what happens meanwhile. */
   readonly story: () => Promise<void>;
 }
@@ -32,7 +34,7 @@ const ENOUGH_POLL_MS = 100;
 
 /** Lives until the time and the story are over. Rejects when the story fails. */
 export async function live(options: CrowdOptions): Promise<void> {
-  const { size, storefront, routeOf, servers, tally, ledgers, retired } = options;
+  const { size, storefront, routeOf, servers, tally, ledgers, retired, isAudited = false } = options;
   let hasEnded = false;
   const isOver = (): boolean => hasEnded;
   const book = (ledger: Ledger): void => void ledgers.push(ledger);
@@ -40,7 +42,7 @@ export async function live(options: CrowdOptions): Promise<void> {
   const lives = Array.from({ length: size.users }, (_, index) => {
     const name = `user-${index + 1}`;
     const route = routeOf(index);
-    return new User({ name, route, storefront, tally, book, retire, isOver }).live();
+    return new User({ name, route, storefront, tally, book, retire, isOver, isAudited }).live();
   });
   const { wasCutSince } = routeOf(0);
   const probing = probe({ servers, storefront, wasCutSince, tally, isOver });

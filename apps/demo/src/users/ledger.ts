@@ -39,7 +39,8 @@ export class Ledger implements Ended {
   readonly user: string;
   /** The Cookie header that the login gave. */
   readonly cookie: string;
-  state: "open" | "unclear" | "ended" | "lost" = "open";
+  /** `doubted`: its user missed something and left it to an audit; `abandoned` after that audit. */
+  state: "open" | "unclear" | "ended" | "lost" | "doubted" | "abandoned" = "open";
   isResurrected = false;
   /** Its user was on the other side of a partition. */
   hasCrossed = false;

@@ -21,6 +21,8 @@ interface UserOptions {
   readonly book: (ledger: Ledger) => void;
   /** Takes what ended otherwise than by a logout: a login ends the session before it (M13). */
   readonly retire: (ended: Ended) => void;
+  /** Users leave it to an audit to decide what is lost. */
+  readonly isAudited: boolean;
   readonly isOver: () => boolean;
 }
 
@@ -152,8 +154,10 @@ export class User {
     if (isAcknowledged) this.#options.tally.acknowledgedWrites += 1;
     const difference = ledger.compare(answer.body as Shown, mark);
     if (isWhole(difference)) return;
+    const { isAudited, route } = this.#options;
+    if (isAudited && ledger.state === "open") ledger.state = "doubted";
     if (this.#isDeclared(answer, sentAtMs)) return;
-    if (this.#options.route.wasCutSince(sentAtMs)) return this.#noteStale(ledger, difference);
+    if (isAudited || route.wasCutSince(sentAtMs)) return this.#noteStale(ledger, difference);
     await this.#retryStale(browser, { ledger, mark, difference });
   }
 
@@ -232,7 +236,8 @@ export class User {
 
   /** Comes with the old cookie, as a thief would. */
   async #checkEnded(ledger: Ledger, { server, origin }: LoggedOut): Promise<void> {
-    const { tally } = this.#options;
+    const { tally, isAudited } = this.#options;
+    if (isAudited) return;
     const thief = new Browser(() => origin, this.#options);
     const answer = await thief.get("/peek", { cookie: ledger.cookie });
     if (!thief.expect(answer, [200], "a look with an old cookie")) return;
