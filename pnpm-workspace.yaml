@@ -53,6 +53,8 @@ catalog:
   koa-compress: 5.2.2
   koa-session: 7.0.2
   lmdb: 3.5.9
+  marked: ^18.4.2
+  marked-gfm-heading-id: ^4.1.4
   msgpackr: 2.1.3
   oxfmt: 0.79.0
   oxlint: 1.94.0

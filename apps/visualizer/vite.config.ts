@@ -1,6 +1,9 @@
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { Marked } from "marked";
+import { gfmHeadingId } from "marked-gfm-heading-id";
 import { defineConfig, type Plugin } from "vite";
 import { CANARIES } from "../../test/simulation/canaries/list.js";
 import { type Canary, patched } from "../../test/simulation/canaries/patch.js";
@@ -36,12 +39,30 @@ function build(): string {
   }
 }
 
+const GUIDE_HEAD = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Monitoring</title>
+<meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
+<style>body { font: 16px/1.5 system-ui; max-width: 60em; margin: auto; padding: 1em }</style>`;
+
+/** Ships the monitoring guide, so that the links of alarms work without the internet. */
+function guide(): Plugin {
+  return {
+    name: "guide",
+    async generateBundle() {
+      const text = readFileSync(`${ROOT}docs/MONITORING.md`, "utf8");
+      // The other documents are not shipped, so links to them become their names.
+      const alone = text.replaceAll(/\[([^\]]+)\]\((?!#|https?:)([^)]+)\)/g, "$1 (`$2`)");
+      const source = GUIDE_HEAD + (await new Marked(gfmHeadingId()).parse(alone));
+      this.emitFile({ type: "asset", fileName: "monitoring.html", source });
+    },
+  };
+}
+
 export default defineConfig({
   // Served from any path, by a node's admin endpoint too.
   base: "./",
   define: { __BUILD__: JSON.stringify(build()), __PROMISES__: JSON.stringify(meanings()) },
   resolve: { conditions: ["session-mesh-source", "module", "browser", "development|production"] },
-  plugins: canary ? [defect(canary)] : [],
+  plugins: canary ? [defect(canary), guide()] : [guide()],
   worker: { format: "es", plugins: () => (canary ? [defect(canary)] : []) },
   build: { target: "es2023" },
 });

@@ -1,35 +1,72 @@
 /** The page on a real cluster: the demo's, each app server a process of its own. */
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { whenOver } from "../express/cluster.js";
 import { hasChromium, launchChromium } from "./chromium.js";
 
 const DEMO = fileURLToPath(new URL("../../apps/demo/dist/main.js", import.meta.url));
 
-/** Starts the demo with users, and nothing that happens by itself; resolves to the page's address. */
-async function startDemo(): Promise<string> {
-  const demo = spawn(process.execPath, [DEMO, "--play", "--headless", "--users", "5"]);
+const SOON = { timeout: 40_000 };
+
+/** Starts the demo under the test's control, and a browser. */
+async function startDemo() {
+  const demo = spawn(process.execPath, [DEMO, "--play", "--headless", "--users", "10"]);
   whenOver(() => demo.kill("SIGTERM"));
   let printed = "";
   demo.stdout.setEncoding("utf8").on("data", (text: string) => (printed += text));
-  const start = new Promise<void>((resolve) => {
-    demo.stdout.on("data", () => printed.includes("you are in control") && resolve());
-  });
-  await start;
-  return /watch them: (\S+)/.exec(printed)?.[1] ?? "";
+  const browser = await launchChromium();
+  whenOver(() => browser.close());
+  await expect.poll(() => printed, SOON).toContain("you are in control");
+  const address = /watch them: (\S+)/.exec(printed)![1]!;
+  const key = new URLSearchParams(new URL(address).hash).get("key");
+  const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
+  const faults: string[] = [];
+  page.on("pageerror", (error) => faults.push(String(error)));
+  const act = async (deed: object): Promise<void> => {
+    const request = {
+      method: "POST",
+      headers: { authorization: `Bearer ${key}` },
+      body: JSON.stringify(deed),
+    };
+    expect((await fetch(new URL("/deeds", address), request)).status).toBe(204);
+  };
+  return { address, page, faults, act, printed: () => printed };
 }
 
-describe.skipIf(!hasChromium)("the live page", { timeout: 120_000 }, () => {
-  test("kills a node by its supervisor, and shows it down within 2 s", async () => {
-    const address = await startDemo();
-    const browser = await launchChromium();
-    whenOver(() => browser.close());
-    const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
-    const faults: string[] = [];
-    page.on("pageerror", (error) => faults.push(String(error)));
+const headline = (page: Page) => expect.poll(() => page.locator(".sentence").innerText(), SOON);
+const lines = (page: Page) => page.locator(".marks .when + span").allInnerTexts();
+
+describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
+  test("reports a cut that began before it opened, and the audit finds no loss", async () => {
+    const { address, page, faults, act, printed } = await startDemo();
+    await act({ do: "part", groups: [["app-1"], ["app-2", "app-3"]] });
+    await page.goto(address.replace("token=", "token=wrong"));
+    await headline(page).toContain("The token is wrong");
+    await page.goto("about:blank");
+    // Without the supervisor, as in production.
+    await page.goto(address.replace(/&demo=.*/, ""));
+    await headline(page).toMatch(/^Parted since .*: app-1 \| app-2, app-3\..* \d+ sessions differ/);
+    await expect.poll(() => lines(page), SOON).toEqual(["parted: app-1 | app-2, app-3"]);
+    const selected = await page.locator("#session-title").innerText();
+    await act({ do: "heal" });
+    await headline(page).toContain("All 3 nodes run");
+    await expect
+      .poll(printed, SOON)
+      .toMatch(/audit of [1-9].*: 0 sessions and 0 writes lost so far, 0 res/);
+    expect(printed()).not.toMatch(/[1-9]\d* writes lost/);
+    expect(await page.locator("#session-title").innerText()).toBe(selected);
+    expect(faults).toEqual([]);
+  });
+
+  test("reports a deploy and a kill once each, and the audit finds a real loss", async () => {
+    const { address, page, faults, act, printed } = await startDemo();
     await page.goto(address);
-    await page.getByText("All 3 nodes run").waitFor();
+    await headline(page).toContain("All 3 nodes run");
+    await act({ do: "deploy", node: "app-2" });
+    const deploy = [expect.stringMatching(/^app-2 is up/), "app-2 has shut down", "app-2 drains"];
+    await expect.poll(() => lines(page), SOON).toEqual(deploy);
     await page
       .getByRole("button", { name: /^app-1/ })
       .first()
@@ -38,6 +75,12 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 120_000 }, () => {
     const killedAtMs = performance.now();
     await page.getByText("Down: app-1").waitFor();
     expect(performance.now() - killedAtMs).toBeLessThan(2_000);
+    await expect.poll(() => lines(page), SOON).toEqual(["app-1 is down", ...deploy]);
+    await Promise.all(["app-2", "app-3"].map((node) => act({ do: "kill", node })));
+    await headline(page).toContain("No node answers: all are down");
+    await act({ do: "start", node: "app-2" });
+    await expect.poll(printed, SOON).toMatch(/audit of .*: [1-9]\d* sessions and [1-9]/);
+    expect((await lines(page)).filter((line) => line.includes("app-1"))).toEqual(["app-1 is down"]);
     expect(faults).toEqual([]);
   });
 });

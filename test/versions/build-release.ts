@@ -6,11 +6,13 @@ import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { ROOT } from "../tidy/sources.js";
 
-type Release = typeof import("./releases/b2f7650.mjs");
+type Release = typeof import("./releases/b2f7650.mjs") &
+  Pick<typeof import("session-mesh/admin"), "createAdmin">;
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
   export { createLmdbStorage } from "./packages/session-mesh/src/storage/lmdb.js";
+  export { createAdmin } from "./packages/session-mesh/src/observe/admin.js";
   export * as core from "./packages/core/src/index.js";`;
 
 /** Returns undefined where the commit is missing, as in a shallow clone or a source archive. */
@@ -21,7 +23,9 @@ export async function buildRelease(commit: string): Promise<Release | undefined>
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(join(cache, `${commit}-`));
   try {
-    const [archive, outfile] = [join(folder, "source.tar"), join(folder, "release.mjs")];
+    const archive = join(folder, "source.tar");
+    // The release reads its version from the manifest two folders up.
+    const outfile = join(folder, "packages/session-mesh/dist/observe/release.mjs");
     execFileSync("git", ["archive", "-o", archive, commit, "packages"], { cwd: ROOT });
     execFileSync("tar", ["-xf", archive, "-C", folder]);
     await build({

@@ -72,6 +72,7 @@ async function start(): Promise<void> {
     secret: cookieSecret,
     node: values.node,
     seeds: values.seed,
+    userAttribute: "user",
     listen: { server: meshServer },
     adminUrl,
     ...(values.advertise !== undefined && { advertise: values.advertise }),

@@ -22,6 +22,7 @@ export class Partition {
   #sides: readonly [Balancer, Balancer] | undefined;
   #areUsersApart = false;
   #isCut = false;
+  #relinkingCount = 0;
   #healedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: Cluster, common: Balancer) {
@@ -29,7 +30,7 @@ export class Partition {
     this.#common = common;
     // A visitor cuts and mends links too.
     cluster.cuts.listen((_a, _b, isCut) => {
-      if (!isCut) this.#healedAtMs = performance.now();
+      if (!isCut && !this.#isCut) void this.#relink();
     });
   }
 
@@ -46,7 +47,8 @@ export class Partition {
 
   /** See {@link Route}. */
   wasCutSince(sinceMs: number): boolean {
-    return this.#isCut || this.#cluster.cuts.all.length > 0 || this.#healedAtMs >= sinceMs;
+    const isCutByVisitor = this.#cluster.cuts.all.length > 0 || this.#relinkingCount > 0;
+    return this.#isCut || isCutByVisitor || this.#healedAtMs >= sinceMs;
   }
 
   /** Sends users to their side, and cuts the links between the halves; resolves to who is where. */
@@ -76,6 +78,14 @@ export class Partition {
 
   close(): void {
     for (const side of this.#sides ?? []) side.close();
+  }
+
+  /** A mended link counts as cut until the servers have dialled again, or the wait runs out. */
+  async #relink(): Promise<void> {
+    this.#relinkingCount += 1;
+    await Promise.allSettled([this.#cluster.untilLinked()]);
+    this.#relinkingCount -= 1;
+    this.#healedAtMs = performance.now();
   }
 
   async #untilAnswered(): Promise<void> {

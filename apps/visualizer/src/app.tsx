@@ -5,14 +5,17 @@
  */
 import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { failureSite } from "./model/failure-site.js";
+import type { SessionPicture } from "./model/picture.js";
 import { firstHeld } from "./model/session-scene.js";
 import type { Stage } from "./stage.js";
 import type { Theatre } from "./theatre.js";
 import { Headline, Stories } from "./views/headline.js";
 import { type Chapter, chapterOf } from "./views/invitation.js";
 import { Matrix } from "./views/matrix.js";
+import { Members } from "./views/members.js";
 import { MeshPanel } from "./views/mesh-panel.js";
 import { Session } from "./views/session.js";
+import { SessionSearch } from "./views/session-search.js";
 import { listenToKeys } from "./views/shortcuts.js";
 import { around, facing } from "./views/side-by-side.js";
 import { Timeline } from "./views/timeline.js";
@@ -35,15 +38,20 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   const chapter = useRef<Chapter>("whole");
   const faced = useRef<readonly string[]>([]);
   const followed = useRef("");
+  const lastSeen = useRef<SessionPicture | undefined>(undefined);
 
   const { picture, story } = stage;
   // One that ends is still shown for a while, so that its end is seen.
-  if (!picture.sessions.has(followed.current)) followed.current = firstHeld(picture) ?? "";
+  const isKept = stage.live ? followed.current !== "" : picture.sessions.has(followed.current);
+  if (!isKept) followed.current = firstHeld(picture) ?? "";
   const told = story?.session && stage.hashOf(story.session);
   const violation = violationOf(stage);
   const broken = violation && failureSite({ detail: violation.text }).session;
   const id = chosen ?? told ?? broken ?? followed.current;
-  const session = picture.sessions.get(id ?? "");
+  // On a live page it stays open until the operator chooses another.
+  const ended = stage.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
+  const session = picture.sessions.get(id) ?? ended;
+  lastSeen.current = session;
   const there = columns.filter((node) => picture.nodes.has(node));
   faced.current = facing(picture, faced.current, stage.source.ownNode);
   const likely = violation ? around(violation, picture) : faced.current;
@@ -64,6 +72,11 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
       <TopBar stage={stage} theatre={theatre} />
       <Headline stage={stage} chapter={chapter.current} nodes={running} />
       <main>
+        {stage.live && (
+          <Members health={stage.live.health}>
+            <SessionSearch stage={stage} open={open} />
+          </Members>
+        )}
         <Stories stage={stage} theatre={theatre} />
         <Violation stage={stage} />
         <MeshPanel stage={stage} inviteAround={isInviting ? running[0] : undefined} />

@@ -38,6 +38,8 @@ export class Stage {
   readonly madeWith: string | undefined;
   /** What is shown now. */
   picture: Picture;
+  /** The present state of a live cluster, whichever moment is shown. */
+  live: Batch["live"];
   /** Which theme the page has; canvases paint by it. */
   theme: Theme = "light";
   /** How fast time passes when it does. */
@@ -209,6 +211,7 @@ export class Stage {
   #hear(batch: Batch): void {
     for (const [hash, name] of Object.entries(batch.names ?? {})) this.#names.set(hash, name);
     this.#history.hear(batch);
+    this.live = batch.live;
     if (batch.showFromMs !== undefined) this.#history.seek(batch.showFromMs);
     this.redraw();
   }
@@ -223,6 +226,7 @@ export class Stage {
       else this.#passTime();
     }
     this.picture = this.#history.picture();
+    if (this.live) this.picture = { ...this.picture, marks: this.live.marks };
     for (const draw of this.#drawings) draw();
     this.#tell(frameAtMs);
   }

@@ -34,7 +34,16 @@ const ENOUGH_POLL_MS = 100;
 
 /** Lives until the time and the story are over. Rejects when the story fails. */
 export async function live(options: CrowdOptions): Promise<void> {
-  const { size, storefront, routeOf, servers, tally, ledgers, retired, isAudited = false } = options;
+  const {
+    size,
+    storefront,
+    routeOf,
+    servers,
+    tally,
+    ledgers,
+    retired,
+    isAudited = false,
+  } = options;
   let hasEnded = false;
   const isOver = (): boolean => hasEnded;
   const book = (ledger: Ledger): void => void ledgers.push(ledger);

@@ -77,6 +77,8 @@ export interface Mark {
   readonly kind: "fault" | "deploy" | "heal" | "violation";
   /** What a checker compared. */
   readonly values?: { readonly expected: string; readonly seen: string };
+  /** It began at an unknown time before `atMs`. */
+  readonly isEarlier?: boolean;
   readonly text: string;
 }
 

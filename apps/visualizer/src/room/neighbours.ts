@@ -14,7 +14,7 @@
 import type { EventBody, LinkId, Millis } from "@session-mesh/core";
 import { browserCrypto, createCredentials, Links, type Transport } from "session-mesh/browser";
 import type { CopyLook, Deed } from "../sources/source.js";
-import type { NodeStatus } from "../sources/watched-node.js";
+import type { NodeStatus } from "../model/health.js";
 import type { Pass } from "./pass.js";
 import type { Decision } from "./paths.js";
 

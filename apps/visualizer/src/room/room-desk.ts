@@ -6,7 +6,8 @@
 import type { EventBody, Millis } from "@session-mesh/core";
 import { borrowTransport } from "session-mesh/browser";
 import type { CopyLook, Deed } from "../sources/source.js";
-import { beginning, type NodeStatus } from "../sources/watched-node.js";
+import type { NodeStatus } from "../model/health.js";
+import { beginning } from "../sources/watched-node.js";
 import { GuestList } from "./guest-list.js";
 import { Neighbours, type Word } from "./neighbours.js";
 import { type Decision, Paths } from "./paths.js";

@@ -16,17 +16,27 @@ export interface Asking {
   readonly signal: AbortSignal;
 }
 
+/** An answer with an error status. */
+export class Refused extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
 /** A request with the token, where there is one. Rejects when nobody answers, or with a refusal. */
 export async function ask(
   url: string | URL,
   { token, signal }: Asking,
-  init: RequestInit = {},
+  init: RequestInit & { readonly headers?: Record<string, string> } = {},
 ): Promise<Response> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const response = await fetch(url, { ...init, headers, signal });
+  const response = await fetch(url, { ...init, headers: { ...init.headers, ...headers }, signal });
   if (response.ok) return response;
   const { error } = (await response.json().catch(() => ({}))) as { error?: string };
-  throw new Error(error ?? `${response.status} ${response.statusText}`);
+  throw new Refused(response.status, error ?? `${response.status} ${response.statusText}`);
 }
 
 /** Tells every event until the stream ends. Rejects when it breaks. */

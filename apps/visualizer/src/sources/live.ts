@@ -6,18 +6,20 @@
  *        ──events──▶ b, c  what b holds, only b knows; so a cut shows both of its sides
  *
  * All times are the page's, when it hears: the nodes' own clocks may differ.
- *
- * Not here: one node's stream (watched-node.ts), and the page's address (live-address.ts).
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
 import type { Fact } from "../model/fact.js";
+import { cutsText, healthOf, type NodeStatus } from "../model/health.js";
+import { Incidents } from "../model/incidents.js";
+import type { Mark } from "../model/picture.js";
 import { ask, type Asking, readEvents } from "./event-stream.js";
 import { adminAt, type LiveAddress } from "./live-address.js";
+import { type Lookup, lookUp, type Query } from "./lookup.js";
 import { observedAt } from "./observed-node.js";
 import { PushedBytes } from "./pushed-bytes.js";
 import type { Batch, CopyLook, Deed, Source } from "./source.js";
-import { type NodeStatus, WatchedNode } from "./watched-node.js";
+import { WatchedNode } from "./watched-node.js";
 
 const DEEDS: readonly Deed["do"][] = [
   ...(["cut", "mend", "part", "heal", "add"] as const),
@@ -30,6 +32,8 @@ const WAITING_MAX = 20_000;
 /** How long it is gathered who is new, before a node is asked for all members. */
 const MEMBERS_DELAY_MS: Millis = 100;
 
+const MARKS_MAX = 400;
+const REFRESH_MS: Millis = 1_000;
 const RETRY_MS: Millis = 1_000;
 
 /** Calls when the next frame is drawn: `requestAnimationFrame`. */
@@ -50,6 +54,10 @@ class Live implements Source {
   readonly #end = new AbortController();
   readonly #asking: Asking;
   #hear: (batch: Batch) => void = () => undefined;
+  readonly #incidents = new Incidents();
+  #health = healthOf([]);
+  #marks: readonly Mark[] = [];
+  #timer: ReturnType<typeof setInterval> | undefined;
   #waiting: Fact[] = [];
   #isAskingMembers = false;
 
@@ -64,6 +72,7 @@ class Live implements Source {
     this.#hear = hear;
     for (const admin of this.#address.admins) this.#follow(admin);
     if (this.#address.supervisor) void this.#followSupervisor(this.#address.supervisor);
+    this.#timer = setInterval(() => this.#refresh(), REFRESH_MS);
     this.#next();
   }
 
@@ -73,7 +82,7 @@ class Live implements Source {
     const asking = { token: supervisor.key, signal: this.#end.signal };
     const body = JSON.stringify(deed);
     ask(new URL("deeds", supervisor.url), asking, { method: "POST", body }).catch(
-      (error: unknown) => this.#tell({ type: "note", node: "-", text: textOf(error) }),
+      (error: unknown) => this.#mark({ atMs: Date.now(), kind: "fault", text: textOf(error) }),
     );
   }
 
@@ -86,9 +95,21 @@ class Live implements Source {
     return Promise.all(reached.map((node) => this.#lookAt(node, session)));
   }
 
+  search(query: Query): Promise<readonly Lookup[]> {
+    const members = this.#health.members.filter(({ state }) => state !== "left");
+    const answers = members.map(async ({ name: node }) => {
+      const admin = [...this.#nodes.values()].find(({ status }) => status?.node === node)?.admin;
+      if (admin !== undefined && !this.#address.via)
+        return lookUp({ node, admin }, query, this.#asking);
+      return { node, sessions: [], error: "this page cannot reach its admin server" };
+    });
+    return Promise.all(answers);
+  }
+
   readonly address = (): undefined => undefined;
 
   stop(): void {
+    clearInterval(this.#timer);
     this.#end.abort();
   }
 
@@ -97,6 +118,8 @@ class Live implements Source {
     const node = new WatchedNode(admin, {
       tell: (happening) => this.#tell(happening),
       met: (met, status) => this.#met(met, status),
+      changed: () => this.#assess(),
+      canGiveUp: () => this.#health.members.some(({ status }) => status),
     });
     this.#nodes.set(admin, node);
     void node.follow({ ...this.#asking, via: this.#address.via }).then(() => {
@@ -109,6 +132,7 @@ class Live implements Source {
   #met(node: WatchedNode, { writer, members }: NodeStatus): boolean {
     if (this.#isFollowed(writer, node)) return false;
     this.#followAll(members);
+    void this.#askMembers();
     return true;
   }
 
@@ -119,7 +143,8 @@ class Live implements Source {
 
   #followAll(members: NodeStatus["members"]): void {
     for (const { node, adminUrl, state } of members) {
-      const isThere = state === "alive" || state === "suspect";
+      // A member that seems down may run on the other side of a cut.
+      const isThere = state !== "left" && state !== "gone";
       if (isThere && this.#address.via) this.#follow(observedAt(node));
       else if (isThere && adminUrl !== undefined && URL.canParse(adminUrl)) {
         this.#follow(adminAt(adminUrl));
@@ -148,14 +173,36 @@ class Live implements Source {
     this.#isAskingMembers = true;
     await new Promise((resolve) => setTimeout(resolve, MEMBERS_DELAY_MS));
     this.#isAskingMembers = false;
-    const reached = [...this.#nodes.values()].filter(({ status }) => status !== undefined);
-    const asked = reached.map(async ({ admin }) => {
-      const answer = await ask(new URL("members", admin), this.#asking);
-      const { members } = (await answer.json()) as NodeStatus;
-      this.#followAll(members);
-    });
-    // Who does not answer is missed by his own stream.
-    await Promise.allSettled(asked);
+    this.#refresh();
+  }
+
+  #refresh(): void {
+    this.#assess();
+    if (this.#address.via) return;
+    for (const node of this.#nodes.values()) {
+      void node.refresh(this.#asking).then(() => this.#followAll(node.status?.members ?? []));
+    }
+  }
+
+  #assess(): void {
+    const before = this.#health;
+    this.#health = healthOf([...this.#nodes.values()].map(({ sighting }) => sighting));
+    for (const mark of this.#incidents.update(this.#health, Date.now())) this.#mark(mark);
+    // A supervisor reports the cuts that it makes.
+    if (this.#address.supervisor || cutsText(before) === cutsText(this.#health)) return;
+    for (const [type, { cuts }] of [
+      ["path-mended", before],
+      ["path-cut", this.#health],
+    ] as const) {
+      for (const [from, to] of cuts) {
+        this.#tell({ type, from, to });
+        this.#tell({ type, from: to, to: from });
+      }
+    }
+  }
+
+  #mark(mark: Mark): void {
+    this.#marks = [...this.#marks, mark].toSorted((a, b) => a.atMs - b.atMs).slice(-MARKS_MAX);
   }
 
   async #lookAt(node: WatchedNode, session: string): Promise<CopyLook> {
@@ -189,7 +236,8 @@ class Live implements Source {
   #flush(): void {
     const facts = this.#waiting;
     this.#waiting = [];
-    if (!this.#end.signal.aborted) this.#hear({ nowMs: Date.now(), facts });
+    if (!this.#end.signal.aborted)
+      this.#hear({ nowMs: Date.now(), facts, live: { health: this.#health, marks: this.#marks } });
   }
 }
 

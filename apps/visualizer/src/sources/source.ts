@@ -4,6 +4,9 @@
  */
 import type { JsonValue, Millis } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
+import type { Health } from "../model/health.js";
+import type { Mark } from "../model/picture.js";
+import type { Lookup, Query } from "./lookup.js";
 
 /** What the visitor does to a cluster. Whatever it does not know, a source leaves out of `deeds`. */
 export type Deed =
@@ -39,6 +42,8 @@ export type Deed =
 export interface Batch {
   readonly nowMs: Millis;
   readonly facts: readonly Fact[];
+  /** The present state of a live cluster, and its own lines for the timeline. */
+  readonly live?: { readonly health: Health; readonly marks: readonly Mark[] };
   /** What is over is told at once, and shown from here on; without, the present is shown. */
   readonly showFromMs?: Millis;
   /** Names for people of what facts name by hashes, where they are known: sessions, and their paths. */
@@ -79,6 +84,8 @@ export interface Source {
   setPace(pace: number): void;
   /** A session on every node that is reached. */
   look(session: string): Promise<readonly CopyLook[]>;
+  /** Finds sessions on every node, where the source can. */
+  search?(query: Query): Promise<readonly Lookup[]>;
   /** The same at a moment of the past, where the source can go back; nothing if that takes too long. */
   lookBack?(session: string, atMs: Millis): Promise<readonly CopyLook[]>;
   /** What leads to this moment of the same run, for the page's address; undefined where nothing does. */

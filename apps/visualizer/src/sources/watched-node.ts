@@ -4,29 +4,33 @@
  *   status     it runs, whom it knows, and what it holds: all that was told of it before is void
  *   events     as they happen
  *   the end    tried again at once; when nobody answers, the process is taken to be gone
- *
- * Not here: which nodes there are (live.ts).
  */
-import type { EventBody, Millis, ReplicaStatus } from "@session-mesh/core";
+import type { EventBody, Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
-import type { Asking, Told } from "./event-stream.js";
+import type { NodeStatus, PeerView, Report, Sighting } from "../model/health.js";
+import { ask, type Asking, Refused, type Told } from "./event-stream.js";
 import { readNode, type Via } from "./observed-node.js";
-
-/** What the stream begins with. */
-export interface NodeStatus extends ReplicaStatus {
-  /** A fingerprint of each session; undefined where there are too many to show. */
-  readonly held?: readonly (readonly [session: string, a: number, b: number])[];
-  readonly isRevealing?: boolean;
-  /** Of session-mesh; older ones do not say. */
-  readonly version?: string;
-}
 
 /** Who hears of a node. */
 export interface NodeListener {
   readonly tell: (happening: Happening) => void;
   /** It answers; false where the same process is followed already, under another address. */
   readonly met: (node: WatchedNode, status: NodeStatus) => boolean;
+  /** Its sighting has changed. */
+  readonly changed: () => void;
+  /** Whether another node can report its return. */
+  readonly canGiveUp: () => boolean;
 }
+
+/** A node that takes longer does not answer. */
+export const ANSWER_MS: Millis = 3_000;
+
+const NEW_PEER: PeerView = {
+  state: "alive",
+  isDraining: false,
+  linkCount: 0,
+  unlinkedAtMs: undefined,
+};
 
 const RETRY_MS = { min: 100, max: 2_000 } as const;
 
@@ -38,6 +42,11 @@ export class WatchedNode {
   readonly admin: string;
   readonly #listener: NodeListener;
   #status: NodeStatus | undefined;
+  #peers = new Map<string, PeerView>();
+  #failure: Sighting["failure"];
+  #isRefreshing = false;
+  #writerWithoutReport: number | undefined;
+  #isDouble = false;
   #isUp = false;
   #isLeaving = false;
 
@@ -49,6 +58,16 @@ export class WatchedNode {
   /** What it said last, while it is reached. */
   get status(): NodeStatus | undefined {
     return this.#isUp ? this.#status : undefined;
+  }
+
+  get sighting(): Sighting {
+    return {
+      admin: this.admin,
+      status: this.#isDouble ? undefined : this.#status,
+      peers: this.#peers,
+      isLeaving: this.#isLeaving,
+      failure: this.#failure,
+    };
   }
 
   /** The process that answered last. */
@@ -72,45 +91,65 @@ export class WatchedNode {
       if (!this.#hear(told)) doubled.abort();
     };
     for (;;) {
-      const problem = await this.#read({ token, via, signal }, hear);
+      const problem = await readNode(this.admin, { token, via, signal }, hear).catch(
+        (error: unknown) => error,
+      );
       if (signal.aborted) return;
       if (problem !== undefined) this.#lost(problem);
-      if (performance.now() - heardAtMs > GIVEN_UP_MS) return;
+      if (performance.now() - heardAtMs > GIVEN_UP_MS && this.#listener.canGiveUp()) return;
       await new Promise((resolve) => setTimeout(resolve, waitMs));
       waitMs = Math.min(waitMs * 2, RETRY_MS.max);
     }
   }
 
-  /** Why the stream broke, or could not be read; undefined when it ended well. */
-  async #read(
-    asking: Parameters<typeof readNode>[1],
-    hear: (told: Told) => void,
-  ): Promise<string | undefined> {
+  /** Asks for current figures. This also finds a frozen node, whose stream stays open. */
+  async refresh({ token, signal }: Asking): Promise<void> {
+    const before = this.status;
+    if (!before || this.#isRefreshing) return;
+    this.#isRefreshing = true;
+    const asking = { token, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) };
     try {
-      await readNode(this.admin, asking, hear);
-      return undefined;
+      const report = await this.#report(asking);
+      const answer = await ask(new URL("members", this.admin), asking);
+      const fresh = (await answer.json()) as NodeStatus;
+      if (this.status === before) this.#take({ ...before, ...fresh, report });
     } catch (error) {
-      return error instanceof Error ? error.message : String(error);
+      if (this.status === before) this.#fail(error);
+    } finally {
+      this.#isRefreshing = false;
+    }
+  }
+
+  async #report(asking: Asking): Promise<Report | undefined> {
+    if (this.#writerWithoutReport === this.writer) return undefined;
+    try {
+      return (await (await ask(new URL("status", this.admin), asking)).json()) as Report;
+    } catch (error) {
+      // Mounted in an app, an older node leaves this path to the app, which may answer anything.
+      if (error instanceof Refused && error.status === 404) this.#writerWithoutReport = this.writer;
+      return undefined;
     }
   }
 
   #hear({ kind, data }: Told): boolean {
     if (kind === "status") {
       const status = data as NodeStatus;
-      this.#status = status;
-      if (!this.#listener.met(this, status)) return false;
-      this.#isUp = true;
+      this.#isDouble = !this.#listener.met(this, status);
       this.#isLeaving = status.isDraining;
+      this.#take(status);
+      if (this.#isDouble) return false;
+      this.#isUp = true;
       for (const happening of beginning(status)) this.#listener.tell(happening);
     } else if (this.#status) {
       const event = data as EventBody;
       this.#isLeaving ||= event.type === "drain-started" || event.type === "stopped";
+      this.#notePeer(event);
       this.#listener.tell({ type: "event", node: this.#status.node, event });
     }
     return true;
   }
 
-  #lost(problem: string): void {
+  #lost(error: unknown): void {
     const node = this.#status?.node;
     if (this.#isUp && node !== undefined) {
       this.#listener.tell(
@@ -119,12 +158,60 @@ export class WatchedNode {
           : { type: "node-crashed", node, silent: false },
       );
     }
-    const wasNews = this.#isUp || this.#status === undefined;
     this.#isUp = false;
-    if (!wasNews) return;
-    const text = `${node ?? "a node"} cannot be reached at ${this.admin}: ${problem}`;
-    this.#listener.tell({ type: "note", node: node ?? "-", text });
+    this.#fail(error);
   }
+
+  #fail(error: unknown): void {
+    this.#failure = {
+      atMs: this.#failure?.atMs ?? Date.now(),
+      text: error instanceof Error ? error.message : String(error),
+      isToken: error instanceof Refused && error.status === 401,
+    };
+    this.#listener.changed();
+  }
+
+  #take(status: NodeStatus): void {
+    const before = this.#peers;
+    this.#status = status;
+    this.#failure = undefined;
+    this.#peers = new Map();
+    for (const member of status.members) {
+      const { node, isSelf, isLinked, state, isDraining } = member;
+      if (isSelf) continue;
+      const isWell = isLinked && state === "alive";
+      const unlinkedAtMs = isWell
+        ? undefined
+        : (before.get(node)?.unlinkedAtMs ?? unlinkedAt(member));
+      this.#peers.set(node, { state, isDraining, linkCount: Number(isLinked), unlinkedAtMs });
+    }
+    this.#listener.changed();
+  }
+
+  #notePeer(event: EventBody): void {
+    if (event.type === "member-changed") {
+      const view = this.#peers.get(event.member) ?? NEW_PEER;
+      const fallsSilent = view.linkCount > 0 && view.state === "alive" && event.to !== "alive";
+      const unlinkedAtMs = fallsSilent ? Date.now() : view.unlinkedAtMs;
+      this.#peers.set(event.member, {
+        ...view,
+        state: event.to,
+        isDraining: event.draining,
+        unlinkedAtMs,
+      });
+    } else if (event.type === "link-opened" || event.type === "link-closed") {
+      const view = this.#peers.get(event.peer) ?? NEW_PEER;
+      const linkCount = Math.max(0, view.linkCount + (event.type === "link-opened" ? 1 : -1));
+      const unlinkedAtMs = linkCount > 0 ? undefined : (view.unlinkedAtMs ?? Date.now());
+      this.#peers.set(event.peer, { ...view, linkCount, unlinkedAtMs });
+    } else if (event.type !== "drain-started") return;
+    this.#listener.changed();
+  }
+}
+
+/** Older nodes do not say. */
+function unlinkedAt(member: NodeStatus["members"][number]) {
+  return member.unlinkedForMs === undefined ? undefined : Date.now() - member.unlinkedForMs;
 }
 
 /** What a node's status says, as if it had just happened. */

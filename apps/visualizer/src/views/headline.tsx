@@ -3,12 +3,14 @@
  * what he cut. And the stories.
  */
 import { BUILD, isOfAnotherBuild } from "../build.js";
+import type { Health } from "../model/health.js";
 import type { Stage } from "../stage.js";
 import { STORIES } from "../stories/stories.js";
 import { speakingAt, type Story } from "../stories/story.js";
 import type { Theatre } from "../theatre.js";
 import { type Chapter, isCutLink } from "./invitation.js";
 import { useNextStep } from "./next-step.js";
+import { liveSentence } from "./live-sentence.js";
 import { violationOf } from "./violation.js";
 
 interface Properties {
@@ -24,13 +26,14 @@ export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Elem
   useNextStep(chapter, !story && !stage.isPast && source.kind === "simulated");
   const isEmpty = picture.nodes.size === 0;
   const isCut = picture.links.some(isCutLink);
-  const sentence = story
+  const told = story
     ? (speakingAt(story, picture.nowMs)?.says ?? story.title)
     : isEmpty
       ? "One moment …"
       : source.deeds.has("write")
         ? (wordsForTab(stage, chapter) ?? wordsFor(chapter, nodes))
         : stateOf(stage);
+  const sentence = stage.live ? presentOrPast(stage, stage.live.health) : told;
   return (
     <div class="headline" data-tells={story !== undefined}>
       <p class="sentence" aria-live="polite">
@@ -98,6 +101,12 @@ function StoryButton(properties: {
       {story.title}
     </button>
   );
+}
+
+function presentOrPast({ isPast, picture }: Stage, health: Health): string {
+  return isPast
+    ? "The mesh and the sessions show the past. Members and alarms show the present."
+    : liveSentence(health, picture);
 }
 
 /** What else there is to say where this page is itself a node. */

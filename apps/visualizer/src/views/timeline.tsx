@@ -27,7 +27,7 @@ export function Timeline({ stage }: { readonly stage: Stage }): preact.JSX.Eleme
                   stage.seek(mark.atMs);
                 }}
               >
-                <span class="when">{secondsOf(mark.atMs)}</span>
+                <span class="when">{mark.isEarlier ? "earlier" : secondsOf(mark.atMs)}</span>
                 <span>{mark.text}</span>
               </button>
             </li>

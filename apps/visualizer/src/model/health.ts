@@ -1,0 +1,157 @@
+/** The state of a live cluster, put together from what each node says of itself and its peers. */
+import type { MemberState, Millis, ReplicaStatus } from "@session-mesh/core";
+
+/** What the stream begins with. */
+export interface NodeStatus extends ReplicaStatus {
+  /** A fingerprint of each session; undefined where there are too many to show. */
+  readonly held?: readonly (readonly [session: string, a: number, b: number])[];
+  readonly isRevealing?: boolean;
+  /** Of session-mesh; older ones do not say. */
+  readonly version?: string;
+  /** Its answer at `/status`, which older nodes lack. */
+  readonly report?: Report | undefined;
+}
+
+/** The part of `/status` that the page shows. */
+export interface Report {
+  readonly uptimeMs: Millis;
+  readonly memoryBytes: number;
+  readonly limits: readonly { readonly name: string; readonly share: number }[];
+  readonly problems: readonly {
+    readonly id: string;
+    readonly text: string;
+    readonly remedy: string;
+  }[];
+  readonly members: readonly { readonly state: string; readonly lagMs?: Millis }[];
+}
+
+/** A member as one node sees it. */
+export interface PeerView {
+  readonly state: MemberState;
+  readonly isDraining: boolean;
+  readonly linkCount: number;
+  /** When the link closed, by the page's clock, if known. */
+  readonly unlinkedAtMs: Millis | undefined;
+}
+
+/** What the page knows through one admin endpoint. */
+export interface Sighting {
+  readonly admin: string;
+  /** The last answer, which is outdated if there is a `failure`. */
+  readonly status: NodeStatus | undefined;
+  readonly peers: ReadonlyMap<string, PeerView>;
+  readonly isLeaving: boolean;
+  readonly failure:
+    | { readonly atMs: Millis; readonly text: string; readonly isToken: boolean }
+    | undefined;
+}
+
+/** One row of the member table. */
+export interface Member {
+  readonly name: string;
+  readonly state: "running" | "draining" | "left" | "down";
+  /** Undefined if the node does not answer the page. */
+  readonly status: NodeStatus | undefined;
+  readonly failure: Sighting["failure"];
+  /** When it left or went down, if known. */
+  readonly goneAtMs: Millis | undefined;
+}
+
+/** The cluster at present. */
+export interface Health {
+  readonly members: readonly Member[];
+  /** Running nodes in groups that reach one another, directly or not. */
+  readonly sides: readonly (readonly string[])[];
+  /** Pairs of running nodes without a link. */
+  readonly cuts: readonly (readonly [string, string])[];
+  /** When the last of those links closed, if known. */
+  readonly cutAtMs: Millis | undefined;
+  /** The endpoints that do not answer. */
+  readonly failed: readonly Sighting[];
+}
+
+const byName = new Intl.Collator("en", { numeric: true });
+
+/** Trusts only the nodes that answer now. */
+export function healthOf(sightings: readonly Sighting[]): Health {
+  const answering = new Map<string, Sighting>();
+  const names = new Set<string>();
+  for (const sighting of sightings) {
+    if (!sighting.status) continue;
+    names.add(sighting.status.node);
+    if (sighting.failure) continue;
+    answering.set(sighting.status.node, sighting);
+    for (const [name, { state }] of sighting.peers) if (state !== "gone") names.add(name);
+  }
+  const failed = sightings.filter(({ failure }) => failure);
+  const members = [...names]
+    .toSorted(byName.compare)
+    .map((name) => memberOf(name, answering, failed));
+  const running = members.filter(({ state }) => state === "running").map(({ name }) => name);
+  const viewsOf = ([a, b]: readonly [string, string]) => [
+    ...(answering.has(a) ? [answering.get(a)?.peers.get(b)] : []),
+    ...(answering.has(b) ? [answering.get(b)?.peers.get(a)] : []),
+  ];
+  const pairs = running.flatMap((a, index) => running.slice(index + 1).map((b) => [a, b] as const));
+  const cuts = pairs.filter((pair) => !viewsOf(pair).every(isLinked));
+  const sides = sidesOf(running, (a, b) => {
+    const views = viewsOf([a, b]);
+    return views.length > 0 && views.every(isLinked);
+  });
+  return { members, sides, cuts, cutAtMs: lastUnlinked(cuts.flatMap(viewsOf)), failed };
+}
+
+/** `a, b | c`. */
+export function sidesText({ sides }: Health): string {
+  return sides.map((side) => side.join(", ")).join(" | ");
+}
+
+/** `a – b, a – c`. */
+export function cutsText({ cuts }: Health): string {
+  return cuts.map((pair) => pair.join(" – ")).join(", ");
+}
+
+function memberOf(
+  name: string,
+  answering: ReadonlyMap<string, Sighting>,
+  failed: readonly Sighting[],
+): Member {
+  const own = answering.get(name);
+  if (own) {
+    const state = own.isLeaving ? "draining" : "running";
+    return { name, state, status: own.status, failure: undefined, goneAtMs: undefined };
+  }
+  const last = failed.findLast(({ status }) => status?.node === name);
+  const views = [...answering.values()].flatMap(({ peers }) => peers.get(name) ?? []);
+  const silent = { name, status: undefined, failure: last?.failure };
+  const linked = views.find(isLinked);
+  if (linked) {
+    return { ...silent, state: linked.isDraining ? "draining" : "running", goneAtMs: undefined };
+  }
+  const hasLeft = last?.isLeaving || views.some(({ state }) => state === "left");
+  const goneAtMs = lastUnlinked(views) ?? last?.failure?.atMs;
+  return { ...silent, state: hasLeft ? "left" : "down", goneAtMs };
+}
+
+function isLinked(view: PeerView | undefined): boolean {
+  return view !== undefined && view.linkCount > 0 && view.state === "alive";
+}
+
+function lastUnlinked(views: readonly (PeerView | undefined)[]): Millis | undefined {
+  const times = views.flatMap((view) => view?.unlinkedAtMs ?? []);
+  return times.length > 0 ? Math.max(...times) : undefined;
+}
+
+function sidesOf(names: readonly string[], areLinked: (a: string, b: string) => boolean) {
+  const left = new Set(names);
+  const sides: string[][] = [];
+  for (const first of left) {
+    left.delete(first);
+    const side = [first];
+    for (const name of side) {
+      for (const other of left) if (areLinked(name, other) && left.delete(other)) side.push(other);
+    }
+    sides.push(side.toSorted(byName.compare));
+  }
+  return sides;
+}

@@ -1,0 +1,104 @@
+/** Turns the states of a live cluster into one line for each thing that happened. */
+import type { Millis } from "@session-mesh/core";
+import { alarmsOfNode } from "./alarms.js";
+import { cutsText, type Health, type Member, sidesText } from "./health.js";
+import type { Mark } from "./picture.js";
+
+/** Nodes report one event at slightly different times; a state counts once it lasts this long. */
+const SETTLE_MS: Millis = 700;
+
+/** The state of one subject: a node, the network, an alarm. */
+interface State {
+  readonly key: string;
+  readonly kind: Mark["kind"];
+  readonly text: string;
+  readonly sinceMs?: Millis | undefined;
+  /** The line for when the subject disappears. */
+  readonly endText?: string;
+}
+
+interface Subject {
+  state: State;
+  seenAtMs: Millis;
+  toldKey: string | undefined;
+}
+
+/** Remembers what it has told. */
+export class Incidents {
+  readonly #subjects = new Map<string, Subject>();
+  #openedAtMs: Millis | undefined;
+
+  /** The lines that are new. */
+  update(health: Health, nowMs: Millis): Mark[] {
+    if (health.members.length === 0) return [];
+    this.#openedAtMs ??= nowMs;
+    const states = statesOf(health);
+    const marks: Mark[] = [];
+    for (const [name, state] of states) {
+      const subject = this.#subjects.get(name) ?? { state, seenAtMs: nowMs, toldKey: undefined };
+      this.#subjects.set(name, subject);
+      if (subject.state.key !== state.key) subject.seenAtMs = nowMs;
+      subject.state = state;
+      const isSettled = state.kind === "deploy" || nowMs - subject.seenAtMs >= SETTLE_MS;
+      if (subject.toldKey === state.key || !isSettled) continue;
+      const wasThere =
+        subject.toldKey === undefined && subject.seenAtMs - this.#openedAtMs < SETTLE_MS;
+      subject.toldKey = state.key;
+      if (wasThere && state.kind === "heal") continue;
+      const { kind, text, sinceMs } = state;
+      const isEarlier = wasThere && sinceMs === undefined;
+      marks.push({ atMs: (wasThere && sinceMs) || subject.seenAtMs, kind, text, isEarlier });
+    }
+    for (const [name, { state, toldKey }] of this.#subjects) {
+      if (states.has(name) || name === "network") continue;
+      this.#subjects.delete(name);
+      // A node that does not answer has not said that its alarm is over.
+      const isAnswering = health.members.some((each) => each.name === state.key && each.status);
+      if (state.endText && toldKey !== undefined && isAnswering) {
+        marks.push({ atMs: nowMs, kind: "heal", text: state.endText });
+      }
+    }
+    return marks;
+  }
+}
+
+function statesOf(health: Health): Map<string, State> {
+  const states = new Map<string, State>();
+  if (health.sides.length > 0) states.set("network", networkState(health));
+  for (const member of health.members) {
+    states.set(`node ${member.name}`, memberState(member));
+    for (const { anchor, text } of alarmsOfNode(member)) {
+      const endText = `${member.name}: the alarm ${anchor} is over`;
+      states.set(`${anchor} ${member.name}`, { key: member.name, kind: "fault", text, endText });
+    }
+  }
+  return states;
+}
+
+function networkState(health: Health): State {
+  if (health.cuts.length === 0) {
+    return { key: "whole", kind: "heal", text: "all running nodes are connected again" };
+  }
+  const text =
+    health.sides.length > 1 ? `parted: ${sidesText(health)}` : `cut: ${cutsText(health)}`;
+  // A node that stops or starts during a partition does not make a new one.
+  const key = health.sides.length > 1 ? `${health.sides.length} sides` : text;
+  return { key, kind: "fault", text, sinceMs: health.cutAtMs };
+}
+
+function memberState({ name, state: key, status, goneAtMs: sinceMs }: Member): State {
+  switch (key) {
+    case "running":
+      return {
+        key,
+        kind: "heal",
+        text: `${name} is up${status?.version ? `, version ${status.version}` : ""}`,
+      };
+    case "draining":
+      return { key, kind: "deploy", text: `${name} drains` };
+    case "left":
+      return { key, kind: "deploy", text: `${name} has shut down`, sinceMs };
+    case "down":
+      return { key, kind: "fault", text: `${name} is down`, sinceMs };
+  }
+}
