@@ -68,6 +68,8 @@ function statesOf(health: Health): Map<string, State> {
   for (const member of health.members) {
     states.set(`node ${member.name}`, memberState(member));
     for (const { anchor, text } of alarmsOfNode(member)) {
+      // Every start and every drain passes through this, and they have their own lines.
+      if (anchor === "node-not-ready") continue;
       const endText = `${member.name}: the alarm ${anchor} is over`;
       states.set(`${anchor} ${member.name}`, { key: member.name, kind: "fault", text, endText });
     }
