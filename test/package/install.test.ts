@@ -176,6 +176,8 @@ test("the package says what the sources' own manifest says", () => {
   const read = (path: string): { exports: object; peerDependencies: object } =>
     JSON.parse(readFileSync(join(ROOT, path), "utf8")) as never;
   const [packed, sources] = [read("package.json"), read("packages/session-mesh/package.json")];
-  expect(Object.keys(packed.exports)).toEqual(Object.keys(sources.exports));
+  // Only the sidecar imports the command. Apps get it as a binary.
+  const entries = Object.keys(sources.exports).filter((entry) => entry !== "./command");
+  expect(Object.keys(packed.exports)).toEqual(entries);
   expect(packed.peerDependencies).toEqual(sources.peerDependencies);
 });
