@@ -1,6 +1,6 @@
 /**
  * The one large sentence: what a story tells, or what the visitor may do next, and the button that heals
- * what he cut. And the stories.
+ * the cuts. And the stories.
  */
 import { BUILD, isOfAnotherBuild } from "../build.js";
 import type { Health } from "../model/health.js";
@@ -20,7 +20,7 @@ interface Properties {
   readonly nodes: readonly string[];
 }
 
-/** See the file's comment. It stays in sight on a phone, where what it asks for is further down. */
+/** Stays in sight on a phone, where what it asks for is further down. */
 export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Element {
   const { picture, story, source } = stage;
   useNextStep(chapter, !story && !stage.isPast && source.kind === "simulated");
@@ -145,8 +145,11 @@ function stateOf(stage: Stage): string {
     return "This run breaks a promise. Step through it to see why.";
   }
   const down = [...nodes.values()].filter(({ state }) => state === "down").map(({ name }) => name);
-  const who = down.length === 0 ? `All ${nodes.size} nodes run` : `Down: ${down.join(", ")}`;
+  const running = down.length === 0 ? `All ${nodes.size} nodes run` : `Down: ${down.join(", ")}`;
+  if (stage.picture.links.some(isCutLink)) {
+    return `${running}. The network is cut. Sessions that differ: ${divergedCount}.`;
+  }
   return divergedCount === 0
-    ? `${who}. Every session is the same everywhere.`
-    : `${who}. Sessions on their way to all nodes: ${divergedCount}.`;
+    ? `${running}. Every session is the same everywhere.`
+    : `${running}. Sessions on their way to all nodes: ${divergedCount}.`;
 }
