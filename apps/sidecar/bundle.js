@@ -2,7 +2,7 @@
  * Makes `apps/sidecar/dist/package/`: the daemon as people install it, one package with everything in it that
  * is not in Node, and the jars for Tomcat. `npm run pack` packs it.
  *
- * `lmdb`, which has native code, is installed beside it by whoever wants storage.
+ * `lmdb`, which has native code, is installed beside it by users that need storage.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

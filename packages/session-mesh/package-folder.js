@@ -3,7 +3,7 @@
  * `npm run pack` packs it.
  *
  * `npm pack` at the root packs the same with the scripts of this repository, of which npm would warn
- * everybody who installs the file.
+ * on every installation of the file.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -2,7 +2,7 @@
  * An app server as its supervisor sees it: a child process, what it last told, and how it ended.
  *
  * The supervisor's end ends every child: by `killAll` when it can still act, and by the closing of
- * their channel when it cannot. Not here: which processes there are and when (cluster.ts).
+ * their channel when it cannot.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";

@@ -4,7 +4,7 @@
  *   node app-server.js --node app-1 --port 8081 --seed 127.0.0.1:7001 --seed 127.0.0.1:7002
  *
  * It ends on SIGTERM as a deploy would end it, and at once when the supervisor that started it is
- * gone. Not here: what the shop does (shop.ts).
+ * gone.
  */
 import { subscribe } from "node:diagnostics_channel";
 import { createServer } from "node:http";

@@ -7,8 +7,6 @@
  *   request ──▶ next ready server ──▶ answer
  *                └─ broken before an answer: GET and HEAD, and whatever was not yet sent, go to the
  *                   next one; anything else may have been done, so the client is told (502)
- *
- * Not here: who is ready (upstream.ts).
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Readable } from "node:stream";

@@ -2,8 +2,7 @@
  * The sabotage `no-audit`, beneath the mesh's public interface, where nobody else reaches: every audit
  * round ends as if the two nodes held the same, so what a push has missed is never repaired.
  *
- * The rounds themselves go on, since a node that drains or joins waits for one. Not here: what makes
- * pushes miss anything (sabotage.ts).
+ * The rounds themselves go on, since a node that drains or joins waits for one.
  */
 import { decodeFrame, encodeMessage, Replica } from "@session-mesh/core";
 

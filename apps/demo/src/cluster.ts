@@ -2,7 +2,6 @@
  * The app servers of a run: started, deployed anew, killed, and brought back.
  *
  * A server keeps its name and, where it is free, its port over restarts, as a machine would.
- * Not here: when what happens (storyline.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminSettings, AppProcess, type Exit, startAppProcess } from "./app-process.js";

@@ -1,7 +1,5 @@
 /**
  * Which app servers cannot reach one another at the moment, held by the gates before their meshes.
- *
- * Not here: when and why (partition.ts, control/deeds.ts), and the gates themselves (mesh-gate.ts).
  */
 import type { MeshGate } from "./mesh-gate.js";
 
@@ -14,7 +12,6 @@ interface Gated {
 /** Hears of a cut, or that it is over. */
 type Listener = (a: string, b: string, isCut: boolean) => void;
 
-/** See the file's comment. */
 export class Cuts {
   readonly #slots: readonly Gated[];
   /** Each name with whom it is cut off from. */

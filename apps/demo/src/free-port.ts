@@ -1,7 +1,5 @@
 /**
  * Listening on a port that may be taken: the next free one is as good. And ports that nobody has.
- *
- * Not here: ports that are agreed upon.
  */
 import { once } from "node:events";
 import type { Server } from "node:http";

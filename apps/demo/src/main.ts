@@ -3,7 +3,7 @@
  *
  *   0  kept    1  broken, or the run itself failed    2  wrong command line    130  Ctrl-C
  *
- * However it ends, no process is left behind. Not here: the run (run.ts).
+ * However it ends, no process is left behind.
  */
 import { killAll } from "./app-process.js";
 import { type DemoOptions, readOptions, USAGE, UsageError } from "./options.js";

@@ -3,8 +3,6 @@
  *
  * All links to a node pass its gate, since the gate's address is the one that the node advertises. A
  * cut ends the connections under way and every new one, as a switch that fails would.
- *
- * Not here: who is on which side (partition.ts).
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

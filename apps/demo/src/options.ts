@@ -1,7 +1,5 @@
 /**
  * What the command line asks of a run, checked.
- *
- * Not here: what the run does with it (run.ts).
  */
 import { parseArgs } from "node:util";
 import { isSabotage, SABOTAGES, type Sabotage } from "./sabotage.js";

@@ -3,7 +3,7 @@
  * and the heal.
  *
  * Users are sent to their side before the cut and back after the heal, as by the network that they
- * are in; their cookies go with them. Not here: when it happens (storyline.ts), who crosses (user.ts).
+ * are in; their cookies go with them.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Balancer } from "./balancer.js";

@@ -1,8 +1,6 @@
 /**
  * One run: app servers, balancer, users and storyline put together, from the first process to the
  * verdicts.
- *
- * Not here: the command line and the process's end (main.ts).
  */
 import { writeFile } from "node:fs/promises";
 import { Auditor } from "./auditor.js";

@@ -1,7 +1,5 @@
 /**
  * The shop: an Express app as its users would write it, with a session from the mesh.
- *
- * Not here: the mesh and the server (app-server.ts), and what a browser shows (page.ts).
  */
 import express, { type Express, type Request, type Response } from "express";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,8 +1,6 @@
 /**
  * What happens to the app servers while their users go on: a rolling deploy of all, a `kill -9` of
  * one, another one that joins meanwhile, the return of the killed one, a partition and its heal.
- *
- * Not here: how a server is started or ended (cluster.ts), and whether anybody noticed (promises.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster, Slot } from "./cluster.js";

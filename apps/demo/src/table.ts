@@ -1,7 +1,5 @@
 /**
  * How a run stands, as text: the live table.
- *
- * Not here: drawing (terminal.ts), and the verdicts at the end (verdict-table.ts).
  */
 import type { Cluster, Slot } from "./cluster.js";
 import type { Report } from "./outcome/report.js";

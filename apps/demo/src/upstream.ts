@@ -3,8 +3,6 @@
  *
  * Readiness is asked of `/readyz` again and again; a 503, a refusal or a broken connection stops
  * traffic at once, and only a 200 brings it back.
- *
- * Not here: which upstream a request goes to (balancer.ts).
  */
 import { Agent } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";

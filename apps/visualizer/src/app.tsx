@@ -1,7 +1,5 @@
 /**
  * The page's frame: which session is open on which nodes, and where each view stands.
- *
- * Not here: what is shown of a moment (views/), and which moment it is (stage.ts).
  */
 import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { failureSite } from "./model/failure-site.js";
@@ -28,7 +26,6 @@ interface Properties {
   readonly theatre: Theatre;
 }
 
-/** See the file's comment. */
 export function App({ stage, theatre }: Properties): preact.JSX.Element {
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   useEffect(() => stage.onTell(() => redraw(undefined)), [stage]);

@@ -3,7 +3,6 @@
 /** The commit, and the defect that was built in, by vite.config.ts; empty where neither is known. */
 declare const __BUILD__: string | undefined;
 
-/** See the file's comment. */
 export const BUILD: string = typeof __BUILD__ === "string" ? __BUILD__ : "";
 
 /** Whether a run was made with another build than this one, as far as both are known. */

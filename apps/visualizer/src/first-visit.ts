@@ -7,7 +7,6 @@ import type { DatedDeed } from "./simulation/plan.js";
 /** When the visitor arrives, in virtual time. */
 export const VISIT_AT_MS = 3_000;
 
-/** See the file's comment. */
 export const FIRST_VISIT: readonly DatedDeed[] = [
   {
     atMs: 2_000,

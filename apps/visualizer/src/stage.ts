@@ -1,7 +1,5 @@
 /**
  * What stands between a source and the views: the moment that is shown, the pace, and one redraw a frame.
- *
- * Not here: how facts become a picture (model/), and what it looks like (views/).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./model/fact.js";
@@ -31,7 +29,6 @@ export interface Play {
   readonly madeWith?: string | undefined;
 }
 
-/** See the file's comment. */
 export class Stage {
   readonly source: Source;
   readonly story: Story | undefined;

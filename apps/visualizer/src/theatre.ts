@@ -1,7 +1,5 @@
 /**
  * Opens whatever can be shown, one at a time: a simulation, a story, a recording, a live cluster.
- *
- * Not here: what the page's address asks for (main.tsx).
  */
 import type { Millis } from "@session-mesh/core";
 import { FIRST_VISIT, VISIT_AT_MS } from "./first-visit.js";
@@ -19,7 +17,6 @@ import { type Play, Stage } from "./stage.js";
 import { planOf, type Story } from "./stories/story.js";
 import { themeOfPage } from "./views/theme.js";
 
-/** See the file's comment. */
 export class Theatre {
   readonly #show: (stage: Stage) => void;
   #stage: Stage | undefined;

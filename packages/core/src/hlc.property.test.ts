@@ -70,7 +70,7 @@ test("M2: stamps are in one total order, by clock and then by writer", () => {
   fc.assert(property, { numRuns: 300 });
 });
 
-test("only integers from 0 below 2^53 are clocks", () => {
+test("a clock is valid only if it is a non-negative integer below 2^53", () => {
   expect([0, 1, Number.MAX_SAFE_INTEGER].map(isHlc)).toEqual([true, true, true]);
   const others = [-1, 0.5, 2 ** 53, Number.NaN, "1", null, undefined, 1n];
   expect(others.map(isHlc)).toEqual(others.map(() => false));

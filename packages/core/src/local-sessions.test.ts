@@ -179,7 +179,7 @@ describe("limits", () => {
   });
 });
 
-test("M13: what was not held can be destroyed, for as long as it could have lived", () => {
+test("M13: a session that is not held can be destroyed for as long as it could have lived", () => {
   const { local, pushed, events } = bench();
   expect(local.destroy(S, { regenerated: true })).toEqual({ status: "committed", seq: 1, rev: 0 });
   const absoluteExpiresAtMs = START_MS + DEFAULT_LIMITS.absoluteMs;

@@ -24,7 +24,7 @@ test("all 53 bits of a seed count", () => {
   fc.assert(property, { numRuns: 300 });
 });
 
-test("what is drawn lies within its bounds, and reaches them", () => {
+test("random values stay within their bounds, and reach them", () => {
   const property = fc.property(
     seeds,
     fc.integer(),

@@ -40,13 +40,16 @@ const evidence = (known: Partial<Evidence>): Evidence => ({
 });
 
 describe("a session is", () => {
-  test("found where a live copy is held, whoever is missing", () => {
+  test("found when the node holds a live copy, even if members are missing", () => {
     expect(existenceOf(evidence({ copy: "live", missing: undefined }))).toBe("found");
   });
 
-  test.each(["destroyed", "over"] as const)("absent where it is %s, whoever is missing", (copy) => {
-    expect(existenceOf(evidence({ copy, missing: undefined }))).toBe("absent");
-  });
+  test.each(["destroyed", "over"] as const)(
+    "absent when it is %s, even if members are missing",
+    (copy) => {
+      expect(existenceOf(evidence({ copy, missing: undefined }))).toBe("absent");
+    },
+  );
 
   test("absent when no member is missing, even if an expired copy is held", () => {
     expect(existenceOf(evidence({ missing: [] }))).toBe("absent");

@@ -43,7 +43,7 @@ describe("the roster", () => {
     expect(roster.self).toMatchObject({ state: "alive", incarnation: 6 });
   });
 
-  test("P12: that a member is gone is believed of nobody: it could not hear of it, nor refute", () => {
+  test("P12: does not accept a peer's claim that a member is gone", () => {
     const roster = createRoster();
     roster.hear(fact());
     roster.hear(fact({ incarnation: 4, state: "gone" }));
@@ -52,7 +52,7 @@ describe("the roster", () => {
     expect(roster.untold.take().facts).toEqual([fact({ incarnation: 4, state: "left" })]);
   });
 
-  test("P12: nobody can drive a member to an incarnation beyond which there is none", () => {
+  test("P12: does not let a peer drive a member to the highest possible incarnation", () => {
     const roster = createRoster();
     const last = { incarnation: Number.MAX_SAFE_INTEGER, state: "left" } as const;
     roster.hearOfSelf(fact({ node: "self" as NodeId, ...last }), ACCUSER);
@@ -66,7 +66,7 @@ describe("the roster", () => {
     expect(roster.get("other" as NodeId)?.fact.state).toBe("down");
   });
 
-  test("what changes a fact is news, and the same again is none", () => {
+  test("treats a changed fact as news, and ignores a repeated one", () => {
     const roster = createRoster();
     roster.hear(fact());
     expect(roster.takeHasNews()).toBe(true);
@@ -80,7 +80,7 @@ describe("the roster", () => {
     expect(roster.takeHasNews()).toBe(false);
   });
 
-  test("P9: whose link outlasts its process is not waited for once another one answers there", () => {
+  test("P9: stops waiting for a linked process once another answers at its address", () => {
     const roster = createRoster();
     const meet = (node: string, greetedAtMs: number): Member => {
       const member = roster.meet(fact({ node: node as NodeId, address: "shop:7946" }));
@@ -94,7 +94,7 @@ describe("the roster", () => {
     expect(roster.expected().map(({ node }) => node)).toEqual(["latter"]);
   });
 
-  test("P8: who is over, since another process answers there, does not come back by hearsay", () => {
+  test("P8: does not revive a process by hearsay once another answers at its address", () => {
     const roster = createRoster();
     const address = "shop:7946";
     const former = fact({ node: "former" as NodeId, address });
@@ -117,7 +117,7 @@ describe("the roster", () => {
     expect(known?.fact).toEqual(fact({ incarnation: 6, draining: true }));
   });
 
-  test("who answers at an address is known there, though another one that was there is forgotten", () => {
+  test("keeps the member at an address when an earlier member there is forgotten", () => {
     const roster = createRoster();
     const at = (node: string): MemberFact => fact({ node: node as NodeId, address: "shop:7946" });
     const [former, latter] = [roster.meet(at("former")), roster.meet(at("latter"))];
@@ -164,7 +164,7 @@ describe("hearsay", () => {
     );
   });
 
-  test("of two facts one supersedes, unless they say the same", () => {
+  test("one of two facts supersedes the other unless they are equal", () => {
     fc.assert(
       fc.property(fact, fact, (a, b) => {
         const [x, y] = [factOf("n", a), factOf("n", b)];
@@ -174,7 +174,7 @@ describe("hearsay", () => {
     );
   });
 
-  test("of a member that has left, or that nobody knows to live, makes no member", () => {
+  test("does not add a member that has left or is not known to be alive", () => {
     const { roster } = rosterOf();
     roster.hear(factOf("n", { state: "left" }));
     expect(roster.get("n" as NodeId)).toBeUndefined();
@@ -211,7 +211,7 @@ describe("refutation", () => {
     expect(roster.self.incarnation).toBe(4);
   });
 
-  test("who is expected to have outbid what he never heard of goes above that", () => {
+  test("a node raises its incarnation above one that a peer expects of it", () => {
     const { roster } = rosterOf();
     roster.startDraining();
     const expected = factOf("self", { incarnation: 2, writer: 9 as WriterId });
@@ -230,7 +230,7 @@ describe("processes that come back", () => {
     expect(again?.fact).toMatchObject({ incarnation: 8, state: "alive", writer: 2 });
   });
 
-  test("P8: that the process before it left does not count against a new one, linked or not", () => {
+  test("P8: a new process is unaffected by its predecessor's leaving, linked or not", () => {
     const [greeter, other] = [rosterOf().roster, rosterOf().roster];
     const left = factOf("n", { incarnation: 4, state: "left", draining: true });
     for (const roster of [greeter, other]) {
@@ -246,7 +246,7 @@ describe("processes that come back", () => {
     }
   });
 
-  test("whoever answers at the address of an unreachable member has taken its place", () => {
+  test("a node that answers at the address of an unreachable member replaces it", () => {
     const { roster } = rosterOf();
     const old = roster.meet(factOf("old", { address: "h:1" }));
     if (old) roster.setState(old, "suspect", "test");
@@ -275,7 +275,7 @@ test("P9: hearsay does not bring back a node whose place another is known to hav
   expect([...roster.members()].map(({ fact: { node } }) => node)).toEqual(["new"]);
 });
 
-test("whoever says hello has taken the place of who was only said to be there", () => {
+test("a node that says hello replaces a member known at its address only by hearsay", () => {
   const { roster } = rosterOf();
   roster.hear(factOf("old", { address: "h:1" }));
   roster.meet(factOf("new", { address: "h:1" }));
@@ -345,12 +345,12 @@ describe("dissemination", () => {
     return from.sentBy(1);
   };
 
-  test("P8: who is greeted by his sums knows what he would know by the whole table", () => {
+  test("P8: a greeting based on roster sums teaches a peer as much as the whole table", () => {
     const property = fc.property(FACTS, FACTS, FACTS, (common, mine, his) => {
       const from = new Node("from", [...common, ...mine]);
       const [one, other] = [new Node("to", common), new Node("to", common)];
       const sums = one.roster.sums();
-      // What he hears after his hello makes no difference.
+      // What the node hears after its hello makes no difference.
       for (const to of [one, other]) to.hear(his);
       one.hear(greet(from, sums));
       other.hear(from.roster.facts());
@@ -359,7 +359,7 @@ describe("dissemination", () => {
     fc.assert(property, { numRuns: 500 });
   });
 
-  test("who knows the same is told nothing at hello, and hears that it was all", () => {
+  test("a peer with the same roster gets an empty greeting that is marked complete", () => {
     const facts = fc.sample(FACT, { numRuns: 50, seed: 1 });
     const from = new Node("from", facts);
     from.sent.length = 0;
@@ -371,14 +371,14 @@ describe("dissemination", () => {
   });
 
   test.each([[undefined], [[]], [[1, 2, 3]], [Array.from({ length: 256 }, () => 0)]])(
-    "P11: who comes with no sums, or with sums of other parts, is told all: %j",
+    "P11: a peer with missing or incompatible sums gets the whole roster: %j",
     (sums) => {
       const from = new Node("from", fc.sample(FACT, { numRuns: 50, seed: 1 }));
       expect(greet(from, sums)).toEqual(from.roster.facts());
     },
   );
 
-  test("P5: all others are told at once of who says hello, and of nobody else", () => {
+  test("P5: a hello announces its sender, and no other member, to all peers at once", () => {
     const node = new Node("from", []);
     node.link("a", 2);
     node.dissemination.tick();
@@ -391,7 +391,7 @@ describe("dissemination", () => {
     expect(node.sentBy(2).map((fact) => fact.node)).toEqual(["elsewhere"]);
   });
 
-  test("news are told to all but those who told the very same", () => {
+  test("a new fact goes to all peers except those that reported the same fact", () => {
     const node = new Node("from", []);
     for (const [name, link] of [
       ["a", 2],
@@ -407,7 +407,7 @@ describe("dissemination", () => {
     node.roster.untold.heard(3 as LinkId, [{ ...fact, state: "alive" }]);
     node.dissemination.tick();
     expect(node.sent.map(({ link }) => link)).toEqual([3, 4]);
-    // What supersedes it was told by nobody.
+    // No peer has reported the fact that supersedes it.
     node.sent.length = 0;
     node.hear([{ ...fact, state: "down" }]);
     node.dissemination.tick();

@@ -1,4 +1,4 @@
-/** Taking in what peers say: each verdict, what is told to whom, and clocks that are too far ahead. */
+/** Updates from peers: each verdict, the resulting notifications, and clocks too far ahead. */
 import { describe, expect, test } from "vitest";
 import type { EventBody } from "./events.js";
 import { type Hlc, hlcFromMillis, type NodeId, type WriterId } from "./ids.js";
@@ -40,7 +40,7 @@ function birth(aheadMs = 0): { author: TableNode; item: DeltaItem; whole: StateI
 
 const told = (events: readonly EventBody[]): string[] => events.map(({ type }) => type);
 
-describe("what a peer says is", () => {
+describe("an update from a peer is", () => {
   test("merged, told once, and its clock is followed", () => {
     const { take, events, sessions, node } = bench();
     const { item } = birth();
@@ -53,7 +53,7 @@ describe("what a peer says is", () => {
     expect(node.read(S)).toEqual({ n: 1 });
   });
 
-  test("M2: told as a merge where it meets what its author had not seen", () => {
+  test("M2: reported as a merge when it meets changes that its author had not seen", () => {
     const { take, node, events } = bench();
     const { author, item } = birth();
     take(item);
@@ -68,7 +68,7 @@ describe("what a peer says is", () => {
     expect(author.read(S)).toEqual({ n: 3 });
   });
 
-  test("P9: a first copy is kept as it came, unread, and shows and spreads the same", () => {
+  test("P9: kept undecoded when it is a first copy, and reads and replicates the same", () => {
     const { take, node } = bench();
     const { author, whole } = birth();
     expect(take(whole)).toBe("ok");
@@ -81,7 +81,7 @@ describe("what a peer says is", () => {
     expect(node.read(S)).toEqual({ n: 1, m: 2 });
   });
 
-  test("a first copy is refused whose bytes are none, or hide a later clock than it says", () => {
+  test("refused when it is a first copy with invalid bytes or a hidden later clock", () => {
     const { take, node, events } = bench();
     const { whole } = birth();
     take({ ...whole, update: Uint8Array.of(1, 2, 3) });
@@ -90,7 +90,7 @@ describe("what a peer says is", () => {
     expect(told(events)).toEqual(["update-refused", "update-refused"]);
   });
 
-  test("not read again where every revision is held, unless an audit found a difference", () => {
+  test("not read again when every revision is held, unless an audit found a difference", () => {
     const { take, audit, events } = bench();
     const { whole } = birth();
     take(whole);

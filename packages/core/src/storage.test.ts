@@ -65,8 +65,8 @@ class Bench {
   }
 }
 
-describe("what goes to the disk", () => {
-  test("changes gather, and go together", () => {
+describe("writing to storage", () => {
+  test("changes are collected into one batch", () => {
     const bench = new Bench();
     for (const name of ["a", "b", "a"]) bench.change(name);
     expect(bench.delays).toEqual([DEFAULT_LIMITS.persistDelayMs]);
@@ -74,7 +74,7 @@ describe("what goes to the disk", () => {
     expect(bench.batches[0]?.puts.map(({ session }) => session)).toEqual(["a", "b"]);
   });
 
-  test("what is not held any more is removed", () => {
+  test("a session that the node no longer holds is removed", () => {
     const bench = new Bench();
     bench.change("a");
     bench.settle();
@@ -83,7 +83,7 @@ describe("what goes to the disk", () => {
     expect([...bench.disk]).toEqual([]);
   });
 
-  test("what someone waits for goes first, and a batch stays within its bound", () => {
+  test("awaited changes go first, and a batch stays within its bound", () => {
     const bench = new Bench({ persistBatchBytesMax: 12 });
     for (const name of ["bulk1", "bulk2", "bulk3"]) bench.change(name, { isUrgent: false });
     bench.change("wanted");
@@ -106,7 +106,7 @@ describe("what goes to the disk", () => {
     expect(bench.batches[0]?.puts.map(({ session }) => session)).toEqual(["b"]);
   });
 
-  test("where nobody waits for the disk, the next batch gathers again", () => {
+  test("the next batch is delayed again when no request waits for the disk", () => {
     const bench = new Bench({}, "memory");
     bench.change("a");
     bench.fire();
@@ -123,7 +123,7 @@ describe("what goes to the disk", () => {
     expect(bench.storage.status.waiting).toBe(0);
   });
 
-  test("a batch that failed comes again, after a while, as things are by then", () => {
+  test("a failed batch is retried after a delay with the current state", () => {
     const bench = new Bench();
     bench.change("a");
     bench.fire();

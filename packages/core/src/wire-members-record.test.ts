@@ -23,7 +23,7 @@ test("members come back as they were stored", () => {
   expect(decodeMembers(encodeMembers(MEMBERS, KEY), KEY)).toEqual(MEMBERS);
 });
 
-test("P11: to who expects a session there it is of a newer version, and left alone", () => {
+test("P11: the members record counts as a newer version when decoded as a session", () => {
   const record = encodeMembers(MEMBERS, KEY);
   expect(decodeRecord(record, { session: MEMBERS_RECORD, key: KEY })).toBe("newer");
 });

@@ -18,7 +18,7 @@ function canDecode(bytes: Uint8Array): boolean {
   }
 }
 
-test("what msgpackr encodes is well-formed, and no part of it is", () => {
+test("the scan accepts msgpackr's output, and rejects it when truncated", () => {
   const value = fc.oneof(PLAIN, fc.double(), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n));
   const property = fc.property(value, fc.nat(), (each, cut) => {
     const bytes = packr.pack(each);
@@ -42,7 +42,7 @@ test("large values of every header are well-formed", () => {
   }
 });
 
-test("what is well-formed, msgpackr decodes", () => {
+test("msgpackr decodes all bytes that the scan accepts", () => {
   const counts = { wellFormed: 0, refused: 0 };
   const byte = fc.oneof(fc.nat(255), fc.constantFrom(0x91, 0x92, 0x81, 0xa1, 0xc4, 0xcd, 0xc0, 1));
   const property = fc.property(fc.array(byte, { maxLength: 12 }), (codes) => {

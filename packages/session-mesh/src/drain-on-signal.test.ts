@@ -137,8 +137,8 @@ async function pair(): Promise<[Mesh, Mesh]> {
   return [a, b];
 }
 
-describe("with a peer", () => {
-  test("not ready at once, still accepting through the delay, and then exit 0", async () => {
+describe("draining on a signal with a peer", () => {
+  test("the node turns unready at once, accepts requests during the delay, and exits 0", async () => {
     const [a, b] = await pair();
     const session = a.sessions.create();
     await session.commit();
@@ -269,7 +269,7 @@ test("P7: nodes with storage that are told to stop at once all exit 0", async ()
   expect(await Promise.all(apps.map(({ exited }) => exited))).toEqual([0, 0, 0]);
 });
 
-describe("alone", () => {
+describe("draining on a signal without peers", () => {
   test("it does not wait for a balancer, finishes its requests, and exits 1 with what it held", async () => {
     const a = await node("a");
     await a.sessions.create().commit();

@@ -75,7 +75,7 @@ function heard(mesh: Mesh): Event[] {
   return events;
 }
 
-test("what a session holds can be typed where it is made, opened and loaded", async () => {
+test("a session's value can be typed when it is created, opened and loaded", async () => {
   interface Shop {
     user?: string;
     cart?: string[];
@@ -152,7 +152,7 @@ describe("three nodes", () => {
     expect(await late.reload()).toBe(false);
   });
 
-  test("P3: who ends a session says so when no member that stays could be told", async () => {
+  test("P3: destroy reports degraded when no remaining member could be told", async () => {
     const [a, b, c] = await threeNodes();
     const session = a.sessions.create();
     await session.commit({ acks: "all" });
@@ -280,7 +280,7 @@ describe("P7: leaving", () => {
   });
 });
 
-describe("P12: who does not belong", () => {
+describe("P12: connections from outside the cluster", () => {
   test("another secret: unready with the reason, said loudly on both sides", async () => {
     const a = await node("a");
     const events = heard(a);
@@ -393,7 +393,7 @@ describe("P12: who does not belong", () => {
 });
 
 describe("readiness", () => {
-  test("is at once where nobody can know the node from before", async () => {
+  test("a node is ready at once when no peer can know it from before", async () => {
     expect((await node("a")).readiness()).toEqual({
       ready: true,
       reasons: [],
@@ -420,7 +420,7 @@ describe("readiness", () => {
     expect(b.readiness().ready).toBe(true);
   });
 
-  test("with seeds that nobody answers at, it is ready after the grace, unless peers are required", async () => {
+  test("a node with silent seeds is ready after the grace period, unless peers are required", async () => {
     const seeds = [`127.0.0.1:${await freePort()}`];
     const lines: string[] = [];
     const a = await node("a", { seeds, joinGraceMs: 150, log: (line) => void lines.push(line) });
@@ -434,7 +434,7 @@ describe("readiness", () => {
   });
 });
 
-test("what an event listener throws is logged once, and ends nothing", async () => {
+test("an error from an event listener is logged once, and does not stop the node", async () => {
   const lines: string[] = [];
   const mesh = await node("a", { log: (line) => void lines.push(line) });
   mesh.on("event", () => {
@@ -520,7 +520,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Sends frames as a stranger, or as someone who knows the secret; resolves when it is closed. */
+/** Sends frames with or without knowing the secret; resolves when the connection closes. */
 async function sendAndWaitForClose(
   address: string,
   frames: readonly Buffer[],

@@ -1,4 +1,4 @@
-/** The line of a node that found nobody. What is said of clocks and refusals, other tests hear. */
+/** The line of a node that found no peer. */
 import type { NodeId } from "@session-mesh/core";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { OperatorLog } from "./operator-log.js";
@@ -40,7 +40,7 @@ test("says once why each seed was not reached, in one line whatever the reason h
   expect(lines[0]?.length).toBeLessThan(600);
 });
 
-test("says nothing of a node that met somebody, that leaves, or that had nobody to look for", () => {
+test("does not log a node as alone when it met a peer, is leaving, or has no seeds", () => {
   const failures = [["ws://10.0.0.6:7946", "connect ECONNREFUSED"]] as const;
   expect(linesOf({ hasMet: true }, failures)).toEqual([]);
   expect(linesOf({ isLeaving: true }, failures)).toEqual([]);

@@ -56,7 +56,7 @@ test("a link that comes and goes is said again after ten minutes", () => {
   expect(lines.filter((line) => line === "b is back.")).toHaveLength(2);
 });
 
-test("whatever else keeps sessions from a peer is said with the remedy", () => {
+test("other failures to replicate to a peer are logged with their remedy", () => {
   const { lines, hear } = bench();
   hear({ type: "peer-behind", peer, isBehind: true, changes: 12 });
   hear({ type: "peer-behind", peer, isBehind: false, changes: 0 });

@@ -1,4 +1,4 @@
-/** Ids that say when they were made, and by whom. */
+/** Ids that record their creation time and their creator. */
 import { expect, test } from "vitest";
 import { RawIds, rawIdKeys } from "./session-ids.js";
 

@@ -42,7 +42,7 @@ test("a node that holds what the others held is ready", () => {
   });
 });
 
-test("a node that has met nobody is not ready, and says for how long", () => {
+test("a node that has met no peer is not ready, and reports for how long", () => {
   const reasons = ["no other node was reached yet; ready alone in 1 s at the latest"];
   expect(judgeReadiness(fillingTo(0, 999), facts)).toEqual({
     ready: false,
@@ -101,7 +101,7 @@ test("leaving, an unsafe clock and a bug each make a node unready, and all are t
   ]);
 });
 
-test("what keeps sessions from others is named, and leaves the node ready", () => {
+test("a node reports replication problems and stays ready", () => {
   const members = [
     { node: "b", state: "down", isBehind: false },
     { node: "c", state: "alive", isBehind: true },

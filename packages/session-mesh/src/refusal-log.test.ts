@@ -23,7 +23,7 @@ const refusal = (
   ...over,
 });
 
-test("says who refused whom, why, and what to do", () => {
+test("logs a refusal with both nodes, the reason and the remedy", () => {
   const { lines, log } = setUp();
   log(refusal());
   log(refusal({ address: "ws://10.0.0.6:7946", byPeer: true }));
@@ -36,7 +36,7 @@ test("says who refused whom, why, and what to do", () => {
   ]);
 });
 
-test("says the same again only after ten seconds, whatever port it came from", () => {
+test("a repeated refusal is logged again only after ten seconds, regardless of its port", () => {
   const { lines, clock, log } = setUp();
   for (let port = 50_000; port < 50_100; port++) log(refusal({ address: `10.0.0.6:${port}` }));
   expect(lines).toHaveLength(1);

@@ -35,7 +35,7 @@ function again({ id }: SessionHandle): SessionHandle {
 const valueOf = (session: SessionHandle): unknown => again(session).value;
 
 describe("a new session", () => {
-  test("has an id that nobody guesses, and is nowhere before its first commit", async () => {
+  test("has an unguessable id, and is not stored before its first commit", async () => {
     const ids = new Set(Array.from({ length: 1_000 }, () => mesh.sessions.create().id));
     expect(ids.size).toBe(1_000);
     const session = mesh.sessions.create();
@@ -73,7 +73,7 @@ describe("a new session", () => {
     expect(again(session).absoluteExpiresAtMs - session.createdAtMs).toBe(centuryMs);
   });
 
-  test("destroyed before it was stored, it never was", async () => {
+  test("leaves no trace when destroyed before its first commit", async () => {
     const session = mesh.sessions.create();
     await session.destroy();
     expect(session.isDestroyed).toBe(true);
@@ -254,7 +254,7 @@ describe("P2: a request goes on after its commit, while another one has written"
     expect(session.hasChanged()).toBe(false);
   });
 
-  test("neither is one that the session gave out and that was then put at a second place", async () => {
+  test("a session object assigned to a second key is unaffected by a write to the first", async () => {
     const session = await stored({ a: { x: 1 } });
     const [mine, theirs] = [again(session), again(session)];
     mine.value.b = mine.value.a;
@@ -288,7 +288,7 @@ describe("P2: a request goes on after its commit, while another one has written"
     ]);
   });
 
-  test("M7: so is one that was replaced by an equal copy before that commit", async () => {
+  test("M7: an element replaced by an equal copy before a commit keeps its identity", async () => {
     const session = await stored({ items: [{ id: 1 }, { id: 2 }] });
     const mine = again(session);
     mine.value.items = structuredClone(mine.value.items);
@@ -376,7 +376,7 @@ describe("M8: counters", () => {
   });
 });
 
-describe("finding", () => {
+describe("loading a session", () => {
   test.each(["", "x".repeat(129), undefined, 5])("%j is no id of ours", async (id) => {
     expect(mesh.sessions.open(id as string)).toEqual({ status: "absent" });
     expect(await mesh.sessions.load(id as string)).toEqual({ status: "absent" });

@@ -44,7 +44,7 @@ test("a record is written at once, acknowledged, and read by reference on anothe
   await Promise.all([a.close({ drain: false }), b.close({ drain: false })]);
 });
 
-test("P3: what is not held can be destroyed until the moment at which it would end", async () => {
+test("P3: a session that is not held can be destroyed until the time it would expire", async () => {
   const [a, b] = await twoMeshes();
   const name = a.records.nameOf("gone");
   const destroyed = a.records.destroy(name, { absoluteExpiresAtMs: a.records.nowMs() + 1e9 });

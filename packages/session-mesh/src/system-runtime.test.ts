@@ -51,7 +51,7 @@ beforeEach(() => {
 });
 afterEach(() => runtime.end(new MeshError("closed", "the test is over")));
 
-test("what an input causes leaves after it, in order, and later inputs come after that", () => {
+test("an input's outputs are delivered after it, in order, and before later inputs", () => {
   onEvent = (type) => {
     if (type !== "started") return;
     runtime.run((replica) => {
@@ -87,12 +87,12 @@ test("a ticket is settled once, and an input that asks in vain is rejected", asy
   expect(outcome).toEqual({ kind: "acks", acks: 1, degraded: false });
 });
 
-describe("crash-only", () => {
+describe("a runtime that meets a bug", () => {
   const crash = (): never => {
     throw new InvariantError("two and two are five");
   };
 
-  test("a broken invariant stops the node, told once; whoever waits is told", async () => {
+  test("a broken invariant stops the node, is reported once, and rejects pending calls", async () => {
     const waiting = runtime.ask("pull", () => {});
     expect(() => runtime.run(crash)).toThrow(MeshError);
     expect(heard).toEqual(["failed InvariantError: two and two are five"]);
@@ -114,7 +114,7 @@ describe("crash-only", () => {
     expect(heard).toEqual(["failed TypeError: undefined is not a function"]);
   });
 
-  test("nothing that the broken input asked for leaves", () => {
+  test("a failing input's outputs are dropped", () => {
     runtime.feed((replica) => {
       replica.start();
       crash();
@@ -122,7 +122,7 @@ describe("crash-only", () => {
     expect(heard).toEqual(["failed InvariantError: two and two are five"]);
   });
 
-  test("neither does it when the input came while others were delivered", () => {
+  test("a failing input's outputs are dropped even when it arrived during a delivery", () => {
     onEvent = () =>
       runtime.feed((replica) => {
         replica.linkOpened(1 as LinkId, { address: undefined });
@@ -133,7 +133,7 @@ describe("crash-only", () => {
   });
 });
 
-test("after its end it takes no input, and timers are gone", async () => {
+test("an ended runtime takes no input and has no timers", async () => {
   runtime.run((replica) => replica.start());
   runtime.end(meshError("SM_MESH_CLOSED", {}));
   heard.length = 0;

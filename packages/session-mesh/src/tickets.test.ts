@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Tickets } from "./system-runtime.js";
 
 describe("Tickets", () => {
-  it("finds who waits for a ticket once, whoever came and went meanwhile", () => {
+  it("finds a ticket's waiter once, even if other waiters came and went", () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 5 })), (steps) => {
         const tickets = new Tickets<number>();

@@ -35,7 +35,7 @@ test("M11: copies of a login join to the later one, of a cutoff to the larger on
   expect(fieldsOfCutoff({ user: ADA, atMs: 1 }).get("cutoff")?.join).toBe("max");
 });
 
-test("a session that is nobody's any more says so, one that never said anything does not", () => {
+test("a session whose user was removed is marked, and one that never had a user is not", () => {
   const left = asRead(fieldsOfLogin(undefined));
   expect(loginIn(left, LATEST_MS)).toBeUndefined();
   expect(isMarked(left)).toBe(true);
@@ -58,7 +58,7 @@ test.each([1_001, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY, -1, 0.5, "7
 );
 
 test.each([7, "ada", "", null, {}, [], [7, 7], ["short", 7], [`${ADA}\n`, 7]])(
-  "P12: %j of a peer is nobody's login and no cutoff's user",
+  "P12: %j from a peer is not accepted as the user of a login or a cutoff",
   (value) => {
     expect(loginIn(fieldsOf([["user", value]]), LATEST_MS)).toBeUndefined();
     const fields = fieldsOf([

@@ -10,7 +10,7 @@ const ADA = "ada" as UserName;
 const HOLDER = "holder" as SessionId;
 
 describe("sessions", () => {
-  test("after any run of logins, logouts and ends, each user has the sessions that are his", () => {
+  test("each user has exactly their own sessions after any logins, logouts and ends", () => {
     const login = fc.record({ user, sinceMs: fc.nat(9) });
     const step = fc.tuple(session, fc.option(login, { nil: undefined }), fc.boolean());
     fc.assert(

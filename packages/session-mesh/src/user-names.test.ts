@@ -8,7 +8,7 @@ import { isUserName, UserNames } from "./users.js";
 
 const { idKey } = deriveNamingKeys("default", undefined, nodeCrypto);
 
-test("every node names a user alike, and nobody without the key does", () => {
+test("a user's name is the same on every node, and differs under another key", () => {
   const [here, there] = [new UserNames(idKey), new UserNames(idKey)];
   const strange = new UserNames(deriveNamingKeys("another cluster", undefined, nodeCrypto).idKey);
   const name = here.nameOf("ada");
@@ -17,7 +17,7 @@ test("every node names a user alike, and nobody without the key does", () => {
   expect(strange.nameOf("ada")).not.toBe(name);
 });
 
-test("P12: no cookie names a user or what holds his cutoffs", () => {
+test("P12: a cookie cannot name a user or the record of a user's cutoffs", () => {
   const names = new UserNames(idKey);
   const name = names.nameOf("ada");
   const holder = names.cutoffIdOf(name, 20_000);

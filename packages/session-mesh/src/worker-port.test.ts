@@ -14,7 +14,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-test("is told the ports and the remedy where all 16 are taken", async () => {
+test("a worker reports the ports and the remedy when all 16 are taken", async () => {
   const first = 28_000 + (process.pid % 100) * 16;
   for (let port = first; port < first + 16; port++) {
     // Where another program is first, that does as well.
@@ -31,7 +31,7 @@ test("is told the ports and the remedy where all 16 are taken", async () => {
   );
 });
 
-test("is warned where its siblings cannot find it, and not where it has seeds", async () => {
+test("a worker warns when its siblings cannot find it, unless it has seeds", async () => {
   const before = Object.getOwnPropertyDescriptor(cluster, "isWorker") as PropertyDescriptor;
   Object.defineProperty(cluster, "isWorker", { value: true, configurable: true });
   try {

@@ -2,7 +2,7 @@
  * Workers of one app on one machine, under node:cluster or PM2: each takes a port of its own, and those
  * that listen beside it are its seeds.
  *
- *   listen.port 7946:   7946 taken ─▶ 7947 taken ─▶ 7948 opened ─▶ who answers at the other 15?
+ *   listen.port 7946:   7946 taken ─▶ 7947 taken ─▶ 7948 opened ─▶ probe the other 15
  *
  * A worker asks only after its port is open, so of two that start together the later one finds the
  * other. Each port names its app, since another app's workers may listen beside it.
@@ -98,7 +98,7 @@ async function openFirstFree(
 type Holder = "sibling" | "stranger" | "nobody";
 
 /**
- * Who holds a port of this machine. One who takes the connection and does not answer counts as a sibling
+ * The holder of a local port. A process that accepts but does not answer counts as a sibling
  * that is busy: a seed too many costs little, and workers that miss each other do not share sessions.
  */
 function holderOf(port: number, { listen, tls }: CheckedOptions, app: string): Promise<Holder> {

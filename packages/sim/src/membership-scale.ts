@@ -3,7 +3,7 @@
  * and writes reach all, what they cost, and what silence costs.
  *
  * Nothing fails here but what is measured. Bytes are those of frames: WebSocket, TLS and TCP add
- * theirs. Not here: promises (swarm.ts), CPU time (whoever runs it).
+ * theirs.
  */
 import {
   assert,

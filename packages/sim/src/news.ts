@@ -1,8 +1,6 @@
 /**
  * How one piece of news spreads through a cluster: when each node knew it, through how many nodes it
  * came, how often each was told it, and what was sent meanwhile.
- *
- * Not here: which news, and when it begins (membership-scale.ts).
  */
 import type { Bytes, Millis } from "@session-mesh/core";
 import type { Network } from "./world/network.js";

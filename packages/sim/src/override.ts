@@ -1,7 +1,5 @@
 /**
  * A change of what a seed draws, as data: for `--nodes`, and for smaller runs that still fail.
- *
- * Not here: which changes make a failing run smaller (the shrinker).
  */
 
 /** Parts of `T` in place of those drawn; null takes a part away. */

@@ -1,7 +1,5 @@
 /**
  * Runs a seed: to its end, or up to a moment at which others take it over.
- *
- * Not here: what happens in a run (swarm.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Report } from "./trace/report.js";

@@ -1,7 +1,5 @@
 /**
  * The words that scenarios are written in: durations, what is expected, how to begin.
- *
- * Not here: what they do (scenario.ts).
  */
 import {
   assert,

@@ -7,8 +7,6 @@
  *     .partition(["n1"], ["n2", "n3"]).destroy("n1", "s1").run("30s")
  *     .heal().settle({ within: "10s" })
  *     .expectEverywhere("s1", "destroyed");
- *
- * Not here: faults by chance (swarm.ts).
  */
 import {
   type AckOutcome,

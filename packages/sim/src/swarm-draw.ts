@@ -3,8 +3,6 @@
  * its own and half of them not at all.
  *
  * Most draws are short and cruel; a few are long, since some things take their time.
- *
- * Not here: its users (workload-draw.ts), and running it (swarm.ts).
  */
 import {
   createPrng,

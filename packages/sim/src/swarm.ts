@@ -3,8 +3,6 @@
  *
  * Two phases: faults and users together, every read checked; then heal and quiet, after which all
  * nodes must be equal within {@link CONVERGENCE_MS_MAX} and owe nobody anything.
- *
- * Not here: what a seed draws (swarm-draw.ts), stopping on the way (run-seed.ts), and the parts themselves.
  */
 import { CALLERS_MS, type EventBody, type Millis } from "@session-mesh/core";
 import { Cluster } from "./world/cluster.js";

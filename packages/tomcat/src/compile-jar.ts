@@ -4,8 +4,6 @@
  * The sources name no servlet type (Tomcat 9 has them in `javax`, 10.1 in `jakarta`), so they are
  * compiled as they are against either, for Java 8: Tomcat 9 runs on that, and what is compiled against
  * 10.1 comes out byte for byte the same.
- *
- * Not here: where the jars are put (place-jars.ts).
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";

@@ -4,8 +4,6 @@
  * A published package brings them along. In a clone they are made when it is built, if there is a JDK
  * and a Tomcat to compile against; if not, when they are asked for. So a clone without a JDK builds and
  * passes its tests, and only who wants the jars needs one.
- *
- * Not here: compiling (compile-jar.ts).
  */
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";

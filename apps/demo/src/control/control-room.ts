@@ -7,8 +7,6 @@
  *
  * The last two need a key, drawn anew by each run; it travels in the fragment of the page's address,
  * which browsers send to nobody.
- *
- * Not here: what nodes tell, which the page reads from their admins.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -23,7 +21,6 @@ const PORT = 8090;
 const DEED_BYTES_MAX = 4_096;
 const PAGE = "/visualizer/";
 
-/** See the file's comment. */
 export class ControlRoom {
   readonly #server: Server;
   readonly #page: PageFiles;

@@ -1,7 +1,5 @@
 /**
  * What the visualizer's visitor does to the app servers: cuts, kills, pauses, deploys.
- *
- * Not here: who may ask for it (control-room.ts).
  */
 import type { Cluster, Slot } from "../cluster.js";
 

@@ -1,7 +1,5 @@
 /**
  * What was promised, and whether the counts of a run keep it. The numbers are those of the README.
- *
- * Not here: counting (tally.ts, ledger.ts).
  */
 import type { Report } from "./report.js";
 import type { Tally } from "./tally.js";

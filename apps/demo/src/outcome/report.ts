@@ -1,7 +1,5 @@
 /**
  * The report of a run: what was counted, under the names that scripts read.
- *
- * Not here: whether that is good (promises.ts).
  */
 import type { Ended, Ledger } from "../users/ledger.js";
 import type { Durations, Tally } from "./tally.js";

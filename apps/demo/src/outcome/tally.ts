@@ -1,7 +1,5 @@
 /**
  * What is counted while a run lasts, apart from the users' ledgers.
- *
- * Not here: what the counts mean (promises.ts) and how they are written down (report.ts).
  */
 
 /** Durations in milliseconds, of which the percentiles are asked at the end. */

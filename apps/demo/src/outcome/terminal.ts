@@ -1,8 +1,6 @@
 /**
  * The terminal: lines that stay, and beneath them a table that is drawn anew while the run lasts.
  * Headless, lines only.
- *
- * Not here: what stands in the table (table.ts).
  */
 
 /** What a terminal shows. */

@@ -1,7 +1,5 @@
 /**
  * What came of a run, as text: one line of it, and the verdicts at the end.
- *
- * Not here: drawing (terminal.ts).
  */
 import type { Verdict } from "./promises.js";
 import type { Report } from "./report.js";

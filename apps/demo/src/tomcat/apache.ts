@@ -1,7 +1,5 @@
 /**
  * Apache httpd before one machine's Tomcat, as it stands before many.
- *
- * Not here: the balancer above (haproxy.ts).
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";

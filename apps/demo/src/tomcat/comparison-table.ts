@@ -1,8 +1,6 @@
 /**
  * Several runs beside one another, as a Markdown table: what was counted, good and bad, and what the
  * ways to share sessions cost.
- *
- * Not here: counting (outcome/), and running (run.ts).
  */
 import type { Report } from "../outcome/report.js";
 import type { Tally } from "../outcome/tally.js";

@@ -1,7 +1,7 @@
 /**
  * A program that runs on one of the machines until it is told to end, or killed.
  *
- * What it prints goes to a file of its own. Not here: which programs, and how they are configured.
+ * What it prints goes to a file of its own.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,7 +1,5 @@
 /**
  * The Debian programs that the demo runs, and where they are.
- *
- * Not here: how they are configured.
  */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";

@@ -7,8 +7,6 @@
  * A request goes to the other machine when it was refused (503: there is no Tomcat, or nobody who keeps
  * its sessions), and reads also when they broke off; any other write may have been done, so its client
  * is told.
- *
- * Not here: httpd (apache.ts).
  */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";

@@ -6,8 +6,6 @@
  *
  * Between namespaces a firewall cuts, silently, as a switch that fails would; between ports, a gate
  * before each sidecar does, and what else talks between machines cannot be cut there.
- *
- * Not here: what runs on them (site.ts).
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

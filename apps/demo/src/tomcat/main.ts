@@ -5,7 +5,7 @@
  *   0  kept    1  broken, or the run itself failed    2  wrong command line, or programs are missing
  *   130  Ctrl-C
  *
- * However it ends, no process, network or file is left behind. Not here: the run (run.ts).
+ * However it ends, no process, network or file is left behind.
  */
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";

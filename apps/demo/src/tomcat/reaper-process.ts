@@ -3,8 +3,6 @@
  * every process that the demo had, removes its network namespaces and its folder, and ends.
  *
  *   adopt PID     forget PID     namespace NAME     folder PATH
- *
- * Not here: who says what (reaper.ts).
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";

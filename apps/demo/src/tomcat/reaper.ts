@@ -1,7 +1,5 @@
 /**
  * What must not outlive the demo, written down with somebody who does: see reaper-process.ts.
- *
- * Not here: starting anything (daemon.ts, machines.ts).
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

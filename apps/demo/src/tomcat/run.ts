@@ -1,8 +1,6 @@
 /**
  * One run on one way to share sessions: site, users and storyline put together, from the first process
  * to the verdicts.
- *
- * Not here: the command line and the end of everything (main.ts).
  */
 import { join } from "node:path";
 import { isEnoughApart, type Verdict, verdicts } from "../outcome/promises.js";

@@ -1,8 +1,6 @@
 /**
  * Who keeps the sessions of the two Tomcats: the mesh, or what Tomcat brings along. What each adds to
  * Tomcat's configuration.
- *
- * Not here: the rest of that configuration (tomcat.ts), and the sidecar (sidecar.ts).
  */
 import type { Machine } from "./machines.js";
 

@@ -1,7 +1,5 @@
 /**
  * The sidecar of one machine: `session-mesh serve` as people start it, with a configuration file.
- *
- * Not here: what Tomcat is told of it (session-managers.ts).
  */
 import { execFile } from "node:child_process";
 import { once } from "node:events";

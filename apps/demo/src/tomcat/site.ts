@@ -1,7 +1,5 @@
 /**
  * The shop on two machines: on each httpd, Tomcat and, with the mesh, a sidecar; HAProxy above.
- *
- * Not here: what happens to it, and when (storyline.ts).
  */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,8 +1,6 @@
 /**
  * What happens to the shop while its users go on: each Tomcat is drained, gets the shop's new version
  * and returns; one is killed; a sidecar is killed; the machines are cut off one another, and meet again.
- *
- * Not here: how it is done (site.ts), and whether anybody noticed (outcome/promises.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Tally } from "../outcome/tally.js";

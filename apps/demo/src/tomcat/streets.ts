@@ -1,8 +1,6 @@
 /**
  * How users find the shop: by the common door, or, while the machines are cut off one another, by the
  * door of their side; and which requests a kill has broken.
- *
- * Not here: the doors themselves (haproxy.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Received } from "../users/http-client.js";

@@ -1,7 +1,5 @@
 /**
  * Tomcat on one machine: a base folder of its own on Debian's Tomcat, and the process.
- *
- * Not here: who keeps its sessions (session-managers.ts, sidecar.ts), and what it serves (webapps.ts).
  */
 import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,7 +1,5 @@
 /**
  * The shop's two versions, compiled: a folder each, as Tomcat serves it.
- *
- * Not here: their sources (../../tomcat-shop), and where they are deployed (tomcat.ts).
  */
 import { execFile } from "node:child_process";
 import { mkdir, readdir, writeFile } from "node:fs/promises";

@@ -1,7 +1,5 @@
 /**
  * A user's browser: a cookie jar, and requests through the balancer that are counted.
- *
- * Not here: what the user does (user.ts).
  */
 import { CookieJar } from "tough-cookie";
 import { type Received, send } from "./http-client.js";

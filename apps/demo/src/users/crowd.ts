@@ -1,7 +1,5 @@
 /**
  * The crowd: as many users as asked for, and the prober, who live while things happen to the shop.
- *
- * Not here: what happens (the storylines), and what one user does (user.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isEnoughDone, type Size } from "../outcome/promises.js";

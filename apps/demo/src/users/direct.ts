@@ -1,7 +1,5 @@
 /**
  * Requests to one process directly, past the balancer; not counted as a user's.
- *
- * Not here: what is made of the answers (prober.ts, read-back.ts).
  */
 import { send } from "./http-client.js";
 import type { Shown } from "./shown.js";

@@ -1,8 +1,6 @@
 /**
  * One HTTP request on node:http. The demo's users share two cores with its servers, and this takes a
  * third of the time that `fetch` does.
- *
- * Not here: cookies and counting (browser.ts).
  */
 import { Agent, type IncomingHttpHeaders, request } from "node:http";
 

@@ -3,8 +3,6 @@
  *
  * An item is one thing put into the session, with a name that no other write has. A write whose
  * answer never came may stand or not; a write that was acknowledged must stand.
- *
- * Not here: asking (user.ts, read-back.ts).
  */
 import type { Shown } from "./shown.js";
 

@@ -1,8 +1,6 @@
 /**
  * The reading at the end: every session is read from every process, past the balancer, and held
  * against its user's ledger.
- *
- * Not here: what users saw while the run lasted (user.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { peek } from "./direct.js";

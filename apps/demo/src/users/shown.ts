@@ -1,7 +1,5 @@
 /**
  * What a shop's pages tell of a session, whichever framework serves them.
- *
- * Not here: what must be there (ledger.ts).
  */
 
 /** What the shop shows of a session. */

@@ -1,7 +1,5 @@
 /**
  * The shop from its street: the doors that users come in by, and what its answers say.
- *
- * Not here: the balancers behind the doors, nor what users do inside (user.ts).
  */
 import type { Received } from "./http-client.js";
 

@@ -1,8 +1,6 @@
 /**
  * One user: logs in, shops in two tabs at once, looks whether what was put is there, logs out, and
  * comes back, until told to stop.
- *
- * Not here: what must be there (ledger.ts), and the reading at the end (read-back.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Answer, Browser } from "./browser.js";

@@ -48,7 +48,7 @@ test("however the bytes of commands are cut, the commands are the same", () => {
   );
 });
 
-test("whatever bytes come, the decoder gives commands or one error, and holds no more than it got", () => {
+test("the decoder turns any bytes into commands or one error, and buffers no more than it got", () => {
   const noise = fc.oneof(
     fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes)),
     fc.constantFrom(..."*$:\r\n 0129-\"'x".split("")).map((text) => Buffer.from(text)),

@@ -52,7 +52,7 @@ describe("each kind in both protocols", () => {
   });
 });
 
-test("what was written together is taken together, once", () => {
+test("replies written together are taken together, once", () => {
   const encoder = new ReplyEncoder();
   encoder.write(reply.OK, 2);
   encoder.write(reply.ONE, 3);

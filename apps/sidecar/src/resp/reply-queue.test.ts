@@ -104,7 +104,7 @@ test("each reply has the protocol of its command", async () => {
   expect(taken()).toBe("$-1\r\n_\r\n");
 });
 
-test("what is ready and waits is counted, and no longer when it has left", async () => {
+test("the queue counts ready replies until they are sent", async () => {
   const { queue } = createQueue();
   const first = promised();
   queue.take(deferred(first), 2, "a");

@@ -11,7 +11,6 @@ const LASTING_MS: Millis = 250;
 /** Of more, the latest are kept. */
 const DIVERGENCES_MAX = 400;
 
-/** See the file's comment. */
 export class Divergences {
   readonly beganAtMs: Millis[] = [];
   #isOn = false;

@@ -1,8 +1,6 @@
 /**
  * The latest facts, in segments that each begin with a checkpoint; the oldest segment goes when there are
  * too many. Facts are numbered from the first one ever.
- *
- * Not here: where one stands in it (history.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -30,7 +28,6 @@ export interface NumberedCheckpoint {
   readonly next: number;
 }
 
-/** See the file's comment. */
 export class FactRing {
   readonly #segments: Segment[] = [];
   readonly #bounds: RingBounds;

@@ -1,13 +1,10 @@
 /**
  * What every source tells, live, simulated or recorded: something happened, and when, in the source's
  * own time.
- *
- * Not here: what is shown of it (picture.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
 
-/** See the file's comment. */
 export type Fact = { readonly atMs: Millis } & Told;
 
 /** A fact without its time. */

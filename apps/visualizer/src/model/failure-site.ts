@@ -1,6 +1,5 @@
 /** Where a promise broke, as far as the checker's words say it: `on n3: <session> …`. */
 
-/** See the file's comment. */
 export interface FailureSite {
   /** The machine; undefined where the whole is at fault. */
   readonly node: string | undefined;

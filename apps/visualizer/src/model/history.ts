@@ -3,8 +3,6 @@
  *
  * Facts must come in the order of their times. The past is as long as the ring of facts; marks and series
  * are always those of the whole time.
- *
- * Not here: what a picture is made of (scene.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -32,7 +30,6 @@ const TRAIL_SEARCHED = 50_000;
 /** What one can jump to. */
 export type Landmark = "divergence" | "violation";
 
-/** See the file's comment. */
 export class History {
   readonly #painter = new Painter();
   readonly #ring: FactRing;

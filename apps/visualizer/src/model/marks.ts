@@ -2,8 +2,6 @@
  * What stands on the timeline: faults, deploys, heals, the violation, in words for people.
  *
  * Things that happen at one moment, such as the cuts of a partition, are one mark.
- *
- * Not here: what is plotted beneath (step-series.ts).
  */
 import type { Fact } from "./fact.js";
 import type { Mark } from "./picture.js";
@@ -11,7 +9,6 @@ import type { Mark } from "./picture.js";
 /** Of more, the latest are kept. */
 const MARKS_MAX = 400;
 
-/** See the file's comment. */
 export class Marks {
   readonly all: Mark[] = [];
   readonly #started = new Set<string>();

@@ -3,8 +3,6 @@
  *
  * A node that no source says to have started, in a live cluster seen from one side, is as the others see
  * it. Members have ids, which change with restarts; a picture names the machines.
- *
- * Not here: what nodes hold (session-scene.ts).
  */
 import type { EventBody, MemberState, Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -45,7 +43,6 @@ export interface SavedMesh {
   readonly names: ReadonlyMap<string, string>;
 }
 
-/** See the file's comment. */
 export class MeshScene {
   readonly nodes: Map<string, NodeRecord> = new Map();
   readonly links: LinkRecord[] = [];

@@ -51,7 +51,7 @@ test("a partition, a write on each side, two colours; healed, one", () => {
   expect(Math.max(...healed.series.diverged)).toBe(1);
 });
 
-test("who is killed is down, and comes back empty until the others have filled him", () => {
+test("a killed node is shown as down, and restarts empty until its peers have filled it", () => {
   const { mesh, draw } = watched({ nodes: 3, seed: 2 });
   mesh.write("n1", "s1", { cart: "tea" }).settle().crash("n3").run("4s");
   const without = draw();

@@ -4,8 +4,6 @@
  *
  * A picture is a view of the painter's state: read it when it is drawn, and take a new one for the next
  * frame.
- *
- * Not here: going back in time (history.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import { Divergences } from "./divergences.js";
@@ -15,7 +13,6 @@ import type { Picture } from "./picture.js";
 import { type Checkpoint, Scene } from "./scene.js";
 import { StepSeries } from "./step-series.js";
 
-/** See the file's comment. */
 export class Painter {
   readonly #scene = new Scene();
   readonly #marks = new Marks(() => this.#scene.mesh.sides());

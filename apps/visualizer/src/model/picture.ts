@@ -1,7 +1,5 @@
 /**
  * What is shown at one moment: who is there, who reaches whom, and what each holds of every session.
- *
- * Not here: how facts change it (painter.ts), and going back in time (history.ts).
  */
 import type { Law, MemberState, Millis, SessionDescription, Stamp } from "@session-mesh/core";
 
@@ -94,7 +92,6 @@ export interface Series {
   readonly lagP99Ms: readonly (number | null)[];
 }
 
-/** See the file's comment. */
 export interface Picture {
   readonly nowMs: Millis;
   readonly nodes: ReadonlyMap<string, NodePicture>;

@@ -1,7 +1,5 @@
 /**
  * The state of everything at one moment, fact by fact, and checkpoints of it to go back to.
- *
- * Not here: what stands for the whole time, marks and series (painter.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -17,7 +15,6 @@ export interface Checkpoint {
   readonly violation: Picture["violation"];
 }
 
-/** See the file's comment. */
 export class Scene {
   readonly mesh: MeshScene = new MeshScene();
   readonly sessions: SessionScene = new SessionScene();

@@ -3,8 +3,6 @@
  *
  * A record is copied before its first change after a checkpoint ({@link SessionScene.save}), so that a
  * checkpoint costs what changes after it, not what there is.
- *
- * Not here: nodes and links (mesh-scene.ts), and what is plotted (timeline.ts).
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import { type Copy, fingerprintOf, type Picture, type SessionPicture } from "./picture.js";
@@ -40,7 +38,6 @@ export interface SavedSessions {
   readonly guessed: ReadonlySet<string>;
 }
 
-/** See the file's comment. */
 export class SessionScene {
   #records = new Map<string, SessionRecord>();
   #diverged = new Map<string, Millis>();

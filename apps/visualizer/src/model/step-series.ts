@@ -4,8 +4,6 @@
  * They agree with what a node's metrics make of the same events: lag is
  * `session_mesh_convergence_lag_seconds` of what was pushed or caught up with; whole copies, which audits
  * and joins bring, do not say when they were written.
- *
- * Not here: what stands at one moment on the timeline (marks.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -19,7 +17,6 @@ const STEPS_MAX = 4_800;
 /** How many of the oldest steps go at once. */
 const STEPS_DROPPED = 480;
 
-/** See the file's comment. */
 export class StepSeries implements Series {
   readonly stepMs: Millis = STEP_MS;
   readonly atMs: Millis[] = [];

@@ -1,8 +1,6 @@
 /**
  * Who is in a room, as its page is shown it: a node comes in when it is first heard of, and is forgotten
  * some seconds after it left, since tabs come and go.
- *
- * Not here: finding it (neighbours.ts).
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { Told } from "../model/fact.js";
@@ -13,7 +11,6 @@ import { ShownNames } from "./shown-names.js";
 /** How long a node is shown that left. */
 const SHOWN_MS: Millis = 8_000;
 
-/** See the file's comment. */
 export class GuestList {
   readonly #tell: (told: readonly Told[]) => void;
   readonly #names = new ShownNames();

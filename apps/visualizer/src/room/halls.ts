@@ -1,8 +1,6 @@
 /**
  * Where those in a room hear one another before they are linked: tabs of one browser on a channel that
  * only pages of their origin hear, others at a node that lets them meet (`rooms` of its admin).
- *
- * Not here: what they say (meeting.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Hall, Said } from "./meeting.js";

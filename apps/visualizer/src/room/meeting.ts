@@ -1,12 +1,9 @@
 /**
  * How those who have the same pass find each other, and exchange offers and answers: each hears what
  * any of them says.
- *
- * Not here: what carries it (halls.ts), and what is offered.
  */
 import type { Signalling } from "session-mesh/webrtc";
 
-/** See the file's comment. */
 export interface Meeting {
   /** An end to which others send by its name. */
   createEnd(name: string): Signalling;

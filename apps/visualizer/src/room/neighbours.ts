@@ -8,8 +8,6 @@
  *   a ──deed────▶ b   what a's visitor does to b
  *
  * Of two tabs, the one with the lower address calls. Whoever loses a neighbour asks who is there.
- *
- * Not here: the mesh itself (room-node.ts).
  */
 import type { EventBody, LinkId, Millis } from "@session-mesh/core";
 import { browserCrypto, createCredentials, Links, type Transport } from "session-mesh/browser";
@@ -18,7 +16,6 @@ import type { NodeStatus } from "../model/health.js";
 import type { Pass } from "./pass.js";
 import type { Decision } from "./paths.js";
 
-/** See the file's comment. */
 export type Word =
   | { readonly say: "status"; readonly status: NodeStatus; readonly decision: Decision }
   | { readonly say: "event"; readonly event: EventBody }
@@ -43,7 +40,6 @@ const SEND_BUFFER_BYTES_MAX = 4_194_304;
 /** How long after losing a neighbour it is asked who is there. */
 const ASK_MS: Millis = 500;
 
-/** See the file's comment. */
 export class Neighbours {
   readonly #listener: NeighboursListener;
   readonly #links: Links;

@@ -1,8 +1,6 @@
 /**
  * What a room's name and key open: a cluster of its own, that no server has, and a place to meet whose
  * name gives neither away.
- *
- * Not here: where name and key come from (room-address.ts).
  */
 import { browserCrypto } from "session-mesh/browser";
 
@@ -15,7 +13,6 @@ export interface Room {
   readonly via?: string | undefined;
 }
 
-/** See the file's comment. */
 export interface Pass {
   readonly cluster: string;
   readonly secret: string;

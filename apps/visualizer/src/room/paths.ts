@@ -1,8 +1,6 @@
 /**
  * Who is kept apart from whom in a room. Each node decides for itself, and tells the others; a path is
  * cut where either end has cut it.
- *
- * Not here: closing connections (room-node.ts).
  */
 import type { Happening } from "@session-mesh/sim";
 
@@ -13,7 +11,6 @@ export interface Decision {
   readonly cuts: readonly string[];
 }
 
-/** See the file's comment. */
 export class Paths {
   readonly #decisions = new Map<string, Decision>();
   #cut = new Set<string>();

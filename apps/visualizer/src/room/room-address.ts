@@ -7,8 +7,6 @@
  *   ?room=NAME#key=…&via=URL      or of another one
  *
  * Tabs of one browser that name no key share the one that the first of them made.
- *
- * Not here: what name and key open (pass.ts).
  */
 import { adminAt } from "../sources/live-address.js";
 import type { Room } from "./pass.js";

@@ -1,7 +1,5 @@
 /**
  * One tab's part of a room, in its worker: its node, its neighbours, and what visitors do to it.
- *
- * Not here: the page's part (sources/room.ts).
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import { borrowTransport } from "session-mesh/browser";
@@ -23,7 +21,6 @@ const LEFT_MAX = 100;
 
 type Entry = Extract<Ask, { ask: "enter" }>;
 
-/** See the file's comment. */
 export class RoomDesk {
   readonly #name: string;
   readonly #node: RoomNode;

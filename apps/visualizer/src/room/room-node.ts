@@ -1,7 +1,5 @@
 /**
  * The node of one tab: a replica on real time, and its links over whatever the page lends.
- *
- * Not here: who else is in the room (neighbours.ts), and what its visitor does (room-desk.ts).
  */
 import {
   createPrng,
@@ -43,7 +41,6 @@ export interface RoomNodeListener {
   isCut(address: string): boolean;
 }
 
-/** See the file's comment. */
 export class RoomNode {
   readonly name: string;
   readonly runtime: SystemRuntime;

@@ -1,11 +1,8 @@
 /**
  * Short names for tabs: nodes have a random part in theirs, which people see only where two would
  * else have the same.
- *
- * Not here: giving names (names.ts).
  */
 
-/** See the file's comment. */
 export class ShownNames {
   /** Both ways: nodes by what is shown of them, and back. */
   readonly #shown = new Map<string, string>();

@@ -1,8 +1,6 @@
 /**
  * What requests do on this tab's node: they change a session, or end it. And there is always one to
  * play with: when the last was logged out, the next begins.
- *
- * Not here: deeds that are no requests (room-desk.ts).
  */
 import {
   diff,
@@ -26,7 +24,6 @@ const AT_FIRST = { user: "Ada", city: "Paris" };
 type Request = Extract<Deed, { readonly session: string }>;
 type Change = (value: Record<string, JsonValue>) => void;
 
-/** See the file's comment. */
 export class Visits {
   readonly #runtime: SystemRuntime;
   readonly #name: (session: SessionId, name: string) => void;

@@ -18,7 +18,6 @@ const SLICE_MS: Millis = 4;
 const LOOK_BACK_COST_MS_MAX: Millis = 1_000;
 const LOOK_BACK_SLICE_MS: Millis = 100;
 
-/** See the file's comment. */
 export class Desk {
   readonly #say: (answer: Answer) => void;
   readonly #costMs: () => Millis;

@@ -1,7 +1,5 @@
 /**
  * All that a simulated run is made of: the same plan in the same build gives the same run.
- *
- * Not here: how it is written into an address (run-address.ts), and running it (simulation.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Deed } from "../sources/source.js";
@@ -19,7 +17,6 @@ export interface SuitePart {
   readonly untilMs: Millis;
 }
 
-/** See the file's comment. */
 export interface Plan {
   /** How many there are at first; drawn by the seed where the suite begins. */
   readonly nodes: number;

@@ -1,8 +1,6 @@
 /**
  * What an application does in a request: it reads a session on its node, asks the peers where it is not
  * held there, changes plain data, commits the difference, and answers when that is acknowledged.
- *
- * Not here: who asks for what (simulation.ts, roamers.ts).
  */
 import { diff, type JsonValue, type SessionId } from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
@@ -13,7 +11,6 @@ export type Change = (value: Record<string, JsonValue>) => void;
 
 const SESSION_BYTES_MAX = 1 << 20;
 
-/** See the file's comment. */
 export class Requests {
   readonly #witness: Witness | undefined;
 

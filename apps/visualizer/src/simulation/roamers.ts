@@ -1,8 +1,6 @@
 /**
  * Users who roam: each logs in, fills a cart on whatever node a balancer sends him to, logs out, and
  * comes back as another.
- *
- * Not here: users who check every promise (the simulator's workload).
  */
 import { type Millis, type Prng, type SessionId } from "@session-mesh/core";
 import type { Cluster, NodeRun, Simulator } from "@session-mesh/sim";
@@ -55,7 +53,6 @@ const LEAVING_RATE = 0.03;
 
 const THEMES = ["dark", "light", "sepia"];
 
-/** See the file's comment. */
 export class Roamers {
   readonly #port: RoamersPort;
   readonly #random: Prng;

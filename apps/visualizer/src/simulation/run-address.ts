@@ -4,8 +4,6 @@
  * Deeds are as short as they can be said, one after the other with `;`, since people send such
  * addresses to one another: `2500cut~n1~n2;9000heal`. What a deed says after its time and name stands
  * in the order of {@link TERMS}. A run that was taken over from the suite begins with `?suite=7&from=9174`.
- *
- * Not here: which source an address opens (main.tsx).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Deed } from "../sources/source.js";

@@ -1,7 +1,7 @@
 /**
  * What people call what facts name by hashes: sessions by the names that they were given here.
  *
- * Not here: names of a live cluster, which never leave it.
+ * The session names of a live cluster never leave that cluster.
  */
 import { isSessionId, type SessionId } from "@session-mesh/core";
 import { sessionIdOf } from "@session-mesh/sim";

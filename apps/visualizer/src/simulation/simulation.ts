@@ -1,7 +1,5 @@
 /**
  * A cluster of real replicas under virtual time, to which a visitor does things.
- *
- * Not here: the worker that it runs in (worker.ts), and how fast time passes (pacer.ts).
  */
 import { assert, type Millis } from "@session-mesh/core";
 import {
@@ -25,7 +23,6 @@ import { NODES_MAX, slow, worldOf } from "./world.js";
 /** A deployed node is away for so long. */
 const DEPLOY_DOWN_MS: Millis = 1_500;
 
-/** See the file's comment. */
 export class Simulation {
   readonly plan: Plan;
   readonly #simulator: Simulator;

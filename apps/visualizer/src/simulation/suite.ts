@@ -1,7 +1,5 @@
 /**
  * Runs a seed of the suite, with its users, faults and checkers, and keeps everything that happens.
- *
- * Not here: what `npm run sim` writes into a file (sources/recording.ts).
  */
 import { type Override, runSeed, type SwarmOptions } from "@session-mesh/sim";
 import type { Fact } from "../model/fact.js";

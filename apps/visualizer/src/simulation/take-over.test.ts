@@ -14,7 +14,7 @@ const planOf = (seed: number): Plan => {
   return { nodes: 0, seed, suite: { override: undefined, untilMs: UNTIL_MS }, deeds: [] };
 };
 
-test("until it is taken over, it is what the suite saw", () => {
+test("a seed replays the suite's run until the visitor takes it over", () => {
   for (const seed of SEEDS.slice(0, 2)) {
     const saw: Fact[] = [];
     runSeed(seed, { record: (fact) => saw.push(fact) });
@@ -26,7 +26,7 @@ test("until it is taken over, it is what the suite saw", () => {
   }
 });
 
-test("faults rest, and the visitor mends what they did: all becomes one, with what he writes", () => {
+test("after a take-over faults stop, and the healed nodes converge with the visitor's writes", () => {
   for (const seed of SEEDS) {
     const simulation = new Simulation(planOf(seed));
     simulation.takeBatch();
@@ -53,7 +53,7 @@ test("faults rest, and the visitor mends what they did: all becomes one, with wh
   }
 });
 
-test("its address leads to the same run", () => {
+test("the address of a run that was taken over replays the same run", () => {
   const override = { nodes: 3 };
   const simulation = new Simulation({
     ...planOf(7),

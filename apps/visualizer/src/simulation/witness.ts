@@ -5,7 +5,7 @@
  * - P8: a cluster that is whole is equal within {@link CONVERGENCE_MS_MAX}.
  * - P1: by then everybody has what was acknowledged, unless more servers died than acknowledged it.
  *
- * Not here: the suite's checkers, which know every write of their own users, and hold many more.
+ * The suite's checkers cover more promises, because they know every write of their own users.
  */
 import type { AckOutcome, EventBody, Millis, SessionId } from "@session-mesh/core";
 import {
@@ -40,7 +40,6 @@ const COMPARED_MAX = 30;
 /** So many logouts of a node are remembered. */
 const LOGOUTS_MAX = 1_000;
 
-/** See the file's comment. */
 export class Witness {
   readonly #watched: Watched;
   readonly #loggedOut = new WeakMap<NodeRun, Set<SessionId>>();

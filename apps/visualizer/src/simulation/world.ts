@@ -1,8 +1,6 @@
 /**
  * The cluster that a visitor plays with: a new one, or one that a run of the suite has brought into
  * trouble.
- *
- * Not here: what is done to it (simulation.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import {

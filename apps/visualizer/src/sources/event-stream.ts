@@ -1,7 +1,5 @@
 /**
  * Reads server-sent events by `fetch`, which, unlike `EventSource`, can send a token in a header.
- *
- * Not here: what is read, and trying again.
  */
 
 /** One event: its kind, `message` where none is named, and its data. */

@@ -7,13 +7,10 @@
  *   #observe=https://mesh.example.com/observe&node=app-7&token=…   a node that only others reach, by the
  *                                           one that takes offers there; &ice=stun:… behind NAT
  *   …&demo=http://127.0.0.1:8090&key=…      and a supervisor that cuts, kills and deploys
- *
- * Not here: what is read there (live.ts).
  */
 
 import { observedAt, type Via } from "./observed-node.js";
 
-/** See the file's comment. */
 export interface LiveAddress {
   /** Admins to begin with; each tells of the others. */
   readonly admins: readonly string[];

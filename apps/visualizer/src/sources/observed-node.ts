@@ -1,8 +1,6 @@
 /**
  * Reads a node's event stream: by HTTP, or over a data channel of WebRTC where only another node can be
  * reached, which then passes on the offer.
- *
- * Not here: what is read, and trying again (watched-node.ts).
  */
 import { observe } from "session-mesh/webrtc";
 import { type Asking, readEvents, type Told } from "./event-stream.js";

@@ -1,8 +1,6 @@
 /**
  * What passes between live nodes, from what they tell: that a write of one arrived at another. The
  * frames themselves, with what else is in them, are nowhere told of.
- *
- * Not here: frames of a simulation, which are told as they are sent.
  */
 import type { Bytes, EventBody } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
@@ -18,7 +16,6 @@ const BYTES_USUAL: Bytes = 64;
 /** The code of a push on the wire. */
 const PUSH_CODE = 7;
 
-/** See the file's comment. */
 export class PushedBytes {
   readonly #bytes = new Map<string, Bytes>();
 

@@ -1,7 +1,5 @@
 /**
  * A run that is over, from a file or from the suite: told at once, so that one can go anywhere in it.
- *
- * Not here: reading files (recording.ts), and playing it (the time machine, model/history.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Recording } from "./recording.js";

@@ -1,8 +1,6 @@
 /**
  * A room: each tab is a node, and they form a mesh over WebRTC, in real time. The replica runs in a
  * worker, which borrows the page's connections.
- *
- * Not here: the worker's part (room/), and the page's address (room/room-address.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import { lendTransport, type Port, type Transport } from "session-mesh/browser";

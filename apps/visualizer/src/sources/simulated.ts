@@ -1,7 +1,5 @@
 /**
  * A cluster that exists only in this page: the page's side of the worker that runs it.
- *
- * Not here: the simulation itself (simulation/).
  */
 import type { Millis } from "@session-mesh/core";
 import { type DatedDeed, JOINED_MS, type Plan } from "../simulation/plan.js";

@@ -70,7 +70,6 @@ export interface CopyLook {
   readonly revisions?: readonly number[];
 }
 
-/** See the file's comment. */
 export interface Source {
   readonly kind: "simulated" | "replay" | "live" | "room";
   /** The node that runs in this page, where one of them does and others elsewhere. */

@@ -1,8 +1,6 @@
 /**
  * A seed of the suite as the end of an address: `?suite=8123041&at=9174`. A failing run of
  * `npm run sim` prints it.
- *
- * Not here: runs that visitors made (simulation/run-address.ts).
  */
 import type { Millis } from "@session-mesh/core";
 

@@ -1,7 +1,5 @@
 /**
  * A run of the suite, made again in this page: what `npm run sim` saw, without a file.
- *
- * Not here: showing it (replay.ts).
  */
 import type { Answer, Ask } from "../simulation/talk.js";
 import type { Recording } from "./recording.js";

@@ -37,7 +37,6 @@ const RETRY_MS = { min: 100, max: 2_000 } as const;
 /** A node that nobody reaches for so long is given up; whoever meets it again tells of it. */
 const GIVEN_UP_MS: Millis = 120_000;
 
-/** See the file's comment. */
 export class WatchedNode {
   readonly admin: string;
   readonly #listener: NodeListener;

@@ -61,7 +61,7 @@ test("a logout wins over what was written later on the other side (M9)", () => {
   expect(end).toEqual(["destroyed", "destroyed", "destroyed", "destroyed"]);
 });
 
-test("of two kinds the later shows, everywhere (M12)", () => {
+test("every node shows the later of two values of different kinds (M12)", () => {
   const [[apart, end], facts] = played(KINDS, 19_000);
   const text = { user: "edsger", delivery: "pick up" };
   const place = { user: "edsger", delivery: { city: "Nuenen", street: "Plantaanstraat 5" } };
@@ -86,7 +86,7 @@ test("an order outlives the server that took it (P1)", () => {
   expect(last?.atMs).toBeLessThan(14_200);
 });
 
-test("who overwrites what he saw wins over a clock that runs ahead (M2)", () => {
+test("a write supersedes the value it has read, even from a clock that runs ahead (M2)", () => {
   const [[dark, end]] = played(CLOCKS, 12_000);
   const [chosen, changed] = ["dark", "light"].map((theme) => ({ user: "leslie", theme }));
   expect(dark).toEqual([chosen, chosen, chosen]);

@@ -1,8 +1,7 @@
 /**
  * A guided story: a run whose deeds are written down, with a sentence or two to each.
  *
- * Not here: how it is drawn, and how time passes. A story is an ordinary run: who interferes with it
- * sees what comes of that.
+ * A story is an ordinary run, so a visitor can interfere and see the result.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Plan } from "../simulation/plan.js";
@@ -17,7 +16,6 @@ export interface Step {
   readonly says?: string;
 }
 
-/** See the file's comment. */
 export interface Story {
   /** Names it in an address. */
   readonly id: string;

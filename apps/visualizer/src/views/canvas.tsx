@@ -1,7 +1,5 @@
 /**
  * A canvas that is sharp on every screen and is drawn at most once a frame.
- *
- * Not here: what is drawn.
  */
 import { useEffect, useRef } from "preact/hooks";
 import type { Stage } from "../stage.js";
@@ -31,7 +29,7 @@ interface Properties {
   readonly onSize?: (size: Size) => void;
 }
 
-/** See the file's comment. It is a picture only: whatever can be done with it has elements of its own. */
+/** It is a picture only: whatever can be done with it has elements of its own. */
 export function Canvas({ stage, draw, isKept = false, onSize }: Properties): preact.JSX.Element {
   const element = useRef<HTMLCanvasElement>(null);
   const latest = useRef({ draw, onSize });

@@ -1,8 +1,6 @@
 /**
  * A session's values on each node at the moment that is shown. What was seen before is known again by
  * its fingerprint; where the source can go back, it is asked for the rest of the past.
- *
- * Not here: what is done with them (session.tsx).
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";
@@ -15,7 +13,6 @@ const SEEN_MAX = 500;
 /** Who drags the time looks at no moment for that long. */
 const REST_MS = 120;
 
-/** See the file's comment. */
 export function useCopies(stage: Stage, session: SessionPicture | undefined): readonly CopyLook[] {
   const [copies, show] = useState<readonly CopyLook[]>([]);
   const seen = useRef(new Map<string, CopyLook>());

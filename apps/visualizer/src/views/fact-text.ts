@@ -1,7 +1,5 @@
 /**
  * What happened, in words for people who have not read the code.
- *
- * Not here: faults on the timeline, which are gathered first (model/marks.ts).
  */
 import { type EventBody, hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";

@@ -1,8 +1,6 @@
 /**
  * What the page invites its visitor to do next, so that he sees two truths become one: cut, write on
  * both sides, heal.
- *
- * Not here: what it looks like (mesh.tsx).
  */
 import type { LinkPicture, Picture, SessionPicture } from "../model/picture.js";
 

@@ -1,7 +1,6 @@
 /** The merge laws M1 to M13 in words, a line each, as a visitor reads them. */
 import type { Law } from "@session-mesh/core";
 
-/** See the file's comment. */
 export const LAWS: Readonly<Record<Law, string>> = {
   M1: "Two different keys: both stay.",
   M2: "The same key: the later write wins.",

@@ -1,8 +1,6 @@
 /**
  * Draws the matrix on a canvas, and only those rows again that changed: twenty thousand cells do not
  * fit into a frame.
- *
- * Not here: where rows lie (matrix-layout.ts).
  */
 import type { Copy, Picture, SessionPicture } from "../model/picture.js";
 import type { Paper } from "./canvas.js";
@@ -22,7 +20,6 @@ export interface MatrixScene {
   readonly nameOf: (id: string) => string;
 }
 
-/** See the file's comment. */
 export class MatrixDrawing {
   /** What is on the canvas: which session in each row, and its copies. */
   #drawn: { id: string; copies: (Copy | null)[] }[] = [];

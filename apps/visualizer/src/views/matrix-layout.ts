@@ -1,8 +1,6 @@
 /**
  * Where each session's row lies in the matrix, so that all fit: few are large and named, hundreds are
  * small and stand in several columns.
- *
- * Not here: colours (matrix.tsx).
  */
 import type { Point, Size } from "./mesh-layout.js";
 
@@ -12,7 +10,7 @@ const HEIGHTS = [28, 24, 20, 16, 13, 11, 9, 7, 6, 5, 4, 3, 2];
 const NAMED_MIN = 16;
 const NAME_WIDTH = 84;
 
-/** See the file's comment. Rows go down first, then to the next column. */
+/** Rows go down first, then to the next column. */
 export interface MatrixLayout {
   readonly rowHeight: number;
   readonly cellWidth: number;

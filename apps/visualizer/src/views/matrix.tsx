@@ -1,7 +1,5 @@
 /**
  * Sessions × nodes: a cell's colour is what the node holds, so a row of one colour has converged.
- *
- * Not here: where rows lie (matrix-layout.ts), and one session's values (session.tsx).
  */
 import { useMemo, useRef, useState } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";
@@ -17,7 +15,6 @@ interface Properties {
   readonly open: (session: string) => void;
 }
 
-/** See the file's comment. */
 export function Matrix({ stage, session, open }: Properties): preact.JSX.Element {
   const [onlyDiverged, setOnlyDiverged] = useState(false);
   const [asTable, setAsTable] = useState(false);

@@ -27,7 +27,7 @@ export interface MeshScene {
 }
 
 /**
- * See the file's comment. Links are drawn when they change, and kept: without a graphics card, two
+ * Links are drawn when they change, and kept: without a graphics card, two
  * hundred lines in each frame would be a fifth of all that the page does.
  */
 export class MeshDrawing {

@@ -1,7 +1,5 @@
 /**
  * Where nodes and links lie in the drawing of the mesh, and what a point or a line drawn by hand meets.
- *
- * Not here: how it looks (mesh-drawing.ts).
  */
 import type { LinkPicture } from "../model/picture.js";
 

@@ -33,7 +33,6 @@ interface Properties {
   readonly close: () => void;
 }
 
-/** See the file's comment. */
 export function NodeMenu({ stage, node, isLeft, close }: Properties): preact.JSX.Element {
   const element = useRef<HTMLDivElement>(null);
   const { deeds } = stage.source;

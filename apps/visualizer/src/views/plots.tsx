@@ -44,7 +44,6 @@ const PLOTS: readonly Plot[] = [
   },
 ];
 
-/** See the file's comment. */
 export function Plots({ stage }: { readonly stage: Stage }): preact.JSX.Element {
   return (
     <div class="plots">

@@ -14,7 +14,7 @@ interface Properties {
   readonly turn: number;
 }
 
-/** See the file's comment. Fields are changed where they stand (value.tsx). */
+/** Fields are changed where they stand (value.tsx). */
 export function SessionEdit({ stage, session, copy, turn }: Properties): preact.JSX.Element {
   const { node, status } = copy;
   // Each tab of a room may show its own node first.

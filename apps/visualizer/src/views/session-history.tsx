@@ -12,7 +12,6 @@ const SHOWN_MAX = 4;
 /** Laws by which nobody wins. */
 const BOTH_STAY: ReadonlySet<Law> = new Set(["M1", "M5", "M7", "M8", "M10", "M11"]);
 
-/** See the file's comment. */
 export function SessionHistory({
   session,
   nodes,

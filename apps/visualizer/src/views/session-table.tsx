@@ -11,7 +11,7 @@ interface Properties {
   readonly open: (session: string) => void;
 }
 
-/** See the file's comment. The latest changed come first. */
+/** The latest changed come first. */
 export function SessionTable({ stage, onlyDiverged, open }: Properties): preact.JSX.Element {
   const rows = [...stage.picture.sessions.values()]
     .filter(({ isDiverged }) => isDiverged || !onlyDiverged)

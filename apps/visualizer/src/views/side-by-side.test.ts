@@ -16,7 +16,7 @@ test("both sides of a partition face each other, and still do when it is healed"
   expect(facing(painter.paint(), parted)).toEqual(parted);
 });
 
-test("where a promise broke is always among those that are shown", () => {
+test("the node at which a promise broke is always shown", () => {
   const painter = new Painter();
   scenario({ nodes: 6, seed: 1, record: (fact) => painter.hear(fact) }).settle();
   const violation = { atMs: 1, kind: "violation", text: "P9: on n5: said that …" } as const;

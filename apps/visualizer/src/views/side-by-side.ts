@@ -1,7 +1,5 @@
 /**
  * Which copies of a session stand side by side until the visitor chooses: those that may differ.
- *
- * Not here: what they hold (session.tsx).
  */
 import { failureSite } from "../model/failure-site.js";
 import type { Mark, Picture } from "../model/picture.js";

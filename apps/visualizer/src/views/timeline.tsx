@@ -5,7 +5,6 @@ import { secondsOf } from "./time.js";
 
 const MARKS_MAX = 30;
 
-/** See the file's comment. */
 export function Timeline({ stage }: { readonly stage: Stage }): preact.JSX.Element {
   const marks = stage.picture.marks.slice(-MARKS_MAX).toReversed();
   return (

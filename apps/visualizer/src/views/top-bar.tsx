@@ -16,7 +16,6 @@ interface Properties {
   readonly theatre: Theatre;
 }
 
-/** See the file's comment. */
 export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
   const [said, say] = useState("");
   const share = async (): Promise<void> => {

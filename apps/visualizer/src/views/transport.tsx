@@ -10,7 +10,6 @@ const PACES = [
   { pace: 4, text: "4 ×" },
 ];
 
-/** See the file's comment. */
 export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Element {
   const { picture, isPlaying } = stage;
   return (

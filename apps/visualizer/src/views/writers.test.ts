@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { Painter } from "../model/painter.js";
 import { writesNamed } from "./writers.js";
 
-test("what a checker says of writes names the nodes that wrote, and leaves clocks alone", () => {
+test("a checker's message names the writing nodes, and keeps clocks unchanged", () => {
   const painter = new Painter();
   scenario({ nodes: 2, seed: 1, record: (fact) => painter.hear(fact) }).settle();
   const { nodes } = painter.paint();

@@ -1,7 +1,5 @@
 /**
  * Random messages of every type, as a peer may send them. For tests only.
- *
- * Not here: bytes that are no message; each test breaks frames in its own way.
  */
 import * as fc from "fast-check";
 import {

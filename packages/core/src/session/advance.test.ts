@@ -26,7 +26,7 @@ class Desk {
     return this.document.read().value;
   }
 
-  /** Commits what `reader` holds; returns him, carried over, and how much was written. */
+  /** Commits what `reader` holds; returns the reader, carried over, and how much was written. */
   commit(reader: Snapshot): { reader: Snapshot; count: number } {
     const operations = diff(reader.base, reader.value, LIMITS);
     this.#write(operations);

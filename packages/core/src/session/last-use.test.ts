@@ -28,7 +28,7 @@ test("a session of 30 days that is told to live 2 s ends 2 s later, and a twenti
   expect(endsInMs(joinEnvelopes(LONG, ending))).toBe(endsInMs(ending));
 });
 
-test("it lives on while it is used, and by the next lifetime that it is given", () => {
+test("a session stays alive while it is used, and follows the next lifetime it is given", () => {
   const used = withTouch(shortened(LONG, 0, 2_000), START_MS + 1_500);
   expect(endsInMs(used)).toBeGreaterThanOrEqual(3_500);
   expect(endsInMs(used)).toBeLessThanOrEqual(3_600);

@@ -35,7 +35,7 @@ function commitList(document: SessionDocument, list: unknown[], writer: number):
   return document.commit(operations, stamp, 1) as Uint8Array;
 }
 
-test("M5: what each inserted stands together, in order, between its neighbours", () => {
+test("M5: each writer's inserted elements stay together, in order, between their neighbours", () => {
   const insertion = fc.record({ at: fc.nat(6), count: fc.integer({ min: 1, max: 4 }) });
   const property = fc.property(fc.array(insertion, { minLength: 3, maxLength: 5 }), (all) => {
     const origin = SessionDocument.create();

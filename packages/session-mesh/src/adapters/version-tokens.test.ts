@@ -29,8 +29,8 @@ const headerOf = (cookies: readonly { name: string; value: string }[]): string =
 const saidBy = (cookies: readonly { value: string }[]): VersionVector[] =>
   cookies.map(({ value }) => decodeToken(value)?.revisions ?? []);
 
-describe("what goes", () => {
-  test("P5: is what others may lack and the user did not bring", () => {
+describe("outgoing version tokens", () => {
+  test("P5: name the revisions that peers may lack and the request did not bring", () => {
     const from = slots();
     const first = tokensOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
     expect(saidBy(first.cookies)).toEqual([[OTHER, 3, OWN, 5]]);
@@ -41,7 +41,7 @@ describe("what goes", () => {
     expect(later.cookies[0]?.name).toBe(first.cookies[0]?.name);
   });
 
-  test("P5: keeps what this node lacks, and drops what all have by now or nobody has", () => {
+  test("P5: keep revisions this node lacks, and drop those that all nodes or none have", () => {
     const from = slots();
     const first = tokensOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
     const header = headerOf(first.cookies);
@@ -61,7 +61,7 @@ describe("what goes", () => {
     expect(saidBy(kept.cookies)).toEqual([[OWN, 6]]);
   });
 
-  test("P5: goes in several cookies where it does not fit into one, the node's own first", () => {
+  test("P5: are split over cookies when too large for one, the node's own first", () => {
     const from = slots();
     const { cookies, isWhole } = tokensOf(undefined, from).issue(
       ID,
@@ -74,7 +74,7 @@ describe("what goes", () => {
     expect(isWhole).toBe(true);
   });
 
-  test("P5: says so where the node's own revision does not go", () => {
+  test("P5: report when the node's own revision is left out", () => {
     const from = slots();
     for (let rev = 1; rev <= 4; rev += 1) {
       expect(tokensOf(undefined, from).issue(ID, showing([OWN, rev])).isWhole).toBe(true);
@@ -83,7 +83,7 @@ describe("what goes", () => {
   });
 });
 
-describe("what no cookie can take", () => {
+describe("revisions that fit into no cookie", () => {
   /** All names that this node may use are taken by responses under way. */
   function taken(): TokenSlots {
     const from = slots();
@@ -93,7 +93,7 @@ describe("what no cookie can take", () => {
 
   const more = { name: "sid-more", value: "1" };
 
-  test("P5: is said to be more, where waiting for the peers would not help", () => {
+  test("P5: are flagged with a marker when waiting for the peers would not help", () => {
     const others = tokensOf(undefined, taken()).issue(ID, showing([OTHER, 3]));
     expect(others).toEqual({ cookies: [more], isWhole: true });
     const { unshared, ...shown } = showing([OWN, 5]);
@@ -101,14 +101,14 @@ describe("what no cookie can take", () => {
     expect(tokensOf(undefined, taken()).issue(ID, isCut).cookies).toEqual([more]);
   });
 
-  test("P5: is known of whoever brings that, whatever else he brings", () => {
+  test("P5: are detected by the session's own marker cookie, regardless of other cookies", () => {
     expect(tokensOf("sid=x; sid-more=1", slots()).hasSeenMore).toBe(true);
     expect(tokensOf("sid=x; sid-0aaaaaa=1; id-more=1", slots()).hasSeenMore).toBe(false);
   });
 });
 
-describe("what came", () => {
-  test("P5: asks for what is not held; of another session or forged it asks for nothing", () => {
+describe("incoming version tokens", () => {
+  test("P5: request missing revisions, unless forged or from another session", () => {
     const from = slots();
     const { cookies } = tokensOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
     const request = tokensOf(headerOf(cookies), from);
@@ -127,7 +127,7 @@ describe("what came", () => {
     expect(saidBy(request.issue(ID, showing([OWN, 5])).cookies)).toEqual([[OWN, 5]]);
   });
 
-  test("more cookies than any client of ours has are not looked at", () => {
+  test("cookies beyond the limit are ignored", () => {
     const from = slots();
     const many = Array.from(
       { length: 1_000 },

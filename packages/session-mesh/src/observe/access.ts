@@ -1,5 +1,5 @@
 /**
- * Who may read the admin endpoints: a judgement of one request's head and its socket.
+ * Access control for the admin endpoints, based on one request's head and its socket.
  *
  *   Host     this machine by name, an IP address, or in `hosts`: a page whose name was made to point
  *            here (DNS rebinding) carries its own name

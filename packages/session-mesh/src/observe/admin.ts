@@ -1,7 +1,7 @@
 /**
  * session-mesh/admin: what a node tells its operators, over HTTP. Needs `prom-client` (15.1 or later).
  *
- *   /healthz   200 until the mesh met a bug of its own        /members  whom the node knows, what it holds
+ *   /healthz   200 until the mesh met a bug of its own        /members  the node's members and contents
  *   /readyz    200 while the node may have traffic            /metrics  Prometheus text
  *   /drained   200 once the node can be stopped without loss  /events   events as they happen (SSE)
  *   /status, /cluster   problems of this node, of all nodes   /lookup, /census  one session, all

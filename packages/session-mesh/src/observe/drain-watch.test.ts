@@ -35,17 +35,17 @@ function isDrained(event: Event | undefined, ...members: MemberStatus[]): boolea
   return watch.state({ members, seq: 5, isDraining: true }).drained;
 }
 
-test("not before a drain has ended", () => {
+test("a node is not drained before its drain has finished", () => {
   expect(isDrained(undefined, peer({}))).toBe(false);
   expect(isDrained({ atMs: 1, type: "drain-started" }, peer({}))).toBe(false);
 });
 
-test("when all confirmed, and not when some did not", () => {
+test("a node is drained only when all peers have confirmed", () => {
   expect(isDrained(finished({}), peer({}))).toBe(true);
   expect(isDrained(finished({ confirmed: false }), peer({}))).toBe(false);
 });
 
-test("alone: only where there is nothing to lose", () => {
+test("a node without peers is drained only when it has no session to lose", () => {
   expect(isDrained(finished({ confirmed: false, peers: 0, soleHeldCount: 1 }))).toBe(false);
   expect(isDrained(finished({ confirmed: false, peers: 0, soleHeldCount: 0 }))).toBe(true);
 });

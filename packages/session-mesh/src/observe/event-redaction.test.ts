@@ -5,7 +5,7 @@ import { redactedJson } from "./event-redaction.js";
 
 const parsed = (event: object): unknown => JSON.parse(redactedJson(event as Event));
 
-test("P12: a field that somebody adds to an event stays inside", () => {
+test("P12: redaction removes an unknown field from an event", () => {
   const event = {
     atMs: 1,
     type: "session-created",
@@ -16,7 +16,7 @@ test("P12: a field that somebody adds to an event stays inside", () => {
   expect(parsed(event)).toEqual({ atMs: 1, type: "session-created", session: "hash" });
 });
 
-test("P12: of a type that nobody has judged only the name leaves", () => {
+test("P12: redaction keeps only the name of an unknown event type", () => {
   expect(parsed({ atMs: 1, type: "new", value: 1 })).toEqual({ atMs: 1, type: "new" });
   expect(parsed({ atMs: 1, type: "toString", value: 1 })).toEqual({ atMs: 1, type: "toString" });
 });

@@ -1,7 +1,7 @@
 /**
  * Streams events over HTTP (server-sent events).
  *
- *   event: status    data: what the node holds and whom it knows, once, at the beginning
+ *   event: status    data: what the node holds and its known members, once, at the beginning
  *   id: 7            data: {"atMs":…,"type":"session-committed",…}
  *
  * Ids count up by one from the start of the admin, so that a reader sees how many events it missed

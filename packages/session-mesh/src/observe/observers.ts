@@ -35,7 +35,7 @@ const TOKEN_MS: Millis = 3_000;
 const TOKEN_BYTES_MAX: Bytes = 256;
 const TOKEN = /^[\x21-\x7e]{16,256}$/;
 
-/** Who may observe, and how they are reached. */
+/** Which observers are allowed, and how they are reached. */
 export interface ObserversOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers"> {
   /** Each of at least 16 characters without spaces, and none of them the secret or the admin's. */
   readonly tokens: readonly string[];

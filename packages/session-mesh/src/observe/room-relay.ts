@@ -1,5 +1,5 @@
 /**
- * Where pages of different browsers meet in a room of the visualizer: whoever is at the same place
+ * Where pages of different browsers meet in a room of the visualizer: each page at a place
  * hears what the others there say, until they have connections of their own.
  *
  *   a ──text──▶ /rooms/PLACE ──text──▶ everybody else at PLACE

@@ -1,5 +1,5 @@
 /**
- * A node's status as gauges: what it holds and whom it knows at the moment of a scrape, and how full
+ * A node's status as gauges: what it holds and its members at the moment of a scrape, and how full
  * each of its bounds is.
  */
 import type { Limits, MemberState, ReplicaStatus } from "@session-mesh/core";

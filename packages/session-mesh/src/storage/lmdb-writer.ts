@@ -2,7 +2,7 @@
  * What writes to LMDB: synchronous transactions in a thread of their own.
  *
  * The thread, since flushing blocks. Synchronous, since LMDB's own writing in the background does not
- * survive a full disk: after the error it rejects promises that nobody holds, and then corrupts the heap.
+ * survive a full disk: after the error it rejects promises with no handler, and then corrupts the heap.
  */
 import type { StorageBatch } from "@session-mesh/core";
 import type * as Lmdb from "lmdb";

@@ -10,7 +10,7 @@ import { meshError } from "../errors.js";
 /** The format that this build writes; it reads this one and those before. */
 const FORMAT = 1;
 
-/** Whom sessions belong to. */
+/** The owner of the sessions. */
 export interface StorageOwner {
   readonly cluster: string;
   readonly idKey: Uint8Array;

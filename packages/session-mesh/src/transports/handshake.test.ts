@@ -1,4 +1,4 @@
-/** The proof of the secret as a state machine: honest peers, strangers, and those who cheat. */
+/** The proof of the secret as a state machine: honest peers, strangers, and cheating peers. */
 import { createHash, hkdfSync } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import {
@@ -78,7 +78,7 @@ describe("P12: peers that know the secret", () => {
     const open = dialer.start() as Uint8Array;
     const extended = Buffer.concat([open, Buffer.from("a field of tomorrow")]);
     expect(acceptor.receive(extended).status).toBe("waiting");
-    // The dialer did not send them, so its proof does not cover them: nobody can add bytes unseen.
+    // The dialer did not send them, so its proof does not cover them: added bytes are detected.
     const appended = run(credentials, credentials, (frame, from) =>
       from === "dialer" && frame[0] === 1 ? Buffer.concat([frame, Buffer.from("x")]) : frame,
     );
@@ -97,7 +97,7 @@ describe("P12: strangers", () => {
     expect(dialer).toMatchObject({ status: "refused", code: "proof", byPeer: true });
   });
 
-  test("who recorded the exchange and learns the secret later has not learned the keys", () => {
+  test("a recorded handshake does not reveal the keys when the secret leaks later", () => {
     const recorded: Uint8Array[] = [];
     const credentials = shop(OLD);
     const { dialer } = run(credentials, credentials, (frame) => {

@@ -15,7 +15,7 @@
  * The dialer proves first: a stranger learns a nonce and a share, and nothing else.
  * Bytes after the fields known here belong to newer versions: covered, and otherwise ignored.
  *
- * A secret alone decides who may join; node ids, clocks and versions are the replica's business.
+ * A secret alone decides which nodes may join; node ids, clocks and versions are the replica's business.
  */
 import { assert, PROTOCOL_MAX, PROTOCOL_MIN, type RefusalCode } from "@session-mesh/core";
 import { concatBytes, printable, toBytes } from "./bytes.js";

@@ -12,8 +12,8 @@ export const SHARE_BYTES = 32;
 
 /**
  * A key made for one connection and forgotten with it (X25519, RFC 7748): what two shares have in
- * common cannot be told from having seen both, so a recorded link stays closed even to someone who
- * learns the secret later. A share proves nothing about who made it; the handshake does.
+ * common cannot be told from having seen both, so a recorded link stays closed even to an attacker that
+ * learns the secret later. A share proves nothing about its sender; the handshake does.
  */
 export interface KeyShare {
   /** What the other end is sent. */

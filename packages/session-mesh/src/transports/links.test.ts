@@ -163,7 +163,7 @@ describe("P12: links", () => {
     expect([...a.frames, ...b.frames]).toEqual([]);
   });
 
-  test("a dialler that will not have the other end says that it was itself who refused", async () => {
+  test("a dialler that rejects the other end reports the refusal as its own", async () => {
     const a = await new Station("a").listen();
     const impostor = network.transport("impostor");
     await impostor.listen((connection) => {
@@ -243,7 +243,7 @@ describe("P12: links", () => {
     expect(sent).toHaveLength(1);
   });
 
-  test("a stranger who says nothing is closed in time", async () => {
+  test("a silent unauthenticated connection is closed at the deadline", async () => {
     const a = await new Station("a").listen();
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     const { reasons } = await stranger("memory://a");
@@ -298,7 +298,7 @@ describe("P12: links", () => {
     expect(wire.seen()).toContain("hello from b");
   });
 
-  test("nobody there: the dial fails as unreachable", async () => {
+  test("a dial fails as unreachable when nothing listens at the address", async () => {
     const a = await new Station("a").listen();
     a.links.dial("memory://nobody");
     await vi.waitFor(() =>

@@ -1,7 +1,7 @@
 /**
  * The seam between a node and whatever carries its frames: WebSockets, WebRTC, memory.
  *
- * A transport opens connections and moves frames; it neither knows who is at the other end nor looks
+ * A transport opens connections and moves frames; it neither knows the peer's identity nor looks
  * into a frame. Frames on one connection arrive whole and in order, or the connection closes.
  * test/compliance/transport.suite.ts says what every transport must do.
  */

@@ -24,7 +24,7 @@ export type TakeUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffe
 
 /**
  * Gives the upgrades that `isOurs` to `take`, and shows them to no listener of the app: a `WebSocketServer`
- * of ws ends those on paths that it does not know, and throws where somebody else has answered.
+ * of ws ends those on paths that it does not know, and throws when another listener has answered.
  * Returns the undoing.
  */
 export function keepUpgrades(server: Server, isOurs: Decides, take: TakeUpgrade): () => void {

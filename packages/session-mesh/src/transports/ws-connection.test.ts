@@ -7,7 +7,7 @@ import { createWebSocketTransport } from "./ws.js";
 const FRAMES = 100;
 const FRAME_BYTES = 40_000;
 
-test("of large frames only those of one chunk are taken in a turn, however many are there", async () => {
+test("a connection takes only one chunk's large frames per turn, however many are waiting", async () => {
   const transport = createWebSocketTransport(
     { host: "127.0.0.1", port: 0 },
     { frameBytesMax: FRAME_BYTES },

@@ -117,27 +117,27 @@ describe("P12: a port of its own", () => {
     },
   );
 
-  test("lets nobody wait who says nothing, or only half of it", async () => {
+  test("closes a connection that sends nothing or an incomplete request", async () => {
     const { address } = await listenAlone();
     const silent = sendRaw(portOf(address), []);
     const slow = sendRaw(portOf(address), ["GET /session-mesh HTTP/1.1\r\nHost: x\r\n"]);
     for (const answer of await Promise.all([silent, slow])) expect(answer).toMatch(/ 408 /);
   }, 12_000);
 
-  test("lets go of who was refused and does not close", async () => {
+  test("drops a refused connection that the client keeps open", async () => {
     const { address } = await listenAlone();
     const socket = connect({ port: portOf(address), host: "127.0.0.1", allowHalfOpen: true });
     socket.on("error", () => {}).resume();
     socket.write(UPGRADE.replace("Host", "Origin: https://evil.example\r\nHost"));
     const isClosed = new Promise((resolve) => socket.once("close", resolve));
     await new Promise((resolve) => socket.once("end", resolve));
-    // What nobody reads any more is answered by a reset.
+    // Data sent to a closed socket is answered by a reset.
     const knocking = setInterval(() => socket.write("x"), 10);
     await isClosed;
     clearInterval(knocking);
   });
 
-  test("keeps nobody out for those who say nothing, however many they are", async () => {
+  test("accepts a member regardless of how many silent connections are open", async () => {
     const { address } = await listenAlone();
     const strangers: Socket[] = [];
     const knock = (): Promise<unknown> => {

@@ -131,7 +131,7 @@ export class Calls {
       if (end()) observer.connected(peer);
     };
     peer.on("connect", () => {
-      // What arrived before waits in the stream until somebody listens. To listen earlier would be to
+      // Earlier data waits in the stream until a listener is added. To listen earlier would be to
       // connect earlier, when simple-peer does not send yet.
       if (isCaller) {
         peer.once("data", connected);

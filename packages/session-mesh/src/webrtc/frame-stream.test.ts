@@ -1,4 +1,4 @@
-/** Frames survive being cut into messages anywhere, and nobody can announce more than he may send. */
+/** Frames survive being cut into messages anywhere, and an oversized length is refused. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { concatBytes } from "../transports/bytes.js";
@@ -15,7 +15,7 @@ function readAll(messages: Iterable<Uint8Array>): Read[] {
 const textOf = (read: Read): string =>
   read.kind === "too-large" ? read.kind : `${read.kind} ${Buffer.from(read.bytes).toString("hex")}`;
 
-test("whatever the messages are, the frames are the same", () => {
+test("frames arrive unchanged however they are split into messages", () => {
   const frames = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 });
   const cuts = fc.array(fc.nat(2_000), { maxLength: 20 });
   fc.assert(
@@ -43,7 +43,7 @@ test("a frame of many messages comes back whole", () => {
   expect(readAll(messages).map(textOf)).toEqual([textOf({ kind: "frame", bytes: frame })]);
 });
 
-test("what is announced as too large ends the reading, before anything is set aside for it", () => {
+test("an oversized frame length ends the reading before memory is allocated", () => {
   for (const announced of [FRAME_BYTES_MAX + 1, 2 ** 31 - 1, 2 ** 31 + 124, 2 ** 32 - 1]) {
     const header = new Uint8Array(4);
     new DataView(header.buffer).setUint32(0, announced);

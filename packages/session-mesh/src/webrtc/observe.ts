@@ -8,7 +8,7 @@ import { createWebRtcTransport, type WebRtcOptions } from "./webrtc-transport.js
 /** What a node holds, with its events about it, is no more than this at once. */
 const FRAME_BYTES_MAX = 2_097_152;
 
-/** Whom to watch, and by whom. */
+/** The node to observe, and the observer. */
 export interface ObserveOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers"> {
   /** Where a member that can be reached has the `handler` of its observers: a URL. */
   readonly via: string;
@@ -19,7 +19,7 @@ export interface ObserveOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers
 
 /** Receives the node's messages. */
 export interface ObserverListener {
-  /** Once, first: what the node holds and whom it knows; then each event, with a number that counts up. */
+  /** Once, first: what the node holds and its members; then each event, with a number that counts up. */
   told(what: { readonly id: number; readonly status?: unknown; readonly event?: unknown }): void;
   /** It is over, or came to nothing; said once. */
   closed(reason: string): void;

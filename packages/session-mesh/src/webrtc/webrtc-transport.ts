@@ -34,7 +34,7 @@ class WebRtcTransport implements Transport {
   readonly isLoopback = false;
   readonly #options: WebRtcOptions;
   readonly #calls: Calls;
-  /** The open connections, and who waits for the end of each. */
+  /** The open connections, and the waiters for the end of each. */
   readonly #open = new Map<Connection, Promise<void>>();
 
   constructor(options: WebRtcOptions) {

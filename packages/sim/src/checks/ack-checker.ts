@@ -1,8 +1,6 @@
 /**
  * What an acknowledgement is worth (P1), by a look inside: who acknowledges a write holds it at that
  * moment, and no node counts more acknowledgements than were sent.
- *
- * Not here: whether what was acknowledged survives (checkers.ts).
  */
 import {
   type AckOutcome,

@@ -1,8 +1,6 @@
 /**
  * Every bound of a node's memory and queues, at every moment; and that nothing waits any more once a
  * cluster is quiet.
- *
- * Not here: the size of frames (traffic.ts), and limits that refuse users (commits.ts).
  */
 import type { Bytes } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";

@@ -1,10 +1,6 @@
 /**
  * Whether what was acknowledged is kept (P1, P3, P9): checked at every read while faults go on, and over
  * everything once the cluster has healed and is quiet. The first broken promise ends the run.
- *
- * Not here: what was acknowledged (ledger.ts), lifetimes (lifetimes.ts), the merge laws
- * (law-checker.ts), what a value shows (value-checker.ts), tokens (token-checker.ts), bounds (bounds.ts),
- * and digests (copies.ts).
  */
 import type { EventBody, Hlc, Millis, ReadResult, SessionId } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";

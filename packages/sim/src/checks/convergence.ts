@@ -1,8 +1,6 @@
 /**
  * Whether all nodes are equal: the same fingerprint, the same plain data, the same idea of who is
  * there.
- *
- * Not here: whether what they agree on is right (checkers.ts).
  */
 import type { JsonValue, ReadResult, ReplicaStatus, SessionId } from "@session-mesh/core";
 

@@ -3,8 +3,6 @@
  * and equal digests mean equal sessions, at whatever time and on whatever node.
  *
  * Looking encodes every session, so a seed says how often it is done.
- *
- * Not here: whether copies that differ become equal (convergence.ts).
  */
 import type { InspectedCopy, SessionId } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";

@@ -1,8 +1,6 @@
 /**
  * That nothing outlives its deadline on any node, looked at every second: no request waits for longer than
  * it may, and no member that is down stays so for longer than until it is given up.
- *
- * Not here: whether anybody still waits when all is quiet (bounds.ts), and what comes of a wait.
  */
 import type { Millis, NodeId } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { scenario } from "../scenario.js";
 import { heirsOf } from "./handovers.js";
 
-test("P7: a drain is confirmed by those who were asked, not by another process of their name", () => {
+test("P7: a drain is confirmed only by the processes asked, not by others with their names", () => {
   const mesh = scenario({ nodes: 3 })
     .write("n1", "ada", { cart: ["book"] })
     .settle();

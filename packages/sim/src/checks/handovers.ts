@@ -2,8 +2,6 @@
  * What is handed over whole, looked into at the moment at which a node says so: who has joined holds
  * what all others held when it began (P9), and who has drained leaves everything of its own with all who
  * stay and are linked (P7).
- *
- * Not here: whether what was acknowledged survives (checkers.ts), and audits, which mend both later.
  */
 import {
   beyond,

@@ -3,8 +3,6 @@
  * can be derived once more from exactly the commits that it holds.
  *
  * Modelling costs about as much as what it checks, so a seed says which part of the sessions is.
- *
- * Not here: the laws (merge-model.ts), and what follows from a difference (law-checker.ts).
  */
 import {
   beyond,

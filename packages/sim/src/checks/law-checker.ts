@@ -1,8 +1,6 @@
 /**
  * The merge laws M1–M12 at every read, against a model that knows nothing of Yjs: what a node shows is
  * what follows from exactly the commits that it holds, and what it holds is founded.
- *
- * Not here: the model (merge-model.ts), and what is owed to whom (checkers.ts).
  */
 import {
   type Hlc,

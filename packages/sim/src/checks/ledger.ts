@@ -5,8 +5,6 @@
  *
  * Who holds a write is known by watching acknowledgements leave: a node that has said so, holds it,
  * whether or not the message arrives.
- *
- * Not here: whether what is owed is there (checkers.ts).
  */
 import { decodeFrame, type Millis, type SessionId } from "@session-mesh/core";
 import type { SessionRecord, Times, Write } from "./session-record.js";

@@ -4,8 +4,6 @@
  * A node's verdict is exact by its own idea of the time, and so is the mark of a touch by its author's;
  * both are known here to the millisecond, so no slack is needed. How far that idea may be off the true
  * time is another question, asked once a cluster is healed ({@link Lifetimes.clocks}).
- *
- * Not here: who is known to hold a touch (ledger.ts).
  */
 import { beyond, type Millis } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";

@@ -3,8 +3,6 @@
  * none, that both hold alike.
  *
  * Judged at the moment of the comparison: a copy may become equal while it is on its way.
- *
- * Not here: what a whole repair costs (traffic.ts).
  */
 import { decodeFrame, type Message, type SessionId } from "@session-mesh/core";
 import type { Course } from "../users/node-port.js";

@@ -3,8 +3,6 @@
  * had taken in all that it was given, and who has neither left nor been given up since (P9).
  *
  * A disk that someone laid hands on remembers nobody for certain.
- *
- * Not here: whether one of them holds what is asked for (checkers.ts).
  */
 import type { EventBody, Millis, NodeId, ReplicaStatus } from "@session-mesh/core";
 import type { ClusterPort, NodePort } from "../users/node-port.js";

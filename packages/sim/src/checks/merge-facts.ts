@@ -4,8 +4,6 @@
  *
  * List elements are told apart by their `id`, or by being equal. So in one request no list of objects
  * may both lose and gain elements, which would count as edits, and equal elements may not be removed.
- *
- * Not here: what follows from facts (merge-model.ts).
  */
 import type { JsonObject, JsonValue } from "@session-mesh/core";
 import { canonical } from "./convergence.js";

@@ -4,8 +4,6 @@
  *
  * It knows nothing of Yjs, keys, slots, cells or floors, and shares no code with the session
  * document. Nor does it know in which order a list stands: replicas are compared for that.
- *
- * Not here: which facts a commit states (merge-facts.ts), and who holds which commit (history.ts).
  */
 
 /** Who wrote and when; compared by clock, then by writer. */

@@ -1,7 +1,5 @@
 /**
  * The users of a run, and everything that watches over what they were promised, put together.
- *
- * Not here: any promise; each checker holds its own.
  */
 import type { Prng } from "@session-mesh/core";
 import { Accounts } from "../users/accounts.js";

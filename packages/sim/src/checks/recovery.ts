@@ -4,8 +4,6 @@
  * more, and everything must work at once: a write is with all others by the push itself, is
  * acknowledged in full and seen by who waits for it; what nobody holds is absent; a logout is everywhere;
  * a link that breaks is there again, and so is a node that is deployed, which drains before.
- *
- * Not here: what is owed from before (checkers.ts).
  */
 import {
   type CommitResult,

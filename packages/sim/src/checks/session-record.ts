@@ -1,7 +1,5 @@
 /**
  * What is known of one session: its times, who wrote what, and who is known to hold it.
- *
- * Not here: how that becomes known (ledger.ts, lifetimes.ts).
  */
 import type { Hlc, Millis, SessionId, VersionVector } from "@session-mesh/core";
 import type { NodePort } from "../users/node-port.js";

@@ -4,8 +4,6 @@
  *
  * What he misses is excused only where the promise says so; each excuse is counted, and none may
  * become the rule.
- *
- * Not here: what he takes along (jar.ts).
  */
 import { beyond, type SessionId, type VersionVector } from "@session-mesh/core";
 import { type Jar, pairsOf } from "../users/jar.js";

@@ -8,8 +8,6 @@
  * keeps, twice to each other node, since who missed them gets them one by one as long as they are kept;
  * so do the changes that requests still under way make after the heal. Signs of life and hearsay about
  * members are not counted.
- *
- * Not here: who holds what (copies.ts).
  */
 import { type Bytes, decodeFrame, type Item, type Millis } from "@session-mesh/core";
 import type { Difference } from "./copies.js";

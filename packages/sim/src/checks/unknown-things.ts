@@ -1,8 +1,6 @@
 /**
  * P11 in the swarm: nodes of the next version write what this version does not know into the sessions
  * of users, and what was acknowledged of it must be on every node in the end.
- *
- * Not here: rolling the next version out and back (deploy-faults.ts).
  */
 import { decodeFrame, type Millis, type Prng, type SessionId } from "@session-mesh/core";
 import type { Cluster } from "../world/cluster.js";

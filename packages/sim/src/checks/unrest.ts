@@ -1,8 +1,6 @@
 /**
  * What must not happen on a node of a cluster that is whole, equal and without users: whatever goes on
  * then would go on for ever.
- *
- * Not here: what may not be sent then (traffic.ts).
  */
 import type { EventBody, NodeId } from "@session-mesh/core";
 

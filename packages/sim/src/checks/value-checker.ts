@@ -1,8 +1,6 @@
 /**
  * Whether a session's plain data shows what is owed to its users, and nothing twice: the same for
  * replicas of the simulation and for real processes (test/processes).
- *
- * Not here: which writes are owed where (checkers.ts).
  */
 import type { JsonValue } from "@session-mesh/core";
 import type { Comparison } from "../trace/happening.js";

@@ -1,8 +1,6 @@
 /**
  * Faults of wall clocks: within the margin, where every promise holds, and far beyond it, where a
  * node is not ready.
- *
- * Not here: drift, which every machine has from its birth (swarm.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import { type Fault, type Field, pickRun, type Struck } from "./fault.js";

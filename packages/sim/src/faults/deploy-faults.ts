@@ -1,8 +1,6 @@
 /**
  * Nodes that are told to go: one, all at once, or one after the other, drained or not, to another
  * version and back; and machines that come and go as load does.
- *
- * Not here: nodes that crash (node-faults.ts), and what another version says (next-version.ts).
  */
 import { DIGEST_VERSION } from "@session-mesh/core";
 import type { Dialect } from "../world/dialect.js";

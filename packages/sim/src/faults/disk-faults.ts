@@ -1,8 +1,6 @@
 /**
  * Faults of disks: slow, full, torn, empty, or those of yesterday. What a disk loses at a crash it
  * loses at every crash (disk.ts).
- *
- * Not here: crashes that leave the disk as it is (node-faults.ts).
  */
 import type { Disk } from "../world/disk.js";
 import { type Fault, type Field, pickRun, revive, type Struck } from "./fault.js";

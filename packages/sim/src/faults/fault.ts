@@ -1,8 +1,5 @@
 /**
  * What a fault is: a name by which it is counted, how it strikes, and how it is undone.
- *
- * Not here: any fault (network-faults.ts, the other files of faults), and when
- * which one strikes (nemesis.ts).
  */
 import type { Millis, Prng } from "@session-mesh/core";
 import type { Cluster } from "../world/cluster.js";

@@ -3,8 +3,6 @@
  *
  * With a seal a damaged frame reaches no replica: the shell that finds it ends the link. Without one
  * a frame that was broken off is the replica's to refuse.
- *
- * Not here: faults of paths (network-faults.ts).
  */
 import type { Fault, Field, Struck } from "./fault.js";
 import type { LinkEnd, Parcel } from "../world/link-end.js";

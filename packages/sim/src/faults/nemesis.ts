@@ -1,7 +1,5 @@
 /**
  * The nemesis: draws one fault after another, undoes each in time, and counts what really happened.
- *
- * Not here: how likely each fault is (swarm-draw.ts), and what each does (the files of faults).
  */
 import type { Millis, Prng } from "@session-mesh/core";
 import { CLOCK_FAULTS } from "./clock-faults.js";

@@ -1,7 +1,5 @@
 /**
  * Faults of paths: partitions of every shape, and paths that are slow.
- *
- * Not here: faults of single links (link-faults.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fault, Field, Struck } from "./fault.js";

@@ -1,7 +1,5 @@
 /**
  * Faults of nodes: crashes at any point, power that fails, pauses, and a name that is given twice.
- *
- * Not here: nodes that are told to go (deploy-faults.ts), and disks.
  */
 import { type Fault, type Field, pickRun, revive, type Struck } from "./fault.js";
 import type { NodeRun } from "../world/node-run.js";

@@ -2,8 +2,6 @@
  * The end of a deploy that changes how digests are computed: a cluster that stays half deployed
  * compares nothing across versions, so what a node that died left half spread is repaired only once
  * all compute alike again. That is what operators see to.
- *
- * Not here: the deploy itself (deploy-faults.ts).
  */
 import { DIGEST_VERSION, type Millis } from "@session-mesh/core";
 import type { Cluster } from "../world/cluster.js";

@@ -4,8 +4,6 @@
  *
  * Its marks are texts that are looked for in the copies that nodes send: no reader of this version
  * shows them.
- *
- * Not here: what such a node says on the wire (next-version.ts), and when it writes (unknown-things.ts).
  */
 import type { LocalCommit, Operation, ShellFields } from "@session-mesh/core";
 

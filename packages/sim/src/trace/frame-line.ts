@@ -1,7 +1,5 @@
 /**
  * What a frame says, in a few words, for readers of a trace.
- *
- * Not here: what frames mean (docs/PROTOCOL.md).
  */
 import { decodeFrame, type Message } from "@session-mesh/core";
 

@@ -1,7 +1,5 @@
 /**
  * What happens in a run, as data: for whoever records a run and shows it again.
- *
- * Not here: what is worth a line for people (trace.ts), and writing it anywhere.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 

@@ -1,7 +1,5 @@
 /**
  * What came of a run: what happened in it, and what broke.
- *
- * Not here: how to see it again (the command that ran it).
  */
 import type { Millis } from "@session-mesh/core";
 import type { NetworkCounts } from "../world/network.js";

@@ -1,8 +1,6 @@
 /**
  * The trace of a run: a hash over everything that happened, in order, and a readable line for each
  * thing when someone reads along. Equal hashes mean equal runs.
- *
- * Not here: what is worth a line (whoever notes it).
  */
 import type { Millis } from "@session-mesh/core";
 

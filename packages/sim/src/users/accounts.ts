@@ -7,8 +7,6 @@
  * The shell's own index (session-mesh's users.ts) is not under test here: it needs `node:crypto`. What
  * is under test is that core keeps, joins, spreads and repairs such fields, and lets a cutoff be written
  * at every limit.
- *
- * Not here: when users revoke (workload.ts).
  */
 import type { Millis, SessionId, ShellFields } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "./node-port.js";

@@ -1,9 +1,6 @@
 /**
  * What requests do with a session that they opened: change it, touch it, only show it, commit two drafts
  * at once, overwrite one key a thousand times.
- *
- * Not here: how users come to their sessions and leave them (workload.ts), and what a commit is made of
- * (commits.ts).
  */
 import type { Prng } from "@session-mesh/core";
 import type { Change, Commits, Made } from "./commits.js";

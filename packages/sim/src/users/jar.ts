@@ -1,8 +1,6 @@
 /**
  * What one user takes from node to node: the revisions that responses told him to take along, as the
  * cookies of the shell do, and beside them, for the checker alone, all that he was ever shown.
- *
- * Not here: the cookies themselves, and whether he is shown what he is owed (token-checker.ts).
  */
 import {
   beyond,

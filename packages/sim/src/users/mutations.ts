@@ -4,8 +4,6 @@
  *
  * Whatever is put into a list can be told from everything else in it, and in one step no list of
  * objects both loses and gains elements: the model could not tell that from an edit.
- *
- * Not here: which activities a seed draws (workload-draw.ts).
  */
 import type { JsonValue, Prng } from "@session-mesh/core";
 import type { Trace } from "../checks/session-record.js";

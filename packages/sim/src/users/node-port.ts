@@ -6,8 +6,6 @@
  * Everything that is done from one call of {@link Course.after}, or of whoever waits for a ticket or an
  * event, is one step: it happens at one moment of the nodes that it reaches, and nothing else happens to
  * them meanwhile.
- *
- * Not here: either world.
  */
 import type {
   EventBody,

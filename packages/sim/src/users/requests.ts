@@ -2,8 +2,6 @@
  * What a request does, as the shell does it: open a session with the tokens that came along, ask the
  * peers for what is missing, commit, wait for acknowledgements, answer. Each step is checked, and what
  * is acknowledged is written down.
- *
- * Not here: who asks for what and when (workload.ts), cookies and HTTP.
  */
 import {
   beyond,

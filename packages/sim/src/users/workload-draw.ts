@@ -1,8 +1,6 @@
 /**
  * What a seed draws of its users: how many there are, how they move about, and what they do with their
  * sessions, much of it not at all, since what never rests hides what another would show.
- *
- * Not here: doing it (workload.ts, mutations.ts).
  */
 import { createPrng, type Limits, type Millis, type Prng } from "@session-mesh/core";
 import { type Activity, ACTIVITIES } from "./mutations.js";

@@ -4,9 +4,6 @@
  *
  * A request reads, thinks, and commits on one node; so requests of one user overlap, on one node and
  * on several.
- *
- * Not here: what a request is made of (requests.ts, commits.ts), and how likely anything is
- * (workload-draw.ts).
  */
 import type { LocalCommit, Prng, SessionId } from "@session-mesh/core";
 import { type ActParts, Acts, NO_INTENTS } from "./acts.js";

@@ -3,8 +3,6 @@
  *
  * Nothing survives a run but the machine's name, address, clock and, where there are some, disk. A
  * node that comes back has what that disk has, and a new writer.
- *
- * Not here: requests (workload.ts), and when what happens (nemesis.ts, scenario.ts).
  */
 import {
   assert,

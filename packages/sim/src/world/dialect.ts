@@ -1,8 +1,6 @@
 /**
  * How a node of another version speaks: what it makes of the frames that its replica sends, and what
  * its replica hears. Of a version that was released the replica itself may run.
- *
- * Not here: any such version; tests make theirs up.
  */
 
 import type { diff, Replica, ReplicaConfig, Runtime } from "@session-mesh/core";

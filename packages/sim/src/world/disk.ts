@@ -4,8 +4,6 @@
  *
  * What it has said to be durable it keeps: a cut leaves a batch half applied, but each of its records
  * old or new. What no disk may do, it does only when asked: tear records, and go back to an old image.
- *
- * Not here: when the power is cut (cluster.ts), and who is owed what was on it (ledger.ts).
  */
 import type { Millis, Prng, SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
 import type { Simulator } from "./simulator.js";

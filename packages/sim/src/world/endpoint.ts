@@ -1,7 +1,5 @@
 /**
  * What the network knows of a process, and of how it ends.
- *
- * Not here: the process itself (node-run.ts).
  */
 import type { LinkId } from "@session-mesh/core";
 

@@ -2,7 +2,7 @@
  * What will happen, ordered by (time, sequence): of two things at one moment, the one scheduled
  * first happens first, so that a run has exactly one order.
  *
- * A binary heap. Not here: what time it is (simulator.ts).
+ * A binary heap.
  */
 import type { Millis } from "@session-mesh/core";
 

@@ -3,8 +3,6 @@
  *
  * Frames leave one after the other, as fast as the path carries bytes; what has not arrived yet is
  * what a socket would call its buffered amount.
- *
- * Not here: whether the path is cut (network.ts).
  */
 import type { Bytes, LinkId, Millis } from "@session-mesh/core";
 import type { Endpoint } from "./endpoint.js";

@@ -5,8 +5,6 @@
  * What is sent into a cut waits for the heal, as TCP sends again; what is in flight when a link is
  * reset is lost. A machine that loses its power tells nobody. A link whose sender has more waiting
  * than its shell allows is closed, as the shell does.
- *
- * Not here: what the frames say, and when to cut what (network-faults.ts).
  */
 import type { Bytes, LinkId, Millis, Prng } from "@session-mesh/core";
 import type { Death, Endpoint } from "./endpoint.js";

@@ -1,8 +1,6 @@
 /**
  * The clocks of one machine: a wall clock that may be off, drift, jump and strobe, and a monotonic
  * one that only drifts.
- *
- * Not here: when a clock goes wrong (clock-faults.ts).
  */
 import type { Millis } from "@session-mesh/core";
 import type { Simulator } from "./simulator.js";

@@ -3,8 +3,6 @@
  *
  * What the replica asks for takes effect after its input, never inside. A paused run takes its
  * inputs when it goes on, in order, as a stopped process does.
- *
- * Not here: which machine it runs on and when it is started again (cluster.ts).
  */
 import {
   CALLERS_MS,

@@ -2,8 +2,6 @@
  * The paths between machines: which are cut, in one direction each, and which are slow.
  *
  * A path that several faults cut stays cut until all of them are over.
- *
- * Not here: what travels on them (network.ts).
  */
 import type { Millis, Prng } from "@session-mesh/core";
 

@@ -1,7 +1,5 @@
 /**
  * Virtual time: one queue, one clock, one seed. Nothing waits; time jumps from event to event.
- *
- * Not here: what happens (network, cluster, workload), and whether it was right (checkers).
  */
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
 import { EventQueue } from "./event-queue.js";

@@ -1,7 +1,5 @@
 /**
  * The tickets of one run: who waits for what comes of each, and until when at most.
- *
- * Not here: deadlines themselves, which the replica keeps.
  */
 import type { Millis, Outcome, Ticket } from "@session-mesh/core";
 

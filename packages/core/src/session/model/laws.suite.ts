@@ -6,7 +6,7 @@
  * floors; so it says which elements a list holds, but not in which order.
  */
 
-/** Who wrote and when. */
+/** The writer and the time of a write. */
 type ModelStamp = readonly [clock: number, writer: number];
 
 /** A part of a path: an attribute, `.name`, or a list element, `#uid`. */
@@ -85,7 +85,7 @@ export class ModelView {
     return this.#object([], this.#alive);
   }
 
-  /** The facts that a commit of `wanted`, by someone who saw this view, consists of. */
+  /** The facts that a commit of `wanted`, based on this view, consists of. */
   factsFor(wanted: Tree & { k: "object" }, stamp: ModelStamp, nextId: () => number): Fact[] {
     const writing = new ModelCommit(this, stamp, nextId);
     writing.fields([], wanted.fields);
