@@ -74,7 +74,7 @@ describe("limits", () => {
     }
   });
 
-  test("what documents call a limit is one", () => {
+  test("every limit named in the documentation exists", () => {
     const bounds = section(read("docs/ARCHITECTURE.md"), "Bounds");
     const named = rows(bounds).flatMap(([, cell = ""]) => spans(cell));
     expect(named.length).toBeGreaterThan(10);

@@ -1,8 +1,6 @@
 /**
  * How long tests wait for something to become true: long enough for a machine that is busy with other
  * tests, where vitest's own second is not. Who waits for a thing that must not take long says so.
- *
- * Not here: what is waited for.
  */
 import { vi } from "vitest";
 

@@ -70,7 +70,7 @@ describe("beyond loopback", () => {
     await once(socket, "close");
   }, 12_000);
 
-  test("a mounted handler does not answer readers of whom it cannot tell where they are", async () => {
+  test("a mounted handler refuses clients whose address is unknown", async () => {
     const url = "http://localhost/members";
     const closed = await ask(url, { socketPath: await onSocket({}) });
     expect(closed.status).toBe(403);

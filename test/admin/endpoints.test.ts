@@ -1,7 +1,5 @@
 /**
  * The admin endpoints of real meshes, asked over real HTTP.
- *
- * Not here: metrics, the event stream, and who may read; each has a file of its own.
  */
 import { createServer } from "node:http";
 import express from "express";
@@ -79,7 +77,7 @@ describe("P7: /drained", () => {
     expect(JSON.parse(text)).toMatchObject({ drained: false, peers: 0, soleHeldCount: 1 });
   });
 
-  test("is 200 for a node that held nothing and knew nobody", async () => {
+  test("is 200 for a node with no sessions and no peers", async () => {
     const mesh = await alone();
     const { origin } = await startAdmin(mesh);
     await mesh.drain();
@@ -120,7 +118,7 @@ describe("requests", () => {
     expect(headers.allow).toBe("GET, HEAD");
   });
 
-  test("an unknown path is told what there is; a query string is ignored", async () => {
+  test("an unknown path lists the endpoints; a query string is ignored", async () => {
     const { origin } = await startAdmin(await alone());
     const { status, text } = await ask(`${origin}/nothing`);
     expect(status).toBe(404);

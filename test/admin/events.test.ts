@@ -89,7 +89,7 @@ test("P12: shows hashes, sizes, clocks and fingerprints, and neither raw ids nor
 });
 
 describe("readers", () => {
-  test("one that reads nothing is cut off; the others miss nothing, and the node waits for nobody", async () => {
+  test("a stalled reader is dropped without delaying the node or other readers", async () => {
     const mesh = await alone();
     const { origin } = await startAdmin(mesh, { streamBytesMax: 256 * 1_024 });
     const slow = await readNothing(origin);
@@ -112,7 +112,7 @@ describe("readers", () => {
     expect((await samples(origin)).get("event_streams_fill_ratio")).toBe(1 / 16);
   });
 
-  test("a further one than there may be is told to come back; one that goes makes room", async () => {
+  test("a reader over the limit is told to retry, and is admitted once another leaves", async () => {
     const { origin } = await startAdmin(await alone());
     const readers = await Promise.all(Array.from({ length: 16 }, () => follow(origin)));
     await until("all are in", async () => {

@@ -39,7 +39,7 @@ async function write(mesh: Mesh, count: number): Promise<string[]> {
   return ids;
 }
 
-describe("what is counted", () => {
+describe("counters", () => {
   test("agrees with the events, one by one and by type", async () => {
     const [a, b] = await startCluster({ nodes: 2 });
     const events = heard(b!.mesh);
@@ -117,7 +117,7 @@ describe("what is counted", () => {
     }
   });
 
-  test("P14: what a bound refused", async () => {
+  test("P14: counts operations refused at a limit", async () => {
     const mesh = await alone({ sessionsMax: 2 });
     const { origin } = await startAdmin(mesh);
     await write(mesh, 2);
@@ -138,7 +138,7 @@ describe("what is counted", () => {
     expect(shown.get('limit_refusals_total{limit="sessionBytesMax"}')).toBe(1);
   });
 
-  test("P10: what came back from the disk before anyone could listen", async () => {
+  test("P10: counts sessions restored from disk before listeners attach", async () => {
     const storage = createMemoryStorage();
     const first = await createMesh({ storage });
     await write(first, 3);
@@ -160,7 +160,7 @@ describe("what is counted", () => {
     expect((await samples(origin)).get("frames_rejected_total")).toBe(1);
   });
 
-  test("P12: who was refused", async () => {
+  test("P12: counts refused peers", async () => {
     const mesh = await createMesh({ secret: "one secret of the tests", log: () => {} });
     whenOver(() => mesh.close({ drain: false }));
     const { origin } = await startAdmin(mesh);
@@ -180,7 +180,7 @@ describe("what is counted", () => {
 
 const REFUSED_BY_NODE = 'refusals_total{code="proof",by="node"}';
 
-describe("what is held", () => {
+describe("gauges", () => {
   test("agrees with mesh.status()", async () => {
     const [a, b, c] = await startCluster({ nodes: 3, mesh: { limits: { hotSessionsMax: 4 } } });
     const { origin } = await startAdmin(b!.mesh);

@@ -1,8 +1,6 @@
 /**
  * What reads the admin endpoints in the tests: plain HTTP with any header, Prometheus text, and event
  * streams.
- *
- * Not here: expectations.
  */
 import { once } from "node:events";
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";

@@ -30,7 +30,7 @@ async function next(guest: WebSocket): Promise<string> {
 }
 
 describe("a node that lets visitors meet", () => {
-  test("passes what one says to the others at the same place", async () => {
+  test("relays a message to the other guests in the same room", async () => {
     const url = await startRelay();
     const [a, b, c] = await Promise.all([1, 2, 3].map(() => enter(`${url}/rooms/${PLACE}`)));
     const apart = await enter(`${url}/rooms/${ELSEWHERE}`);
@@ -88,7 +88,7 @@ describe("a node that lets visitors meet", () => {
     await enter(`${url}/rooms/${PLACE}`);
   });
 
-  test("sends away who says too much, at once or in all", async () => {
+  test("disconnects a guest that sends an oversized message or too many messages", async () => {
     const url = await startRelay();
     const [large, many] = await Promise.all([1, 2].map(() => enter(`${url}/rooms/${PLACE}`)));
     const ends = Promise.all([large, many].map((guest) => once(guest as WebSocket, "close")));

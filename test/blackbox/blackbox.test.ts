@@ -43,7 +43,7 @@ async function logIn({ crowd, cluster }: Course, count: number): Promise<Visitor
   return users;
 }
 
-test("a rolling deploy, where the first node is everyone's seed, logs nobody out", async () => {
+test("a rolling deploy keeps users logged in when the first node is the only seed", async () => {
   const course = await start({ nodes: 3, idleMs: LONG_IDLE_MS });
   const { cluster, crowd, checker } = course;
   const users = await logIn(course, 60);
@@ -61,7 +61,7 @@ test("a rolling deploy, where the first node is everyone's seed, logs nobody out
   expect(checker.violations).toEqual([]);
 });
 
-test("a user who crosses a cut that is longer than the idle time keeps his session", async () => {
+test("a session survives when its user crosses a partition longer than the idle time", async () => {
   const idleMs = 3_000;
   const course = await start({ nodes: 3, idleMs });
   const { cluster, crowd, checker } = course;

@@ -14,7 +14,7 @@ const TIMEOUT_MS = 120_000;
 const TOKEN = "an-observers-own-token";
 
 describe.skipIf(!hasChromium)("the live page", { timeout: TIMEOUT_MS }, () => {
-  test("shows nodes that it does not reach, and what is written there", async () => {
+  test("shows indirectly reachable nodes and their writes", async () => {
     const start = async (options: MeshOptions) => {
       const mesh = await createMesh({
         secret: "a secret that all share",

@@ -16,7 +16,7 @@ const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
 const SESSION = sessionIdOf("ada");
 
 describe.skipIf(!hasChromium)("a room of several browsers", { timeout: TIMEOUT_MS }, () => {
-  test("they and a Node process become one after a cut, and nothing shows what they say", async () => {
+  test("browsers and a Node process converge after a partition without exposing their data", async () => {
     const { browser, url } = await startVisit();
     const mesh = await createMesh();
     whenOver(() => mesh.close({ drain: false }));

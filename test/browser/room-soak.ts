@@ -1,8 +1,6 @@
 /**
  * Visitors of a room who come and go at random, write, log out and are muted, each in a tab of one
  * browser; and what is left of them when they are gone.
- *
- * Not here: what is expected (room-soak.test.ts), and what runs in the tabs (room-tab.ts).
  */
 import { createPrng, type Millis } from "@session-mesh/core";
 import type { BrowserContext, Page } from "playwright-core";

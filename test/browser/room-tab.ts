@@ -1,8 +1,6 @@
 /**
  * One tab of a room, as a visitor uses it who is in a hurry: by script, so that a busy machine has
  * less to do than with a pointer.
- *
- * Not here: what visitors do (room-soak.ts).
  */
 import type { BrowserContext, Page } from "playwright-core";
 import { noteComplaints } from "./visit.js";

@@ -8,7 +8,7 @@ import { noteComplaints, startVisit } from "./visit.js";
 const TIMEOUT_MS = 400_000;
 
 describe.skipIf(!hasChromium)("a room of tabs", { timeout: TIMEOUT_MS }, () => {
-  test("what one writes the other shows, and after a cut both have what either wrote", async () => {
+  test("tabs show each other's writes and merge after a partition", async () => {
     const { browser, url } = await startVisit();
     const context = await browser.newContext({ viewport: { width: 1_280, height: 900 } });
     context.setDefaultTimeout(TIMEOUT_MS / 4);

@@ -109,7 +109,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.close();
   });
 
-  test("an address leads to a run whose past has its values, whoever saw them", async () => {
+  test("a run opened from a URL shows earlier values when rewound", async () => {
     const write = (city: string): string =>
       `write~n1~ada~${encodeURIComponent(JSON.stringify({ city }))}`;
     const page = await open(

@@ -1,7 +1,5 @@
 /**
  * A WebRTC transport on a web page that does what a test in Node tells it, over a WebSocket.
- *
- * Not here: the other end of that WebSocket (page-transport.ts).
  */
 import { pack, unpack } from "msgpackr";
 import type { Closing, Connection, ConnectionListener } from "session-mesh";

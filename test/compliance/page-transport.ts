@@ -1,7 +1,5 @@
 /**
  * A transport that runs on a page of Chromium, as a test in Node sees it.
- *
- * Not here: the page (pages.ts) and what runs on it (page-end.ts).
  */
 import { pack, unpack } from "msgpackr";
 import type { WebSocket } from "ws";

@@ -1,7 +1,5 @@
 /**
  * Pages of Chromium that each run a script of ours and open a WebSocket to the test.
- *
- * Not here: what is said over it (page-end.ts, page-transport.ts).
  */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -90,14 +90,14 @@ export function describeStorage(name: string, prepare: () => Promise<StoragePlac
       expect(Math.max(...sizes)).toBe(1 << 20);
     });
 
-    test("what was given to it may be changed by its owner afterwards", async () => {
+    test("is unaffected when the caller later modifies its input", async () => {
       const given = bytes(1, 2, 3);
       await open.write({ puts: [{ session: named("a"), bytes: given }], removals: [] });
       given.fill(0);
       expect(stored()[named("a")]).toEqual([1, 2, 3]);
     });
 
-    test("is closed after what is being written", async () => {
+    test("finishes pending writes before closing", async () => {
       const writing = open.write({
         puts: [{ session: named("a"), bytes: bytes(1) }],
         removals: [],
@@ -107,7 +107,7 @@ export function describeStorage(name: string, prepare: () => Promise<StoragePlac
       expect(stored()).toEqual({ [named("a")]: [1] });
     });
 
-    test("one at a time has it open", async () => {
+    test("can be opened by only one owner at a time", async () => {
       await expect(place.create().open()).rejects.toMatchObject({ code: "storage" });
       await open.close();
       open = await place.create().open();

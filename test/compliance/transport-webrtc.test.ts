@@ -15,7 +15,7 @@ transportSuite("WebRTC, Node to Node,", () => {
   };
 });
 
-test("who sent too much hears why, and closes the channel itself", async () => {
+test("the sender of an oversized frame receives the reason and closes the channel", async () => {
   const switchboard = createSwitchboard();
   const [near, far] = [1, 2].map(() =>
     createWebRtcTransport({ frameBytesMax: 1_000, wrtc, signalling: switchboard.createEnd() }),

@@ -1,8 +1,6 @@
 /**
  * What every transport must do, whatever carries its frames: run on memory, on WebSockets and on
  * WebRTC, and by any transport that is added.
- *
- * Not here: what one transport alone does (its own test), and the proof of the secret.
  */
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
@@ -209,7 +207,7 @@ export function transportSuite(name: string, createFixture: () => TransportFixtu
       await vi.waitFor(() => expect(dialled.closings).toHaveLength(1));
     });
 
-    test("tells how many bytes wait, and that they left", async () => {
+    test("reports buffered bytes and when they have drained", async () => {
       const { dialled, accepted } = await pair();
       expect(dialled.connection.bufferedBytes).toBe(0);
       for (let i = 0; i < 20; i++) dialled.connection.send(bytes(500_000));
@@ -229,7 +227,7 @@ export function transportSuite(name: string, createFixture: () => TransportFixtu
       await vi.waitFor(() => expect(dialled.closings).toHaveLength(1));
     });
 
-    test("P12: one large frame of the untrusted never arrives", async () => {
+    test("P12: an oversized frame from an untrusted peer is never delivered", async () => {
       const [near, far] = [await station(), await station()];
       const dialled = await near.dial(far.address);
       dialled.connection.send(bytes(FRAME_BYTES_MAX));
@@ -237,7 +235,7 @@ export function transportSuite(name: string, createFixture: () => TransportFixtu
       expect(far.accepted[0]?.frames).toHaveLength(0);
     });
 
-    test("a dial to nobody fails, and not from inside the call", async () => {
+    test("dialing an address with no listener fails asynchronously", async () => {
       const near = await station();
       let isReturned = false;
       const dialling = near.dial(fixture.deadAddress).catch((error: Error) => {

@@ -101,7 +101,7 @@ describe.concurrent("the demo", () => {
   );
 
   test(
-    "a logout that is told to nobody breaks P3, and is caught",
+    "an unreplicated logout is reported as a violation of P3",
     async () => {
       const { code, printed } = await run([...SHORT, "--sabotage", "no-tombstone"]);
       expect(code).toBe(1);
@@ -111,7 +111,7 @@ describe.concurrent("the demo", () => {
   );
 
   test(
-    "what is compared in vain is not repaired after a partition, which breaks P8, and is caught",
+    "skipping repair after a partition is reported as a violation of P8",
     async () => {
       const { code, printed } = await run([...SHORT, "--sabotage", "no-audit"]);
       expect(code).toBe(1);
@@ -121,7 +121,7 @@ describe.concurrent("the demo", () => {
   );
 
   test(
-    "a request that is not told what its user has seen breaks P5, and is caught",
+    "a request without its version token is reported as a violation of P5",
     async () => {
       const { code, printed } = await run([...SHORT, "--sabotage", "no-token"]);
       expect(code).toBe(1);

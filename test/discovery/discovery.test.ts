@@ -112,7 +112,7 @@ describe("seeds by DNS name", () => {
     expect(await createNameLookup(undefined).addressesOf("localhost")).toContain("127.0.0.1");
   });
 
-  test("while DNS fails the last known addresses stay, and an operator is told once", async () => {
+  test("keeps the last known addresses and warns once while DNS fails", async () => {
     await choosePort();
     const lines: string[] = [];
     const log = (line: string): void => void lines.push(line);
@@ -156,7 +156,7 @@ describe("seeds by DNS name", () => {
     );
   });
 
-  test("a node that finds nobody but itself is alone, and ready", async () => {
+  test("a node that discovers only itself is ready and runs standalone", async () => {
     await choosePort();
     dns.set("mesh.test", "127.0.0.1");
     const a = await startPod("127.0.0.1", { joinGraceMs: 60_000 });

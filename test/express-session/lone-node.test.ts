@@ -19,7 +19,7 @@ test.each([false, true])(
   },
 );
 
-test("without seeds there is nobody who may have it", async () => {
+test("a node without seeds treats an unknown session as absent", async () => {
   const store = await startStore({});
   expect(await store.get("one")).toBe(null);
 });

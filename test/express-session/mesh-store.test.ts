@@ -1,8 +1,6 @@
 /**
  * What a MeshStore does that other stores do not: requests that overlap keep one another's writes, a
  * logout stays one, and what is here is answered at once.
- *
- * Not here: what every store must do (store.suite.ts), and real processes (test/five).
  */
 import { createServer, request } from "node:http";
 import session, { type SessionData } from "express-session";
@@ -83,7 +81,7 @@ async function untilEverywhere(nodes: readonly Node[], sid: string, value: unkno
   }
 }
 
-test("what this node holds, and what nobody holds, is answered before the call returns", async () => {
+test("answers synchronously for local sessions and sessions known to be absent", async () => {
   const node = await startNode();
   await store(node, "one", { a: 1 });
   const answers: unknown[] = [];
@@ -137,7 +135,7 @@ test("a request that only read, saved by `resave`, undoes nothing", async () => 
   expect(await attributesAt(node, sidOf(browser))).toEqual({ "/first": true, "/fast": true });
 });
 
-test("P3, M9: a request that was under way saves nothing after a logout, and that is no error", async () => {
+test("P3, M9: saving an in-flight request after a logout writes nothing and does not fail", async () => {
   const nodes = await startNodes(2);
   await store(nodes[0]!, "one", { user: "ada" });
   const late = await load(nodes[1]!, "one");
@@ -167,7 +165,7 @@ test("a destroyed id stays dead, and the error that says so names genid", async 
   expect((await browser.get(origin)).text).toMatch(/genid/);
 });
 
-test("a session saved twice writes what was changed since, and undoes nothing of others", async () => {
+test("a second save writes only new changes and preserves concurrent writes", async () => {
   const nodes = await startNodes(2);
   await store(nodes[0]!, "one", { list: ["a"], n: 1 });
   const [mine, other] = await Promise.all(nodes.map((node) => load(node, "one")));
@@ -237,7 +235,7 @@ test("a regenerated session, which express-session saves twice, keeps what other
   expect(await attributesAt(node, sidOf(browser))).toEqual({ other: 1, user: "ada" });
 });
 
-test("M8: what is declared a counter adds up; what is not keeps the later value", async () => {
+test("M8: declared counters add up; other attributes keep the later value", async () => {
   const nodes = await startNodes(2, { counters: ["views", "stats.hits"] });
   await store(nodes[0]!, "one", { n: 0 });
   const both = await Promise.all(nodes.map((node) => load(node, "one")));
@@ -352,7 +350,7 @@ test("fresh reads wait for every peer, not for the nearest one", async () => {
   expect(await attributesAt(reader, "one")).toEqual({ n: 1 });
 });
 
-test("fresh reads serve what is here when a peer stays silent", async () => {
+test("fresh reads serve the local copy when a peer does not answer", async () => {
   const { second, valve } = await startValved({ freshReads: true });
   await store(second, "one", { a: 1 });
   valve.stall();
@@ -361,7 +359,7 @@ test("fresh reads serve what is here when a peer stays silent", async () => {
   expect(pulls.at(-1)).toMatchObject({ outcome: "found", asked: 1 });
 });
 
-test("P9: a session that may live where nobody can be asked keeps its id, and merges later", async () => {
+test("P9: a session that may be on an unreachable node keeps its id and merges later", async () => {
   const { first, second, valve } = await startValved();
   valve.stall();
   await store(first, "one", { a: 1 });
@@ -416,7 +414,7 @@ test("an id that cannot be one is a miss to read and an error to store", async (
   }
 });
 
-test("what a session cannot hold is an error that names it, and nothing is stored of it", async () => {
+test("an unsupported value fails with an error that names it, and is not stored", async () => {
   const node = await startNode();
   await store(node, "one", { a: 1 });
   const shown = await load(node, "one");

@@ -1,8 +1,6 @@
 /**
  * What express-session asks of a store, point by point, for any store: its own MemoryStore passes, so
  * that these are express-session's demands and not ours.
- *
- * Not here: what a MeshStore does beyond it, when requests overlap (mesh-store.test.ts).
  */
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import express from "express";
@@ -76,11 +74,11 @@ const data = (attributes: object): SessionData =>
 /** The demands; `start` makes an empty store, and stops it when the test is over. */
 export function storeContract(name: string, start: () => Promise<FullStore>): void {
   describe(`${name}, called as a store`, () => {
-    test("a miss is no error", async () => {
+    test("reading a missing session does not fail", async () => {
       expect((await read(await start(), "unknown")) ?? null).toBe(null);
     });
 
-    test("what was stored is read, as a fresh object each time", async () => {
+    test("each read returns the stored session as a fresh object", async () => {
       const store = await start();
       await called((done) => store.set("one", data({ user: { name: "ada" }, list: [1] }), done));
       const first = (await read(store, "one")) as TestSession;
@@ -102,7 +100,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect(await read(store, "one")).toEqual({ bare: true });
     });
 
-    test("a session that was destroyed is a miss; destroying what is not there is no error", async () => {
+    test("a destroyed session is missing; destroying a missing session does not fail", async () => {
       const store = await start();
       await called((done) => store.set("one", data({ a: 1 }), done));
       await called((done) => store.destroy("one", done));
@@ -118,7 +116,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect((await read(store, "one")) ?? null).toBe(null);
     });
 
-    test("touch changes no attribute, and is no error where there is nothing", async () => {
+    test("touch changes no attribute and does not fail on a missing session", async () => {
       const store = await start();
       await called((done) => store.touch("unknown", data({}), done as () => void));
       expect((await read(store, "unknown")) ?? null).toBe(null);
@@ -142,7 +140,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect(await read(store, "touched")).toBeTruthy();
     });
 
-    test("all, length and clear tell of every session", async () => {
+    test("all, length and clear cover every session", async () => {
       const store = await start();
       for (const sid of ["one", "two", "three"]) {
         await called((done) => store.set(sid, data({ sid }), done));
@@ -241,7 +239,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect((await browser.get(origin)).text).toBe("failed to load session");
     });
 
-    test("what was saved by hand is not saved again at the end of the response", async () => {
+    test("an explicitly saved session is not saved again when the response ends", async () => {
       const store = await start();
       let setCount = 0;
       const { set } = store;

@@ -1,8 +1,6 @@
 /**
  * The store's types, as an app sees them that has `@types/express-session`; it checks every
  * declaration file on its way (`skipLibCheck: false`).
- *
- * Not here: what the types describe.
  */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";

@@ -1,8 +1,6 @@
 /**
  * What a response waits for, and what it says when that does not come. A valve in the mesh's only
  * link stops the acknowledgements without closing anything.
- *
- * Not here: how a response is held, method by method (hold-response.test.ts).
  */
 import { connect } from "node:net";
 import express, { type Express } from "express";
@@ -179,7 +177,7 @@ test('onDegraded: "fail" lets save() and destroy() say it to the handler first',
   expect(seen).toEqual(["degraded", false]);
 });
 
-test("what cannot be stored is a 500 that says nothing, the log names it, and nothing changed", async () => {
+test("an unstorable value gives a generic 500, is logged and changes nothing", async () => {
   const failures: SessionFailure[] = [];
   const onFailure = (failure: SessionFailure): void => void failures.push(failure);
   const [a] = await startCluster({ routes, session: { onFailure } });
@@ -245,7 +243,7 @@ test("a session replaced by another object is a 500 that names the remedy", asyn
   expect(failures[0]!.error.message).toContain("Assign its properties instead");
 });
 
-test("P5, P9: a session that may live across a cut keeps its cookie, and merges; who wrote takes that along", async () => {
+test("P5, P9: a session across a partition keeps its cookie and merges; a write sets a token", async () => {
   const { a, b, valve } = await startValved({ routes, session: { acks: 0 } });
   const browser = new Browser();
   valve.stall();

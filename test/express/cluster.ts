@@ -1,8 +1,6 @@
 /**
  * Real meshes on loopback, an Express app on each, and a browser that keeps cookies: what the tests
  * of the adapter drive.
- *
- * Not here: expectations.
  */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";

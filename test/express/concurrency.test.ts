@@ -1,7 +1,5 @@
 /**
  * Requests that meet: on two app servers, on one session, at the same time.
- *
- * Not here: the merge laws one by one, which core's own tests drive.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Express } from "express";
@@ -127,7 +125,7 @@ test("M1: of 100 overlapping requests on two nodes that each set a key, 100 keys
   }
 });
 
-test("M1: what merges in at an explicit save is shown, and not taken for a deletion", async () => {
+test("M1: attributes merged during an explicit save are visible and not treated as deleted", async () => {
   const { cluster, gate, browser } = await start();
   const [a, b] = cluster;
   const saving = browser.get(`${a!.origin}/save-twice`);

@@ -1,7 +1,5 @@
 /**
  * The session's cookie: signed, rotated, marked secure where it should be, set and cleared when due.
- *
- * Not here: the session behind it (session-api.test.ts).
  */
 import type { Express } from "express";
 import { sessionOf, type MeshSessionOptions } from "session-mesh/express";
@@ -174,7 +172,7 @@ test("of two cookies of one name, the one whose session lives counts, on every n
   expect((await new Browser().get(`${first.origin}/read`, both)).text).toBe("{}");
 });
 
-test("what is not signed, or tampered with, never reaches the mesh", async () => {
+test("an unsigned or modified cookie never reaches the mesh", async () => {
   const { get, node, browser } = await start();
   await get("/write");
   const good = decodeURIComponent(browser.cookies.get("sm.sid")!);

@@ -1,7 +1,5 @@
 /**
  * Every way to answer that an Express app knows, with a session that changed and one that did not.
- *
- * Not here: the holder alone, on bare node:http (hold-response.test.ts).
  */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { get } from "node:http";

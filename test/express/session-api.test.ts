@@ -1,8 +1,6 @@
 /**
  * The `req.session` that people know from express-session, on Express 5, Express 4 and bare
  * node:http, each as two nodes behind no balancer at all.
- *
- * Not here: cookies (cookies.test.ts), and what happens when requests meet (concurrency.test.ts).
  */
 import { createRequire } from "node:module";
 import { get, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
@@ -115,7 +113,7 @@ describe.each([
     };
   }
 
-  test("what one node assigns, the other reads, in-place changes too", async () => {
+  test("assignments and in-place changes on one node are readable on another", async () => {
     const { onA, onB } = await start();
     await onA("/login");
     expect(await onB("/add")).toBe(1);

@@ -1,8 +1,6 @@
 /**
  * The package's types, as two apps see them: one that opted in to `req.session`, and one that still
  * has `@types/express-session`. Both check every declaration file on their way (`skipLibCheck: false`).
- *
- * Not here: what the types describe.
  */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";

@@ -143,7 +143,7 @@ describe.each([
   const isMarking = name === "meshSession";
   const start = (options: StartOptions) => startWith(middleware, options);
 
-  test("a user active on one side of a cut keeps his id on the other, where his session has expired", async () => {
+  test("a session active on one side of a partition keeps its id where it has expired", async () => {
     const { app, browser, a, b } = await start({ session: { cookie: { maxAge: 1_000 } } });
     await browser.get(`${a}/set/before`);
     await untilShown(browser, [a, b], "before");
@@ -237,7 +237,7 @@ describe.each([
     expect(mesh.sessions.peek(mesh.sessions.names()[0]!)?.idleMs).toBe(REMEMBER_MS);
   });
 
-  test("a user who is remembered for long still is when the sides have met", async () => {
+  test("a long-lived session keeps its lifetime after a partition heals", async () => {
     const { app, browser, a, b } = await start({ session: { cookie: { maxAge: 1_500 } } });
     app.cut();
     await untilDown(app.nodes);
@@ -252,7 +252,7 @@ describe.each([
     }
   });
 
-  test("requests that overlap both keep what they put into it", async () => {
+  test("overlapping requests both keep their writes", async () => {
     const { app, browser, a, b } = await start({});
     app.cut();
     await untilDown(app.nodes);

@@ -100,7 +100,7 @@ test("regenerate fails once the response was returned, and the session stays", a
   expect(await next.json()).toBe("ada");
 });
 
-test("an error passes through, and what a known session was given before it stays", async () => {
+test("an error propagates, and earlier writes to an existing session are kept", async () => {
   const withSession = await start();
   const login = await withSession(requestAfter(), loggedIn());
   const failing = withSession(requestAfter(login), (session) => {
@@ -120,7 +120,7 @@ test("a thrown response has its cookie", async () => {
   expect(thrown.headers.getSetCookie()).toHaveLength(1);
 });
 
-test("what is no request, no jar or no response is refused with the remedy", async () => {
+test("an invalid request, cookie jar or response is refused with the remedy", async () => {
   const withSession = await start();
   const never = (): never => {
     throw new Error("called");

@@ -1,7 +1,5 @@
 /**
  * Two app servers as processes, joined through slow links, and the users who go to both.
- *
- * Not here: what the servers do (app-server.js).
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";

@@ -2,8 +2,6 @@
  * The five things that a session shared through one blob in a database loses, over two real processes
  * whose links are slow: a write, an increment, one of two, a logout, and what was written before a
  * redirect.
- *
- * Not here: killed processes and cut links (test/processes).
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { AppServers, inParallel, until, User } from "./app-servers.js";

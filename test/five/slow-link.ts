@@ -1,8 +1,6 @@
 /**
  * A TCP proxy before one port that delays all that passes, each way, and keeps its order. It may be
  * there before the port is: until then it turns everyone away.
- *
- * Not here: cuts (test/processes/tcp-link.ts).
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

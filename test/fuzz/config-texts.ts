@@ -1,7 +1,5 @@
 /**
  * Configuration files as people write them, with comments and commas where JSON has none.
- *
- * Not here: breaking them (hostile-frames.ts).
  */
 import type { Prng } from "@session-mesh/core";
 

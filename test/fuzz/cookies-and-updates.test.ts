@@ -50,7 +50,7 @@ describe.each(fuzzSeeds())("P12: seed %i:", { timeout: 3_600_000 }, (seed) => {
     });
   });
 
-  test("a changed token is signed for nobody", () => {
+  test("a modified token fails the signature check", () => {
     times(seed, (random) => {
       const token = encodeToken([random.range(1, 1e9), random.range(1, 99)], "id", SECRETS) ?? "";
       const changed = Buffer.from(changeBytes(random, Buffer.from(token))).toString("latin1");

@@ -1,7 +1,5 @@
 /**
  * Sessions as PHP and msgpack write them: blobs, with the fields that a reader must find in them.
- *
- * Not here: breaking them (hostile-frames.ts).
  */
 import type { Prng } from "@session-mesh/core";
 import type { BlobFormat } from "../../apps/sidecar/src/keyspace/blobs/blob.js";

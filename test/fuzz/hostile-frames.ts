@@ -3,7 +3,6 @@
  * messages with absurd fields, and encodings that lie about what follows.
  *
  * Addresses in them cannot be dialled: nothing here may leave the machine.
- * Not here: who sends them (mesh-port.test.ts).
  */
 import type { Prng } from "@session-mesh/core";
 import { honestFrames } from "./honest-frames.js";

@@ -1,7 +1,5 @@
 /**
  * What Redis clients send: commands as arrays of bulk strings and as typed lines, and the bytes of both.
- *
- * Not here: breaking them (hostile-frames.ts).
  */
 import type { Prng } from "@session-mesh/core";
 import { noise } from "./hostile-frames.js";

@@ -1,8 +1,6 @@
 /**
  * Members that know the secret and send what no honest member sends: sealed as they should be, and
  * hostile within. Thrown out, they come back.
- *
- * Not here: what they send (hostile-frames.ts).
  */
 import {
   createPrng,

@@ -1,7 +1,7 @@
 /**
  * The seeds that fuzz runs with: those that once failed, then a fresh one.
  *
- * SESSION_MESH_FUZZ_SEED chooses the fresh one. Not here: what a seed does.
+ * SESSION_MESH_FUZZ_SEED chooses the fresh one.
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

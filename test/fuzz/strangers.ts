@@ -1,8 +1,6 @@
 /**
  * Strangers at a mesh port: each opens a connection, sends what no member sends, and waits to be
  * thrown out, or hangs up. What they send is a function of a seed.
- *
- * Not here: members that misbehave (saboteurs.ts).
  */
 import { connect } from "node:net";
 import type { Prng } from "@session-mesh/core";

@@ -5,7 +5,6 @@
  *
  * Every application answers `/login?user=`, `/set?key=&value=[&gate=]` (which waits at the gate after
  * it has read the session and before it writes), `/show` (the session as JSON) and `/logout`.
- * Not here: how an application is started (one test file a stack).
  */
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
@@ -75,7 +74,7 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
     const show = (browser: Browser, index: number): Promise<unknown> =>
       browser.json(`${at(index)}/show`);
 
-    test("P5: who logs in on machine 1 is known on machine 2, and what 2 changes 1 reads", async () => {
+    test("P5: a login on machine 1 is visible on machine 2, and a change on 2 is visible on 1", async () => {
       const browser = new Browser();
       expect((await browser.get(`${at(0)}/login?user=ada`)).text).toBe("welcome");
       expect(await show(browser, 1)).toEqual({ user: "ada" });
@@ -85,7 +84,7 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
       expect(await show(browser, 1)).toEqual({ user: "ada", theme: "light" });
     });
 
-    test("P3: who logs out on machine 2 is logged out on both, old cookie or not", async () => {
+    test("P3: a logout on machine 2 applies to both machines, even with the old cookie", async () => {
       const browser = new Browser();
       await browser.get(`${at(0)}/login?user=ada`);
       const cookies = new Map(browser.cookies);

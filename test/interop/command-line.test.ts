@@ -1,7 +1,5 @@
 /**
  * redis-cli and redis-benchmark, as Debian packs them, against two sidecars and against a redis-server.
- *
- * Not here: how fast (npm run bench -- --only sidecar).
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

@@ -1,8 +1,6 @@
 /**
  * Random commands to a real redis-server and to a sidecar are answered alike, but for the differences
  * that are listed with a reason (differential/differences.ts).
- *
- * Not here: longer searches (`npx tsx test/interop/differential.ts`).
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RedisServer, startRedis } from "../bench/redis.js";
@@ -24,7 +22,7 @@ test("a stream is a function of its seed, and survives being printed and read", 
   expect(readSteps(printSteps(steps))).toEqual(steps);
 });
 
-test("a failing stream is cut down to the commands that it takes", async () => {
+test("a failing stream shrinks to the commands that reproduce the failure", async () => {
   const culprits = [3, 17].map((at) => streamOf(7, 40)[at] as Step);
   const fails = async (some: readonly Step[]): Promise<boolean> =>
     culprits.every((step) => printSteps(some).includes(printSteps([step])));

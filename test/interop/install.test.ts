@@ -1,8 +1,6 @@
 /**
  * The sidecar as its users get it: packed and installed by the lines of docs/SIDECAR.md, outside of
  * this repository.
- *
- * Not here: what it does (the other tests of this directory start it from source).
  */
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";

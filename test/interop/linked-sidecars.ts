@@ -1,7 +1,5 @@
 /**
  * Sidecars that reach one another by ways that can be cut.
- *
- * Not here: what passes on those ways.
  */
 import { vi } from "vitest";
 import { freePort, TcpLink } from "../processes/tcp-link.js";

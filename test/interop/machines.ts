@@ -1,8 +1,6 @@
 /**
  * Two machines, each with an address where Redis clients on it connect: two sidecars in a mesh, or one
  * real redis-server that is both (which shows that a suite asks for nothing that Redis does not do).
- *
- * Not here: the clients (one test file a stack), and what becomes of machines that are cut or killed.
  */
 import { spawnSync } from "node:child_process";
 import { startRedis } from "../bench/redis.js";

@@ -2,8 +2,7 @@
  * Redis' own tests, unchanged, against a sidecar that has a neighbour: strings, hashes, numbers, ends,
  * keys, scans, transactions and the protocol.
  *
- * They are not in this repository: redis-suite/fetch.sh gets them from Debian's source package. Not
- * here: what is left out of them (redis-suite/left-out.ts).
+ * They are not in this repository: redis-suite/fetch.sh gets them from Debian's source package.
  */
 import { execFile } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";

@@ -2,7 +2,7 @@
  * Replies of the Redis protocol, RESP2 and RESP3, as trees that remember their bytes.
  *
  * Written apart from the sidecar's own codec on purpose: what both read alike is not one mistake made
- * twice. Not here: sockets (resp-connection.ts).
+ * twice.
  */
 
 /** One reply: its type byte, and its content. */

@@ -1,7 +1,5 @@
 /**
  * Two sidecars in a mesh, each a process, `session-mesh serve` from source.
- *
- * Not here: one redis-server in their place (machines.ts), and what tests of the sidecar itself need.
  */
 import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";

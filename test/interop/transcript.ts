@@ -10,7 +10,7 @@
  *   <~ "\r\nproto\r\n:3\r\n"          bytes that must be somewhere in it
  *
  * `{now+N}` and `{nowms+N}` in a command stand for absolute times that many seconds or milliseconds
- * ahead. Bytes are latin1. Not here: sending (differential/two-servers.ts, transcripts.test.ts).
+ * ahead. Bytes are latin1.
  */
 import { encodeCommand } from "./resp-frame.js";
 

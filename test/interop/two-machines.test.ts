@@ -1,8 +1,6 @@
 /**
  * What two sidecars make of writes that meet, and what one does when the other is gone, seen through
  * Redis clients only.
- *
- * Not here: one redis-server in their place, which merges nothing; application stacks.
  */
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { LinkedSidecars } from "./linked-sidecars.js";
@@ -57,7 +55,7 @@ test("M1, M3: fields of a hash that two machines set at once are both kept", asy
   }
 });
 
-test("M8: what two machines count at once is added up", async () => {
+test("M8: concurrent increments on two machines add up", async () => {
   for (let round = 0; round < ROUNDS; round++) {
     await atOnce(["INCR", "views"], ["INCRBY", "views", "2"]);
     await atOnce(["HINCRBY", "cart", "items", "1"], ["HINCRBY", "cart", "items", "1"]);
@@ -102,7 +100,7 @@ test("P6: a machine whose neighbour was killed carries on alone, with all that w
   expect(await two.call("DEL", "alone")).toBe(1);
 });
 
-test("P9: a machine that joins later answers at once for what was there before", async () => {
+test("P9: a machine that joins later serves existing keys immediately", async () => {
   const [first] = await start({ count: 1 });
   const one = await client(first);
   const keys = Array.from({ length: 500 }, (_, index) => `old:${index}`);

@@ -172,7 +172,7 @@ test(
   MINUTES,
 );
 
-test("the package says what the sources' own manifest says", () => {
+test("the packed manifest matches the source manifest", () => {
   const read = (path: string): { exports: object; peerDependencies: object } =>
     JSON.parse(readFileSync(join(ROOT, path), "utf8")) as never;
   const [packed, sources] = [read("package.json"), read("packages/session-mesh/package.json")];

@@ -1,7 +1,5 @@
 /**
  * App servers as processes, for tests that stop, kill and cut them.
- *
- * Not here: what the processes do (app-node.js).
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";

@@ -1,8 +1,6 @@
 /**
  * A run of the simulator's users on real processes, judged by the simulator's checkers: users and
  * faults together, then heal and quiet, after which all nodes must be equal and owe nobody anything.
- *
- * Not here: what breaks (simulated-users.test.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Limits } from "@session-mesh/core";

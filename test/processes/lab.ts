@@ -1,8 +1,6 @@
 /**
  * A cluster of processes on a network of its own, with users; and the one test there is: users roam
  * while something breaks, all is mended, and the nodes are held against what was acknowledged.
- *
- * Not here: what breaks (networks.test.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPrng } from "@session-mesh/core";

@@ -1,8 +1,6 @@
 /**
  * App servers on the machines of a network of namespaces: processes of their own, reached by their
  * users over a socket in a directory, whatever becomes of the network between them.
- *
- * Not here: what the processes do (app-node.js), and users (roaming-users.ts).
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";

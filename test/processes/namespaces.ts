@@ -5,8 +5,6 @@
  *   sm-PID-N-0 ── veth ── ┐
  *   sm-PID-N-1 ── veth ── ┼─ bridge in sm-PID-N-hub
  *   sm-PID-N-2 ── veth ── ┘
- *
- * Not here: what runs on the machines (machine-nodes.ts).
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";

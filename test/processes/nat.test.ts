@@ -102,7 +102,7 @@ describe.skipIf(reason !== undefined)("nodes behind NAT", { timeout: SLOW_MACHIN
 
   afterAll(() => homes?.close(), SLOW_MACHINE_MS);
 
-  test("reach each other by a public one, also after a cut, and need it no more", async () => {
+  test("nodes connect through a public node, also after a partition, then work without it", async () => {
     const { hub, first, second, network } = homes;
     await homes.areLinked();
 

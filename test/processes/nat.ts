@@ -3,8 +3,6 @@
  * lets in nothing that was not asked for. All such machines have the same address at home.
  *
  *   sm-PID-N-1-home ── veth ── sm-PID-N-1 (masquerade) ── the network of namespaces.ts
- *
- * Not here: what runs there.
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

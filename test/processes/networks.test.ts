@@ -135,7 +135,7 @@ describe.skipIf(reason !== undefined)("three processes on three machines", () =>
   );
 
   test(
-    "a process that claims what nobody confirmed is found out",
+    "detects a process that claims acknowledgements it never received",
     async () => {
       const settingsOf = (index: number): object =>
         index === 2 ? { acks: 0, claimedAcks: 1 } : {};

@@ -1,8 +1,6 @@
 /**
  * What a probed node and its test have in common: a log that outlives the process, and a call that is
  * answered before anything else happens.
- *
- * Not here: what is said and asked (probed-node.ts), and the other end (watched-node.js).
  */
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readSync, writeFileSync, writeSync } from "node:fs";

@@ -1,8 +1,6 @@
 /**
  * A real process as the simulator's users and checkers reach nodes: calls stop it at one moment of its
  * clocks until the step is over, answers come with its log, and so does what happens in it.
- *
- * Not here: steps (real-course.ts), and which processes there are (process-cluster.ts).
  */
 import type { ChildProcess } from "node:child_process";
 import type {

@@ -1,8 +1,6 @@
 /**
  * Processes on machines, as the simulator's users and checkers know a cluster: each on a machine of its
  * own, started, killed and stopped, and heard by turns.
- *
- * Not here: the network between them (namespaces.ts), and what is made of what they say.
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";

@@ -1,8 +1,6 @@
 /**
  * Time and chance of a run on real processes: each step runs to its end before the next one begins, and
  * the first broken promise ends the run.
- *
- * Not here: what a step does, and what stands still meanwhile (probed-node.ts).
  */
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
 import { type Course, type Failure, SimulationFailure } from "@session-mesh/sim";

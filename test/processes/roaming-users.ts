@@ -4,9 +4,6 @@
  *
  * What is owed follows from what responses said alone, since nobody sees which process confirmed a
  * write: one that k peers confirmed is owed while no more than k processes were killed (P1).
- *
- * Not here: what a value must show (the simulator's value-checker.ts), and when all nodes are equal
- * (its convergence.ts).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng, SessionId } from "@session-mesh/core";

@@ -1,8 +1,6 @@
 /**
  * A TCP proxy before one port, which can be cut as a network is: nothing arrives any more, and
  * nobody is told. At the heal the old connections are gone.
- *
- * Not here: any understanding of what passes.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

@@ -1,7 +1,5 @@
 /**
  * Nodes for the tests of this folder: started with what every test needs, and all closed at its end.
- *
- * Not here: what a test asks of them.
  */
 import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
 import { vi } from "vitest";

@@ -75,7 +75,7 @@ class Users {
 }
 
 describe("P12: a secret that rotates", () => {
-  test("old, then both, then the new one first, then the new one alone: nobody is logged out", async () => {
+  test("users stay logged in through every step of a secret rotation", async () => {
     const ports = await Promise.all([freePort(), freePort(), freePort()]);
     const seeds = ports.map((port) => `127.0.0.1:${port}`);
     const start = (i: number, secret: string | string[]): Promise<Mesh> =>

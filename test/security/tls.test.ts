@@ -48,7 +48,7 @@ describe("P12: nodes that speak TLS", () => {
     expect(known.sort()).toEqual([a.address, b.address, c.address].sort());
   });
 
-  test("with certificates asked of those who dial, only nodes of the authority get in", async () => {
+  test("admits only nodes signed by the authority when client certificates are required", async () => {
     const own = (): { key: string; cert: string } => authority.issue("127.0.0.1");
     const listen = { tls: { ...own(), ca, requestCert: true } };
     const a = await startNode({ node: "a", secret: SECRET, listen });
@@ -70,7 +70,7 @@ describe("P12: nodes that speak TLS", () => {
     expect(await dialOutcome(a.address, { ca })).toMatch(reason);
   });
 
-  test("one name for all certificates does where nodes are dialled by address", async () => {
+  test("a shared certificate name works when nodes are dialled by address", async () => {
     const listen = { tls: { ...authority.issue("mesh.test"), ca } };
     const a = await startNode({ node: "a", secret: SECRET, listen });
     const tls = { ca, servername: "mesh.test" };
@@ -118,7 +118,7 @@ describe("P12: nodes that speak TLS", () => {
     expect(linkedOf(a)).toEqual([]);
   });
 
-  test("someone who speaks no TLS, or begins and goes silent, keeps nobody out", async () => {
+  test("a plaintext or stalled client does not block other connections", async () => {
     const listen = { tls: { ...authority.issue("127.0.0.1"), ca } };
     const a = await startNode({ node: "a", secret: SECRET, listen });
     const { hostname, port } = new URL(a.address);

@@ -1,8 +1,6 @@
 /**
  * A TCP proxy before a mesh port that keeps everything that passes, as whoever captures packets
  * would have it, and takes off what only hides plain text from a search: WebSocket masks.
- *
- * Not here: cutting links (test/processes/tcp-link.ts).
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

@@ -144,7 +144,7 @@ describe.skipIf(!redis)(`a connection beside Redis${reason}`, () => {
     expect(ours).toBe(theirs);
   });
 
-  test.each(BROKEN)("what is no frame: %.24s", async (bytes) => {
+  test.each(BROKEN)("malformed frame: %.24s", async (bytes) => {
     const sent = bytes + frame("PING");
     const [theirs, ours] = await Promise.all(
       [redisPort, door.port].map((port) => talk(port, sent)),

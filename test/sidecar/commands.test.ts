@@ -28,7 +28,7 @@ test("every subcommand is named in its command's row", () => {
   }
 });
 
-test("what the error for an unknown subcommand says to try names those there are", () => {
+test("the help suggested for an unknown subcommand lists the available ones", () => {
   const table = createCommandTable();
   const containers = table.names.filter((name) => table.find(name)?.subcommands);
   expect(containers).toContain("client");

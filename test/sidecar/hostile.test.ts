@@ -115,7 +115,7 @@ describe("commands with many keys and fields", () => {
     await vi.waitFor(() => expect(door.server.clientsBytes()).toBeGreaterThan(2_000_000));
   });
 
-  test("while a command works on many keys, others are answered", async () => {
+  test("other clients are served while a command works on many keys", async () => {
     door = await openDoor();
     const [client, other] = [await join(), await join()];
     client.send(frame("DEL", ...names(20_000)));
@@ -128,7 +128,7 @@ describe("commands with many keys and fields", () => {
     expect(answered).toBeGreaterThan(10);
   });
 
-  test("while a pipeline takes long, others are answered", async () => {
+  test("other clients are served during a long pipeline", async () => {
     const order: string[] = [];
     const slow = command<Connection>("slow", 1, {
       flags: [],
@@ -172,15 +172,15 @@ describe("commands with many keys and fields", () => {
   });
 });
 
-describe("time", () => {
-  test("who says nothing is closed after `handshakeDeadlineMs`", async () => {
+describe("deadlines", () => {
+  test("a silent client is disconnected after `handshakeDeadlineMs`", async () => {
     door = await openDoor({ handshakeDeadlineMs: 200 });
     const client = await join();
     expect(await client.untilClosed()).toBe("");
     expect(door.server.counts.closedByBound.handshakeDeadlineMs).toBe(1);
   });
 
-  test("who does not authenticate is closed as well, whatever else he says", async () => {
+  test("a client that never authenticates is disconnected even if it keeps sending", async () => {
     door = await openDoor({ handshakeDeadlineMs: 200, password: "sesame-open-sesame" });
     const client = await join();
     client.send(frame("PING"));
@@ -198,7 +198,7 @@ describe("time", () => {
     expect(door.server.counts.closedByBound.frameDeadlineMs).toBe(1);
   });
 
-  test("a stall of the sidecar's own costs nobody his place", async () => {
+  test("no client is disconnected when the sidecar itself stalls", async () => {
     door = await openDoor({ handshakeDeadlineMs: 200, frameDeadlineMs: 200 });
     const [first, second] = [await join(), await join()];
     second.send(frame("PING"));
@@ -213,7 +213,7 @@ describe("time", () => {
     expect(await second.until("+PONG\r\n+PONG\r\n")).toBe("+PONG\r\n+PONG\r\n");
   });
 
-  test("who has said something and then nothing may stay", async () => {
+  test("an idle client stays connected after its first command", async () => {
     door = await openDoor({ frameDeadlineMs: 100, handshakeDeadlineMs: 100 });
     const idle = await join();
     idle.send(frame("PING"));
@@ -243,7 +243,7 @@ describe("clients that do not read", () => {
     await vi.waitFor(() => expect(door.server.counts.commandCount).toBeGreaterThan(before + 1_000));
   });
 
-  test("where all together hold too much, who holds most is closed", async () => {
+  test("the client with the largest backlog is closed when the total exceeds the limit", async () => {
     door = await openDoor({ replyBacklogBytesMax: 4 * MEBIBYTE, clientsBytesMax: 8 * MEBIBYTE }, [
       large,
     ]);
@@ -259,7 +259,7 @@ describe("clients that do not read", () => {
     expect(await answers()).toBe("+PONG\r\n");
   });
 
-  test("`repliesWaitingMax`: who pipelines without end waits for what he asked first", async () => {
+  test("a pipeline pauses for earlier replies when `repliesWaitingMax` is reached", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
     const slow = command<Connection>("slow", 1, {
@@ -276,8 +276,8 @@ describe("clients that do not read", () => {
   });
 });
 
-describe("clients that are waited for", () => {
-  test("while a command asks peers, no more than a little is read of what comes after it", async () => {
+describe("clients with pending commands", () => {
+  test("read-ahead is bounded while a command queries peers", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
     const asking = command<Connection>("asking", 1, {
@@ -319,7 +319,7 @@ describe("clients that are waited for", () => {
 });
 
 describe("`clientsMax`", () => {
-  test("one client too many hears Redis' words; a place that is free again is given away", async () => {
+  test("a client over the limit gets Redis' error, and a freed slot is reused", async () => {
     door = await openDoor({ clientsMax: 2 });
     const [first] = [await join(), await join()];
     await vi.waitFor(() => expect(door.server.clients.size).toBe(2));

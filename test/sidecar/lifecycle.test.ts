@@ -40,7 +40,7 @@ function serve(start: Omit<Start, "directory">): Serving {
 }
 
 describe("starting", PATIENCE, () => {
-  test("it listens where it is told, on TCP and on a unix socket with the mode asked for", async () => {
+  test("listens on the configured TCP port and unix socket, with the requested mode", async () => {
     const path = join(directory, "redis.sock");
     const serving = serve({
       config: { redis: { listen: ["127.0.0.1:0", { path, mode: "0660" }] }, admin: { port: 0 } },
@@ -55,7 +55,7 @@ describe("starting", PATIENCE, () => {
     expect(metrics).toContain(`session_mesh_info{node="${node}"`);
   });
 
-  test.runIf(existsSync("/dev/full"))("it serves though its log is on a full disk", async () => {
+  test.runIf(existsSync("/dev/full"))("keeps serving when its log is on a full disk", async () => {
     const path = join(directory, "redis.sock");
     const output = openSync("/dev/full", "w");
     const serving = serve({ config: { redis: { listen: path, clientsMax: 10 ** 9 } }, output });
@@ -64,7 +64,7 @@ describe("starting", PATIENCE, () => {
     closeSync(output);
   });
 
-  test("flags go over variables, and variables over the file", async () => {
+  test("flags override environment variables, which override the file", async () => {
     const serving = serve({
       config: { ...ANY, node: "of-the-file", cluster: "of-the-file" },
       environment: {
@@ -90,7 +90,7 @@ describe("starting", PATIENCE, () => {
     ]);
   });
 
-  test("a socket that a killed process left behind is no obstacle; one that lives is", async () => {
+  test("replaces a stale socket but refuses one that is in use", async () => {
     const path = join(directory, "redis.sock");
     const first = serve({ config: { redis: { listen: path } } });
     await first.places();
@@ -153,7 +153,7 @@ describe(
 );
 
 describe("leaving on SIGTERM", PATIENCE, () => {
-  test("P7: what it alone held is at its peer when it exits 0; its clients got every answer", async () => {
+  test("P7: replicates unshared sessions and answers all clients before exiting 0", async () => {
     const staying = serve({ config: { ...ANY } });
     const stays = await staying.places();
     const leaving = serve({
@@ -191,7 +191,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     idle.destroy();
   });
 
-  test("who still waits for a silent peer when it must go is no bug of ours", async () => {
+  test("does not log a bug when a client still waits for a silent peer at shutdown", async () => {
     const silent = serve({ config: ANY });
     const serving = serve({
       config: {
@@ -215,7 +215,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     expect(client.received).toBe("");
   });
 
-  test("while a balancer is given time it is not ready, and serves", async () => {
+  test("reports not ready but keeps serving during the load balancer's grace period", async () => {
     const other = serve({ config: ANY });
     const serving = serve({
       config: {

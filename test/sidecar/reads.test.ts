@@ -60,7 +60,7 @@ test.each([
   expect(await askOften(here, "HGETALL", key)).toBe("*0\r\n");
 });
 
-test("what has ended is not read any more", async () => {
+test("a key is no longer readable after it ends", async () => {
   const ttlMs = 2_000;
   await ask(here, ["SET", "short", "x", "PX", `${ttlMs}`]);
   const writtenAtMs = performance.now();
@@ -69,7 +69,7 @@ test("what has ended is not read any more", async () => {
   expect(await askOften(here, "GET", "short")).toBe("$-1\r\n");
 });
 
-test("a reply goes to whom it fits: his database, his protocol", async () => {
+test("a reply matches the client's database and protocol", async () => {
   await ask(here, ["HSET", "mine", "f", "1"]);
   expect(await askOften(here, "HGETALL", "mine")).toBe("*2\r\n$1\r\nf\r\n$1\r\n1\r\n");
   const other = await RawClient.open(doors[0]);
@@ -80,7 +80,7 @@ test("a reply goes to whom it fits: his database, his protocol", async () => {
   other.close();
 });
 
-test("a pipeline of keys that nobody has asks the peers for all at once, and is answered in order", async () => {
+test("a pipeline of missing keys queries peers concurrently and replies in order", async () => {
   const { keyspace } = doors[0];
   const before = keyspace.counts.missAskedCount;
   const keys = Array.from({ length: 40 }, (_, index) => `missing ${index}`);

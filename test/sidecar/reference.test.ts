@@ -39,14 +39,14 @@ test("every key stands in the reference, with its default and what it means", ()
   expect(rows("Reference")).toEqual(expected);
 });
 
-test("every key says what it means", () => {
+test("every key has a description", () => {
   const silent = CONFIG_KEYS.filter(
     ({ name, description }) => !name.startsWith("limits.") && description === "",
   );
   expect(silent).toEqual([]);
 });
 
-describe("what the guide shows can be used", () => {
+describe("the guide's examples", () => {
   const directory = mkdtempSync(join(tmpdir(), "session-mesh-guide-"));
   const secretFile = join(directory, "secret");
   const file = join(directory, "sidecar.json");

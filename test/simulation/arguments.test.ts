@@ -38,6 +38,6 @@ test.each([
   ["--override nodes=3", /--override takes JSON in quotes/],
   ["--override [1]", /--override takes JSON in quotes/],
   ["--minutes soon", /--minutes takes a number/],
-])("%s is refused with what to write", (line, remedy) => {
+])("%s is refused with the correct usage", (line, remedy) => {
   expect(() => ask(line)).toThrow(remedy);
 });

@@ -1,7 +1,5 @@
 /**
  * The words after `npm run sim --`: read strictly, and refused with what to write instead.
- *
- * Not here: doing what they say (sim.ts).
  */
 import { parseArgs } from "node:util";
 import type { Override, SwarmOptions } from "@session-mesh/sim";

@@ -1,7 +1,5 @@
 /**
  * The simulation as one file, made from source in a moment: what workers, browsers and canaries run.
- *
- * Not here: running seeds (pool.ts).
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -40,7 +40,7 @@ test.each(FAULTS.map(({ name }) => name))(
 );
 
 describe("nodes that crash within an input", () => {
-  test("P1: what was applied and not sent is gone, and nobody was told otherwise", () => {
+  test("P1: a write that was applied but never sent is lost without being acknowledged", () => {
     const mesh = scenario({ nodes: 3 }).write("n1", "ada", { a: 1 }).settle();
     const run = mesh.cluster.runOn("n1")!;
     run.crashAfter(0, () => mesh.crash("n1", { lossy: false }));
@@ -68,7 +68,7 @@ describe("links", () => {
     mesh.settle({ within: "15s" }).expectEverywhere("ada", { a: 1, b: 2 });
   });
 
-  test("M11: what arrived before a reset, unknown to its sender, counts once", () => {
+  test("M11: an unacknowledged update received before a connection reset counts once", () => {
     const mesh = scenario({ nodes: 2 }).increment("n1", "ada", "n").settle();
     const [end] = mesh.network.linksBetween("n1", "n2");
     mesh.network.stall(end!.peer, true);
@@ -91,7 +91,7 @@ describe("links", () => {
     mesh.settle({ within: "30s" }).expect("n2", "s39", { blob: "x".repeat(1_000) });
   });
 
-  test("P12: damaged frames that no seal stops crash nobody, and make nobody grow", () => {
+  test("P12: damaged frames that pass the seal cause no crash and no growth", () => {
     const mesh = scenario({ nodes: 3 });
     for (let i = 0; i < 20; i++) mesh.write(`n${(i % 3) + 1}`, `s${i}`, { i, list: [i] });
     const random = createPrng(7);
@@ -121,7 +121,7 @@ function flipped(frame: Uint8Array, random: ReturnType<typeof createPrng>): Uint
 }
 
 describe("found by the swarm", () => {
-  test("P4: who holds a commit holds its touch, though another node has marked it first", () => {
+  test("P4: a node that has a commit has its touch, even if another node marked it first", () => {
     const mesh = scenario({ nodes: 3, limits: { auditIntervalMs: 60_000 } });
     mesh.write("n1", "ada", {}, "60s").settle().partition(["n2"], ["n3"]).run("15s");
     mesh.touch("n3", "ada").run("5ms").write("n1", "ada", { a: 1 }).run("10ms");

@@ -47,6 +47,6 @@ test("every type of a recording is explained", () => {
   expect(unnamed(types)).toEqual([]);
 });
 
-test("it is short", () => {
+test("the guide stays within its length limit", () => {
   expect(GUIDE.split("\n").length).toBeLessThanOrEqual(200);
 });

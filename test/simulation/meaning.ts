@@ -1,7 +1,5 @@
 /**
  * What a checker holds, in words: its row in docs/SIMULATOR.md, so that a failure says what was promised.
- *
- * Not here: the failure's own words (failure-text.ts).
  */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

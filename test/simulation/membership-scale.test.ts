@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 const NODES = 20;
 
-test("20 nodes find one another, and tell all of news within a second", () => {
+test("20 nodes discover each other and spread a change within a second", () => {
   const scale = new MembershipScale(NODES);
   const start = scale.coldStart();
   expect(start.knownMs).toBeLessThan(1_000);
@@ -27,7 +27,7 @@ test("20 nodes find one another, and tell all of news within a second", () => {
   expect(downMs).toBeLessThan(10_000);
 });
 
-test("at a cold start nobody sends its whole table to all", () => {
+test("no node broadcasts its whole member table at a cold start", () => {
   const nodes = 60;
   const { bytes } = new MembershipScale(nodes).coldStart();
   // A fact takes 29 bytes. Told by each to each it would be some 100 KB a node, twice over.

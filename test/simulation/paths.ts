@@ -1,8 +1,6 @@
 /**
  * "Sometimes" checks: what must really have happened in a run of the suite, or the suite has proved
  * nothing about it. Each line names a fault or a path of the protocol and the count that proves it.
- *
- * Not here: counting (packages/sim), and how many seeds make a run of the suite.
  */
 import { FAULTS } from "@session-mesh/sim";
 

@@ -1,7 +1,5 @@
 /**
  * Threads that run seeds side by side, on as many cores as there are.
- *
- * Not here: what a seed does (packages/sim), and what to make of the reports.
  */
 import { once } from "node:events";
 import { availableParallelism } from "node:os";

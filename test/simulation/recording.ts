@@ -1,7 +1,5 @@
 /**
  * A run as lines of JSON, for whoever shows it again: a header, then what happens, in order.
- *
- * Not here: what can happen (`Happening` in packages/sim).
  */
 import { closeSync, openSync, writeSync } from "node:fs";
 import type { Recorder } from "@session-mesh/sim";

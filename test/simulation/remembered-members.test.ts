@@ -26,8 +26,8 @@ function cutWithLoneCopy(options: Options = {}): Scenario {
 const stateOf = (script: Scenario, from: string, node: string): string | undefined =>
   script.status(from).members.find((member) => member.node === node)?.state;
 
-describe("P9: after a power cut to all, the first ones back", () => {
-  test("do not take for absent what one has on its disk whom no seed names", () => {
+describe("P9: the first nodes to restart after a cluster-wide power cut", () => {
+  test("do not report a session absent when it is on a non-seed member's disk", () => {
     const script = cutWithLoneCopy();
     expect(script.pull("n1", "ada")).toBe("unknown");
     expect(script.pull("n2", "ada")).toBe("unknown");
@@ -36,21 +36,21 @@ describe("P9: after a power cut to all, the first ones back", () => {
     expect(script.pull("n2", "bob")).toBe("absent");
   });
 
-  test("find who does not name them either, by the address that they remember", () => {
+  test("reconnect by remembered address when neither node is the other's seed", () => {
     const script = begin();
     for (const name of NAMES) script.crash(name, { silent: true });
     script.run("1s").restart("n2").restart("n3").run("6s");
     expect(stateOf(script, "n2", "n3")).toBe("alive");
   });
 
-  test("tell who comes without a disk of his own whom they expect", () => {
+  test("share the expected members with a node that joins without a disk", () => {
     const script = cutWithLoneCopy().crash("n1");
     script.cluster.diskOf("n1")!.replace(new Map());
     script.restart("n1").run("1s");
     expect(script.pull("n1", "ada")).toBe("unknown");
   });
 
-  test("P12: expect nobody whom a damaged record names, and say that it was", () => {
+  test("P12: ignore and report a damaged member record", () => {
     const script = begin();
     for (const name of NAMES) script.crash(name, { silent: true });
     expect(script.cluster.diskOf("n1")!.tear(1)).toBe(1);
@@ -61,8 +61,8 @@ describe("P9: after a power cut to all, the first ones back", () => {
   });
 });
 
-describe("nobody is waited for who will not be back", () => {
-  test("one that never returns is gone after the time that any may be down", () => {
+describe("members that will not return", () => {
+  test("a member is dropped after the maximum downtime", () => {
     const script = cutWithLoneCopy().run("50s");
     expect(script.pull("n1", "bob")).toBe("unknown");
     script.run("10s");
@@ -70,7 +70,7 @@ describe("nobody is waited for who will not be back", () => {
     expect(script.pull("n2", "bob")).toBe("absent");
   });
 
-  test("one that left is not remembered", () => {
+  test("a member that left is not remembered", () => {
     const script = begin();
     script.cluster.drain("n3");
     script.run("3s");
@@ -80,7 +80,7 @@ describe("nobody is waited for who will not be back", () => {
   });
 
   test.each(["10s", "10m"] as const)(
-    "nor one that left while this node was down, %s ago: who ran meanwhile knows it",
+    "a member that left %s ago, while this node was down, is not awaited",
     (ago) => {
       const script = begin().crash("n1");
       script.cluster.drain("n3");
@@ -91,7 +91,7 @@ describe("nobody is waited for who will not be back", () => {
     },
   );
 
-  test("nor those that others have replaced, under new names at their addresses", () => {
+  test("members replaced by new names at the same addresses are not awaited", () => {
     const script = begin({ keepsNodeIds: false });
     for (const name of NAMES) script.crash(name, { silent: true });
     for (const name of NAMES) script.restart(name);

@@ -1,7 +1,5 @@
 /**
  * A thread that runs seeds, one after another, with the bundle that it is given.
- *
- * Not here: which seeds (pool.ts).
  */
 import { parentPort, workerData } from "node:worker_threads";
 

@@ -26,7 +26,7 @@ function portOf(isFailing: (options: SwarmOptions) => boolean, runsMax = 1_000):
 const FAILURE = { checker: "P1", detail: "on n1: lost", atMs: 20_000 };
 const FAILING = { report: { seed: 3, failure: FAILURE } as Report };
 
-test("what a failure needs stays, and everything else goes", async () => {
+test("shrinking keeps only the steps that reproduce the failure", async () => {
   const fault = Object.keys(drawOptions(3).nemesis.weights)[0] ?? "";
   const weightOf = ({ nemesis }: SwarmOptions): number =>
     (nemesis.weights as Record<string, number>)[fault] ?? 0;
@@ -46,7 +46,7 @@ test("a failure of another checker is not the same failure", async () => {
   expect((await shrink(FAILING, { ...port, run })).override).toEqual({});
 });
 
-test("it ends with its budget", async () => {
+test("shrinking stops when its budget is spent", async () => {
   const { runs } = await shrink(
     FAILING,
     portOf(() => true, 5),

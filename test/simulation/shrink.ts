@@ -1,8 +1,6 @@
 /**
  * Makes a failing run smaller: fewer kinds of faults, nodes, users and limits, and a shorter one, as
  * long as the same checker still fails. Greedy, within a budget of time.
- *
- * Not here: how a run is made (packages/sim).
  */
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 

@@ -1,8 +1,6 @@
 /**
  * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries and
  * mutants, measures membership.
- *
- * Not here: the words it takes (arguments.ts), and each of those jobs (run-*.ts).
  */
 import { UsageError, USAGE, type Wish, wishOf } from "./arguments.js";
 import { compareBuilds } from "./comparison/compare.js";

@@ -17,7 +17,7 @@ function powerCut(script: Scenario, names = NAMES): Scenario {
 }
 
 describe("P10: all nodes lose power at once", () => {
-  test("what was acknowledged is there, from the first moment, on every node", () => {
+  test("acknowledged writes are available on every node immediately after restart", () => {
     const script = scenario({ nodes: 3, disks: {} });
     for (let i = 0; i < 20; i++) {
       script.write("n1", `s${i}`, { user: "ada", n: i });
@@ -37,19 +37,19 @@ describe("P10: all nodes lose power at once", () => {
     powerCut(script).settle().expectEverywhere("s", { cart: "book" });
   });
 
-  test("a node alone has what it acknowledged, though nobody else did", () => {
+  test("a standalone node keeps the writes that only it acknowledged", () => {
     const script = scenario({ nodes: 1, disks: {} }).write("n1", "s", { cart: "book" });
     expect(script.acks("n1", 1)).toMatchObject({ acks: 0, degraded: true });
     powerCut(script, ["n1"]).expectEverywhere("s", { cart: "book" });
   });
 
-  test("without a disk everything is gone, so the tests above would see it", () => {
+  test("all sessions are lost when nodes have no disk", () => {
     const script = scenario({ nodes: 3 }).write("n1", "s", { cart: "book" });
     script.acks("n1", 2);
     powerCut(script).expectEverywhere("s", "absent");
   });
 
-  test("a logout stays one", () => {
+  test("a destroyed session stays destroyed", () => {
     const script = scenario({ nodes: 3, disks: {} }).write("n1", "s", { user: "ada" }).run("1s");
     script.destroy("n2", "s");
     script.acks("n2", "all");
@@ -58,7 +58,7 @@ describe("P10: all nodes lose power at once", () => {
 });
 
 describe("a disk that is slow, full or broken", () => {
-  test("P1: who waits for it is told in time that less is promised, and is served all the same", () => {
+  test("P1: a write is served with a timely degraded acknowledgement when disks are full", () => {
     const script = scenario({ nodes: 3, disks: {} });
     for (const name of NAMES) script.cluster.diskOf(name)!.problem = "no space left on device";
     script.write("n1", "s", { cart: "book" });
@@ -109,7 +109,7 @@ describe("disks are not to be trusted", () => {
     script.run("1s").restart("n1").settle().expectEverywhere("s", "destroyed");
   });
 
-  test("P4: nor one whose proof of destruction has been forgotten: it is dead by its own lifetime", () => {
+  test("P4: a session whose tombstone was dropped stays dead because it has expired", () => {
     const limits = { absoluteMs: 20_000, idleMs: 20_000, clockMarginMs: 1_000 };
     const script = scenario({ nodes: 3, disks: {}, limits }).write("n1", "s", { user: "ada" });
     const old = script.run("1s").cluster.diskOf("n1")!.image();
@@ -157,7 +157,7 @@ describe("disks are not to be trusted", () => {
   });
 });
 
-test("P5: what came back from a disk may be lacking elsewhere, and its readers take that along", () => {
+test("P5: readers get a version token for writes restored from disk", () => {
   const script = scenario({ nodes: 2, disks: {} }).partition(["n1"], ["n2"]);
   script.write("n1", "s", { user: "ada" }).run("1s").crash("n1").run("1s").restart("n1").heal();
   const isLinked = (): boolean => script.status("n1").members.some((member) => member.isLinked);
@@ -174,7 +174,7 @@ test("P5: what came back from a disk may be lacking elsewhere, and its readers t
   expect(unshared()).toEqual([]);
 });
 
-test("what a newer version stored is left where it is, and told", () => {
+test("records from a newer version are preserved and reported", () => {
   const script = scenario({ nodes: 1, disks: {} }).write("n1", "s", { user: "ada" }).run("1s");
   const disk = script.cluster.diskOf("n1")!;
   const [[session, record]] = [...disk.image()] as [[SessionId, Uint8Array]];

@@ -1,8 +1,6 @@
 /**
  * What led to a failure, from the trace of its run: the lines of the session that it names, and the
  * faults and what befell the machines meanwhile.
- *
- * Not here: the whole trace (`npm run sim -- --seed`).
  */
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";

@@ -1,7 +1,5 @@
 /**
  * What many runs come to: counts added up, convergence times, and the report as JSON.
- *
- * Not here: one run (packages/sim), and whether enough happened (paths.ts).
  */
 import type { Report } from "@session-mesh/sim";
 

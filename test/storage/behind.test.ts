@@ -17,7 +17,7 @@ async function temporary(): Promise<string> {
   return directory;
 }
 
-test("a node that is closed stores what its disk does not have yet, and ends by itself", async () => {
+test("a closed node flushes pending writes to disk and exits", async () => {
   const { stdout } = await run(process.execPath, [scriptOf("last-writes.js"), await temporary()]);
   expect(stdout.trim()).toBe("3000");
 }, 60_000);

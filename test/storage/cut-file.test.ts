@@ -43,9 +43,12 @@ async function startOn(damage: (file: string) => void): Promise<number> {
 
 const REFUSAL = /files in .* are damaged.*SM_STORAGE_UNKNOWN/;
 
-test.each([5_000, 8_192, 100_000, 500_000])("cut after %i bytes: it is refused", async (bytes) => {
-  await expect(startOn((file) => truncateSync(file, bytes))).rejects.toThrow(REFUSAL);
-});
+test.each([5_000, 8_192, 100_000, 500_000])(
+  "a file truncated after %i bytes is refused",
+  async (bytes) => {
+    await expect(startOn((file) => truncateSync(file, bytes))).rejects.toThrow(REFUSAL);
+  },
+);
 
 test("shorter by pages that are free: nothing is wrong", async () => {
   const count = await startOn((file) => {

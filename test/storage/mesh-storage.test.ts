@@ -61,7 +61,7 @@ function fragile(): { storage: SessionStorage; problem: string | undefined } {
 }
 
 describe("P10", () => {
-  test("a node that is alone has what it committed when it comes back, from the first moment", async () => {
+  test("a standalone node has its commits immediately after a restart", async () => {
     const storage = createMemoryStorage();
     const first = await start({ storage });
     const { id } = await write(first, { user: "ada" });
@@ -77,7 +77,7 @@ describe("P10", () => {
     expect(valueOf(await start({ storage }), id)).toEqual({ user: "ada" });
   });
 
-  test("P3, P13: a logout, and one everywhere, hold on what comes back from the disk", async () => {
+  test("P3, P13: logouts and revocations apply to sessions restored from disk", async () => {
     const storage = createMemoryStorage();
     const options = { storage, userAttribute: "user" };
     const first = await start(options);
@@ -94,7 +94,7 @@ describe("P10", () => {
 });
 
 describe("a disk that fails", () => {
-  test("P1: commits are degraded and stand; one line says so, and one when it is over", async () => {
+  test("P1: commits succeed as degraded; failure and recovery are each logged once", async () => {
     const place = fragile();
     const lines: string[] = [];
     const limits = { persistRetryMs: 50, ackDeadlineMs: 1_000 };

@@ -64,7 +64,7 @@ test("P10: three nodes are killed at once while they write; all that was acknowl
   }
 }, 60_000);
 
-test("P9, P10: who is back first asks those whom no seed names, and takes nothing for absent that they have", async () => {
+test("P9, P10: the first node to restart asks non-seed members before reporting a session absent", async () => {
   const directory = await dataDirectory();
   const begin = (node: string, options: Partial<Parameters<typeof start>[0]> = {}) =>
     start({ dataDir: join(directory, node), node, ...options });

@@ -54,7 +54,7 @@ test("sessions are served from memory, and stored beside the old ones once the d
 // Only root may mount a disk of its own, on Linux.
 const canMount = process.platform === "linux" && process.getuid?.() === 0;
 
-test.runIf(canMount)("what is on a read-only disk is served", async () => {
+test.runIf(canMount)("serves sessions from a read-only disk", async () => {
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
   const disk = join(folder, "disk");
   mkdirSync(disk);

@@ -1,7 +1,5 @@
 /**
  * Nodes with data directories as processes, for tests that cut their power.
- *
- * Not here: what the processes do (stored-node.js).
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";

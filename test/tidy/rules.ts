@@ -1,7 +1,5 @@
 /**
  * The repository's own rules: each takes files and returns what is wrong, as `path:line: sentence`.
- *
- * Not here: which files (sources.ts), and what cannot be checked by reading text (review).
  */
 import { basename } from "node:path";
 import { importsOf, isTest, type Source, withoutComments } from "./sources.js";

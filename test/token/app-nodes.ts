@@ -1,7 +1,5 @@
 /**
  * App servers whose meshes reach one another through links that can be slow, or cut without a word.
- *
- * Not here: expectations.
  */
 import { createServer } from "node:http";
 import type { Express } from "express";

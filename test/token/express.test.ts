@@ -57,9 +57,9 @@ async function seenAfterCrossing(app: AppNodes, isWithTokens: boolean): Promise<
   return (await Promise.all(lanes)).reduce((sum, count) => sum + count, 0);
 }
 
-describe("a user who changes nodes", () => {
+describe("a user moving between nodes", () => {
   test.each([0, 2, 5, 10])(
-    "P5: sees his write, 500 times in 500, links %i ms late, nothing acknowledged",
+    "P5: reads their own write 500 times in 500 with %i ms link delay and no acks",
     { timeout: 60_000 },
     async (delayMs) => {
       // Both nodes, their links and their users share this process: nobody here is to blame for time.
@@ -73,13 +73,13 @@ describe("a user who changes nodes", () => {
     },
   );
 
-  test("and would not without what he takes along", { timeout: 60_000 }, async () => {
+  test("reads stale data when the version cookie is missing", { timeout: 60_000 }, async () => {
     const app = await startAppNodes({ mesh: { limits: { pullDeadlineMs: 3_000 } } });
     app.delayMs = 50;
     expect(await seenAfterCrossing(app, false)).toBeLessThan(250);
   });
 
-  test("P5: sees what he read of another's write, on a third node too", async () => {
+  test("P5: still sees another client's write on a third node after reading it once", async () => {
     const { app, browser, a, b } = await start({ count: 3 });
     await tabOf(browser).get(`${a}/set/other`);
     await until("n2 has it", async () => "other" in ((await json(browser, b))["files"] as object));
@@ -89,7 +89,7 @@ describe("a user who changes nodes", () => {
   });
 });
 
-describe("the cookie", () => {
+describe("the version cookie", () => {
   test("P5: is short-lived, out of scripts' reach, and with its attributes at most 120 bytes", async () => {
     const { app, browser, a } = await start({ count: 3 });
     app.delayMs = 5;
@@ -112,7 +112,7 @@ describe("the cookie", () => {
     expect((await new Browser().get(`${a}/read`)).setCookies).toEqual([]);
   });
 
-  test("P5: is set again only by what is newer", async () => {
+  test("P5: is set again only for a newer version", async () => {
     const { app, browser, a } = await start();
     app.delayMs = 50;
     expect((await browser.get(`${a}/set/one`)).setCookies).toHaveLength(1);
@@ -121,7 +121,7 @@ describe("the cookie", () => {
     expect(tokensOf(browser)).toHaveLength(1);
   });
 
-  test("P5: of another session, tampered with, or signed by nobody here, is ignored", async () => {
+  test("P5: is ignored when it is for another session, modified or signed with an unknown secret", async () => {
     const { app, browser, a, b } = await start();
     app.delayMs = 50;
     await browser.get(`${a}/set/one`);
@@ -153,9 +153,9 @@ describe("the cookie", () => {
   });
 });
 
-describe("responses at the same time", () => {
+describe("concurrent responses", () => {
   test.each([1, 2])(
-    "P5: keep one another's writes in mind, in whatever order they arrive, on %i node(s)",
+    "P5: keep each other's tokens in any arrival order, on %i node(s)",
     async (nodeCount) => {
       const { app, browser, a, b } = await start({ count: 3 });
       app.delayMs = 20;
@@ -177,7 +177,7 @@ describe("responses at the same time", () => {
     },
   );
 
-  test("P5: more than fit into cookies wait for all peers instead", async () => {
+  test("P5: wait for all peers when their tokens do not fit into cookies", async () => {
     // Who waits in vain, on a busy machine too, takes along that there is more.
     const { app, browser, a } = await start({ count: 3, mesh: { ackDeadlineMs: 10_000 } });
     // Longer than a busy machine takes to answer all six: else the last need not wait.

@@ -17,8 +17,8 @@ function start(options: Partial<Parameters<typeof scenario>[0]> = {}): Scenario 
     .settle();
 }
 
-describe("while the writer or a holder is there", () => {
-  test("P5: a write that is on its way is waited for, not longer than its way takes", () => {
+describe("a read when the writer or a replica is reachable", () => {
+  test("P5: waits for an in-flight write only until it arrives", () => {
     const mesh = start({ network: { latencyMs: 5, jitterMs: 0 } });
     const waited = waitFor(mesh, "n2", writeOn(mesh, "n1"));
     expect(waited).toMatchObject({ status: "fresh", missing: [], lost: [] });
@@ -26,7 +26,7 @@ describe("while the writer or a holder is there", () => {
     expect(revisionsOn(mesh, "n2", SESSION)).toEqual(revisionsOn(mesh, "n1", SESSION));
   });
 
-  test("P5: what is held already costs no time, and so does a session that was destroyed", () => {
+  test("P5: does not wait for a write already received or a destroyed session", () => {
     const mesh = start();
     const wanted = writeOn(mesh, "n1");
     mesh.settle();
@@ -39,7 +39,7 @@ describe("while the writer or a holder is there", () => {
     expect(mesh.events.filter(({ event }) => event.type === "token-waited")).toEqual([]);
   });
 
-  test("P5: what a dead writer told only one node is fetched from there", () => {
+  test("P5: fetches a dead writer's update from the only node that received it", () => {
     const mesh = start();
     mesh.cut("n1", "n2");
     const wanted = writeOn(mesh, "n1");
@@ -66,7 +66,7 @@ describe("while the writer or a holder is there", () => {
     expect(answers.every(({ outcome }) => outcome?.status === "fresh")).toBe(true);
   });
 
-  test("P5: who lacked the write when asked, and got it then, is asked again", () => {
+  test("P5: asks a peer again when it receives the write after the first request", () => {
     const mesh = start({ network: { latencyMs: 5, jitterMs: 0 } });
     mesh.cut("n1", "n2");
     const first = ask(mesh, "n2", writeOn(mesh, "n1"));
@@ -78,8 +78,8 @@ describe("while the writer or a holder is there", () => {
   });
 });
 
-describe("when nobody reachable has it", () => {
-  test("P5: behind a cut nobody noticed yet, the wait takes 150 ms and no more", () => {
+describe("a read when no reachable node has the write", () => {
+  test("P5: waits 150 ms and no longer behind an undetected partition", () => {
     const mesh = start();
     mesh.partition(["n1"], ["n2", "n3"]);
     const wanted = writeOn(mesh, "n1");
@@ -90,7 +90,7 @@ describe("when nobody reachable has it", () => {
     expect(waited.tookMs).toBeLessThanOrEqual(152);
   });
 
-  test("P5: across a cut that is known it is declared each time, after one exchange", () => {
+  test("P5: is marked stale after one exchange each time across a known partition", () => {
     const mesh = start();
     mesh.partition(["n1"], ["n2", "n3"]).run("20s");
     const wanted = writeOn(mesh, "n1");
@@ -142,14 +142,14 @@ describe("when nobody reachable has it", () => {
     expect(waitFor(mesh, "n2", wanted)).toMatchObject({ status: "fresh" });
   });
 
-  test("P5: alone, a node declares at once, though others may know it", () => {
+  test("P5: is marked stale immediately on an isolated node", () => {
     const mesh = scenario({ nodes: 1 }).write("n1", SESSION, {});
     const waited = waitFor(mesh, "n1", { session: SESSION, revisions: [7, 7] });
     expect(waited).toMatchObject({ status: "stale", lost: [] });
     expect(waited.tookMs).toBeLessThanOrEqual(1);
   });
 
-  test("a bound on the waiting serves at once what is here", () => {
+  test("serves the local copy immediately when the waiting limit is reached", () => {
     const mesh = start({ limits: { tokenWaitersMax: 2 } });
     mesh.partition(["n1"], ["n2", "n3"]);
     const wanted = writeOn(mesh, "n1");
@@ -161,7 +161,7 @@ describe("when nobody reachable has it", () => {
     expect(mesh.status("n2")).toMatchObject({ pullCount: 0, tokenWaiterCount: 0 });
   });
 
-  test("what is remembered as lost is bounded; what is forgotten costs another wait", () => {
+  test("the record of lost writes is bounded; an evicted entry costs another wait", () => {
     const mesh = start({ limits: { unreachedRevisionsMax: 1 } });
     const lost = (writer: number) => ({ session: SESSION, revisions: [writer, 1] });
     expect(waitFor(mesh, "n2", lost(5)).status).toBe("stale");
@@ -171,8 +171,8 @@ describe("when nobody reachable has it", () => {
   });
 });
 
-describe("what a reader takes along", () => {
-  test("P5: nothing of what every member has acknowledged", () => {
+describe("version tokens given to a reader", () => {
+  test("P5: omit writes that every member has acknowledged", () => {
     const mesh = start();
     const reader = new Reader();
     mesh.write("n1", SESSION, { n: 1 });
@@ -184,7 +184,7 @@ describe("what a reader takes along", () => {
     expect(later.token).toEqual([]);
   });
 
-  test("P5: another's write, which a third may lack, until six audits and a silence have passed", () => {
+  test("P5: include a peer's write until six audits and a silence timeout have passed", () => {
     const mesh = start();
     mesh.write("n1", SESSION, { n: 1 }).run("10ms");
     const readsOn = (node: string): Reader => {
@@ -199,7 +199,7 @@ describe("what a reader takes along", () => {
     expect(readsOn("n2").token).toEqual([]);
   });
 
-  test("P5: of two nodes one never tells what the other one wrote", () => {
+  test("P5: never include the peer's writes in a two-node cluster", () => {
     const mesh = start({ nodes: 2 });
     mesh.write("n1", SESSION, { n: 1 }).run("10ms");
     const reader = new Reader();
@@ -207,7 +207,7 @@ describe("what a reader takes along", () => {
     expect(reader.token).toEqual([]);
   });
 
-  test("P5: everything that was written since a member cannot be reached, and nothing older", () => {
+  test("P5: include exactly the writes made since a member became unreachable", () => {
     const mesh = start();
     mesh.run("70s").partition(["n1", "n2"], ["n3"]).run("20s");
     const before = new Reader();
@@ -222,7 +222,7 @@ describe("what a reader takes along", () => {
   });
 });
 
-test("P1: a peer whose link has come up and who has not said yet where he is, is waited for", () => {
+test("P1: waits for a newly connected peer that has not yet reported its position", () => {
   const mesh = scenario({ nodes: 1 });
   const isResume = (frame: Uint8Array): boolean => frame[1] === 2;
   mesh.network.tamper = (frame) => (isResume(frame) ? undefined : frame);

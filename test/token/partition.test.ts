@@ -76,7 +76,7 @@ test("P9: a session that lives across the cut is not given up: empty, marked, it
   expect(browser.cookies.get("sm.sid")).toBe(sid);
 });
 
-test("P9: a session that expires while what its user has seen is waited for keeps its id", async () => {
+test("P9: a session that expires during a freshness wait keeps its id", async () => {
   const limits = { idleMs: 800, tokenDeadlineMs: 1_500, suspectFloorMs: 10_000 };
   const { app, browser, a, b } = await start(limits);
   await browser.get(`${a}/set/before`);
@@ -88,7 +88,7 @@ test("P9: a session that expires while what its user has seen is waited for keep
   expect([isStale(read), browser.cookies.get("sm.sid")]).toEqual([true, sid]);
 });
 
-test("P5: who has no room for another token takes along that there is more", async () => {
+test("P5: sets an overflow cookie when there is no room for another token", async () => {
   const { app, browser, a, b } = await start();
   await browser.get(`${a}/set/before`);
   await untilShown([a, b], browser, ["before"]);

@@ -59,7 +59,7 @@ function heldAround(mesh: Scenario, node: string): VersionVector[] {
   });
 }
 
-test("P5: with nothing cut, no read is stale, declared or not, at any delay", () => {
+test("P5: without partitions, no read is stale at any link delay", () => {
   const counts: Counts = { writes: 0, waits: 0, stale: 0, crossings: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = createPrng(seed);
@@ -73,7 +73,7 @@ test("P5: with nothing cut, no read is stale, declared or not, at any delay", ()
   expect(counts.waits).toBeGreaterThan(SEEDS);
 });
 
-test("P5: with cuts, what is stale is said, and only where nobody reachable had it", () => {
+test("P5: under partitions, a read is stale only if marked and no reachable node has the write", () => {
   const counts: Counts = { writes: 0, waits: 0, stale: 0, crossings: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const random = createPrng(seed);

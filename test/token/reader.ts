@@ -1,7 +1,5 @@
 /**
  * A reader of simulated nodes that takes along what it has seen, as a browser takes tokens along.
- *
- * Not here: cookies and HTTP (the other tests of this folder), and expectations.
  */
 import {
   beyond,

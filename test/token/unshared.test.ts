@@ -6,7 +6,7 @@ import { Reader } from "./reader.js";
 
 const SESSION = "s1";
 
-test("P5: what a process wrote behind a cut is told by the one that takes its place", () => {
+test("P5: a replacement process issues tokens for its predecessor's partitioned writes", () => {
   const mesh = scenario({ nodes: 3, keepsNodeIds: false }).write("n1", SESSION, {}).settle();
   mesh.partition(["n1", "n2"], ["n3"]).write("n2", SESSION, { note: "behind the cut" });
   mesh.deploy("n2");
@@ -18,7 +18,7 @@ test("P5: what a process wrote behind a cut is told by the one that takes its pl
   expect(beyond(missing, reader.token)).toEqual([]);
 });
 
-test("P5: it is told as long as the other side is expected back, however many deploys follow", () => {
+test("P5: tokens are issued across deploys as long as the other side is expected back", () => {
   const mesh = scenario({ nodes: 3 }).write("n1", SESSION, {}).settle();
   mesh.partition(["n1", "n2"], ["n3"]).write("n2", SESSION, { note: "behind the cut" });
   mesh.deploy("n2");
@@ -31,7 +31,7 @@ test("P5: it is told as long as the other side is expected back, however many de
   expect(beyond(missing, reader.token)).toEqual([]);
 });
 
-test("P5: what came through a link that is dead, and not yet known to be, is told", () => {
+test("P5: a write gets a token when it came through a link whose failure is undetected", () => {
   const mesh = scenario({ nodes: 3, limits: { auditIntervalMs: 500 } });
   mesh.write("n1", SESSION, {}).settle().partition(["n1", "n3"], ["n2"]);
   mesh.write("n3", SESSION, { note: "behind the cut" }).run("3100ms");

@@ -122,7 +122,7 @@ export function failures(cluster: () => Cluster): void {
       await tomcat.stop();
     });
 
-    test("P5: a Tomcat that cannot have what its user has seen says that it may be behind", async () => {
+    test("P5: a Tomcat reports possible staleness when a write its user saw is unreachable", async () => {
       const { factory, second } = cluster();
       const port = await freePort();
       const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-data-"));
@@ -146,7 +146,7 @@ export function failures(cluster: () => Cluster): void {
       rmSync(dataDir, { recursive: true, force: true });
     });
 
-    test("M2: what a sidecar had not done when it stood still is not put over later writes", async () => {
+    test("M2: writes pending in a stalled sidecar do not overwrite later writes", async () => {
       const { factory, second } = cluster();
       const port = await freePort();
       const sidecar = await startAt(port);

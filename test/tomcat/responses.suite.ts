@@ -39,7 +39,7 @@ export function responses(cluster: () => Cluster): void {
       raw.end();
     });
 
-    test("P1: what a body of 20 KB tells of is elsewhere when its headers are here", async () => {
+    test("P1: writes are replicated before the headers of a 20 KB response arrive", async () => {
       const { first, second } = cluster();
       const user = new Browser();
       const response = await user.open(first, "big?name=x&value=1&ms=300");
@@ -47,7 +47,7 @@ export function responses(cluster: () => Cluster): void {
       expect((await response.text()).length).toBe(20_000);
     });
 
-    test("P1: what is changed after a flush is elsewhere when the response ends", async () => {
+    test("P1: changes after a flush are replicated before the response ends", async () => {
       const { first, second } = cluster();
       const user = new Browser();
       const response = await user.open(first, "flush?name=x&value=1&ms=300");
@@ -57,7 +57,7 @@ export function responses(cluster: () => Cluster): void {
       expect((await user.get(second, "get?name=x2")).text).toBe("1");
     });
 
-    test("a redirect and an error page show elsewhere what they wrote", async () => {
+    test("writes by a redirect or an error page are visible on another Tomcat", async () => {
       const { first, second } = cluster();
       const user = new Browser();
       const away = await user.get(first, "redirect?name=x&value=1");
@@ -80,7 +80,7 @@ export function responses(cluster: () => Cluster): void {
       expect((await user.get(second, "get?name=x")).text).toBe("8");
     });
 
-    test("a client that goes away in the middle leaves nothing to who comes after it", async () => {
+    test("a client that disconnects midway leaks nothing into the next request", async () => {
       const { first, second } = cluster();
       const user = new Browser();
       await user.get(first, "set?name=x&value=1");

@@ -92,7 +92,7 @@ function merging(cluster: () => Cluster): void {
     expect((await user.get(second, "get?name=x")).text).toBe("late");
   });
 
-  test("P5: a response brings along what another Tomcat lacks", async () => {
+  test("P5: a response carries a token for writes that another Tomcat lacks", async () => {
     const { first, newer, sidecars } = cluster();
     const user = new Browser();
     await user.get(first, "set?name=x&value=0");
@@ -190,7 +190,7 @@ function ends(cluster: () => Cluster): void {
     await gone(user, [first, second]);
   });
 
-  test("an id that nobody made is not taken over", async () => {
+  test("does not adopt a session id that was never issued", async () => {
     const { first } = cluster();
     const user = new Browser();
     user.cookies.set("JSESSIONID", "0123456789ABCDEF0123456789ABCDEF");
@@ -210,7 +210,7 @@ function expectations(cluster: () => Cluster): void {
     expect((await user.get(second, "info")).text).toContain(made);
   });
 
-  test("listeners hear of what is done on their Tomcat, and of nothing else", async () => {
+  test("listeners are notified only of changes on their own Tomcat", async () => {
     const { first, second } = cluster();
     const counts = async (tomcat: Tomcat): Promise<Record<string, number>> => {
       const { text } = await new Browser().get(tomcat, "counts");
@@ -272,7 +272,7 @@ function expectations(cluster: () => Cluster): void {
     socket.terminate();
   });
 
-  test("what cannot be carried is refused with its name, its class and the remedy", async () => {
+  test("an unserializable attribute is refused with its name, its class and the remedy", async () => {
     const { first } = cluster();
     const user = new Browser();
     await user.get(first, "set?name=x&value=1");
@@ -325,7 +325,7 @@ function deploy(cluster: () => Cluster): void {
     expect((await user.get(first, "get?name=cart")).text).toBe("cart of version 1");
   });
 
-  test("what is not allowed here is not read, and stays what it is", async () => {
+  test("a disallowed attribute is neither read nor modified", async () => {
     const { first, newer } = cluster();
     const user = new Browser();
     await user.get(newer, "object?name=e&value=javax.naming.NamingException");
@@ -334,7 +334,7 @@ function deploy(cluster: () => Cluster): void {
     expect((await user.get(newer, "get?name=e")).text).toBe("javax.naming.NamingException");
   });
 
-  test("where it is configured so, what cannot be carried stays on its Tomcat", async () => {
+  test("an unserializable attribute stays on its Tomcat when configured to", async () => {
     const { first, newer } = cluster();
     const user = new Browser();
     expect((await user.get(newer, "object?name=o&value=web.Opaque")).text).toBe("opaque");

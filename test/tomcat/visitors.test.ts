@@ -132,7 +132,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       return user;
     }
 
-    test("P9: he fills a cart, and keeps his id and what the context says of its cookie", async () => {
+    test("P9: keeps the id and the context's cookie settings when filling a cart", async () => {
       const user = await returning();
       const { id } = user;
       expect(id).toMatch(/^[\w-]{48}\.one$/);
@@ -149,7 +149,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       expect(user.id).toBe(id);
     });
 
-    test("listeners hear of his new session once, before the application has put anything into it", async () => {
+    test("listeners are notified of the new session once, before any attribute is set", async () => {
       const created = async (): Promise<string | undefined> =>
         /created=\d+/.exec((await new Browser().get(first, "counts")).text)?.[0];
       const user = await returning();
@@ -160,7 +160,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       expect(await created()).toBe(`created=${before + 1}`);
     });
 
-    test("P9: he logs in by a form that Tomcat shows, and his old id is over then", async () => {
+    test("P9: a Tomcat form login invalidates the old id", async () => {
       const user = await returning();
       const { id } = user;
       expect((await user.get(first, "/secure")).text).toBe("log in, please");
@@ -171,7 +171,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       expect(user.id).not.toBe(id);
     });
 
-    test("M13: he logs in with a change of his id, and the one that he came with is over", async () => {
+    test("M13: a login that changes the id invalidates the old id", async () => {
       const user = await returning();
       const late = user.copy();
       expect((await user.get(first, "sign-in?value=ada")).text).toBe("ok");
@@ -181,14 +181,14 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       expect((await late.get(first, "get?name=x")).text).toBe("null");
     });
 
-    test("P3: he logs out, and what may live under his id ends", async () => {
+    test("P3: a logout ends any session under the id", async () => {
       const user = await returning();
       const copy = user.copy();
       expect((await user.get(first, "logout")).text).toBe("ok");
       expect((await copy.get(second, "get?name=old")).text).toBe("no session");
     });
 
-    test("an id that nobody made is never taken over, and its visitor gets another", async () => {
+    test("an id that was never issued is replaced with a new one", async () => {
       for (const made of ["0123456789ABCDEF0123456789ABCDEF", "made-up.one", "x".repeat(48)]) {
         const user = new Browser();
         user.cookies.set("JSESSIONID", made);
@@ -202,7 +202,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       }
     });
 
-    test("P9: last week's cookie is of a session that is over", async () => {
+    test("P9: a week-old cookie is treated as an expired session", async () => {
       const [key, nowMs] = (await ask(sidecar, "MESH.IDKEY")) as [string, number];
       const ids = new RawIds([Buffer.from(key, "base64url")]);
       const user = new Browser();

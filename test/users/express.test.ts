@@ -1,7 +1,5 @@
 /**
  * Log out everywhere (P13) as browsers see it: `session-mesh/express` and `MeshStore` on two nodes.
- *
- * Not here: what the mesh does (revoke.test.ts).
  */
 import express, { type Express } from "express";
 import session from "express-session";
@@ -53,7 +51,7 @@ test("P13: a revoked user's next request has an empty session, and no cookie of 
   expect((await browser.get(`${b!.origin}/who`)).text).toBe("ada");
 });
 
-test("P13: who logs himself out everywhere else stays logged in where he does it", async () => {
+test("P13: logging out everywhere else keeps the current session logged in", async () => {
   const [a, b] = await start();
   const [phone, laptop] = [new Browser(), new Browser()];
   await phone.get(`${a!.origin}/login`);
@@ -65,7 +63,7 @@ test("P13: who logs himself out everywhere else stays logged in where he does it
   expect(a!.mesh.sessions.ofUser("ada")).toHaveLength(1);
 });
 
-test("P13: what a request under way writes to a revoked session is lost with it", async () => {
+test("P13: an in-flight request's writes to a revoked session are discarded", async () => {
   const [a, b] = await start();
   const browser = new Browser();
   await browser.get(`${a!.origin}/login`);

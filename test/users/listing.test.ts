@@ -1,7 +1,5 @@
 /**
  * The list of a user's sessions, and what log out everywhere needs, costs and refuses.
- *
- * Not here: what a revoke ends (revoke.test.ts).
  */
 import { createMesh, DEFAULT_LIMITS, type UserSession } from "session-mesh";
 import { expect, test } from "vitest";
@@ -50,7 +48,7 @@ test("a user's sessions are listed on every node, the latest login first, nothin
   expect(c.status().sessions).toMatchObject({ hot: 0, cold: 3 });
 });
 
-test("each can be ended by itself, which every node hears", async () => {
+test("destroying one listed session takes effect on every node", async () => {
   const nodes = await threeNodes();
   const [a, , c] = nodes;
   const [one, two] = [await login(a, 7), await login(a, 7)];
@@ -61,7 +59,7 @@ test("each can be ended by itself, which every node hears", async () => {
   expect(left).toEqual(nodes.map(() => [a.sessions.nameOf(two)]));
 });
 
-test("who logged out, changed account, was destroyed or has expired is not listed", async () => {
+test("the list omits sessions after logout, account change, destruction or expiry", async () => {
   const a = await node("a", { idleMs: 60_000 });
   const [out, other, destroyed] = [
     await login(a, "ada"),
@@ -99,7 +97,7 @@ test("a revoke leaves one session a user and day behind, which no list of sessio
   expect(b.status().sessions).toMatchObject({ hot: 0, cold: 3 });
 });
 
-test("a cutoff is kept until all that it could end is over, and then no longer", async () => {
+test("a cutoff is dropped once every session it could end has expired", async () => {
   const a = await node("a", { limits: { collectIntervalMs: 5 } });
   const { absoluteMs, clockMarginMs } = DEFAULT_LIMITS;
   await a.sessions.revoke({ user: "ada" });
@@ -133,7 +131,7 @@ test("sessions from before the option was set are as old as they are", async () 
   await eventually(() => expect(found([old], ended)).toEqual(["destroyed"]));
 });
 
-test("without a `userAttribute` nobody can be meant, and the error says what to do", async () => {
+test("user operations fail with a remedy when `userAttribute` is not set", async () => {
   const mesh = await createMesh({ log: () => {} });
   const remedy = { code: "option", message: expect.stringContaining("userAttribute") as string };
   await expect(mesh.sessions.revoke({ user: "ada" })).rejects.toMatchObject(remedy);
@@ -142,7 +140,7 @@ test("without a `userAttribute` nobody can be meant, and the error says what to 
 });
 
 test.each(["", null, undefined, Number.NaN, true, {}, ["ada"]])(
-  "%j is no user to revoke, and nothing changes",
+  "revoking the invalid user %j fails and changes nothing",
   async (user) => {
     const a = await node("a");
     const revoking = a.sessions.revoke({ user: user as string });
@@ -152,7 +150,7 @@ test.each(["", null, undefined, Number.NaN, true, {}, ["ada"]])(
 );
 
 test.each(["", "user..id", ".", [], [""], [7], 7, {}])(
-  "%j is no place of a user",
+  "rejects %j as `userAttribute`",
   async (userAttribute) => {
     const creating = createMesh({ userAttribute: userAttribute as string });
     await expect(creating).rejects.toMatchObject({

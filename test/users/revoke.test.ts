@@ -1,7 +1,5 @@
 /**
  * Log out everywhere (P13) on three meshes in one process, together and cut apart.
- *
- * Not here: the list of a user's sessions (listing.test.ts), cookies (express.test.ts).
  */
 import { atomic, type Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
@@ -24,8 +22,8 @@ import {
 const FOUND = ["found", "found", "found"];
 const DESTROYED = ["destroyed", "destroyed", "destroyed"];
 
-describe("P13: on nodes that can talk", () => {
-  test("a revoke ends the user's sessions on every node before it resolves, and nobody else's", async () => {
+describe("P13: revoking on connected nodes", () => {
+  test("ends only that user's sessions, on every node, before it resolves", async () => {
     const nodes = await threeNodes();
     const [a, b, c] = nodes;
     const ended = [await login(a, "ada"), await login(b, "ada"), await login(c, "ada")];
@@ -47,7 +45,7 @@ describe("P13: on nodes that can talk", () => {
     expect(heard.flat()[0]?.user).not.toContain("ada");
   });
 
-  test("who logs in after it stays logged in, in the same millisecond too", async () => {
+  test("keeps a later login, even in the same millisecond", async () => {
     const nodes = await threeNodes();
     const [a, b] = nodes;
     const before = await login(a, "ada");
@@ -60,7 +58,7 @@ describe("P13: on nodes that can talk", () => {
   });
 });
 
-describe("P13: on either side of a cut", () => {
+describe("P13: revoking during a partition", () => {
   test("sessions begun there before the cutoff are dead when they meet it, later ones live", async () => {
     const nodes = await threeNodes();
     const [a, b, c] = nodes;
@@ -85,7 +83,7 @@ describe("P13: on either side of a cut", () => {
     await eventually(() => expect(found(nodes, after)).toEqual(FOUND));
   });
 
-  test("what counts is when the user was set, not when the session was made", async () => {
+  test("the cutoff applies to the login time, not the session's creation time", async () => {
     const nodes = await threeNodes();
     const [a, b, c] = nodes;
     const early = await stored(c, { cart: ["tea"] });
@@ -103,7 +101,7 @@ describe("P13: on either side of a cut", () => {
     expect(found(nodes, late)).toEqual(FOUND);
   });
 
-  test("a session that the revoking side held as his is destroyed, whoever has it by then (M9)", async () => {
+  test("destroys a session known as the user's, even if its user has since changed (M9)", async () => {
     const nodes = await threeNodes();
     const [a, b, c] = nodes;
     const id = await login(c, "ada");
@@ -151,7 +149,7 @@ describe("P13: on either side of a cut", () => {
     await eventually(() => expect(found([c, a], after)).toEqual(["found", "found"]));
   });
 
-  test("a cutoff ends what it finds, though all that it came by knew nothing of users", async () => {
+  test("a cutoff ends sessions even when relayed by nodes that do not track users", async () => {
     const [a, b, c] = [await node("a"), await node("b"), await node("c", UNAWARE)];
     await areLinked(a, b, c);
     await cut([a, c], [b]);
@@ -167,7 +165,7 @@ describe("P13: on either side of a cut", () => {
     await eventually(() => expect(found([c, b], after)).toEqual(["found", "found"]));
   });
 
-  test("a node that joins later knows it, when those who told it are gone", async () => {
+  test("a node that joins later learns the cutoff after the original nodes have left", async () => {
     const [a, b, c] = await threeNodes();
     await cut([a, b], [c], ["d"]);
     at(10);
@@ -183,8 +181,8 @@ describe("P13: on either side of a cut", () => {
   });
 });
 
-describe("P13: of requests under way", () => {
-  test("one that read the session before the revoke writes nothing any more", async () => {
+describe("P13: revoking during a request", () => {
+  test("discards writes of a request that read the session before the revoke", async () => {
     const [a, b] = await threeNodes();
     const id = await login(a, "ada");
     const underWay = opened(b, id);
@@ -196,7 +194,7 @@ describe("P13: of requests under way", () => {
     expect(found([a, b], id)).toEqual(["destroyed", "destroyed"]);
   });
 
-  test("one that read the session before its login does not take the login back", async () => {
+  test("a request that read the session before a login does not undo the login", async () => {
     const [a, b] = await threeNodes();
     const id = await stored(a, { cart: [] });
     const underWay = opened(a, id);
@@ -208,7 +206,7 @@ describe("P13: of requests under way", () => {
     expect(found([a, b], id)).toEqual(["destroyed", "destroyed"]);
   });
 
-  test("who logged out of a session, or into another account, is not meant any more", async () => {
+  test("spares a session after a logout or a change of account", async () => {
     const nodes = await threeNodes();
     const [a, b] = nodes;
     const left = await login(a, "ada");
@@ -260,7 +258,7 @@ describe("users", () => {
     ["a list", ["ada"]],
     ["a text with an id among its characters", "id"],
     ["what every object inherits", Object.create({ id: "ada" }) as object],
-  ])("%s in place of a user names nobody", async (_, user) => {
+  ])("%s as the user attribute identifies no user", async (_, user) => {
     const a = await node("a");
     const handle = a.sessions.create();
     handle.value.user = user;
@@ -269,7 +267,7 @@ describe("users", () => {
   });
 
   test.each(["__proto__", "constructor", "\ud800", "a\0b", "x".repeat(100_000)])(
-    "a user who calls himself what breaks things is a user as any other: %j",
+    "treats the unusual user name %j like any other",
     async (user) => {
       const nodes = [await node("a"), await node("b")];
       await areLinked(...nodes);

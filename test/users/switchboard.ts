@@ -1,8 +1,6 @@
 /**
  * Meshes in one process, over a memory network that can be cut and healed, and a clock that the test
  * sets.
- *
- * Not here: expectations, and faults of any other kind (the simulator has them).
  */
 import {
   type Connection,

@@ -1,8 +1,6 @@
 /**
  * P11: what one node accepts at any of its doors, every other one has: of this version, and of a released
  * one, whose strictness is the measure. A value may be refused where it is given, with a clear error.
- *
- * Not here: the doors of the sidecar (sidecar-doors.property.test.ts).
  */
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";

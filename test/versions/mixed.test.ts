@@ -54,7 +54,7 @@ describe("P11: fields of an envelope that this version does not know", () => {
     for (const node of mesh.cluster.names) expect(fieldsOn(mesh, node, "s1")).toEqual(joined);
   });
 
-  test("stay where nobody of the next version is left, and come back to it", () => {
+  test("are kept when no next-version node remains, and replicate back to a new one", () => {
     const mesh = mixed(["n1"]);
     const fields = { max: 7, min: -1, or: true, last: ["kept"] };
     writeNext(mesh, { node: "n1", session: "s1" }, { fields });
@@ -104,7 +104,7 @@ describe("P11: entries of a document that this version does not know", () => {
 });
 
 describe("P11: a message that this version does not know", () => {
-  test("is told and else ignored, whatever it comes before", () => {
+  test("is reported and ignored, whichever message follows it", () => {
     const mesh = mixed(["n1"]);
     mesh.write("n1", "s1", { a: 1 }).write("n2", "s1", { b: 2 }).settle();
     const told = eventsOn(mesh, "n2", "message-unknown");

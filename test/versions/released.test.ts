@@ -102,7 +102,7 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     });
   });
 
-  test("shares sessions with a node of this version, whoever writes", async () => {
+  test("shares sessions with a node of this version in both directions", async () => {
     const old = await released.createMesh(settings("old"));
     cleanUps.push(() => old.close());
     const now = await createMesh(settings("now", [old.address]));

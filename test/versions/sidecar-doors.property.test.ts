@@ -1,8 +1,6 @@
 /**
  * P11: what a sidecar accepts by either of its protocols, Redis' and that of Tomcat's manager, every other
  * one has, of this version and of a released one. A command may be refused, with the error of Redis.
- *
- * Not here: the doors of apps (doors.property.test.ts), and what commands reply (test/sidecar).
  */
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";

@@ -1,7 +1,5 @@
 /**
  * Two nodes of this version and one of b2f7650 in one cluster, and whether any of them had to complain.
- *
- * Not here: their doors, and what is said at them.
  */
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { expect, vi } from "vitest";

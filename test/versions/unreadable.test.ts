@@ -12,7 +12,7 @@ function withOddNode(options: Partial<ScenarioOptions> = {}, odd = ["odd"]): Sce
   return mesh;
 }
 
-test("the other sessions go on, and the copy is confirmed by those who keep it", () => {
+test("other sessions keep working, and nodes that keep the copy acknowledge it", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" });
   expect(mesh.acks("n1", "all")).toMatchObject({ acks: 2, degraded: false });
   mesh.write("n1", "odd", { seen: 1 }).write("n1", "plain", { user: "bob" }).run("60s");
@@ -34,7 +34,7 @@ test("audits do not bring it again and again", () => {
   expect(Math.max(...moved)).toBe(0);
 });
 
-test("P9: whoever asks for it is told that it may live elsewhere", () => {
+test("P9: a read reports that the session may exist elsewhere", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" }).run("1s");
   expect(mesh.pull("n2", "odd")).toBe("unknown");
   expect(mesh.pull("n2", "other")).toBe("absent");

@@ -4,7 +4,7 @@ import { Painter } from "../../apps/visualizer/src/model/painter.js";
 import { runSeed, scenario } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
-test("what each node holds and whom it sees is what its gauges say", () => {
+test("each node's displayed sessions and peers match its gauges", () => {
   const facts: Fact[] = [];
   const mesh = scenario({ nodes: 5, seed: 8, record: (fact) => facts.push(fact) });
   const painter = new Painter();

@@ -99,7 +99,7 @@ describe("an observer", () => {
     expect(observers.count).toBe(1);
   });
 
-  test("is nobody without a token, or with one that only the signaller knows", async () => {
+  test("is refused without a token, or with one that only the signaller knows", async () => {
     const stranger = await watch("a-token-that-nobody-knows");
     const { closings, told } = await watch("known-to-the-hub-alone");
     await vi.waitFor(() => expect(closings).toEqual(["the token is not known here"]));

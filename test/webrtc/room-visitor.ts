@@ -1,8 +1,6 @@
 /**
  * A visitor of one of the visualizer's rooms without a browser: the same replica in this process,
  * linked by Node's WebRTC.
- *
- * Not here: what is expected (room.test.ts).
  */
 import { MessageChannel } from "node:worker_threads";
 import wrtc from "@roamhq/wrtc";

@@ -1,8 +1,6 @@
 /**
  * Many streams, one after the other, until one fails; that one made short and said so that it can be
  * replayed.
- *
- * Not here: who starts the servers (differential.test.ts in CI, differential.ts by hand).
  */
 import type { Difference } from "./differences.js";
 import { shrink } from "./shrink.js";

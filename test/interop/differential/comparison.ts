@@ -2,8 +2,6 @@
  * Whether two servers' replies to one command are the same, byte for byte but for what Redis itself
  * leaves open: the order of sets and maps, what a random choice is, how a value is kept, and the
  * milliseconds of a life.
- *
- * Not here: differences that we know and stand by (differences.ts).
  */
 import { encodeFrame, type Frame } from "../resp-frame.js";
 import type { CommandStep } from "../transcript.js";

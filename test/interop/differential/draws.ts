@@ -1,8 +1,6 @@
 /**
  * What random commands are made of: few keys and fields, so that they meet; values of all sorts, and
  * numbers at the edges of what is one.
- *
- * Not here: the commands (string-, hash-, key- and other-commands.ts).
  */
 import type { Prng } from "../../../packages/core/src/context.js";
 

@@ -1,7 +1,5 @@
 /**
  * Makes a failing stream short: leaves out what it fails without (delta debugging, Zeller 1999).
- *
- * Not here: what failing means.
  */
 import type { Step } from "../transcript.js";
 

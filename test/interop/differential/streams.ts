@@ -3,7 +3,6 @@
  * what is wrong with them, in RESP2 and RESP3, pipelined and not.
  *
  * Few keys of few kinds, so that commands meet what others have left, of the wrong type as well.
- * Not here: sending them (two-servers.ts), and what becomes of a stream that fails (shrink.ts).
  */
 import { createPrng, type Prng } from "../../../packages/core/src/context.js";
 import type { CommandStep, Step } from "../transcript.js";

@@ -2,7 +2,7 @@
  * A stream of commands sent to two servers, on as many connections as it names, and the first reply
  * that differs.
  *
- * Both begin empty. Not here: what counts as different (comparison.ts, differences.ts).
+ * Both begin empty.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { type Address, RespConnection } from "../resp-connection.js";

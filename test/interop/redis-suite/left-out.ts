@@ -1,5 +1,5 @@
 /**
- * What a sidecar is not asked of Redis' own tests, and why. Not here: which run (redis-suite.test.ts).
+ * What a sidecar is not asked of Redis' own tests, and why.
  */
 
 /** Tests by their names, or by a pattern, which begins with a slash as the suite wants it. */

@@ -1,7 +1,5 @@
 /**
  * Lets a canary loose and says after how many seeds it was caught, and by whom.
- *
- * Not here: the canaries (list.ts).
  */
 import type { Report } from "@session-mesh/sim";
 import { bundleSimulation } from "../bundle.js";

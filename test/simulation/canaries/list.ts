@@ -1,7 +1,5 @@
 /**
  * The canaries: deliberate defects that the checkers must catch, or they prove nothing. Pure data.
- *
- * Not here: how they get into the code (patch.ts, bundle.ts).
  */
 import { EXISTENCE_CANARIES } from "./existence.js";
 import type { Canary } from "./patch.js";

@@ -3,8 +3,6 @@
  * loaded, so that the code that production runs has no seam for it.
  *
  * Plain data and a pure function, for whatever loads the files: esbuild here, Vite in a browser.
- *
- * Not here: the canaries (list.ts), and loading (bundle.ts).
  */
 
 import type { Override, SwarmOptions } from "@session-mesh/sim";

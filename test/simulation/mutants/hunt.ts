@@ -1,7 +1,5 @@
 /**
  * Puts mutants to the simulation, one at a time, each until a seed fails or all have passed.
- *
- * Not here: what mutants there are (mutations.ts), and telling people (../run-mutants.ts).
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";

@@ -4,8 +4,6 @@
  *
  * Libraries that make mutants (Stryker) drop whole blocks, never one statement, one field or one
  * operand, which are the mistakes that people make.
- *
- * Not here: which mutants are tried, and hunting them (hunt.ts).
  */
 import { parseSync } from "vite";
 

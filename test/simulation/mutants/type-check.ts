@@ -1,7 +1,5 @@
 /**
  * Asks the compiler about mutants: a mistake that it refuses is none that anybody could land.
- *
- * Not here: which mutants there are (mutations.ts).
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,7 +1,5 @@
 /**
  * A particular bad day, written down: its name says what is promised, its script what happens.
- *
- * Not here: how it is run, in the test or with its trace (`npm run sim -- --scenario`).
  */
 import type { Scenario, ScenarioOptions } from "@session-mesh/sim";
 
