@@ -16,6 +16,12 @@ import type {
   WriterId,
 } from "@session-mesh/core";
 import type { NodePort, ReplicaPort } from "@session-mesh/sim";
+import {
+  Fields,
+  readSnapshot,
+  type Snapshot,
+  type View,
+} from "../../packages/core/src/session/view.js";
 import { type NodeFiles, NodeGone } from "./node-files.js";
 
 /** A frame by which a node says what it holds, or that it has nothing to send. */
@@ -225,6 +231,15 @@ export class ProbedNode implements NodePort {
       this.#listener.fail("no exception escapes", `${this.machine}: ${problem}`);
     }
     this.hear();
-    return value;
+    const base = (value as Partial<Snapshot> | undefined)?.base;
+    return base
+      ? { ...(value as object), ...readSnapshot(base.root && revived(base.root)) }
+      : value;
   }
+}
+
+/** A view loses its classes on the way from another process. */
+function revived(view: View): View {
+  const fields = Fields.of(view.fields.names, view.fields.views.map(revived));
+  return { ...view, fields, items: view.items.map(revived), memo: undefined };
 }
