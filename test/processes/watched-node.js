@@ -94,10 +94,28 @@ Replica.prototype.receive = function (link, frame) {
   receive.call(this, link, frame);
 };
 
+/** Serializing would drop the getters of a view. */
+function plainView({ key, shown, own, rank, fields, items, counter, latest }) {
+  const plainFields = { names: fields.names, views: fields.views.map(plainView) };
+  return {
+    key,
+    shown,
+    own,
+    rank,
+    fields: plainFields,
+    items: items.map(plainView),
+    counter,
+    latest,
+  };
+}
+
 /** Calls the replica; what it answers later goes to the log. */
 function call(method, parameters) {
   const kind = OUTCOMES[method];
-  if (kind === undefined) return runtime.run((each) => each[method](...parameters));
+  if (kind === undefined) {
+    const result = runtime.run((each) => each[method](...parameters));
+    return result?.base?.root ? { ...result, base: { root: plainView(result.base.root) } } : result;
+  }
   const [number, ...rest] = parameters;
   runtime
     .ask(kind, (each, ticket) => each[method](ticket, ...rest))
