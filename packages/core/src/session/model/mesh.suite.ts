@@ -68,15 +68,15 @@ export class Mesh {
   readonly replicas: readonly Replica[];
   readonly commits: Commit[] = [];
   readonly counts = { commits: 0, gaps: 0, duplicates: 0, merges: 0, overlaps: 0 };
-  readonly #hasMoves: boolean;
+  readonly #isCausal: boolean;
   /** Above 0, lists fold their removals into ranges. */
   removalsMax = 0;
   #uid = 0;
   #increment = 0;
 
   /** Writer ids are far apart and not in the order of the replicas, as random ones would be. */
-  constructor(count: number, hasMoves = false) {
-    this.#hasMoves = hasMoves;
+  constructor(count: number, isCausal = false) {
+    this.#isCausal = isCausal;
     const ids = [7_000_000_000_001, 31, 9_007_199_254_740_990, 4_294_967_297, 1024];
     this.replicas = ids.slice(0, count).map((id) => new Replica(id));
   }
@@ -140,10 +140,10 @@ export class Mesh {
   /**
    * Whether the replica has all that the authors of what it has had seen. Until then an element that
    * was moved may show before it was made, which the model, knowing no moves, cannot follow.
-   * And a range may bring a removal ahead of its commit. Real nodes treat such a state as a gap.
+   * And a range or a floor may act ahead of its commit. Real nodes treat such a state as a gap.
    */
   #isComplete({ has }: Replica): boolean {
-    if (!this.#hasMoves && this.removalsMax === 0) return true;
+    if (!this.#isCausal && this.removalsMax === 0) return true;
     return this.commits.every(
       (commit) =>
         has.has(commit) ||
@@ -330,7 +330,7 @@ export function checkLaw({
 }: LawRuns): Mesh["counts"] {
   const total = { commits: 0, gaps: 0, duplicates: 0, merges: 0, overlaps: 0 };
   const property = fc.property(stepsArbitrary(actions, steps), (run) => {
-    const mesh = new Mesh(replicas, actions.includes("move"));
+    const mesh = new Mesh(replicas, actions.includes("move") || actions.includes("reset"));
     mesh.removalsMax = removalsMax;
     for (const step of run) mesh.step(step);
     mesh.settle();
