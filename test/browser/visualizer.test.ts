@@ -170,6 +170,9 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
 
 /** Draws a line around a node, through all of its links. */
 async function isolate(page: Page, node: string): Promise<void> {
+  // Before this, the nodes have no links to cut, and the layout still moves.
+  await page.getByText("coffee").first().waitFor();
+  await page.getByRole("button", { name: "Cut here" }).click({ trial: true });
   const disc = await page
     .getByRole("button", { name: new RegExp(`^${node}`) })
     .first()
