@@ -2,21 +2,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CONFIG_ERRORS, LISTEN_ERRORS } from "../apps/sidecar/src/errors.js";
-import { VALUE_ERRORS } from "../packages/core/src/session/values.js";
-import { CALL_ERRORS, MESH_ERRORS } from "../packages/session-mesh/src/errors.js";
+import { ERRORS } from "../packages/core/src/errors.js";
 import { ROOT, sources } from "./tidy/sources.js";
 
 const GUIDE = readFileSync(join(ROOT, "docs/ERRORS.md"), "utf8");
-
-const SIDECAR = { ...CONFIG_ERRORS, ...LISTEN_ERRORS };
-const TEXTS = { ...MESH_ERRORS, ...CALL_ERRORS, ...VALUE_ERRORS, ...SIDECAR };
 
 /** The lines about an id, without their last cell where the code leaves the remedy to the page. */
 const listed = GUIDE.split("\n").filter((line) => /^\| `SM_(?!TOMCAT_)/.test(line));
 
 test("every error is in ERRORS.md with its text and its remedy, and no other is", () => {
-  const expected = Object.entries(TEXTS).map(
+  const expected = Object.entries(ERRORS).map(
     ([id, { problem, remedy }]) => `| \`${id}\` | ${problem} | ${remedy}`,
   );
   const isListed = (start: string): boolean => listed.some((line) => line.startsWith(start));
@@ -29,11 +24,11 @@ test("every text is used, and every error has one", () => {
     ({ path }) => /^(packages|apps)\/[\w-]+\/src\//.test(path) && !/\.(test|suite)\.ts$/.test(path),
   );
   const used = new Set(code.flatMap(({ text }) => text.match(/(?<=\("|\? "|: ")SM_\w+/g) ?? []));
-  expect(Object.keys(TEXTS).filter((id) => !used.has(id))).toEqual([]);
+  expect(Object.keys(ERRORS).filter((id) => !used.has(id))).toEqual([]);
   const bare = code.filter(
     ({ path, text }) =>
       path.startsWith("packages/") &&
-      !path.endsWith("session-mesh/src/errors.ts") &&
+      !path.endsWith("session-mesh/src/mesh-error.ts") &&
       /new MeshError\(|Error\(\s*["'`]\[session-mesh\]/.test(text),
   );
   expect(bare.map(({ path }) => `${path}: an error without an id; see errors.ts`)).toEqual([]);

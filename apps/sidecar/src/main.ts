@@ -9,10 +9,9 @@
 import { Command, CommanderError, Option } from "commander";
 import { MeshError, type MeshOptions } from "session-mesh";
 import { runCommand, VERBS } from "session-mesh/command";
-import { ConfigError } from "./config/config-error.js";
 import { CONFIG_KEYS } from "./config/keys.js";
 import { loadConfig } from "./config/load.js";
-import { configError } from "./errors.js";
+import { ConfigError, configError } from "./config/config-error.js";
 import { openFilesWarning, readLimits } from "./open-files.js";
 import { meshOptions, serve } from "./serve.js";
 import { tomcatJarVerb } from "./tomcat-jar.js";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { DialTls, ListenTls } from "session-mesh";
 import type { TlsFiles } from "./config/config.js";
-import { configError } from "./errors.js";
+import { configError } from "./config/config-error.js";
 
 /** Reads the files. Throws a ConfigError that names the key of one that cannot be read. */
 export function readTls(files: TlsFiles): { listen: ListenTls; dial: DialTls } {

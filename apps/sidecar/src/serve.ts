@@ -10,10 +10,9 @@ import {
   type MeshOptions,
 } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
-import { messageOf } from "session-mesh/records";
+import { errorMessage } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
-import { LISTEN_ERRORS } from "./errors.js";
 import { Keyspace } from "./keyspace/keyspace.js";
 import { sessionsOfId } from "./keyspace/session-search.js";
 import { MemcachedServer } from "./memcached/server.js";
@@ -131,7 +130,7 @@ async function listen(name: DoorName, server: SocketDoor, address: DoorAddress):
     const isNowhere = "path" in address && !existsSync(dirname(address.path));
     const reason = isNowhere ? "its directory does not exist" : (cause as Error).message;
     const id = name === "redis" ? "SM_REDIS_LISTEN" : "SM_MEMCACHED_LISTEN";
-    const text = messageOf(id, LISTEN_ERRORS[id], { place, reason });
+    const text = errorMessage(id, { place, reason });
     throw new MeshError("listen", text, { cause });
   }
 }

@@ -2,7 +2,7 @@
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SessionStorage } from "session-mesh";
-import { configError } from "./errors.js";
+import { configError } from "./config/config-error.js";
 
 /** Installs where this package is, from wherever it is called. */
 const [place, ...within] = fileURLToPath(import.meta.url).split(`${sep}node_modules${sep}`);

@@ -1,4 +1,7 @@
-/** Assertions, and the form of every message for people: problem, remedy and id. */
+/**
+ * Every error message of the library, the command and the sidecar, by id. The module is in core
+ * because all of them depend on core. A test compares it with docs/ERRORS.md.
+ */
 
 /**
  * What a broken invariant throws.
@@ -46,3 +49,364 @@ export function messageOf(
   const text = remedy === "" ? problem : `${problem} ${remedy}`;
   return `${text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]))} (${id})`;
 }
+
+/** The id that ends an error message. */
+export type ErrorId = keyof typeof ERRORS;
+
+/** The values that an error's message needs. */
+export type ErrorValues<Id extends ErrorId> = MessageValues<(typeof ERRORS)[Id]>;
+
+/** The message of an error. The caller chooses the class. */
+export function errorMessage<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): string {
+  return messageOf(id, ERRORS[id], values);
+}
+
+/** An entry with a `code` is thrown as a MeshError with that code. */
+export const ERRORS = {
+  // Options
+  SM_INVALID_OPTION: { code: "option", problem: "`{option}` {problem}.", remedy: "" },
+  SM_OPTIONS_NOT_OBJECT: {
+    code: "option",
+    problem: "The options of {function} must be an object.",
+    remedy: "Valid options: {valid}.",
+  },
+  SM_UNKNOWN_OPTION: {
+    code: "option",
+    problem: "Unknown option `{option}` of {function}.",
+    remedy: "Valid options: {valid}.",
+  },
+  SM_IDLE_ABOVE_ABSOLUTE: {
+    code: "option",
+    problem: "`idleMs` is larger than `absoluteMs`, after which a session ends anyway.",
+    remedy: "Raise `absoluteMs` or lower `idleMs`.",
+  },
+  SM_DURABILITY_WITHOUT_STORAGE: {
+    code: "option",
+    problem: "`durability` requires `storage`.",
+    remedy: "Set `storage`, or remove `durability`.",
+  },
+  SM_SECRET_REQUIRED: {
+    code: "option",
+    problem: "`secret` is required, because {place} is not loopback.",
+    remedy: "Set the same secret on every node, for example from `openssl rand -hex 32`.",
+  },
+  SM_ADVERTISE_REQUIRED: {
+    code: "option",
+    problem: "`advertise` is required, because the node listens on all interfaces ({host}).",
+    remedy: 'Set it to the address at which other nodes reach this one, such as "10.0.0.5:7946".',
+  },
+  SM_SERVER_NOT_LISTENING: {
+    code: "option",
+    problem: "`advertise` is required, because `listen.server` is not listening yet.",
+    remedy: 'Set it to an address such as "10.0.0.5:3000", or wait until the server listens.',
+  },
+  SM_SERVER_SHARED_BY_WORKERS: {
+    code: "option",
+    problem: "`listen.server` cannot be used with node:cluster: all workers share its port.",
+    remedy: "Set `listen: { port: 7946 }`; each worker then takes a port of its own.",
+  },
+  SM_MESH_REQUIRED: {
+    code: "option",
+    problem: "{function} was called without a mesh.",
+    remedy: "Pass the result of `await createMesh(…)`.",
+  },
+  SM_SERVER_REQUIRED: {
+    code: "option",
+    problem: "drainOnSignal was called without the app's server.",
+    remedy: "Pass what `app.listen(3000)` or `http.createServer(app)` returned.",
+  },
+  SM_DRAIN_DEADLINE_TOO_SHORT: {
+    code: "option",
+    problem:
+      "`deadlineMs` ({deadlineMs}) is too short for `readinessDelayMs` ({readinessDelayMs}).",
+    remedy: "Set a finite value that is at least 5000 larger than `readinessDelayMs`.",
+  },
+  SM_INVALID_USER: {
+    code: "option",
+    problem: "`user` must be a non-empty text or a finite number.",
+    remedy: "Pass the value that the session has at `userAttribute`.",
+  },
+  SM_USER_ATTRIBUTE_REQUIRED: {
+    code: "option",
+    problem: "The mesh does not know which attribute of a session names its user.",
+    remedy: 'Set `userAttribute` of createMesh, such as "user.id".',
+  },
+  SM_ADMIN_ALREADY_LISTENING: {
+    code: "option",
+    problem: "The admin server is already listening.",
+    remedy: "Close it first.",
+  },
+  SM_ADMIN_TOKEN_REQUIRED: {
+    code: "option",
+    problem: "The admin server needs a `token` to listen on {host}.",
+    remedy: "Set one, for example from `openssl rand -hex 32`, or listen on 127.0.0.1.",
+  },
+  SM_ADMIN_REVEAL_NOT_LOCAL: {
+    code: "option",
+    problem:
+      "`reveal` shows the contents of sessions, so the admin server cannot listen on {host}.",
+    remedy: "Remove `reveal`, or listen on 127.0.0.1.",
+  },
+  SM_VISUALIZER_NOT_FOUND: {
+    code: "option",
+    problem: "The `visualizer` directory {directory} does not contain {file}.",
+    remedy: "Build the page, or set the `dist` directory of @session-mesh/visualizer.",
+  },
+
+  // Ports
+  SM_PORT_IN_USE: {
+    code: "listen",
+    problem: "Cannot listen on {place}: the port is in use.",
+    remedy:
+      "Choose another `listen.port` (0 takes any free one), or stop the process that uses it.",
+  },
+  SM_UNKNOWN_ADDRESS: {
+    code: "listen",
+    problem: "Cannot listen on {place}: this machine does not have that address.",
+    remedy:
+      'Set `listen.host` to an address of this machine, or to "0.0.0.0" together with `advertise`.',
+  },
+  SM_PORT_FORBIDDEN: {
+    code: "listen",
+    problem: "Cannot listen on {place}: permission denied.",
+    remedy: "Choose a `listen.port` above 1023.",
+  },
+  SM_CANNOT_LISTEN: {
+    code: "listen",
+    problem: "Cannot listen on {place} ({reason}).",
+    remedy: "Choose another port or address.",
+  },
+  SM_ADDRESS_TAKEN: {
+    code: "listen",
+    problem: "The address {address} is already in use.",
+    remedy: "Choose another name.",
+  },
+  SM_ROOM_UNAVAILABLE: {
+    code: "listen",
+    problem: "Cannot open the room ({reason}).",
+    remedy: "Reload the page.",
+  },
+  SM_WORKER_PORTS_TAKEN: {
+    code: "listen",
+    problem: "Cannot listen on {host}: all ports from {first} to {last} are in use.",
+    remedy: "Choose another `listen.port`, or start fewer workers.",
+  },
+
+  // Storage
+  SM_STORAGE_IN_USE: {
+    code: "storage",
+    problem: "The storage in {place} is in use by another node or process.",
+    remedy: "Give each node its own directory.",
+  },
+  SM_STORAGE_PATH_TOO_LONG: {
+    code: "storage",
+    problem: "The path {place} is longer than {limit} bytes.",
+    remedy: "Choose a shorter `dataDir`.",
+  },
+  SM_STORAGE_UNAVAILABLE: {
+    code: "storage",
+    problem: "Cannot open the storage in {place} ({reason}).",
+    remedy: "Check that the directory is on a local disk and that this process may write to it.",
+  },
+  SM_STORAGE_UNKNOWN: {
+    code: "storage",
+    problem: "The files in {place} are damaged, or were not written by session-mesh.",
+    remedy: "Choose an empty directory.",
+  },
+  SM_STORAGE_TOO_NEW: {
+    code: "storage",
+    problem: "A later version wrote the storage in {place} (format {format}, not {known}).",
+    remedy: "Start that version again, or choose an empty directory.",
+  },
+  SM_STORAGE_OTHER_CLUSTER: {
+    code: "storage",
+    problem: "The storage in {place} belongs to the cluster {theirs}, not {ours}.",
+    remedy: "Give each cluster its own directory.",
+  },
+  SM_STORAGE_OTHER_ID_KEY: {
+    code: "storage",
+    problem: "The storage in {place} was written with another `idKey`.",
+    remedy: "Set the same `idKey` as before, or choose an empty directory.",
+  },
+
+  // The state of the mesh
+  SM_MESH_NOT_STARTED: {
+    code: "closed",
+    problem: "The mesh has not started.",
+    remedy: "Wait for `await createMesh(…)`.",
+  },
+  SM_MESH_CLOSED: {
+    code: "closed",
+    problem: "The mesh is closed.",
+    remedy: "Close the app's server before the mesh, as drainOnSignal does.",
+  },
+  SM_INTERNAL_ERROR: {
+    code: "failed",
+    problem: "A bug in session-mesh stopped this node: {reason}.",
+    remedy: "Restart the process and report this error with its stack trace.",
+  },
+
+  // In request handlers
+  SM_NO_SESSION: {
+    problem: "This request has no session.",
+    remedy: "Call meshSession(mesh, …) before this handler, and do not destroy the session.",
+  },
+  SM_NO_REQUEST: {
+    problem: "`withSession` was called without a request.",
+    remedy:
+      "Pass the `Request`, or a cookie jar such as `await cookies()` of Next. For node:http, use session-mesh/express.",
+  },
+  SM_NO_RESPONSE: {
+    problem: "The handler that `withSession` called did not return a `Response`.",
+    remedy: "Return one.",
+  },
+  SM_RESERVED_ATTRIBUTE: {
+    problem: "Cannot set `session.{name}`: the name is reserved.",
+    remedy: "Use a different attribute name.",
+  },
+  SM_SESSION_REPLACED: {
+    problem: "`req.session` was replaced by another object.",
+    remedy: "Assign its properties instead, or call `req.session.regenerate()`.",
+  },
+  SM_SESSION_GONE: {
+    problem: "Cannot reload the session: it no longer exists.",
+    remedy: "Call `req.session.regenerate()` for a new one.",
+  },
+  SM_REGENERATE_TOO_LATE: {
+    problem: "Cannot regenerate the session: the response has started without the new cookie.",
+    remedy: "Call `regenerate` before the response. The session stays as it was.",
+  },
+  SM_SESSION_LIMIT: {
+    problem: "The session was not saved: this node has reached `{limit}`.",
+    remedy: "Raise `limits.{limit}`, or shorten the lifetime of sessions.",
+  },
+  SM_WRITE_DEGRADED: {
+    problem: "Only {acks} other nodes confirmed the write in time, fewer than `acks` requires.",
+    remedy: "Check the members in `mesh.status()`. The write may still be kept.",
+  },
+  SM_COOKIE_VALUE: {
+    problem: "`cookie.{name}` cannot be {value}.",
+    remedy: "The options of meshSession list the valid values.",
+  },
+  SM_WRITE_HEAD_PAIRS: {
+    problem: "`writeHead` got a header name without a value.",
+    remedy: "Pass names and values in turn.",
+  },
+  SM_COUNTER_PATH: {
+    problem: "`counter()` was called without the name of an attribute.",
+    remedy: 'Pass the names that lead to the number, such as `counter("views")`.',
+  },
+  SM_COUNTER_AMOUNT: {
+    problem: "Cannot change a counter by {amount}.",
+    remedy: "Pass a finite number.",
+  },
+  SM_SESSION_LIFETIME: {
+    problem: "`{name}` of a session must be a number of milliseconds above 0.",
+    remedy: "Leave it out to use the mesh's value.",
+  },
+  SM_LIFETIME_ABOVE_MESH: {
+    problem:
+      "With `userAttribute`, no session can have a larger `absoluteMs` than the mesh ({absoluteMs}).",
+    remedy: "Set `absoluteMs` of createMesh to the longest lifetime that you need.",
+  },
+  SM_STORE_ID: {
+    problem: "A session id must be a string of 1 to {length} characters.",
+    remedy: "Correct `genid`.",
+  },
+  SM_STORE_ID_DESTROYED: {
+    problem: "The session was not saved: its id was destroyed before.",
+    remedy: "Give each new session a new id; `genid` must never return an id twice.",
+  },
+
+  // Values that a session cannot hold
+  SM_VALUE_TYPE: {
+    problem: "Cannot store a {type}.",
+    remedy: "Convert it to a plain object, a list or text, or remove it.",
+  },
+  SM_VALUE_CYCLE: {
+    problem: "The value contains itself.",
+    remedy: "Store an id instead of the object.",
+  },
+  SM_VALUE_TOO_DEEP: {
+    problem: "The value is nested more than {depth} levels deep.",
+    remedy: "Store it flatter, or as text.",
+  },
+  SM_VALUE_COUNTER: {
+    problem: "A list cannot contain a counter.",
+    remedy: "Make the counter a property of an object.",
+  },
+  SM_SESSION_NOT_OBJECT: {
+    problem: "The session must be an object.",
+    remedy: "Put the value in an attribute.",
+  },
+  SM_SESSION_TOO_LARGE: {
+    problem: "The session would grow to {size} bytes, and the limit is {limit}.",
+    remedy: "Store less in this attribute, or raise `limits.sessionBytesMax`.",
+  },
+
+  // The sidecar
+  SM_CONFIG_INVALID: { problem: "`{key}`{where} {problem}.", remedy: "" },
+  SM_CONFIG_UNKNOWN_KEY: {
+    problem: "Unknown key `{key}`{where}.",
+    remedy: "Valid keys: {valid}.",
+  },
+  SM_CONFIG_NOT_JSON: { problem: "{place}: {problem}.", remedy: "" },
+  SM_CONFIG_NOT_OBJECT: {
+    problem: "{file} must contain one object.",
+    remedy: 'Write it as { "redis": {} }, for example.',
+  },
+  SM_CONFIG_UNREADABLE: {
+    problem: "Cannot read the configuration ({reason}).",
+    remedy: "Pass the path of a JSON file with --config.",
+  },
+  SM_CONFIG_ID_KEY_REQUIRED: {
+    problem: "`idKey` is required, because {place} is not loopback.",
+    remedy:
+      "Set the same one on every node, for example from `openssl rand -hex 32`. Never change it.",
+  },
+  SM_CONFIG_PASSWORD_REQUIRED: {
+    problem: "`redis.listen` on {host} needs `redis.password`: others could read every session.",
+    remedy: "Set one, listen on 127.0.0.1, or set `redis.allowUnauthenticated` to true.",
+  },
+  SM_CONFIG_MEMCACHED_OPEN: {
+    problem: "`memcached.listen` on {host} has no password: others could read every session.",
+    remedy: "Listen on 127.0.0.1, or set `memcached.allowUnauthenticated` to true.",
+  },
+  SM_CONFIG_DRAIN_TOO_SHORT: {
+    problem:
+      "`drain.deadlineMs` ({deadlineMs}) is too short for `drain.readinessDelayMs` ({readinessDelayMs}).",
+    remedy: "Make it at least 5000 larger.",
+  },
+  SM_CONFIG_SECRET_TWICE: {
+    problem: "`{key}` and `{key}File` are both set.",
+    remedy: "Remove one of them.",
+  },
+  SM_CONFIG_SECRET_FILE: {
+    problem: "`{key}File` {problem}.",
+    remedy: "Set the path of a file that contains the value and that this user can read.",
+  },
+  SM_CONFIG_SECRET_FLAG: {
+    problem: "`--{key}` is refused: any user of this machine can read command lines.",
+    remedy: "Set the variable {variable}, or `{key}File`.",
+  },
+  SM_CONFIG_FLAG_TWICE: {
+    problem: "`--{key}` is given twice.",
+    remedy: "Write a list with commas: `--{key} {list}`.",
+  },
+  SM_CONFIG_TLS_FILE: {
+    problem: "Cannot read `listen.tls.{key}` ({reason}).",
+    remedy: "Set the path of a PEM file.",
+  },
+  SM_CONFIG_LMDB_MISSING: {
+    problem: "`storage` needs the package `lmdb`, which is not installed.",
+    remedy: "Run `{command}`.",
+  },
+  SM_MEMCACHED_LISTEN: {
+    problem: "Cannot listen on {place} ({reason}).",
+    remedy: "Stop memcached if it has this port, or correct `memcached.listen`.",
+  },
+  SM_REDIS_LISTEN: {
+    problem: "Cannot listen on {place} ({reason}).",
+    remedy: "Correct `redis.listen`, or create the directory of the socket.",
+  },
+} as const;

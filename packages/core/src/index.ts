@@ -29,7 +29,16 @@ export {
   type Ticket,
   type Timer,
 } from "./context.js";
-export { assert, InvariantError, messageOf, type MessageValues } from "./errors.js";
+export {
+  assert,
+  type ErrorId,
+  errorMessage,
+  ERRORS,
+  type ErrorValues,
+  InvariantError,
+  messageOf,
+  type MessageValues,
+} from "./errors.js";
 export type { Event, EventBody, Law, MemberState, RefusalCode } from "./events.js";
 export {
   type Bytes,

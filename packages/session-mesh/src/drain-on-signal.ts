@@ -13,7 +13,7 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "./mesh.js";
-import { meshError } from "./errors.js";
+import { meshError } from "./mesh-error.js";
 import { requireMesh } from "./require-mesh.js";
 import { requireOptions } from "./required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";

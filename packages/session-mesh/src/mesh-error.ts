@@ -1,8 +1,5 @@
-/**
- * The one error of the shell: what went wrong, as a code for programs and a remedy for people.
- *
- * Not for bugs of ours (core's InvariantError), and not for bad peers, which never throw.
- */
+/** The error that the library throws for a wrong option or a node that cannot run. */
+import { type ErrorId, errorMessage, ERRORS, type ErrorValues } from "@session-mesh/core";
 
 /**
  * What went wrong: an option is wrong, an address is taken, the storage cannot be used, the mesh was
@@ -19,4 +16,22 @@ export class MeshError extends Error {
     super(`[session-mesh] ${message}`, options);
     this.code = code;
   }
+}
+
+type MeshErrorId = {
+  [Id in ErrorId]: (typeof ERRORS)[Id] extends { code: MeshErrorCode } ? Id : never;
+}[ErrorId];
+
+/** The MeshError with this id. */
+export function meshError<Id extends MeshErrorId>(
+  id: Id,
+  values: ErrorValues<Id>,
+  options?: ErrorOptions,
+): MeshError {
+  return new MeshError(ERRORS[id].code, errorMessage(id, values), options);
+}
+
+/** The message for an error of another class, such as TypeError. */
+export function errorText<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): string {
+  return `[session-mesh] ${errorMessage(id, values)}`;
 }

@@ -13,7 +13,7 @@ import {
   type ReplicaStatus,
 } from "@session-mesh/core";
 import type { Discovery } from "./discovery.js";
-import { meshError } from "./errors.js";
+import { meshError } from "./mesh-error.js";
 import { Inspector } from "./observe/inspector.js";
 import { OperatorLog } from "./operator-log.js";
 import type { CheckedOptions } from "./options.js";

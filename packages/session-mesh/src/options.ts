@@ -22,7 +22,7 @@ import {
   type Scheme,
 } from "./addresses.js";
 import type { DiscoveryOptions } from "./discovery.js";
-import { meshError } from "./errors.js";
+import { meshError } from "./mesh-error.js";
 import { requireOptions } from "./required.js";
 import type { SessionStorage } from "./storage/session-storage.js";
 import {

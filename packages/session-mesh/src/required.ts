@@ -1,7 +1,7 @@
 /**
  * What is asked of the options of whatever takes some: that they are there, and that each is known.
  */
-import { meshError } from "./errors.js";
+import { meshError } from "./mesh-error.js";
 
 /** Throws a MeshError unless `options` is an object whose names are all among `known`. */
 export function requireOptions(options: unknown, known: readonly string[], who: string): void {

@@ -30,7 +30,7 @@ import {
   type WantedAcks,
 } from "@session-mesh/core";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
-import { errorText, meshError } from "./errors.js";
+import { errorText, meshError } from "./mesh-error.js";
 import { isLinkedPeer, isStaying } from "./others.js";
 import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
 import { type HandedOut, rebase } from "./rebase.js";

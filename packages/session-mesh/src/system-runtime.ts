@@ -19,8 +19,7 @@ import {
   type Ticket,
   type Timer,
 } from "@session-mesh/core";
-import { meshError } from "./errors.js";
-import { MeshError } from "./mesh-error.js";
+import { meshError, MeshError } from "./mesh-error.js";
 import { after, soon } from "./timers.js";
 
 /** The longest delay that a timer can take. */

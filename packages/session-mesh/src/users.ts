@@ -31,7 +31,7 @@ import {
   type SessionId,
   type ShellFields,
 } from "@session-mesh/core";
-import { errorText, meshError } from "./errors.js";
+import { errorText, meshError } from "./mesh-error.js";
 import type { SystemRuntime } from "./system-runtime.js";
 
 /** A user's cutoffs of one day are one session, so that many revokes leave few sessions behind. */

@@ -13,7 +13,7 @@ import { get, type Server } from "node:http";
 import { get as getByTls } from "node:https";
 import type { Millis } from "@session-mesh/core";
 import { addressOf, isWildcardHost, portOf, withPort } from "./addresses.js";
-import { meshError } from "./errors.js";
+import { meshError } from "./mesh-error.js";
 import { type CheckedOptions, NAME_LENGTH_MAX } from "./options.js";
 import { APP_HEADER, isPortTaken, openPort } from "./transports/own-port.js";
 import { logLine } from "./log-lines.js";

@@ -1,4 +1,5 @@
-/** What is said when the configuration cannot be: one line a problem, each with its remedy. */
+/** The error for an invalid configuration: one line for each problem. */
+import { type ErrorId, errorMessage, type ErrorValues } from "session-mesh/records";
 
 /** The configuration is wrong; nothing was opened. */
 export class ConfigError extends Error {
@@ -7,4 +8,9 @@ export class ConfigError extends Error {
   constructor(readonly problems: readonly string[]) {
     super(problems.join("\n"));
   }
+}
+
+/** A ConfigError with one problem. */
+export function configError<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): ConfigError {
+  return new ConfigError([errorMessage(id, values)]);
 }

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { getNodeValue, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";
-import { configError } from "../errors.js";
+import { configError } from "./config-error.js";
 
 /** An object of the file. */
 export type Tree = { [name: string]: unknown };

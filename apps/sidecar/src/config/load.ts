@@ -4,9 +4,9 @@
  * Every problem says which key, where it was given, and the remedy; all of them at once.
  */
 import type { z } from "zod";
+import { errorMessage } from "session-mesh/records";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
-import { configProblem } from "../errors.js";
 import { readConfigFile, type Tree } from "./config-file.js";
 import { CONFIG_KEYS } from "./keys.js";
 import { checkPlacement } from "./placement.js";
@@ -88,7 +88,7 @@ function describeIssue(
   const key = CONFIG_KEYS.find((each) => name === each.name || name.startsWith(`${each.name}.`));
   const origin = origins.get(key?.name ?? name) ?? sources.file;
   const where = origin === undefined ? "" : ` (${origin})`;
-  return [configProblem("SM_CONFIG_INVALID", { key: name, where, problem: issue.message })];
+  return [errorMessage("SM_CONFIG_INVALID", { key: name, where, problem: issue.message })];
 }
 
 function describeUnknown(path: readonly string[], { file }: ConfigSources): string {
@@ -98,7 +98,7 @@ function describeUnknown(path: readonly string[], { file }: ConfigSources): stri
     .map((other) => other[parent.length] ?? "");
   const where = file === undefined ? "" : ` (${file})`;
   const valid = [...new Set(known)].join(", ");
-  return configProblem("SM_CONFIG_UNKNOWN_KEY", { key: path.join("."), where, valid });
+  return errorMessage("SM_CONFIG_UNKNOWN_KEY", { key: path.join("."), where, valid });
 }
 
 /** A variable that is misspelt would else be found out the hard way. */

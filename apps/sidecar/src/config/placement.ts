@@ -1,9 +1,9 @@
 /** Whether a node may stand where its configuration puts it: closed to strangers, each door. */
+import { errorMessage } from "session-mesh/records";
 import type { DoorAddress } from "../door.js";
 import { isLoopbackAddress, isLoopbackHost } from "../loopback.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
-import { configProblem } from "../errors.js";
 
 /** Throws a ConfigError that says what to change. */
 export function checkPlacement(config: Config): void {
@@ -28,20 +28,20 @@ function idKeyProblems({ idKey, listen, advertise, seeds }: Config): string[] {
     ...seeds,
   ].find((address) => address === listen.host || !isLoopbackAddress(address));
   if (outside === undefined) return [];
-  return [configProblem("SM_CONFIG_ID_KEY_REQUIRED", { place: outside })];
+  return [errorMessage("SM_CONFIG_ID_KEY_REQUIRED", { place: outside })];
 }
 
 function redisProblems({ redis }: Config): string[] {
   if (redis.password !== undefined || redis.allowUnauthenticated) return [];
   return openHosts(redis.listen).map((host) =>
-    configProblem("SM_CONFIG_PASSWORD_REQUIRED", { host }),
+    errorMessage("SM_CONFIG_PASSWORD_REQUIRED", { host }),
   );
 }
 
 function memcachedProblems({ memcached }: Config): string[] {
   if (!memcached || memcached.allowUnauthenticated) return [];
   return openHosts(memcached.listen).map((host) =>
-    configProblem("SM_CONFIG_MEMCACHED_OPEN", { host }),
+    errorMessage("SM_CONFIG_MEMCACHED_OPEN", { host }),
   );
 }
 
@@ -53,5 +53,5 @@ function openHosts(addresses: readonly DoorAddress[]): string[] {
 
 function drainProblems({ drain: { readinessDelayMs, deadlineMs } }: Config): string[] {
   if (deadlineMs >= readinessDelayMs + 5_000) return [];
-  return [configProblem("SM_CONFIG_DRAIN_TOO_SHORT", { deadlineMs, readinessDelayMs })];
+  return [errorMessage("SM_CONFIG_DRAIN_TOO_SHORT", { deadlineMs, readinessDelayMs })];
 }

@@ -1,7 +1,7 @@
 /** Secrets that stand in files of their own (systemd's credentials, mounted secrets). */
 import { readFileSync } from "node:fs";
 import type { Config } from "./config.js";
-import { configError } from "../errors.js";
+import { configError } from "./config-error.js";
 
 /** Puts what the `…File` keys name into the keys they stand for. Throws a ConfigError. */
 export function readSecretFiles(config: Config): Config {

@@ -5,7 +5,7 @@
  * kind of value that was hidden at its path (M12). A deletion clears only what the request had
  * read (M4).
  */
-import { assert } from "../errors.js";
+import { assert, errorMessage } from "../errors.js";
 import type { WriterId } from "../ids.js";
 import { fieldKey, positionBetween, positionsBetween, rankOf, ROOT_KEY, startKey } from "./keys.js";
 import {
@@ -19,7 +19,6 @@ import {
   sizeOfContent,
   sizeOfName,
   UnsupportedValueError,
-  valueErrorText,
   wholeOfContent,
 } from "./values.js";
 import {
@@ -138,7 +137,7 @@ function refuseGrowth(views: Fields, { contents, deleted }: Touched, limits: Dif
     largestGrowth = growth;
   }
   if (size <= limits.bytesMax || size <= views.bytes) return;
-  const problem = valueErrorText("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
+  const problem = errorMessage("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
   throw new UnsupportedValueError([largest], problem, size);
 }
 

@@ -6,7 +6,7 @@
  * and non-finite numbers become null. Unlike in JSON, bytes stay bytes, and a value that would
  * silently become `{}` is refused.
  */
-import { messageOf, type MessageValues } from "../errors.js";
+import { errorMessage } from "../errors.js";
 import type { Bytes } from "../ids.js";
 import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
 import { encodeUints, parseUints, utf8Bytes } from "./update.js";
@@ -43,42 +43,6 @@ export interface CounterIntents {
 }
 
 // Validation
-
-/** The messages of `UnsupportedValueError`. Each follows the value's path. */
-export const VALUE_ERRORS = {
-  SM_VALUE_TYPE: {
-    problem: "Cannot store a {type}.",
-    remedy: "Convert it to a plain object, a list or text, or remove it.",
-  },
-  SM_VALUE_CYCLE: {
-    problem: "The value contains itself.",
-    remedy: "Store an id instead of the object.",
-  },
-  SM_VALUE_TOO_DEEP: {
-    problem: "The value is nested more than {depth} levels deep.",
-    remedy: "Store it flatter, or as text.",
-  },
-  SM_VALUE_COUNTER: {
-    problem: "A list cannot contain a counter.",
-    remedy: "Make the counter a property of an object.",
-  },
-  SM_SESSION_NOT_OBJECT: {
-    problem: "The session must be an object.",
-    remedy: "Put the value in an attribute.",
-  },
-  SM_SESSION_TOO_LARGE: {
-    problem: "The session would grow to {size} bytes, and the limit is {limit}.",
-    remedy: "Store less in this attribute, or raise `limits.sessionBytesMax`.",
-  },
-} as const;
-
-/** Formats one of these messages. */
-export function valueErrorText<Id extends keyof typeof VALUE_ERRORS>(
-  id: Id,
-  values: MessageValues<(typeof VALUE_ERRORS)[Id]>,
-): string {
-  return messageOf(id, VALUE_ERRORS[id], values);
-}
 
 /** How deep and how large a session may become by local writes. Merging is never refused. */
 export interface DiffLimits {
@@ -158,7 +122,7 @@ export function contentOf(
 ): Content & { readonly kind: "object" } {
   const content = new Validator(limits.depthMax ?? DEPTH_MAX).read(value, intents);
   if (content?.kind === "object") return content;
-  throw new UnsupportedValueError([], valueErrorText("SM_SESSION_NOT_OBJECT", {}));
+  throw new UnsupportedValueError([], errorMessage("SM_SESSION_NOT_OBJECT", {}));
 }
 
 /** Validates and copies only the named attributes of a session. */
@@ -221,10 +185,10 @@ class Validator {
   #object(value: object, given: unknown, intents: CounterIntents | undefined): Content {
     const bytes = bytesOf(value);
     if (bytes) return { kind: "scalar", value: bytes };
-    if (this.#open.includes(value)) this.#refuse(valueErrorText("SM_VALUE_CYCLE", {}));
+    if (this.#open.includes(value)) this.#refuse(errorMessage("SM_VALUE_CYCLE", {}));
     if (this.#path.length > this.#depthMax) {
       const depth = this.#depthMax;
-      this.#refuse(valueErrorText("SM_VALUE_TOO_DEEP", { depth }));
+      this.#refuse(errorMessage("SM_VALUE_TOO_DEEP", { depth }));
     }
     this.#open.push(value);
     const content = this.#parts(value, given, intents);
@@ -253,7 +217,7 @@ class Validator {
       this.#path.push(i);
       const part = intents?.parts?.get(String(i));
       if (part?.declared) {
-        this.#refuse(valueErrorText("SM_VALUE_COUNTER", {}));
+        this.#refuse(errorMessage("SM_VALUE_COUNTER", {}));
       }
       items.push(this.read(list[i], part) ?? { kind: "scalar", value: null });
       this.#path.pop();
@@ -278,7 +242,7 @@ class Validator {
   }
 
   #refuseType(type: string): never {
-    this.#refuse(valueErrorText("SM_VALUE_TYPE", { type }));
+    this.#refuse(errorMessage("SM_VALUE_TYPE", { type }));
   }
 
   #refuse(problem: string): never {

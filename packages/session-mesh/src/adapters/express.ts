@@ -12,7 +12,7 @@ import type { Mesh } from "../mesh.js";
 import { serveSession } from "./hold-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
-import { errorText } from "../errors.js";
+import { errorText } from "../mesh-error.js";
 
 export {
   type SessionFailure,

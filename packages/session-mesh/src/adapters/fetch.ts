@@ -5,7 +5,7 @@
  *   const withSession = meshSession(mesh, { secret: process.env.SESSION_SECRET });
  *   const GET = (request) => withSession(request, (session) => Response.json(session.cart ?? []));
  */
-import { errorText } from "../errors.js";
+import { errorText } from "../mesh-error.js";
 import type { Mesh } from "../mesh.js";
 import { type CookieJar, cookiesIn, setIn } from "./cookie-jar.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";

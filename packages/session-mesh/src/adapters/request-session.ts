@@ -11,7 +11,7 @@
  */
 import type { VersionVector } from "@session-mesh/core";
 import { type CounterHandle, setOwn } from "../counter-handle.js";
-import { errorText } from "../errors.js";
+import { errorText } from "../mesh-error.js";
 import type {
   AckResult,
   CommitOptions,

@@ -4,7 +4,7 @@
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import { UnsupportedValueError } from "@session-mesh/core";
-import { errorText, meshError } from "../errors.js";
+import { errorText, meshError } from "../mesh-error.js";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
 import { requireOptions } from "../required.js";

@@ -1,6 +1,6 @@
 /** The options of a MeshStore, checked once when it is made; and its one error. */
 import type { Millis } from "@session-mesh/core";
-import { errorText, meshError } from "../errors.js";
+import { errorText, meshError } from "../mesh-error.js";
 import { requireOptions } from "../required.js";
 import { RAW_ID_LENGTH_MAX } from "../session-ids.js";
 

@@ -1,6 +1,6 @@
 /** What `createAdmin` accepts, and its checks; every refusal names the option and the remedy. */
 import type { Bytes } from "@session-mesh/core";
-import { meshError } from "../errors.js";
+import { meshError } from "../mesh-error.js";
 import { requireOptions } from "../required.js";
 import type { AccessRules } from "./access.js";
 import { STREAM_BYTES_MAX } from "./event-streams.js";

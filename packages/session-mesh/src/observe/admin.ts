@@ -21,7 +21,7 @@ import { isLoopbackHost } from "../addresses.js";
 import { liveness, readiness } from "../http-probes.js";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
-import { meshError } from "../errors.js";
+import { meshError } from "../mesh-error.js";
 import { Access } from "./access.js";
 import { type AdminOptions, checkAdminOptions } from "./admin-options.js";
 import { type AdminPlace, openServer } from "./admin-server.js";

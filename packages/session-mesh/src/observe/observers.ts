@@ -11,7 +11,7 @@
 import { createHash } from "node:crypto";
 import type { Bytes, Event, Millis } from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";
-import { meshError } from "../errors.js";
+import { meshError } from "../mesh-error.js";
 import { requireMesh } from "../require-mesh.js";
 import { requireOptions } from "../required.js";
 import { after } from "../timers.js";

@@ -8,7 +8,7 @@ import { createReadStream, readdirSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, relative, resolve, sep } from "node:path";
 import { pipeline } from "node:stream";
-import { meshError } from "../errors.js";
+import { meshError } from "../mesh-error.js";
 
 const INDEX = "index.html";
 

@@ -9,8 +9,7 @@ import { stat, unlink } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { meshError } from "../errors.js";
-import { MeshError } from "../mesh-error.js";
+import { meshError, MeshError } from "../mesh-error.js";
 
 /** The longest path of a socket on the systems that have the shortest. */
 const SOCKET_PATH_BYTES_MAX = 103;

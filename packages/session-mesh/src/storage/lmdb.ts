@@ -13,8 +13,7 @@ import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
 import { type Database, open, type RootDatabase } from "lmdb";
-import { meshError } from "../errors.js";
-import { MeshError } from "../mesh-error.js";
+import { meshError, MeshError } from "../mesh-error.js";
 import { lockDirectory } from "./directory-lock.js";
 import {
   type Answer,

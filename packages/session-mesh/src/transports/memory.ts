@@ -4,7 +4,7 @@
  * It keeps to the same rules as a socket: frames are copied, arrive later and in order, and are
  * bounded. Not a network with faults; that is the simulator's.
  */
-import { meshError } from "../errors.js";
+import { meshError } from "../mesh-error.js";
 import {
   type Closing,
   type Connection,

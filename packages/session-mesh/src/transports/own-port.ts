@@ -1,8 +1,7 @@
 /** The mesh's own port: an HTTP server that answers nothing but upgrades. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
-import { meshError } from "../errors.js";
-import { MeshError } from "../mesh-error.js";
+import { meshError, MeshError } from "../mesh-error.js";
 import type { ListenTls } from "../tls-options.js";
 
 /** How long a stranger may take to send the headers of an upgrade to the mesh's own port. */
