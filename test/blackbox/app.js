@@ -19,6 +19,10 @@ net.connect = (to, ...rest) => connect({ ...to, port: detours[to.port] ?? to.por
 
 const storage = dataDir && (await load("session-mesh/lmdb")).createLmdbStorage({ dataDir });
 const mesh = await createMesh({ ...options.mesh, idleMs, ...(storage && { storage }) });
+const pendingWrites = new Set();
+mesh.on("event", (event) => {
+  if (event.type === "acks-settled") for (const counts of pendingWrites) counts.push(event.got);
+});
 process.send("joining");
 const secret = "a secret of the black-box tests";
 const cookie = { sameSite: "strict" };
@@ -40,7 +44,7 @@ app.post("/login", async (req, res) => {
 app.post("/logout", async (req, res) => {
   if (isStore) res.clearCookie("connect.sid");
   const acks = isStore
-    ? await done((callback) => req.session.destroy(callback))
+    ? await acksOf((callback) => req.session.destroy(callback))
     : (await req.session.destroy()).acks;
   res.json({ id: "", items: [], acks });
 });
@@ -67,10 +71,21 @@ async function expressSession() {
   });
 }
 
-/** How many other nodes have the write; undefined for express-session, which cannot say. */
+/** Returns how many other nodes have the write. */
 async function save(req) {
   if (!isStore) return (await req.session.save()).acks;
-  return done((callback) => req.session.save(callback));
+  return acksOf((callback) => req.session.save(callback));
+}
+
+/**
+ * express-session does not report acknowledgements, but the mesh's events do. They name no request,
+ * so the lowest count among the writes that settled meanwhile stands for this one.
+ */
+async function acksOf(write) {
+  const counts = [];
+  pendingWrites.add(counts);
+  await done(write).finally(() => pendingWrites.delete(counts));
+  return counts.length === 0 ? 0 : Math.min(...counts);
 }
 
 function done(work) {

@@ -12,7 +12,7 @@ export interface Reply {
 export interface Page {
   readonly id: string;
   readonly items: readonly string[];
-  /** How many other nodes confirmed what was written; undefined if the app cannot say. */
+  /** How many other nodes confirmed what was written; undefined for a read. */
   readonly acks?: number;
 }
 

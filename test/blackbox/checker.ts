@@ -22,9 +22,6 @@ const LEAVING_MS_MAX = 27_000;
 /** A node that leaves answers whatever reaches it in the time that balancers have to notice. */
 const NOTICE_MS = 300;
 
-/** A write that takes longer may have been answered without an acknowledgement. */
-const ACK_DEADLINE_MS = 100;
-
 /** One request: what was asked, of whom, and who could confirm it. */
 export interface Asked {
   readonly path: "/" | "/cart" | "/login" | "/logout";
@@ -32,7 +29,6 @@ export interface Asked {
   readonly server: AppServer;
   readonly sentAtMs: number;
   readonly peers: readonly Copy[];
-  readonly wasCalm: boolean;
   /** The cookies that it was asked with. */
   readonly cookies: Browser;
 }
@@ -270,10 +266,8 @@ export class Checker implements ClusterListener {
     this.#used(visitor.session, fact, sentAtMs);
   }
 
-  #told({ server, peers, wasCalm, sentAtMs }: Asked, page: Page | undefined): Fact {
-    const isCalm = wasCalm && this.#cluster.disturbedAtMs < sentAtMs;
-    const isInTime = isCalm && Date.now() - sentAtMs < ACK_DEADLINE_MS;
-    const acks = page ? (page.acks ?? (isInTime ? 1 : 0)) : 0;
+  #told({ server, peers }: Asked, page: Page | undefined): Fact {
+    const acks = page?.acks ?? 0;
     const now = this.#cluster.servers.map(({ copy }) => copy);
     const others = [...new Set([...peers, ...now])].filter((copy) => copy !== server.copy);
     return this.#facts.add({ by: server.copy, acks, others });

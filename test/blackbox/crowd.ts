@@ -78,8 +78,7 @@ export class Crowd {
   ): Promise<boolean> {
     const peers = this.#cluster.servers.map(({ copy }) => copy);
     const cookies = visitor.browser.copy();
-    const wasCalm = this.#cluster.isCalm(0);
-    const asked: Asked = { path, item, server, sentAtMs: Date.now(), peers, wasCalm, cookies };
+    const asked: Asked = { path, item, server, sentAtMs: Date.now(), peers, cookies };
     const form = path === "/" ? undefined : { item, user: item };
     try {
       const reply = await visitor.browser.ask(server.port, path, form);
