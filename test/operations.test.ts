@@ -48,7 +48,7 @@ function amount(text: string): number {
 }
 
 describe("limits", () => {
-  test("every one is there once, with the default that the code has", () => {
+  test("every limit is documented once, with its actual default", () => {
     const documented = rows(section(operations, "Limits")).flatMap(
       ([names = "", defaults = ""]) => {
         const amounts = defaults.split(", ").map(amount);
@@ -101,7 +101,7 @@ describe("options", () => {
   test.each([
     ["createMesh", () => createMesh(wrong)],
     ["meshSession", () => meshSession({ sessions: {} } as never, wrong)],
-  ])("every option of %s is in its table, and none that there is not", async (name, call) => {
+  ])("the table of %s lists exactly its options", async (name, call) => {
     const expected = await optionsOf(call);
     expect(expected.length).toBeGreaterThan(8);
     const table = rows(section(read("docs/EXPRESS.md"), `Options of \`${name}\``));
@@ -112,7 +112,7 @@ describe("options", () => {
 });
 
 describe("metrics and events", () => {
-  test("every metric of a node is explained, and none that there is not", async () => {
+  test("the documentation lists exactly the metrics of a node", async () => {
     const mesh = await createMesh();
     whenOver(() => mesh.close({ drain: false }));
     const { origin } = await startAdmin(mesh);
@@ -125,7 +125,7 @@ describe("metrics and events", () => {
     expect(explained.filter((name) => !shown.includes(name))).toEqual([]);
   });
 
-  test("every event is in the table, and none that there is not", () => {
+  test("the documentation lists exactly the events of a node", () => {
     const types = [...read("packages/core/src/events.ts").matchAll(/readonly type: "([\w-]+)"/g)];
     const expected = types.map((match) => match[1]!).sort();
     expect(expected.length).toBeGreaterThan(20);

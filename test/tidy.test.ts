@@ -63,13 +63,13 @@ describe("style", () => {
   test("files, functions and lines keep their budgets", () => {
     expect(rules.budgets(code)).toEqual([]);
   });
-  test("nothing is left behind", () => {
+  test("the source has no leftover markers", () => {
     expect(rules.leftovers(code.filter(({ path }) => !path.startsWith("test/tidy")))).toEqual([]);
   });
   test("files are named after what is in them", () => {
     expect(rules.fileNames(code)).toEqual([]);
   });
-  test("files say what they are and exports what they mean", () => {
+  test("files and public exports have a doc comment", () => {
     expect(rules.documented(code, isPublic)).toEqual([]);
   });
 });
@@ -116,34 +116,34 @@ describe("documents", () => {
   });
 });
 
-describe("the rules find what they look for", () => {
+describe("the repository's rules", () => {
   const at = (path: string, text: string): { path: string; text: string } => ({ path, text });
 
-  test("a clock in core", () => {
+  test("report a clock in core", () => {
     const bad = at("packages/core/src/bad.ts", "const now = Date.now();\n");
     expect(rules.pureCore([bad])).toHaveLength(1);
     expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
   });
-  test("an import from a higher module", () => {
+  test("report an import from a higher module", () => {
     const text = 'import { x } from "../replication.js";\n';
     expect(rules.coreLayers([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
   });
-  test("yjs outside the session", () => {
+  test("report yjs outside the session", () => {
     const bad = at("packages/core/src/bad.ts", 'import * as Y from "yjs";\n');
     expect(rules.ownedModules([bad])).toHaveLength(1);
   });
-  test("a long function, a wide line", () => {
+  test("report a long function and a wide line", () => {
     const long = `/** It. */\nfunction f(): void {\n${"  f();\n".repeat(80)}}\n`;
     expect(rules.budgets([at("packages/core/src/bad.ts", long)])).toHaveLength(1);
     expect(rules.budgets([at("packages/core/src/bad.ts", `${"x".repeat(111)}\n`)])).toHaveLength(1);
   });
-  test("an unimported file, an unused and an undocumented export", () => {
+  test("report an unimported file, an unused and an undocumented export", () => {
     const bad = at("packages/core/src/bad.ts", "export const unused = 1;\n");
     expect(rules.noDeadFiles([bad], new Set())).toHaveLength(1);
     expect(rules.noDeadExports([bad], () => false)).toHaveLength(1);
     expect(rules.documented([bad], () => true)).toHaveLength(2);
   });
-  test("leftovers and catch-all names", () => {
+  test("report leftovers and catch-all names", () => {
     const marker = ["FIX", "ME"].join("");
     expect(rules.leftovers([at("packages/core/src/bad.ts", `// ${marker}\n`)])).toHaveLength(1);
     expect(rules.fileNames([at("packages/core/src/utils.ts", "")])).toHaveLength(1);

@@ -46,7 +46,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     return page;
   }
 
-  test("a partition made by mouse: two truths, and after the heal one", async () => {
+  test("a partition drawn with the mouse shows two states, and one after the heal", async () => {
     const page = await open();
     await isolate(page, "n1");
     await page.getByText("cut off from each other").waitFor();
@@ -150,7 +150,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
   test.each([
     ["at a desk", { width: 1_280, height: 900 }],
     ["on a phone", { width: 390, height: 844 }],
-  ])("nothing serious keeps anyone from using it %s", async (_where, viewport) => {
+  ])("has no serious accessibility violation %s", async (_where, viewport) => {
     const page = await open("", viewport);
     await page.getByRole("button", { name: /^n1/ }).first().waitFor();
     await page.addScriptTag({ path: AXE });

@@ -55,7 +55,7 @@ const put = (name: string, ...bytes: number[]) => ({
 const namesIn = (open: OpenStorage): string[] =>
   Array.from(open.records(), ({ session }) => session as string);
 
-test("a line that was cut short costs that line alone, also when more is written", async () => {
+test("file storage loses only a truncated line, even after further writes", async () => {
   const { path, reopen } = await written();
   await appendFile(path, '["lost","AAA');
   const open = await reopen();
@@ -65,13 +65,13 @@ test("a line that was cut short costs that line alone, also when more is written
   expect(namesIn(await reopen())).toEqual(["kept", "next"]);
 });
 
-test("a new file that was not finished leaves the old one", async () => {
+test("file storage keeps the old file when a rewrite is interrupted", async () => {
   const { path, reopen } = await written();
   await writeFile(`${path}.new`, "half of");
   expect(namesIn(await reopen())).toEqual(["kept"]);
 });
 
-test("keeps what was written last, and a file of bounded length, however much is written", async () => {
+test("file storage keeps the latest records in a file of bounded size", async () => {
   const { path, reopen } = await written();
   const open = await reopen();
   const large = Array.from({ length: 100_000 }, () => 7);

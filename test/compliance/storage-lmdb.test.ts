@@ -25,14 +25,14 @@ async function temporary(): Promise<string> {
   return directory;
 }
 
-test("P12: a directory that it makes can be read by its owner alone", async () => {
+test("P12: LMDB storage creates a directory that only its owner can read", async () => {
   const dataDir = join(await temporary(), "a", "b.c");
   const open = await createLmdbStorage({ dataDir }).open();
   expect((await stat(dataDir)).mode & 0o777).toBe(0o700);
   await open.close();
 });
 
-test("P12: sessions are readable by their owner alone, in a directory of others too", async () => {
+test("P12: LMDB files are readable only by their owner, even in a shared directory", async () => {
   const dataDir = await temporary();
   await chmod(dataDir, 0o755);
   const open = await createLmdbStorage({ dataDir }).open();
@@ -51,7 +51,7 @@ test("a directory that cannot be made is refused with its name", async () => {
   );
 });
 
-test("a path that no lock can be in is refused with the longest one possible", async () => {
+test("a path too long for the lock is refused with the maximum length", async () => {
   const dataDir = join(await temporary(), "a".repeat(120));
   await expect(createLmdbStorage({ dataDir }).open()).rejects.toThrow(/longer than 98 bytes/);
 });

@@ -43,7 +43,7 @@ export function describeStorage(name: string, prepare: () => Promise<StoragePlac
       expect(stored()).toEqual({});
     });
 
-    test("holds the last that was put, and nothing that was removed, also when opened again", async () => {
+    test("keeps the latest records and no removed ones, even after reopening", async () => {
       const puts = ["a", "b", "c"].map((each) => ({ session: named(each), bytes: bytes(1, 2) }));
       await open.write({ puts, removals: [] });
       await open.write({
@@ -67,7 +67,7 @@ export function describeStorage(name: string, prepare: () => Promise<StoragePlac
       expect([...(open.manifest() ?? [])]).toEqual([9]);
     });
 
-    test("takes names that differ in one letter's case apart, and any bytes", async () => {
+    test("distinguishes names by letter case, and stores any bytes", async () => {
       const all = Uint8Array.from({ length: 256 }, (_, i) => i);
       const puts = ["aB", "Ab", "-_", "00"].map((each) => ({ session: named(each), bytes: all }));
       await open.write({ puts, removals: [] });
@@ -76,7 +76,7 @@ export function describeStorage(name: string, prepare: () => Promise<StoragePlac
       expect(Object.values(stored()).every((each) => each.length === 256)).toBe(true);
     });
 
-    test("takes a record of a megabyte, a thousand at once, and nothing at all", async () => {
+    test("accepts a 1 MB record, a batch of a thousand, and an empty batch", async () => {
       const large = new Uint8Array(1 << 20).fill(5);
       await open.write({ puts: [{ session: named("large"), bytes: large }], removals: [] });
       const puts = Array.from({ length: 1_000 }, (_, i) => {

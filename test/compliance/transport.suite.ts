@@ -143,7 +143,7 @@ export function transportSuite(name: string, createFixture: () => TransportFixtu
       }
     });
 
-    test("a full mesh of four, in which everybody dials everybody", async () => {
+    test("connects four nodes that all dial each other", async () => {
       const all = await Promise.all([station(), station(), station(), station()]);
       const dials = all.flatMap((from, i) =>
         all

@@ -140,7 +140,7 @@ describe.skipIf(missing.length > 0)(
   },
 );
 
-test("where programs are missing, one line says which packages have them", async () => {
+test("the demo names the packages to install when programs are missing", async () => {
   const { code, printed } = await run(["--headless"], { PATH: "/nonexistent" });
   expect(code).toBe(2);
   expect(printed).toMatch(/^this demo needs: apt-get install .*default-jdk-headless.*\n$/);
@@ -152,7 +152,7 @@ test.each([
     "--manager must be one of mesh, delta, delta-sync, filestore, all, not redis",
   ],
   [["--users", "0"], "--users must be a whole number from 1 to 500, not 0"],
-])("a wrong command line %j ends in 2 and says what is right", async (args, said) => {
+])("the invalid command line %j exits 2 with the correct usage", async (args, said) => {
   const { code, printed } = await run(args);
   expect(code).toBe(2);
   expect(printed).toContain(said);

@@ -151,7 +151,7 @@ describe.concurrent("the demo", () => {
       "--sabotage must be one of no-tombstone, early-ack, no-audit, no-token, not sleep",
     ],
     [["--nodse", "3"], "--nodse"],
-  ])("a wrong command line %j ends in 2 and says what is right", async (args, said) => {
+  ])("the invalid command line %j exits 2 with the correct usage", async (args, said) => {
     const { code, printed } = await run(args);
     expect(code).toBe(2);
     expect(printed).toContain(said);

@@ -40,7 +40,7 @@ describe.each(fuzzSeeds())("P12: seed %i:", { timeout: 3_600_000 }, (seed) => {
     });
   });
 
-  test("broken cookies are texts, and never more than a few", () => {
+  test("malformed cookies parse to a bounded number of strings", () => {
     times(seed, (random) => {
       const { header } = someCookies(random);
       const broken = Buffer.from(changeBytes(random, Buffer.from(header))).toString("latin1");

@@ -52,7 +52,7 @@ describe.skipIf(lacking !== "")(`a sidecar beside Redis${lacking}`, () => {
     expect(DIFFERENCES.filter((known) => !excused.has(known)).map(({ what }) => what)).toEqual([]);
   }, 120_000);
 
-  test("a difference is found where there is one", async () => {
+  test("the comparison detects a real difference", async () => {
     const wrong = { redis: servers.redis, sidecar: servers.sidecar };
     const steps = readSteps("a> SET k1 v\na> CONFIG GET port\n");
     expect((await compare(wrong, steps)).failure?.at).toBe(1);

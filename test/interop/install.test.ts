@@ -15,7 +15,7 @@ import { startSidecars } from "./sidecars.js";
 const scratch = scratchDirectory();
 afterAll(() => scratch.remove());
 
-test("two that were installed as the document says are a mesh", async () => {
+test("two sidecars installed as documented form a mesh", async () => {
   const document = readFileSync(join(ROOT, "docs/SIDECAR.md"), "utf8");
   const [, lines = ""] = /^```sh\n([\s\S]*?)^```$/m.exec(document) ?? [];
   // `npm test` has built. The file and the system's directories are this test's own.

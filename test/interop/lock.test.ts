@@ -10,7 +10,7 @@ import { TARGETS } from "./machines.js";
 const lacking = missing("python3-flask-session", "redis-server");
 
 test.skipIf(lacking !== "")(
-  `a sidecar says of redis-py's locks what Redis says${lacking}`,
+  `redis-py's locks behave the same on a sidecar as on Redis${lacking}`,
   async () => {
     const said: string[] = [];
     for (const target of TARGETS) {

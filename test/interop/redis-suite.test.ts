@@ -43,7 +43,7 @@ describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
   });
 
   test(
-    "pass, but for commands that are not there",
+    "pass, except for unsupported commands",
     async () => {
       const skipFile = join(scratch.path, "left-out.txt");
       writeFileSync(skipFile, LEFT_OUT.flatMap(({ tests }) => tests).join("\n"));

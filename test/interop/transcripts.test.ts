@@ -27,7 +27,7 @@ for (const target of TARGETS) {
       expect(await replay("spring-session", machines as Machines)).toBeGreaterThan(30);
     });
 
-    test("Redisson's Tomcat manager: the same, with its scripts", async () => {
+    test("Redisson's Tomcat manager: its scripts merge attributes, and a logout is final", async () => {
       expect(await replay("redisson", machines as Machines)).toBeGreaterThan(30);
     });
   });

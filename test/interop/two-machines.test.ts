@@ -76,7 +76,7 @@ test("M2: of two values that were set at once both machines keep the same one", 
   }
 });
 
-test("P3, M9: a key that one machine deletes while the other writes a field of it is gone or anew", async () => {
+test("P3, M9: a key deleted during a write on another machine is gone or holds only that write", async () => {
   for (let round = 0; round < ROUNDS; round++) {
     const key = `gone:${round}`;
     await pair[0]?.call("HSET", key, "user", "ada");
@@ -110,7 +110,7 @@ test("P9: a machine that joins later serves existing keys immediately", async ()
   for (const key of keys.toReversed()) expect(await two.call("HGET", key, "n")).toBe(key);
 });
 
-test("P3, P9: a key that has ended here while it was used beyond a cut merges, or ends there as well", async () => {
+test("P3, P9: a key that expired on one side of a partition merges, or is deleted on both sides", async () => {
   const machines = new LinkedSidecars();
   onTestFinished(() => machines.stop());
   const sidecars = [await machines.start(), await machines.start()];

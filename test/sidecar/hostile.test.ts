@@ -228,7 +228,7 @@ describe("clients that do not read", () => {
   const value = Buffer.alloc(64 * 1024, "v");
   const large = command<Connection>("large", 1, { flags: [], run: () => bulk(value) });
 
-  test("no more is read of them, and no more is held than `replyBacklogBytesMax` and a reply", async () => {
+  test("are paused once their backlog exceeds `replyBacklogBytesMax` by one reply", async () => {
     door = await openDoor({ replyBacklogBytesMax: MEBIBYTE }, [large]);
     const client = await join();
     client.socket.pause();
@@ -297,7 +297,7 @@ describe("clients with pending commands", () => {
     await vi.waitFor(() => expect(door.server.counts.commandCount).toBe(400_002), 30_000);
   }, 60_000);
 
-  test("replies that are ready and wait for one before them are bounded like those not read", async () => {
+  test("replies queued behind a pending one count towards the backlog limit", async () => {
     let release = (): void => undefined;
     const gate = new Promise<void>((resolve) => (release = resolve));
     const slow = command<Connection>("slow", 1, {

@@ -106,51 +106,47 @@ describe("starting", PATIENCE, () => {
   });
 });
 
-describe(
-  "refusing: exit 78, every problem with its key and its remedy, nothing opened",
-  PATIENCE,
-  () => {
-    test("in the file", async () => {
-      const serving = serve({ config: { redis: { clientsMax: 0, listen: "nowhere" }, foo: 1 } });
-      expect(await serving.exited).toBe(78);
-      expect(serving.said.split("\n").filter(Boolean)).toEqual([
-        expect.stringMatching(/^session-mesh: `redis.listen` \(.*json\) must be "127.0.0.1:6379"/),
-        expect.stringMatching(
-          /^session-mesh: `redis.clientsMax` .* must be a whole number of at least 1\./,
-        ),
-        expect.stringMatching(/^session-mesh: Unknown key `foo` .*Valid keys: node, cluster/),
-      ]);
-    });
+describe("the sidecar exits 78 with the key and the remedy, and opens nothing", PATIENCE, () => {
+  test("when the configuration file is invalid", async () => {
+    const serving = serve({ config: { redis: { clientsMax: 0, listen: "nowhere" }, foo: 1 } });
+    expect(await serving.exited).toBe(78);
+    expect(serving.said.split("\n").filter(Boolean)).toEqual([
+      expect.stringMatching(/^session-mesh: `redis.listen` \(.*json\) must be "127.0.0.1:6379"/),
+      expect.stringMatching(
+        /^session-mesh: `redis.clientsMax` .* must be a whole number of at least 1\./,
+      ),
+      expect.stringMatching(/^session-mesh: Unknown key `foo` .*Valid keys: node, cluster/),
+    ]);
+  });
 
-    test("of the mesh and the admin", async () => {
-      const serving = serve({ config: { ...ANY, admin: { host: "0.0.0.0", port: 0 } } });
-      expect(await serving.exited).toBe(78);
-      expect(serving.said).toContain("The admin server needs a `token` to listen on 0.0.0.0.");
-    });
+  test("when mesh or admin settings are invalid", async () => {
+    const serving = serve({ config: { ...ANY, admin: { host: "0.0.0.0", port: 0 } } });
+    expect(await serving.exited).toBe(78);
+    expect(serving.said).toContain("The admin server needs a `token` to listen on 0.0.0.0.");
+  });
 
-    test("a secret on the command line, where everybody can read it", async () => {
-      const serving = serve({ flags: ["--redis.password", "sesame"] });
-      expect(await serving.exited).toBe(78);
-      expect(serving.said).toMatch(
-        /Set the variable SESSION_MESH_REDIS_PASSWORD, or `redis.passwordFile`/,
-      );
-    });
+  test("when a secret is given on the command line", async () => {
+    const serving = serve({ flags: ["--redis.password", "sesame"] });
+    expect(await serving.exited).toBe(78);
+    expect(serving.said).toMatch(
+      /Set the variable SESSION_MESH_REDIS_PASSWORD, or `redis.passwordFile`/,
+    );
+  });
 
-    test("a flag that is given twice, of which one would be lost", async () => {
-      const serving = serve({ flags: ["--redis.listen", "127.0.0.1:1", "--redis.listen", "/a"] });
-      expect(await serving.exited).toBe(78);
-      expect(serving.said).toContain(
-        "is given twice. Write a list with commas: `--redis.listen 127.0.0.1:1,/a`",
-      );
-    });
+  test("when a flag is given twice", async () => {
+    const serving = serve({ flags: ["--redis.listen", "127.0.0.1:1", "--redis.listen", "/a"] });
+    expect(await serving.exited).toBe(78);
+    expect(serving.said).toContain(
+      "is given twice. Write a list with commas: `--redis.listen 127.0.0.1:1,/a`",
+    );
+  });
 
-    test("an unknown flag or verb", async () => {
-      const serving = serve({ flags: ["--redis.pasword", "sesame"] });
-      expect(await serving.exited).toBe(78);
-      expect(serving.said).toContain("unknown option '--redis.pasword'");
-    });
-  },
-);
+  test("when a flag or command is unknown", async () => {
+    const serving = serve({ flags: ["--redis.pasword", "sesame"] });
+    expect(await serving.exited).toBe(78);
+    expect(serving.said).toContain("unknown option '--redis.pasword'");
+  });
+});
 
 describe("leaving on SIGTERM", PATIENCE, () => {
   test("P7: replicates unshared sessions and answers all clients before exiting 0", async () => {
@@ -169,7 +165,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     expect(await ask(placeOf(stays.redis[0]), "GET", "greeting")).toBe("$5\r\nhello\r\n");
   });
 
-  test("P7: alone with a key it exits 1 and says so; alone with nothing it exits 0", async () => {
+  test("P7: a node without peers exits 1 when it holds a key, and 0 when it holds none", async () => {
     const holding = serve({ config: { ...ANY, ...NO_DELAY } });
     await ask(placeOf((await holding.places()).redis[0]), "SET", "k", "v");
     expect(await holding.end("SIGTERM")).toBe(1);
@@ -247,7 +243,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
   });
 });
 
-test("secrets may stand in files", PATIENCE, async () => {
+test("the sidecar reads secrets from files", PATIENCE, async () => {
   const [passwordFile, idKeyFile] = [join(directory, "password"), join(directory, "id-key")];
   writeFileSync(passwordFile, "sesame-open-sesame\n");
   writeFileSync(idKeyFile, "a-key-of-a-cluster\n");

@@ -43,7 +43,7 @@ async function askOften(client: RawClient, ...args: string[]): Promise<string> {
 test.each([
   ["here", () => here],
   ["elsewhere", () => there],
-])("what was written %s is read from then on", async (_where, writer) => {
+])("a value written %s is returned by later reads", async (_where, writer) => {
   const key = `string ${_where}`;
   expect(await askOften(here, "GET", key)).toBe("$-1\r\n");
   for (const value of ["one", "two"]) {

@@ -52,7 +52,7 @@ describe("the guide's examples", () => {
   const file = join(directory, "sidecar.json");
   writeFileSync(secretFile, "a-secret-of-a-cluster\n");
 
-  test("the configuration", () => {
+  test("the example configuration is valid", () => {
     const shown = /```json\n([\s\S]*?)```/.exec(guide)?.[1] ?? "";
     writeFileSync(
       file,
@@ -63,7 +63,7 @@ describe("the guide's examples", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("the variables and flags", () => {
+  test("the example variables and flags exist", () => {
     const variables = [...guide.matchAll(/SESSION_MESH_[A-Z_]+(?==)/g)].map(([name]) => name);
     const flags = [...guide.matchAll(/--((?:\w+\.)+\w+)/g)].map((match) => match[1]);
     expect(variables.length).toBeGreaterThan(2);
@@ -73,7 +73,7 @@ describe("the guide's examples", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  test("the bounds", () => {
+  test("every documented bound is a configuration key", () => {
     const named = rows("Bounds").flatMap((row) => spans(row.split("|")[1] ?? ""));
     expect(named.length).toBeGreaterThan(5);
     expect(CONFIG_KEYS.map(({ name }) => name)).toEqual(expect.arrayContaining(named));

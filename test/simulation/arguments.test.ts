@@ -4,14 +4,14 @@ import { wishOf } from "./arguments.js";
 
 const ask = (line: string): unknown => wishOf(line === "" ? [] : line.split(" "));
 
-test("a hundred seeds from 1 on, unless something else is asked for", () => {
+test("the simulator runs seeds 1 to 100 by default", () => {
   expect(ask("")).toMatchObject({ kind: "seeds", seeds: 100, from: 1, minutes: undefined });
   expect(ask("--seeds 5 --from 9")).toMatchObject({ seeds: 5, from: 9 });
   expect(ask("--minutes 2")).toMatchObject({ seeds: Infinity, minutes: 2 });
   expect(ask("--seeds 5 --nodes 10")).toMatchObject({ override: { nodes: 10 } });
 });
 
-test("one seed, a scenario, or a canary", () => {
+test("the simulator's flags select a seed, a scenario or a canary", () => {
   expect(ask("--seed 7 --record r.jsonl")).toMatchObject({ kind: "seed", seed: 7 });
   expect(ask('--seed 7 --override {"nodes":2}')).toMatchObject({ override: { nodes: 2 } });
   expect(ask("--scenario logout")).toMatchObject({ kind: "scenario", name: "logout" });

@@ -34,7 +34,7 @@ describe("canaries", () => {
   });
 });
 
-test.each(CANARIES)("$name is a change of the code as it is", (canary) => {
+test.each(CANARIES)("the patch of $name applies to the current source", (canary) => {
   const files = new Set(canary.edits.map(({ file }) => file));
   for (const file of files) {
     const source = readFileSync(fileURLToPath(new URL(file, ROOT)), "utf8");
@@ -51,7 +51,7 @@ describe("a patch", () => {
     edits: [{ file: "a.ts", find: "two", replace: "$&three" }],
   };
 
-  test("replaces its text, to the letter", () => {
+  test("replaces its text literally", () => {
     expect(patched("tea for two", "a.ts", canary)).toBe("tea for $&three");
     expect(patched("tea for two", "b.ts", canary)).toBe("tea for two");
   });

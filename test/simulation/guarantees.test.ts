@@ -31,7 +31,7 @@ function guarantees(): Map<string, string[]> {
   return byPromise;
 }
 
-test("the guarantees and the scenarios that hold them are the same", () => {
+test("GUARANTEES.md lists exactly the scenarios under their promises", () => {
   const sorted = (names: Map<string, string[]>): unknown =>
     [...names].map(([promise, items]) => [promise, [...items].sort()]).sort();
   expect(sorted(guarantees())).toEqual(sorted(scenarios()));

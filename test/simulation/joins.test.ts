@@ -59,7 +59,7 @@ function donorsOf(mesh: Mesh, node: string): Set<string> {
   return new Set(joined.map(({ origin }) => origin));
 }
 
-test("P9: several donors share the bulk, audits prove it, and it is served meanwhile", () => {
+test("P9: a joining node serves requests while it loads from several donors and audits them", () => {
   const mesh = filled(4, ["n4"]);
   mesh.restart("n4");
   runUntil(mesh, "n4", 32);
@@ -74,7 +74,7 @@ test("P9: several donors share the bulk, audits prove it, and it is served meanw
 });
 
 describe("donors", () => {
-  test("P9: that die half way are replaced by those that live", () => {
+  test("P9: a donor that dies halfway is replaced by a live one", () => {
     const mesh = filled(4, ["n4"]);
     mesh.restart("n4");
     runUntil(mesh, "n4", 32);
@@ -85,7 +85,7 @@ describe("donors", () => {
     expect(outcomes(mesh, "n4").at(-1)).toBe("complete");
   });
 
-  test("P9: that are about to leave are not asked", () => {
+  test("P9: a draining node is not asked to donate", () => {
     const mesh = filled(4, ["n4"]);
     mesh.restart("n4");
     runUntil(mesh, "n4", 32);
@@ -95,7 +95,7 @@ describe("donors", () => {
     expect(told(mesh, "n2", "drain-finished").at(-1)).toMatchObject({ confirmed: true });
   });
 
-  test("P9, P11: of an older version, which never answer, cost a moment and no more", () => {
+  test("P9, P11: an older donor that never answers delays the join only briefly", () => {
     const mesh = filled(4, ["n4"]);
     mesh.cluster.install("n1", OLDER);
     mesh
@@ -109,7 +109,7 @@ describe("donors", () => {
     expect(told(mesh, "n1", "message-unknown")).toHaveLength(1);
   });
 
-  test("P9, P11: all of an older version leave it to audits", () => {
+  test("P9, P11: audits fill the node when all donors are of an older version", () => {
     const mesh = filled(3, ["n3"], 300);
     for (const name of ["n1", "n2"]) mesh.cluster.install(name, OLDER);
     mesh.crash("n1").restart("n1").run("5s").crash("n2").restart("n2").run("5s");
@@ -120,7 +120,7 @@ describe("donors", () => {
   });
 });
 
-test("P9, P11: a node that compares otherwise than the others is ready when they have given all", () => {
+test("P9, P11: a node with another digest version is ready once its peers have sent everything", () => {
   const mesh = scenario({ nodes: 2, network: { latencyMs: 50, bytesPerMs: 100 } });
   for (let i = 0; i < 100; i++) mesh.write("n2", `s${i}`, { i, blob: "x".repeat(2_000) });
   mesh.settle({ within: "30s" }).crash("n1").run("5s");
@@ -130,7 +130,7 @@ test("P9, P11: a node that compares otherwise than the others is ready when they
 });
 
 describe("a join", () => {
-  test("P8, P9: during a partition takes what one side has, and the rest after the heal", () => {
+  test("P8, P9: loads one side's sessions during a partition, and the rest after the heal", () => {
     const mesh = filled(4, ["n4"]);
     mesh.partition(["n1", "n4"], ["n2", "n3"]).run("10s").write("n2", "s7", { other: true });
     mesh
@@ -142,7 +142,7 @@ describe("a join", () => {
     mesh.expectEverywhere("s7", { i: 7, other: true }).expectEverywhere("s8", { i: 8, here: true });
   });
 
-  test("P8, P9: that is cut off from all goes on where it was", () => {
+  test("P8, P9: resumes where it stopped after losing all peers", () => {
     const mesh = filled(3, ["n3"]);
     mesh.restart("n3");
     runUntil(mesh, "n3", 96);
@@ -155,7 +155,7 @@ describe("a join", () => {
     expect(last?.sessions).toBeLessThan(COUNT - before / 2);
   });
 
-  test("P3: a session that is destroyed meanwhile never comes back by the bulk", () => {
+  test("P3: does not restore a session that is destroyed meanwhile", () => {
     const mesh = filled(4, ["n4"]);
     mesh.restart("n4");
     const destroyed: string[] = [];
@@ -181,7 +181,7 @@ describe("a join", () => {
     for (const session of destroyed) mesh.expectEverywhere(session, "destroyed");
   });
 
-  test("P9: of two nodes at once fills both from those that hold something", () => {
+  test("P9: fills two new nodes at once from the nodes that hold sessions", () => {
     const mesh = filled(5, ["n4", "n5"]);
     mesh.restart("n4").restart("n5").settle({ within: "5s" });
     for (const node of ["n4", "n5"]) {

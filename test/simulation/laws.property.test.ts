@@ -45,7 +45,7 @@ function play(mesh: Scenario, steps: readonly Step[], request: (step: Step) => v
 
 const on = (what: string): fc.Arbitrary<Step> => node.map((where): Step => [what, where]);
 
-test("M9: destroy and anything, on any nodes, in any order of arrival: destroyed", () => {
+test("M9: a destroy wins over any concurrent operation, in any order of arrival", () => {
   const requests = fc.oneof(
     ...["write", "touch", "commit what was read before", "read", "destroy"].map(on),
   );

@@ -42,7 +42,7 @@ test("a write reaches each node once, in one hop", () => {
   expect(write).toMatchObject({ hopsMax: 1, tellings: 1, frames: NODES - 1 });
 });
 
-test("equal runs are equal", () => {
+test("the membership simulation gives the same result when it is repeated", () => {
   const [one, other] = [new MembershipScale(8), new MembershipScale(8)];
   for (const scale of [one, other]) {
     scale.coldStart();

@@ -94,7 +94,7 @@ class OneName {
 }
 
 test(
-  "P4: nothing of an expired session shows in the next one of its name",
+  "P4: a reused id shows nothing of its expired session under random operations",
   { timeout: 60_000 },
   () => {
     fc.assert(

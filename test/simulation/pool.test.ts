@@ -22,7 +22,7 @@ writeFileSync(
 );
 const bundle = { url: pathToFileURL(file).href };
 
-test("every seed has a report, whatever befell the others", async () => {
+test("the pool reports every seed, even when other seeds fail", async () => {
   await using pool = new Pool(bundle, { threads: 2, runMsMax: 700 });
   const reports: Report[] = [];
   const tasks = [1, 2, 3, 4, 5].map((seed) => ({ seed }));
@@ -34,7 +34,7 @@ test("every seed has a report, whatever befell the others", async () => {
   expect([1, 4, 5].map((seed) => failures.get(seed))).toEqual([undefined, undefined, undefined]);
 });
 
-test("no more seeds are begun when it is enough", async () => {
+test("the pool starts no more seeds once the caller stops it", async () => {
   await using pool = new Pool(bundle, { threads: 1 });
   const seeds: number[] = [];
   const tasks = [4, 5, 6, 7].map((seed) => ({ seed }));

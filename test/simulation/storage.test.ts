@@ -73,7 +73,7 @@ describe("a disk that is slow, full or broken", () => {
   });
 });
 
-test("P8: a node whose disk fails still hears of everything, far beyond what may be unconfirmed", () => {
+test("P8: a node with a failing disk keeps receiving changes beyond the push window", () => {
   const limits = { pushWindowBytesMax: 1_000, pushBatchBytesMax: 500, auditIntervalMs: 600_000 };
   const script = scenario({ nodes: 2, disks: {}, limits });
   script.cluster.diskOf("n2")!.problem = "no space left on device";
@@ -87,7 +87,7 @@ test("P8: a node whose disk fails still hears of everything, far beyond what may
   powerCut(script, ["n2"]).expect("n2", "s99", { n: 100 });
 });
 
-describe("disks are not to be trusted", () => {
+describe("damaged and outdated disks", () => {
   test("records that are torn are left out and counted, and come back from the others", () => {
     const script = scenario({ nodes: 3, disks: {} });
     for (let i = 0; i < 50; i++) script.write("n2", `s${i}`, { n: i });
@@ -133,7 +133,7 @@ describe("disks are not to be trusted", () => {
     script.heal().settle().expectEverywhere("s", { a: 2, b: 2, c: 3 });
   });
 
-  test("M8, M11: counters count what came after an old disk once, and what was on it once", () => {
+  test("M8, M11: each increment counts once after a restart from an old disk", () => {
     const script = scenario({ nodes: 2, disks: {} });
     script.increment("n1", "s", "views", 5).run("1s");
     const old = script.cluster.diskOf("n1")!.image();

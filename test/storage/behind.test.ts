@@ -22,7 +22,7 @@ test("a closed node flushes pending writes to disk and exits", async () => {
   expect(stdout.trim()).toBe("3000");
 }, 60_000);
 
-test("a full disk: acknowledgements are degraded while it is, the process goes on, and then everything is stored", async () => {
+test("a full disk degrades acknowledgements, and everything is stored once it has room", async () => {
   // Blocks of 512 bytes: two megabytes. The signal that would end the process is ignored.
   const shell = `trap "" XFSZ; ulimit -S -f 4096; exec "$0" "$1" "$2"`;
   const script = [process.execPath, scriptOf("full-disk.js"), await temporary()];

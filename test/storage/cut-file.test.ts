@@ -50,7 +50,7 @@ test.each([5_000, 8_192, 100_000, 500_000])(
   },
 );
 
-test("shorter by pages that are free: nothing is wrong", async () => {
+test("a file that lacks only free pages opens normally", async () => {
   const count = await startOn((file) => {
     const root = open({ path: file, noSubdir: true, maxDbs: 4 });
     const table = root.openDB<Buffer, string>({ name: "sessions", encoding: "binary" });

@@ -94,7 +94,7 @@ describe("an app", () => {
     expect((await stat(join(folder, CACHE))).mode & 0o777).toBe(0o700);
   });
 
-  test("with NODE_ENV=development has what it answered with when it is killed at once", async () => {
+  test("with NODE_ENV=development keeps an answered write when it is killed at once", async () => {
     const app = await start([], { NODE_ENV: "development" });
     await visit();
     expect((await visit()).visits).toBe("2");
@@ -104,7 +104,7 @@ describe("an app", () => {
     expect((await visit()).visits).toBe("3");
   });
 
-  test("elsewhere leaves nothing behind", async () => {
+  test("outside development writes no files", async () => {
     await start([]);
     expect((await visit()).visits).toBe("1");
     expect(await kept()).toEqual([]);
@@ -133,12 +133,12 @@ describe("a node", () => {
     lines.length = 0;
   });
 
-  test("with storage of its own keeps nothing here", async () => {
+  test("with its own storage writes no development file", async () => {
     await write(await start({ storage: createMemoryStorage() }));
     expect(await kept()).toEqual([]);
   });
 
-  test("whose peers are on other machines keeps nothing here", async () => {
+  test("with peers on other machines writes no development file", async () => {
     process.chdir(folder);
     vi.stubEnv("NODE_ENV", "development");
     const owner = { cluster: "default", idKey: new Uint8Array(32) };
@@ -147,7 +147,7 @@ describe("a node", () => {
     expect(await kept()).toEqual([]);
   });
 
-  test("of an app without node_modules makes none", async () => {
+  test("does not create node_modules when the app has none", async () => {
     await rm(join(folder, "node_modules"), { recursive: true });
     await write(await start());
     expect(await readdir(folder)).toEqual([]);
@@ -166,7 +166,7 @@ describe("a node", () => {
     expect((await start()).sessions.open(id).status).toBe("found");
   });
 
-  test("does not touch the file of another that runs, nor of one with another port", async () => {
+  test("does not touch the file of another running node, or of a node with another port", async () => {
     const first = await start();
     const id = await write(first);
     const second = await start();

@@ -60,7 +60,7 @@ function fragile(): { storage: SessionStorage; problem: string | undefined } {
   return fragileOne;
 }
 
-describe("P10", () => {
+describe("P10: a mesh with storage", () => {
   test("a standalone node has its commits immediately after a restart", async () => {
     const storage = createMemoryStorage();
     const first = await start({ storage });
@@ -69,7 +69,7 @@ describe("P10", () => {
     expect(valueOf(await start({ storage }), id)).toEqual({ user: "ada" });
   });
 
-  test("with `memory` the disk follows, and has everything when the mesh was closed", async () => {
+  test("durability `memory` stores everything by the time the mesh is closed", async () => {
     const storage = createMemoryStorage();
     const first = await start({ storage, durability: "memory", limits: { persistDelayMs: 5_000 } });
     const { id } = await write(first, { user: "ada" });
@@ -119,7 +119,7 @@ describe("a disk that fails", () => {
     ]);
   });
 
-  test("events tell of it, and what came back", async () => {
+  test("events report stored and restored sessions", async () => {
     const place = fragile();
     const events: Event[] = [];
     const onEvent = (event: Event): void => void events.push(event);
@@ -139,7 +139,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
   test.each([
     [{ cluster: "other" }, /belongs to the cluster "default", not "other"/],
     [{ idKey: "another key of ids" }, /was written with another `idKey`/],
-  ])("that of %j", async (options, remedy) => {
+  ])("when it was written with %j", async (options, remedy) => {
     const storage = createMemoryStorage();
     const first = await start({ storage });
     const { id } = await write(first, { n: 1 });
@@ -148,7 +148,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
     expect(valueOf(await start({ storage }), id)).toEqual({ n: 1 });
   });
 
-  test("that of a later format, or of somebody else", async () => {
+  test("when it has a later format or belongs to another program", async () => {
     const storage = createMemoryStorage();
     const open = await storage.open();
     const later = { format: 2, cluster: "default", key: "?" };
@@ -160,7 +160,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
     await expect(createMesh({ storage })).rejects.toThrow(/were not written by session-mesh/);
   });
 
-  test("two nodes of one process cannot share a place", async () => {
+  test("when another node of the process has it open", async () => {
     const dataDir = await temporary();
     await start({ storage: createLmdbStorage({ dataDir }) });
     await expect(createMesh({ storage: createLmdbStorage({ dataDir }) })).rejects.toMatchObject({
@@ -170,7 +170,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
   });
 });
 
-test("a node that cannot start lets go of its storage", async () => {
+test("a node that fails to start releases its storage", async () => {
   const storage = createMemoryStorage();
   const port = Number(new URL((await start({})).address).port);
   await expect(createMesh({ storage, listen: { port } })).rejects.toMatchObject({ code: "listen" });

@@ -27,7 +27,7 @@ export function failures(cluster: () => Cluster): void {
     return sidecar as Sidecar;
   };
 
-  describe("what fails", () => {
+  describe("failures", () => {
     test("a sidecar may be restarted underneath: no answer is wrong, and no session is lost", async () => {
       const { factory, second } = cluster();
       const port = await freePort();
@@ -108,7 +108,7 @@ export function failures(cluster: () => Cluster): void {
       await Promise.all([here, there, near, far].map((each) => each.stop()));
     });
 
-    test("a short absence of the sidecar is waited for", async () => {
+    test("a request waits when the sidecar is briefly unavailable", async () => {
       const { factory } = cluster();
       const port = await freePort();
       const first = await startAt(port);
@@ -190,7 +190,7 @@ export function failures(cluster: () => Cluster): void {
       await tomcat.stop();
     });
 
-    test("a session that grows too large is an error of its own, and keeps what it had", async () => {
+    test("an oversized session gets a specific error, and keeps its earlier data", async () => {
       const { factory } = cluster();
       const port = await freePort();
       const sidecar = await startAt(port, { limits: { sessionBytesMax: 2_000 } });

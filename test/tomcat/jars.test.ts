@@ -35,7 +35,7 @@ describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
     }
   });
 
-  test("are not written into a file, which is said in one line", () => {
+  test("are refused with a one-line error when the target is a file", () => {
     const file = join(directory, "file");
     writeFileSync(file, "");
     const { status, stderr } = run("tomcat-jar", file);
@@ -53,7 +53,7 @@ describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
 });
 
 describe("without a Tomcat to compile against", () => {
-  test("the verb says what is missing, and how to get it", () => {
+  test("tomcat-jar reports what is missing, and how to get it", () => {
     const { status, stderr } = run("tomcat-jar", directory, "--tomcat-lib", join(directory, "no"));
     expect(status).toBe(1);
     expect(stderr).toContain("name its lib directory with --tomcat-lib");

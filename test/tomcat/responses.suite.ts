@@ -68,7 +68,7 @@ export function responses(cluster: () => Cluster): void {
       expect((await user.get(second, "info")).text).toContain("{errors=2, x=1, y=2, z=3}");
     });
 
-    test("an error page that only looked in leaves nothing behind that ends a session later", async () => {
+    test("an error page that only reads the session does not cause it to end later", async () => {
       const { first, second } = cluster();
       const user = new Browser();
       await user.get(first, "idle?value=3");
@@ -113,7 +113,7 @@ export function responses(cluster: () => Cluster): void {
       if (how === "dispatch") expect((await user.get(second, "get?name=x3")).text).toBe("1");
     });
 
-    test("P2: a stream sees the clicks beside it, on either Tomcat, and loses none of its own", async () => {
+    test("P2: a streaming request sees concurrent writes from either Tomcat, and keeps its own", async () => {
       const { first, second } = cluster();
       const user = new Browser();
       await user.get(first, "set?name=clicks&value=0");

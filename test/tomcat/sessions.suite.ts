@@ -68,7 +68,7 @@ function merging(cluster: () => Cluster): void {
     expect((await user.get(first, "info")).text).toContain("{l=[a, b], read=l}");
   });
 
-  test("M2: what a slow request holds is not lost when another Tomcat's value takes its place", async () => {
+  test("M2: a slow request's change survives when another Tomcat replaces the attribute meanwhile", async () => {
     const { first, second } = cluster();
     const user = new Browser();
     await user.get(first, "add?name=l&value=a");
@@ -80,7 +80,7 @@ function merging(cluster: () => Cluster): void {
     expect((await user.get(second, "get?name=l")).text).toBe("[a, late]");
   });
 
-  test("M2: what is being set is not lost to another Tomcat's value that comes in meanwhile", async () => {
+  test("M2: a value being set survives when another Tomcat's value arrives meanwhile", async () => {
     const { first, second } = cluster();
     const user = new Browser();
     await user.get(first, "set?name=x&value=0");
@@ -121,7 +121,7 @@ function ends(cluster: () => Cluster): void {
     await gone(user, [first, second]);
   });
 
-  test("P3: nor does a change of its id bring a session back that was logged out", async () => {
+  test("P3: changing the id does not restore a session that was logged out", async () => {
     const { first, second } = cluster();
     const user = new Browser();
     await user.get(first, "set?name=x&value=1");
@@ -164,7 +164,7 @@ function ends(cluster: () => Cluster): void {
     }
   });
 
-  test("M13: a late request that is shown the page to log in with leaves the new cookie alone", async () => {
+  test("M13: a late request that gets the login page does not overwrite the new cookie", async () => {
     const { first, second } = cluster();
     const user = new Browser();
     await user.get(first, "set?name=x&value=1");
@@ -297,7 +297,7 @@ function expectations(cluster: () => Cluster): void {
 }
 
 function deploy(cluster: () => Cluster): void {
-  test("classes that the other version does not know, or knows otherwise, are hidden and kept", async () => {
+  test("attributes of unknown or incompatible classes are hidden and kept", async () => {
     const { first, second, newer } = cluster();
     const user = new Browser();
     await user.get(first, "set?name=x&value=1");

@@ -62,7 +62,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
     return [page.text, page.headers.get("session-mesh-stale")];
   };
 
-  test("P3, P9: uses it beyond a cut while it expires here: nothing is lost, a logout is final", async () => {
+  test("P3, P9: loses nothing when it expires on one side of a partition, and a logout is final", async () => {
     const [user, leaving] = [new Browser(), new Browser()];
     for (const each of [user, leaving]) {
       await each.get(first, "set?name=user&value=ada");
@@ -98,7 +98,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
     expect(user.id).toBe(id);
   });
 
-  test("P3, M13: it begins beyond a cut: a logout here ends it, and so does a login with another id", async () => {
+  test("P3, M13: ends a session created across a partition by logging out, or in with a new id", async () => {
     await machines.cut();
     const [leaving, signingIn] = [new Browser(), new Browser()];
     for (const user of [leaving, signingIn]) await user.get(first, "set?name=x&value=1");

@@ -57,7 +57,7 @@ describe("each vector", () => {
   });
 });
 
-describe("together they cover", () => {
+describe("the vectors together", () => {
   const protocol = readFileSync(join(DIRECTORY, "../../docs/PROTOCOL.md"), "utf8");
   const grammar = [...protocol.matchAll(/^(?:message +=| +\|) \[(\d+)[^;]*; ([a-z-]+)$/gm)].map(
     ([, code, type]) => ({ code: Number(code), type: type as Message["type"] }),
@@ -67,13 +67,13 @@ describe("together they cover", () => {
     vectors.map((vector) => [bytesOf(vector.frame)[1], messageOf(vector).type] as const),
   );
 
-  test("every type of the grammar in PROTOCOL.md, under the number that it names", () => {
+  test("cover every message type in PROTOCOL.md, with its number", () => {
     expect(grammar.length).toBeGreaterThanOrEqual(18);
     for (const { code, type } of grammar) expect(typeOf.get(code), `number ${code}`).toBe(type);
     expect(typeOf.size).toBe(grammar.length);
   });
 
-  test("as many fields as the grammar names", () => {
+  test("cover as many fields as the grammar names", () => {
     const fields = [...protocol.matchAll(/^(?:message +=| +\|) (\[.*\]) +; ([a-z-]+)$/gm)];
     for (const [, text = "", type] of fields) {
       const flat = text.slice(1, -1).replace(/\[[^\]]*\]\]|\[[^\]]*\]/g, "list");
@@ -85,7 +85,7 @@ describe("together they cover", () => {
     }
   });
 
-  test("every kind of item, every state of a member, every join", () => {
+  test("cover every kind of item, every state of a member, every join", () => {
     const text = JSON.stringify(current, (_, value: unknown) =>
       value instanceof Map ? Object.fromEntries(value) : value,
     );

@@ -98,7 +98,7 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
 });
 
-test("P11: the sessions of a program", async () => {
+test("P11: values accepted through the session API reach current and released nodes", async () => {
   let accepted = 0;
   const property = fc.asyncProperty(VALUE, LIFE, LIFE, async (value, idleMs, absoluteMs) => {
     const { mesh } = nodes[0] as Doors;
@@ -125,7 +125,7 @@ test("P11: the sessions of a program", async () => {
   expect(accepted).toBeGreaterThan(RUNS / 10);
 });
 
-test("P11: the requests of an app", async () => {
+test("P11: values accepted through the Express middleware reach current and released nodes", async () => {
   let accepted = 0;
   vi.spyOn(console, "error").mockImplementation(() => {});
   const property = fc.asyncProperty(VALUE, LIFE, async (value, maxAge) => {
@@ -155,7 +155,7 @@ test("P11: the requests of an app", async () => {
   expect(accepted).toBeGreaterThan(RUNS / 10);
 });
 
-test("P11: the store of express-session", async () => {
+test("P11: values accepted through MeshStore reach current and released nodes", async () => {
   let count = 0;
   let accepted = 0;
   const property = fc.asyncProperty(VALUE, LIFE, LIFE, async (value, maxAge, originalMaxAge) => {

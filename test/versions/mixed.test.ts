@@ -38,7 +38,7 @@ function eventsOn<T extends EventBody["type"]>(
 }
 
 describe("P11: fields of an envelope that this version does not know", () => {
-  test("join as they say, on a node between two of the next version that do not meet", () => {
+  test("merge by their declared rule when this version relays between two newer nodes", () => {
     const mesh = mixed(["n1", "n2"]);
     const left = { max: 7, min: -1, or: false, last: ["left"] };
     const right = { max: 3, min: -9, or: true, last: ["right", { later: true }] };
@@ -87,7 +87,7 @@ describe("P11: entries of a document that this version does not know", () => {
     for (const seen of marks.values()) expect(seen).toEqual(marksIn(["old"]));
   });
 
-  test("M2: lie beneath what this version writes on the same path later, and above what was before", () => {
+  test("M2: lose to later writes on the same path, and win over earlier ones", () => {
     const mesh = mixed(["n1"]);
     mesh.write("n2", "s1", { user: "ada", "next-a": "before" }).settle();
     writeNext(mesh, { node: "n1", session: "s1" }, { mark: "a" });
@@ -117,7 +117,7 @@ describe("P11: a message that this version does not know", () => {
     expect(eventsOn(mesh, "n2", "frame-rejected")).toEqual([]);
   });
 
-  test("is a sign of life, though it be the only one", () => {
+  test("counts as a sign of life, even without other messages", () => {
     const mesh = mixed(["n1"], { hasNewHeartbeat: true });
     mesh.run("60s");
     expect(eventsOn(mesh, "n2", "member-changed")).toEqual([]);
@@ -126,13 +126,16 @@ describe("P11: a message that this version does not know", () => {
 });
 
 describe("P11: digests of another version", () => {
-  test.each(["n1", "n2", "n3"])("P3: %s comes empty and gets everything, unasked", (node) => {
-    const mesh = scenario({ nodes: 3 });
-    for (let i = 0; i < 50; i++) mesh.write(node, `s${i}`, { i });
-    mesh.settle().destroy(node, "s7").settle();
-    reinstall(mesh, node, nextVersion({ digestVersion: DIGEST_VERSION + 1 }));
-    mesh.settle().expect(node, "s7", "destroyed").expect(node, "s49", { i: 49 });
-  });
+  test.each(["n1", "n2", "n3"])(
+    "P3: %s starts empty and receives all sessions without asking",
+    (node) => {
+      const mesh = scenario({ nodes: 3 });
+      for (let i = 0; i < 50; i++) mesh.write(node, `s${i}`, { i });
+      mesh.settle().destroy(node, "s7").settle();
+      reinstall(mesh, node, nextVersion({ digestVersion: DIGEST_VERSION + 1 }));
+      mesh.settle().expect(node, "s7", "destroyed").expect(node, "s49", { i: 49 });
+    },
+  );
 
   test("P8: both sides of a partition get what the other wrote", () => {
     const mesh = mixed(["n1"], { digestVersion: DIGEST_VERSION + 1 });

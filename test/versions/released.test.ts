@@ -115,7 +115,7 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     ]);
   });
 
-  test("stored what this version opens whole", async () => {
+  test("wrote storage that this version opens completely", async () => {
     const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-released-"));
     cleanUps.push(() => rmSync(dataDir, { recursive: true }));
     const storage = released.createLmdbStorage({ dataDir });

@@ -51,7 +51,7 @@ describe("P11: a deploy of the next version under load, and back", () => {
     expect(comparisons.across).toBeGreaterThan(10);
   });
 
-  test("does so too where digests are of another version, and compares none across", () => {
+  test("loses nothing when digest versions differ, and never compares across them", () => {
     const { mesh, rollout } = startCluster(2);
     const comparisons = countComparisons(mesh, rollout);
     rollout.deployAll(nextVersion({ digestVersion: DIGEST_VERSION + 1 })).deployAll(undefined);

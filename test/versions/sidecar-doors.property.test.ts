@@ -130,7 +130,7 @@ function shown(key: string): Command[] {
   ];
 }
 
-test("P11: commands of Redis", async () => {
+test("P11: values accepted through Redis commands reach current and released nodes", async () => {
   let accepted = 0;
   const writes = fc.array(WRITE, { minLength: 1, maxLength: 6 });
   const property = fc.asyncProperty(TEXT, writes, async (name, commands) => {
@@ -145,7 +145,7 @@ test("P11: commands of Redis", async () => {
   expect(accepted).toBeGreaterThan(RUNS / 2);
 });
 
-test("P11: blobs that are taken apart", async () => {
+test("P11: values accepted through merged blobs reach current and released nodes", async () => {
   const property = fc.asyncProperty(BLOB, BLOB, TEXT, async (one, other, junk) => {
     const key = `${one.format}:${(count += 1)}`;
     for (const text of [one.text, other.text, junk]) {
@@ -170,7 +170,7 @@ const SAVE = fc.record({
   del: fc.array(TEXT, { maxLength: 2 }),
 });
 
-test("P11: sessions of Tomcat", async () => {
+test("P11: values accepted through Tomcat's session commands reach current and released nodes", async () => {
   let accepted = 0;
   const saves = fc.array(SAVE, { minLength: 1, maxLength: 4 });
   const property = fc.asyncProperty(TEXT, saves, async (name, all) => {

@@ -12,7 +12,7 @@ function withOddNode(options: Partial<ScenarioOptions> = {}, odd = ["odd"]): Sce
   return mesh;
 }
 
-test("other sessions keep working, and nodes that keep the copy acknowledge it", () => {
+test("an unreadable copy is kept and acknowledged, and other sessions keep working", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" });
   expect(mesh.acks("n1", "all")).toMatchObject({ acks: 2, degraded: false });
   mesh.write("n1", "odd", { seen: 1 }).write("n1", "plain", { user: "bob" }).run("60s");
@@ -23,7 +23,7 @@ test("other sessions keep working, and nodes that keep the copy acknowledge it",
   expect(mesh.status("n2").unreadableCount).toBe(1);
 });
 
-test("audits do not bring it again and again", () => {
+test("audits do not resend an unreadable copy repeatedly", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" }).run("60s");
   mesh.events.length = 0;
   mesh.run("5m");
@@ -34,37 +34,37 @@ test("audits do not bring it again and again", () => {
   expect(Math.max(...moved)).toBe(0);
 });
 
-test("P9: a read reports that the session may exist elsewhere", () => {
+test("P9: reading an unreadable copy reports that the session may exist elsewhere", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" }).run("1s");
   expect(mesh.pull("n2", "odd")).toBe("unknown");
   expect(mesh.pull("n2", "other")).toBe("absent");
 });
 
-test("a node that can read it gets it back after a crash", () => {
+test("an unreadable copy returns to a node that can read it after that node crashes", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" }).run("1s");
   mesh.crash("n1").run("3s").restart("n1").run("3s").expect("n1", "odd", { user: "ada" });
 });
 
-test("P7: a deploy does not wait for it, and finds it after", () => {
+test("P7: an unreadable copy does not delay a deploy, and survives it", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" });
   expect(mesh.deploy("n1")).toMatchObject({ confirmed: true });
   mesh.expect("n1", "odd", { user: "ada" });
 });
 
-test("P10: a disk keeps it over a crash of everyone", () => {
+test("P10: an unreadable copy survives on disk when all nodes crash", () => {
   const mesh = withOddNode({ disks: {} }).write("n1", "odd", { user: "ada" });
   expect(mesh.acks("n1", "all")).toMatchObject({ acks: 2, degraded: false });
   mesh.crash("n1").crash("n2").crash("n3").restart("n2").run("3s");
   expect(mesh.status("n2").unreadableCount).toBe(1);
 });
 
-test("it is forgotten with its session", () => {
+test("an unreadable copy is dropped when its session ends", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" }).run("1s").destroy("n1", "odd");
   mesh.run("1s").expectEverywhere("odd", "destroyed");
   expect(mesh.status("n2").unreadableCount).toBe(0);
 });
 
-test("it makes room for what its writer says of the session in a form that can be read", () => {
+test("an unreadable copy is replaced when its writer sends a readable one", () => {
   const mesh = withOddNode().write("n1", "odd", { user: "ada" }).run("1s");
   mesh.cluster.install("n1", undefined);
   mesh.crash("n1").restart("n1").run("3s");
@@ -73,7 +73,7 @@ test("it makes room for what its writer says of the session in a form that can b
   expect(mesh.status("n2").unreadableCount).toBe(0);
 });
 
-test("P1: past its bound nothing is promised, and the rest flows on", () => {
+test("P1: unreadable copies beyond the limit are not acknowledged, and other sessions replicate", () => {
   const names = Array.from({ length: 20 }, (_, at) => `odd${at}`);
   const mesh = withOddNode({}, names);
   for (const name of names) mesh.write("n1", name, { page: "x".repeat(900_000) }).run("100ms");

@@ -84,7 +84,7 @@ async function shop(origin: string): Promise<string> {
   return decodeURIComponent(cookie.slice("shop.sid=".length));
 }
 
-test("begins with one node, finds all, and sees a killed one within 2 s, whichever it is", async () => {
+test("the live view discovers all nodes from one, and notices any killed node within 2 s", async () => {
   const [a, b, c] = await startThree();
   const { facts } = watch(a!);
   await until("all three are followed", () => startedIn(facts).join() === "a,b,c");
@@ -103,7 +103,7 @@ test("begins with one node, finds all, and sees a killed one within 2 s, whichev
   await until("the new one is followed", () => startedIn(facts).join() === "a,b,c,d");
 });
 
-test("P12: sees fingerprints become one on all nodes, and neither ids nor values", async () => {
+test("P12: the live view shows fingerprints converging, but no ids or values", async () => {
   const [a, b] = await startThree();
   const { facts, source } = watch(b!);
   await until("all three are followed", () => startedIn(facts).length === 3);
@@ -137,7 +137,7 @@ test("P12: sees fingerprints become one on all nodes, and neither ids nor values
   await until("the same is known at once", () => isHeld(later));
 });
 
-test("with `reveal`, for development, a session is looked at on every node", async () => {
+test("the live view shows a session's values on every node when `reveal` is set", async () => {
   const [a] = await startThree(["--reveal"]);
   const { facts, source } = watch(a!);
   await until("all three are followed", () => startedIn(facts).length === 3);

@@ -53,14 +53,14 @@ describe("a recorded failure of a planted defect", () => {
     expect(source.address(0)).toBeUndefined();
   });
 
-  test("can be gone on with by hand in a page that has the defect built in, and in no other", async () => {
+  test("can be continued interactively only in a page built with the same defect", async () => {
     const runIn = async (pageBuild: string): Promise<unknown> =>
       (await readRecording(blob(readFileSync(file, "utf8")), pageBuild)).run;
     expect(await runIn("3fa9c1e")).toBeUndefined();
     expect(await runIn(`3fa9c1e-${canary.name}`)).toMatchObject({ seed: report.seed });
   });
 
-  test("is told of, with how to see it", () => {
+  test("is reported with instructions for viewing it", () => {
     const own = failureText(report, {});
     const address = /npm run visualizer, then open \/(\?\S+)/.exec(own)?.[1];
     expect(suiteRunIn(address ?? "")).toMatchObject({ seed: report.seed });
@@ -71,19 +71,19 @@ describe("a recorded failure of a planted defect", () => {
   });
 });
 
-describe("a file", () => {
+describe("a recording", () => {
   test("of a higher version is refused, with where to open it", async () => {
     const reading = readRecording(blob(`${header({ version: 2, build: "3fa9c1e" })}\n{}\n`));
     await expect(reading).rejects.toThrow(/version 2.*up to 1.*3fa9c1e/);
   });
 
-  test("that is something else is refused", async () => {
+  test("in another format is refused", async () => {
     for (const text of ["", "hello", '{"a":1}\n', `${header({ version: 1 })}\nnonsense\n`]) {
       await expect(readRecording(blob(text))).rejects.toThrow(RecordingError);
     }
   });
 
-  test("may tell what is not known here yet, and end in the middle of a line", async () => {
+  test("may contain unknown entries and end in the middle of a line", async () => {
     const lines = [
       header({ version: 1, seed: 7 }),
       '{"atMs":1,"type":"eclipse"}',

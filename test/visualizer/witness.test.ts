@@ -59,6 +59,6 @@ test.each([
   ["P1", "late-apply"],
   ["P3", "early-oblivion"],
   ["P8", "no-audit"],
-])("%s is seen to be broken by the canary %s", async (promise, canary) => {
+])("the witness reports %s as broken by the canary %s", async (promise, canary) => {
   expect(await brokenBy(canary)).toEqual([promise]);
 });

@@ -42,7 +42,7 @@ async function realOffer(): Promise<{ readonly sdp: string }> {
   return JSON.parse(await offered) as { sdp: string };
 }
 
-test("offers that are damaged, repeated or no offers at all leave a node as it was", async () => {
+test("damaged, repeated or invalid offers leave a node unaffected", async () => {
   const switchboard = createSwitchboard();
   const accepted: Connection[] = [];
   const callee = create(switchboard.createEnd());

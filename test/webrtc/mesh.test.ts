@@ -26,7 +26,7 @@ const linkedTo = (mesh: Mesh): string[] =>
     .map((member) => member.node)
     .sort();
 
-test("two nodes find each other by a third, and need it no more", async () => {
+test("two nodes connect through a third one, and stay connected without it", async () => {
   const hub = await start("hub");
   const options = { seeds: [hub.address], webRtc: webRtc({ wrtc }) };
   const [near, far] = [await start("near", options), await start("far", options)];

@@ -13,7 +13,7 @@ const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
 const SESSION = sessionIdOf("ada");
 const PATIENCE = { timeout: 60_000, interval: 200 };
 
-test("visitors become one after a cut; the node sees no value, no key, and gets no session", async () => {
+test("visitors converge after a partition, and the relay node sees no value, key or session", async () => {
   const mesh = await createMesh();
   whenOver(() => mesh.close({ drain: false }));
   const { origin } = await startAdmin(mesh, { rooms: true });

@@ -12,7 +12,7 @@ test.each([
   ["10.0.0.1", false],
   ["localhost.example.com", false],
   ["127.0.0.1.example.com", false],
-])("%s stays on the machine: %s", (host, expected) => {
+])("the host %s counts as loopback: %s", (host, expected) => {
   expect(isLoopbackHost(host)).toBe(expected);
 });
 
@@ -23,6 +23,6 @@ test.each([
   ["dns:mesh:7946", false],
   ["dns:localhost:7946", true],
   ["", false],
-])("a peer at %s is on the machine: %s", (address, expected) => {
+])("a peer at %s counts as local: %s", (address, expected) => {
   expect(isLoopbackAddress(address)).toBe(expected);
 });

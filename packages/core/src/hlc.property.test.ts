@@ -23,7 +23,7 @@ const stamp: fc.Arbitrary<Stamp> = fc.record({
   writer: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }).map((id) => id as WriterId),
 });
 
-test("a clock lies in the millisecond that it was made of, fractions and all", () => {
+test("a clock converts back to its millisecond, even from a fractional time", () => {
   const property = fc.property(wall, fc.double({ min: 0, max: 0.999, noNaN: true }), (ms, part) => {
     expect(hlcToMillis(hlcFromMillis(ms + part))).toBe(ms);
     expect(hlcToMillis((hlcFromMillis(ms) + 2047) as Hlc)).toBe(ms);
@@ -32,7 +32,7 @@ test("a clock lies in the millisecond that it was made of, fractions and all", (
   fc.assert(property);
 });
 
-test("the next clock is above all that was seen, and no further than it must be", () => {
+test("the next clock is the smallest one above all clocks seen", () => {
   const property = fc.property(wall, fc.array(clock, { maxLength: 4 }), (ms, seen) => {
     const next = hlcAfter(ms, ...seen);
     for (const each of seen) expect(next).toBeGreaterThan(each);
@@ -43,7 +43,7 @@ test("the next clock is above all that was seen, and no further than it must be"
   fc.assert(property);
 });
 
-test("a wall clock that jumps back does not take the clock with it", () => {
+test("the logical clock does not go back when the wall clock does", () => {
   let hlc = hlcAfter(Y2150_MS);
   for (const ms of [Y2150_MS - 1, Y2020_MS, 0, -5]) {
     const next = hlcAfter(ms, hlc);
@@ -52,7 +52,7 @@ test("a wall clock that jumps back does not take the clock with it", () => {
   }
 });
 
-test("times before 2020 are the clock before all others, and one beyond all bounds is a bug", () => {
+test("a time before 2020 gives the lowest clock, and a time out of range throws", () => {
   expect(hlcFromMillis(0)).toBe(HLC_ZERO);
   expect(hlcFromMillis(Y2020_MS)).toBe(HLC_ZERO);
   expect(() => hlcAfter(0, Number.MAX_SAFE_INTEGER as Hlc)).toThrow(InvariantError);

@@ -34,8 +34,8 @@ function bench(limits: Partial<Limits> = {}) {
   return { local, node, pushed, events, write, clock: () => sessions.hlc };
 }
 
-describe("reading", () => {
-  test("says what is there, or why nothing is", () => {
+describe("reading a session", () => {
+  test("returns the session, or the reason why it is missing", () => {
     const { local, node, write } = bench();
     expect(local.read(S)).toEqual({ status: "absent" });
     expect(local.blank().value).toEqual({});
@@ -50,7 +50,7 @@ describe("reading", () => {
     expect(local.read(OTHER)).toEqual({ status: "destroyed", regeneratedAtMs: node.nowMs });
   });
 
-  test("P4: what seems idle is there again once it is touched, wherever that was", () => {
+  test("P4: finds an idle-expired session again after a touch on any node", () => {
     const { local, node, write } = bench({ idleMs: 60_000 });
     write((value) => (value["n"] = 1));
     node.nowMs += 100_000;
@@ -62,7 +62,7 @@ describe("reading", () => {
   });
 });
 
-describe("committing", () => {
+describe("a commit", () => {
   test("is numbered and pushed; the first one brings the whole envelope", () => {
     const { pushed, write } = bench();
     expect(write((value) => (value["n"] = 1))).toEqual({ status: "committed", seq: 1, rev: 1 });
@@ -71,7 +71,7 @@ describe("committing", () => {
     expect(pushed()[1]).toMatchObject({ kind: "delta", fields: {}, commit: { rev: 2 } });
   });
 
-  test("nothing is a touch, and a touch is a write only where a quantum moved", () => {
+  test("without changes is a touch, which is replicated only in a new quantum", () => {
     const { pushed, write, node } = bench({ idleMs: 60_000 });
     write((value) => (value["n"] = 1));
     expect(write(() => {})).toEqual({ status: "unchanged" });
@@ -82,7 +82,7 @@ describe("committing", () => {
     expect(write(() => {}, { idleMs: 90_000 }).status).not.toBe("gone");
   });
 
-  test("M2: goes above the last one, also where that wrote fields alone", () => {
+  test("M2: has a higher clock than the previous one, even if that wrote only envelope fields", () => {
     const { local, node, write } = bench();
     write((value) => (value["n"] = 1));
     const clocks = ["ada", "bob", "eve"].map((value) => {
@@ -94,7 +94,7 @@ describe("committing", () => {
     expect(new Set(clocks).size).toBe(3);
   });
 
-  test("M9: to what is not there without a birth, or is dead, is gone and pushes nothing", () => {
+  test("M9: to a missing or ended session reports gone and pushes nothing", () => {
     const { local, pushed, node, write } = bench();
     expect(local.commit(S, { operations: [] })).toEqual({ status: "gone" });
     write((value) => (value["n"] = 1));
@@ -142,7 +142,7 @@ describe("limits", () => {
     expect(local.destroy(S, {})).toMatchObject({ status: "committed" });
   });
 
-  test("P14: at the limit of sessions creating is refused, what lives goes on", () => {
+  test("P14: at the session limit, creating fails and existing sessions keep working", () => {
     const { local, write } = bench({ sessionsMax: 1 });
     write((value) => (value["n"] = 1));
     const full = { status: "full", limit: "sessionsMax" };
@@ -155,7 +155,7 @@ describe("limits", () => {
     });
   });
 
-  test("P14: at the limits of sessions and of bytes at once growth is refused all the same", () => {
+  test("P14: growth is refused when the session and byte limits are both reached", () => {
     const { write, events } = bench({ sessionsMax: 1, sessionsBytesMax: 5_000 });
     write((value) => (value["text"] = "x".repeat(6_000)));
     const full = { status: "full", limit: "sessionsBytesMax" };
@@ -163,7 +163,7 @@ describe("limits", () => {
     expect(events.map((event) => event.type)).toContain("limit-refused");
   });
 
-  test("P14: a refusal tells how much of what there is too much of", () => {
+  test("P14: a refusal reports the limit and the current amount", () => {
     const { local, events, write } = bench({ sessionsMax: 1 });
     write((value) => (value["n"] = 1));
     local.commit(OTHER, { operations: [], birth: {} });
@@ -171,7 +171,7 @@ describe("limits", () => {
     expect(events).toContainEqual(refused);
   });
 
-  test("P14: at the limit of tombstones logging out goes on", () => {
+  test("P14: a logout succeeds at the tombstone limit", () => {
     const { local } = bench({ tombstonesMax: 1 });
     for (const session of [S, OTHER]) expect(local.destroy(session, {}).status).toBe("committed");
     const full = { status: "full", limit: "tombstonesMax" };
@@ -189,8 +189,8 @@ test("M13: a session that is not held can be destroyed for as long as it could h
   expect(events).toEqual([{ type: "session-destroyed", session: S, origin: "a", law: "M13" }]);
 });
 
-describe("looking", () => {
-  test("shows what is held by reference, expired or not, and when it ends by agreement", () => {
+describe("looking up a session", () => {
+  test("returns the local copy by reference with its agreed expiry, even if expired", () => {
     const { local, node, write } = bench();
     expect(local.look(S)).toEqual({ status: "absent" });
     const absoluteExpiresAtMs = START_MS + 50 * DAY;
@@ -207,7 +207,7 @@ describe("looking", () => {
     expect(local.look(S)).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
   });
 
-  test("P3: what was not held stays destroyed for as long as its maker says it can live", () => {
+  test("P3: shows a session destroyed without a copy as destroyed for its stated lifetime", () => {
     const { local, pushed } = bench();
     const absoluteExpiresAtMs = START_MS + 60 * DAY;
     local.destroy(S, { absoluteExpiresAtMs });
@@ -215,7 +215,7 @@ describe("looking", () => {
   });
 });
 
-describe("a stand-in for what has expired here", () => {
+describe("a stand-in for a locally expired session", () => {
   const standIn = { birth: { isStandIn: true } };
   const count = (by: number): Partial<LocalCommit> => ({
     operations: [{ kind: "increment", key: "/n", by }],
@@ -225,7 +225,7 @@ describe("a stand-in for what has expired here", () => {
     return read.status === "found" && read.value;
   };
 
-  test("counts from nothing", () => {
+  test("starts its counters at zero", () => {
     const it = bench();
     it.write(() => {}, count(4));
     it.node.nowMs += DEFAULT_LIMITS.idleMs * 1.05;
@@ -245,7 +245,7 @@ describe("a stand-in for what has expired here", () => {
     expect(shown(it)).toEqual({ n: 7 });
   });
 
-  test("may begin before the envelope says so, for a shell that knows the exact end", () => {
+  test("may begin before the rounded expiry when the caller knows the exact one", () => {
     const it = bench();
     it.write((value) => (value["old"] = 1));
     it.node.nowMs += DEFAULT_LIMITS.idleMs;

@@ -176,13 +176,13 @@ describe("the silence meter", () => {
     expect(meter.isSilent(nowMs + 4_500)).toBe(false);
   });
 
-  test("a burst of frames does not make the meter impatient", () => {
+  test("a burst of frames does not shorten the timeout", () => {
     const burst = Array.from({ length: 1_000 }, () => 1);
     const { meter, nowMs } = meterAfter([...Array.from({ length: 20 }, () => 1_000), ...burst]);
     expect(meter.isSilent(nowMs + 2_900)).toBe(false);
   });
 
-  test("a stall of our own is no silence of the peer, and no credit for the future", () => {
+  test("a local stall neither counts as the peer's silence nor extends later timeouts", () => {
     const { meter, nowMs } = meterAfter(Array.from({ length: 50 }, () => 1_000));
     const afterMs = nowMs + 60_000;
     meter.forgive(59_000, afterMs);

@@ -18,7 +18,7 @@ test.each<[string, Item]>([
   ["a text of the shell", { ...state, envelope: named, update: new Uint8Array(2) }],
   ["the same in a change", { kind: "delta", session, fields: named, commit: undefined }],
   ["a copy that cannot be read", { ...unreadable, reason: "a test", bytes }],
-])("%s counts as what it takes in a frame", (_, item) => {
+])("the estimated size of %s matches its size in a frame", (_, item) => {
   const frame = encodeMessage({
     type: "push",
     fromSeqExclusive: 0,

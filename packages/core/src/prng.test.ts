@@ -10,13 +10,13 @@ const firsts = (seed: number): number[] => {
   return Array.from({ length: 4 }, () => random.uint32());
 };
 
-test("a seed gives the sequence that it always gave", () => {
+test("a seed gives its recorded sequence of random numbers", () => {
   expect(firsts(0)).toEqual([2_281_979_467, 2_598_931_707, 3_897_380_420, 995_814_277]);
   expect(firsts(8_123_041)).toEqual([2_377_543_270, 2_319_937_371, 2_912_716_936, 1_365_283_171]);
   expect(createPrng(1).uint53()).toBe(3_348_327_076_380_900);
 });
 
-test("all 53 bits of a seed count", () => {
+test("all 53 bits of a seed affect the sequence", () => {
   const property = fc.property(seeds, fc.nat(52), (seed, bit) => {
     const low = seed % 2 ** (bit + 1) >= 2 ** bit;
     expect(firsts(low ? seed - 2 ** bit : seed + 2 ** bit)).not.toEqual(firsts(seed));
@@ -42,7 +42,7 @@ test("random values stay within their bounds, and reach them", () => {
   fc.assert(property, { numRuns: 100 });
 });
 
-test("chance is about as likely as it says", () => {
+test("chance(p) is true with a frequency close to p", () => {
   const random = createPrng(7);
   const share = (p: number): number =>
     Array.from({ length: 10_000 }, () => random.chance(p)).filter(Boolean).length / 10_000;
@@ -52,7 +52,7 @@ test("chance is about as likely as it says", () => {
   expect(share(0.25)).toBeLessThan(0.27);
 });
 
-test("a shuffle keeps what there is, leaves the original alone, and reaches every order", () => {
+test("a shuffle keeps all elements, leaves its input unchanged, and reaches every order", () => {
   const property = fc.property(seeds, fc.array(fc.nat()), (seed, items) => {
     const copy = [...items];
     const shuffled = createPrng(seed).shuffle(items);

@@ -39,43 +39,43 @@ const evidence = (known: Partial<Evidence>): Evidence => ({
   ...known,
 });
 
-describe("a session is", () => {
-  test("found when the node holds a live copy, even if members are missing", () => {
+describe("a session", () => {
+  test("is found when the node holds a live copy, even if members are missing", () => {
     expect(existenceOf(evidence({ copy: "live", missing: undefined }))).toBe("found");
   });
 
   test.each(["destroyed", "over"] as const)(
-    "absent when it is %s, even if members are missing",
+    "is absent when it is %s, even if members are missing",
     (copy) => {
       expect(existenceOf(evidence({ copy, missing: undefined }))).toBe("absent");
     },
   );
 
-  test("absent when no member is missing, even if an expired copy is held", () => {
+  test("is absent when no member is missing, even if an expired copy is held", () => {
     expect(existenceOf(evidence({ missing: [] }))).toBe("absent");
     expect(existenceOf(evidence({ copy: "idle-expired", missing: [] }))).toBe("absent");
   });
 
-  test("unknown on a node that no member has told of the others", () => {
+  test("is unknown on a node that has not received the member list yet", () => {
     const old = { bornAtMs: 0, comparedAtMs: () => 1_000_000 };
     expect(existenceOf(evidence({ missing: undefined, ...old }))).toBe("unknown");
   });
 
-  test("unknown while a member is missing, though the copy here has expired", () => {
+  test("is unknown while a member is missing, even if the local copy has expired", () => {
     const old = { bornAtMs: 0, comparedAtMs: () => 1_000_000 };
     expect(existenceOf(evidence({ copy: "idle-expired", ...old }))).toBe("unknown");
   });
 });
 
-describe("an id whose birth is known", () => {
+describe("an id with a known creation time", () => {
   const bornAtMs = 1_000_000;
 
-  test("is absent if every missing member was compared with since, by more than the margin", () => {
+  test("is absent if it predates the last audit with every missing member by the margin", () => {
     expect(existenceOf(evidence({ bornAtMs, comparedAtMs: () => 1_060_001 }))).toBe("absent");
     expect(existenceOf(evidence({ bornAtMs, comparedAtMs: () => 1_060_000 }))).toBe("unknown");
   });
 
-  test("is unknown if one missing member was not", () => {
+  test("is unknown if one missing member has not been audited since then", () => {
     const comparedAtMs = (member: NodeId): number => (member === DOWN ? 2_000_000 : 0);
     const missing = [DOWN, "other" as NodeId];
     expect(existenceOf(evidence({ bornAtMs, comparedAtMs, missing }))).toBe("unknown");
@@ -242,7 +242,7 @@ describe("unreached revisions", () => {
   const WRITER = 7 as WriterId;
   const upTo = (rev: number): VersionVector => [WRITER, rev];
 
-  test("P5: that a revision is lost says nothing about later ones of its writer", () => {
+  test("P5: a lost revision does not mark its writer's later revisions as lost", () => {
     const unreached = new UnreachedRevisions(10);
     unreached.add(SESSION, upTo(3), { isLost: true });
     unreached.add(SESSION, upTo(5), { isLost: false });
@@ -251,14 +251,14 @@ describe("unreached revisions", () => {
     expect(unreached.wasWaitedFor(SESSION, upTo(5))).toBe(true);
   });
 
-  test("P5: what was lost once stays lost, whatever is waited for later", () => {
+  test("P5: a lost revision stays lost after later waits", () => {
     const unreached = new UnreachedRevisions(10);
     unreached.add(SESSION, upTo(5), { isLost: true });
     unreached.add(SESSION, upTo(4), { isLost: true });
     expect(unreached.split(SESSION, upTo(5))).toEqual({ lost: upTo(5), wanted: [] });
   });
 
-  test("what was waited for in vain is worth another wait when a link has come up", () => {
+  test("a revision that timed out is awaited again when a link comes up", () => {
     const unreached = new UnreachedRevisions(10);
     unreached.add(SESSION, upTo(5), { isLost: false });
     expect(unreached.wasWaitedFor(SESSION, upTo(5))).toBe(true);

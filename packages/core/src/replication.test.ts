@@ -427,7 +427,7 @@ function item(session: string, bytes: number): StateItem {
   return { kind: "state", session: session as SessionId, envelope, hlcMax, update };
 }
 
-test("bounds hold, floors only rise, and above them nothing is missing", () => {
+test("the change log stays within its bounds, and keeps every change above its rising floors", () => {
   const bounds = fc.record({
     changeLogEntriesMax: fc.integer({ min: 1, max: 12 }),
     changeLogBytesMax: fc.integer({ min: 1, max: 2_000 }),

@@ -180,7 +180,7 @@ describe("hearsay", () => {
     expect(roster.get("n" as NodeId)).toBeUndefined();
   });
 
-  test("is passed on once, and one's own verdict `gone` never", () => {
+  test("is forwarded once, except for the local verdict `gone`", () => {
     const { roster } = rosterOf();
     const member = roster.meet(factOf("n"));
     expect(roster.untold.take().facts).toHaveLength(1);
@@ -192,7 +192,7 @@ describe("hearsay", () => {
 });
 
 describe("refutation", () => {
-  test("doubt about oneself is refuted by a higher incarnation, old doubt is not", () => {
+  test("a node refutes a current suspicion with a higher incarnation, and ignores an old one", () => {
     const { roster, events } = rosterOf();
     const doubt = factOf("self", { state: "suspect", incarnation: 5, writer: 9 as WriterId });
     roster.hearOfSelf(doubt, "n" as NodeId);
@@ -203,7 +203,7 @@ describe("refutation", () => {
     expect(roster.untold.take().facts).toEqual([roster.self]);
   });
 
-  test("a former process under this name is outbid, itself is not", () => {
+  test("a node raises its incarnation above a former process of its name, but not above itself", () => {
     const { roster } = rosterOf();
     roster.hearOfSelf(factOf("self", { incarnation: 3, writer: 8 as WriterId }), "n" as NodeId);
     expect(roster.self.incarnation).toBe(4);
@@ -223,7 +223,7 @@ describe("refutation", () => {
 });
 
 describe("processes that come back", () => {
-  test("a hello of another process counts, whatever incarnation the one before had", () => {
+  test("a new process's hello is accepted regardless of its predecessor's incarnation", () => {
     const { roster } = rosterOf();
     roster.meet(factOf("n", { incarnation: 7 }));
     const again = roster.meet(factOf("n", { incarnation: 1, writer: 2 as WriterId }));
@@ -256,7 +256,7 @@ describe("processes that come back", () => {
   });
 });
 
-test("members are bounded: room is made of those that are gone, else a further one is refused", () => {
+test("a full roster evicts members that are gone, and otherwise refuses a new member", () => {
   const { roster } = rosterOf({ membersMax: 2 });
   roster.meet(factOf("a"));
   const b = roster.meet(factOf("b"));
@@ -266,7 +266,7 @@ test("members are bounded: room is made of those that are gone, else a further o
   expect([...roster.members()].map(({ fact: { node } }) => node)).toEqual(["a", "c"]);
 });
 
-test("P9: hearsay does not bring back a node whose place another is known to have taken", () => {
+test("P9: hearsay does not restore a node that another one has replaced", () => {
   const { roster } = rosterOf();
   const linked = roster.meet(factOf("new", { address: "h:1" }));
   if (linked) linked.link = 1 as never;
@@ -433,7 +433,7 @@ describe("roster sums", () => {
     return sums;
   };
 
-  test("are those of the facts that are left, in any order", () => {
+  test("depend only on the current facts, not on their order", () => {
     const property = fc.property(fc.array(FACT, { maxLength: 40 }), (facts) => {
       const table = new Map<NodeId, MemberFact>();
       const sums = new RosterSums();
@@ -447,7 +447,7 @@ describe("roster sums", () => {
     fc.assert(property);
   });
 
-  test("tell facts apart that differ in anything, in their part alone", () => {
+  test("differ only in the part that holds a changed fact", () => {
     const fields = ["incarnation", "state", "draining", "writer", "address"] as const;
     const property = fc.property(FACT, FACT, fc.constantFrom(...fields), (fact, other, field) => {
       const [a, b] = [{ ...fact, state: "alive" } as const, { ...fact, [field]: other[field] }];
@@ -459,7 +459,7 @@ describe("roster sums", () => {
     fc.assert(property);
   });
 
-  test("in fewer parts are sums of sums in more", () => {
+  test("can be folded from more parts into fewer", () => {
     const property = fc.property(fc.array(FACT, { maxLength: 40 }), (facts) => {
       const sums = sumsOf(facts);
       const fine = sums.inParts(16) ?? [];
@@ -469,7 +469,7 @@ describe("roster sums", () => {
     fc.assert(property);
   });
 
-  test("are as many as there are eights of members, up to 128, a power of two", () => {
+  test("have one part per eight members, as a power of two up to 128", () => {
     expect([1, 8, 9, 17, 100, 1_000, 5_000].map(partsFor)).toEqual([1, 1, 2, 4, 16, 128, 128]);
     for (const parts of [0, 3, 256]) expect(new RosterSums().inParts(parts)).toBeUndefined();
   });
@@ -478,8 +478,8 @@ describe("roster sums", () => {
 const NODE = "a" as NodeId;
 const [FIRST, SECOND, THIRD] = [1, 2, 3] as WriterId[] as [WriterId, WriterId, WriterId];
 
-describe("Namesakes", () => {
-  it("takes any number of restarts for what they are", () => {
+describe("the detector of duplicate node names", () => {
+  it("does not report any number of restarts", () => {
     const namesakes = new Namesakes();
     for (let writer = 1; writer < 100; writer += 1) {
       expect(namesakes.greeted(NODE, writer as WriterId)).toBe(false);
@@ -497,7 +497,7 @@ describe("Namesakes", () => {
     expect([THIRD, FIRST].map((writer) => namesakes.greeted(NODE, writer))).toEqual([false, true]);
   });
 
-  it("knows nothing of a name that was forgotten", () => {
+  it("keeps no history for a forgotten name", () => {
     const namesakes = new Namesakes();
     for (const writer of [FIRST, SECOND]) namesakes.greeted(NODE, writer);
     namesakes.forget(NODE);
@@ -511,7 +511,7 @@ describe("peer clocks", () => {
     fc.double({ min: -1e6, max: 1e6, noNaN: true }),
   );
 
-  test("the median and the slowest are those of the clocks that count now", () => {
+  test("the median and the slowest clock are computed from the current peers only", () => {
     const puts = fc.array(fc.tuple(fc.nat(12), fc.option(LEAD, { nil: undefined })));
     const property = fc.property(puts, LEAD, (changes, ownMs) => {
       const clocks = new PeerClocks("n5" as NodeId);
@@ -529,7 +529,7 @@ describe("peer clocks", () => {
     fc.assert(property, { numRuns: 1_000 });
   });
 
-  test("of two nodes the elder goes by its own clock, and the other by the elder's", () => {
+  test("two nodes both use the clock of the older one", () => {
     const elder = new PeerClocks("b" as NodeId);
     const younger = new PeerClocks("a" as NodeId);
     elder.put("a" as NodeId, 180_000, false);
@@ -539,7 +539,7 @@ describe("peer clocks", () => {
     expect(younger.offsetMs(0)).toBe(0);
   });
 
-  test("where two clocks say one thing and two another, all four go by the lowest name's side", () => {
+  test("four nodes whose clocks split evenly follow the side with the lowest name", () => {
     const leads = { a: 0, b: 180_000, c: 1, d: 180_001 };
     const times = Object.entries(leads).map(([self, ownMs]) => {
       const clocks = new PeerClocks(self as NodeId);

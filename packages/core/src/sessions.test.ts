@@ -40,8 +40,8 @@ function birth(aheadMs = 0): { author: TableNode; item: DeltaItem; whole: StateI
 
 const told = (events: readonly EventBody[]): string[] => events.map(({ type }) => type);
 
-describe("an update from a peer is", () => {
-  test("merged, told once, and its clock is followed", () => {
+describe("an update from a peer", () => {
+  test("is merged and reported once, and advances the local clock", () => {
     const { take, events, sessions, node } = bench();
     const { item } = birth();
     node.nowMs += 40;
@@ -53,7 +53,7 @@ describe("an update from a peer is", () => {
     expect(node.read(S)).toEqual({ n: 1 });
   });
 
-  test("M2: reported as a merge when it meets changes that its author had not seen", () => {
+  test("M2: is reported as a merge when it meets changes that its author had not seen", () => {
     const { take, node, events } = bench();
     const { author, item } = birth();
     take(item);
@@ -68,7 +68,7 @@ describe("an update from a peer is", () => {
     expect(author.read(S)).toEqual({ n: 3 });
   });
 
-  test("P9: kept undecoded when it is a first copy, and reads and replicates the same", () => {
+  test("P9: is kept undecoded when it is a first copy, and reads and replicates the same", () => {
     const { take, node } = bench();
     const { author, whole } = birth();
     expect(take(whole)).toBe("ok");
@@ -81,7 +81,7 @@ describe("an update from a peer is", () => {
     expect(node.read(S)).toEqual({ n: 1, m: 2 });
   });
 
-  test("refused when it is a first copy with invalid bytes or a hidden later clock", () => {
+  test("is refused when it is a first copy with invalid bytes or a hidden later clock", () => {
     const { take, node, events } = bench();
     const { whole } = birth();
     take({ ...whole, update: Uint8Array.of(1, 2, 3) });
@@ -90,7 +90,7 @@ describe("an update from a peer is", () => {
     expect(told(events)).toEqual(["update-refused", "update-refused"]);
   });
 
-  test("not read again when every revision is held, unless an audit found a difference", () => {
+  test("is not read again when every revision is held, unless an audit found a difference", () => {
     const { take, audit, events } = bench();
     const { whole } = birth();
     take(whole);
@@ -101,14 +101,14 @@ describe("an update from a peer is", () => {
     expect(told(events)).toEqual(["session-integrated", "update-refused"]);
   });
 
-  test("a gap where it builds on what is missing here", () => {
+  test("is a gap when it builds on a missing revision", () => {
     const { take, events } = bench();
     const { author } = birth();
     expect(take(author.write(S, (value) => (value["m"] = 1)))).toBe("gap");
     expect(events).toEqual([]);
   });
 
-  test("P12: refused where it is malformed: a change is a gap then, a copy is kept", () => {
+  test("P12: is refused when malformed: a change becomes a gap, and a copy is kept", () => {
     const { take, events, node } = bench();
     const { item, whole } = birth();
     const update = Uint8Array.of(9, 9, 9);
@@ -118,7 +118,7 @@ describe("an update from a peer is", () => {
     expect(node.table.get(S)).toBeUndefined();
   });
 
-  test("P3: answered with the tombstone where the session is destroyed", () => {
+  test("P3: is answered with the tombstone when the session is destroyed", () => {
     const { take, node, events } = bench();
     const { item, whole } = birth();
     node.destroy(S);
@@ -127,7 +127,7 @@ describe("an update from a peer is", () => {
     expect(told(events)).toEqual([]);
   });
 
-  test("M9, M13: final where it is a logout, and told once", () => {
+  test("M9, M13: is final when it is a logout, and is reported once", () => {
     const { take, events, node } = bench();
     take(birth().item);
     const tombstone = { kind: "tombstone", session: S, absoluteExpiresAtMs: 1 } as const;
@@ -143,7 +143,7 @@ describe("an update from a peer is", () => {
   });
 
   test.each(["whole", "item"] as const)(
-    "P3, P4: let go where it is over for every clock within the margin: %s",
+    "P3, P4: is dropped when the session has ended for every clock within the margin: %s",
     (kind) => {
       const { take, node } = bench();
       const { [kind]: late } = birth();
@@ -157,7 +157,7 @@ describe("an update from a peer is", () => {
   );
 });
 
-describe("P4: a name that is used again after its session expired", () => {
+describe("P4: an id that is reused after its session expired", () => {
   const HOUR = 3_600_000;
 
   /** One process that used a name twice: what it pushed each time, and its copies. */
@@ -173,7 +173,7 @@ describe("P4: a name that is used again after its session expired", () => {
     return { former, latter: live("latter") };
   }
 
-  test.each(["item", "whole"] as const)("shows nothing of the one before: %s", (kind) => {
+  test.each(["item", "whole"] as const)("shows nothing of the earlier session: %s", (kind) => {
     const { audit, node, events } = bench();
     const { former, latter } = twoLives();
     audit(former.item);
@@ -184,7 +184,7 @@ describe("P4: a name that is used again after its session expired", () => {
     expect(told(events)).toEqual(["session-integrated", "session-collected", "session-integrated"]);
   });
 
-  test("takes no change into a dead copy, before a whole one has told whose it is", () => {
+  test("applies no change to the expired copy until a whole copy arrives", () => {
     const { take, node } = bench();
     const { former, latter } = twoLives();
     take(former.item);
@@ -193,7 +193,7 @@ describe("P4: a name that is used again after its session expired", () => {
     expect([take(touch), node.read(S)]).toEqual(["gap", { former: 1 }]);
   });
 
-  test("is one session with what lives yet by this node's clock, whatever another one says", () => {
+  test("merges with a copy that is still live by the local clock", () => {
     const { audit, node } = bench();
     const [former, latter] = [22, 33].map((writer) => {
       const author = new TableNode(writer, { idleMs: HOUR, absoluteMs: 30 * DAY });
@@ -210,7 +210,7 @@ describe("a clock more than 24 h ahead", () => {
   const farAhead = hlcFromMillis(START_MS + DAY + 1_000);
   const latest = (Number.MAX_SAFE_INTEGER - 1) as Hlc;
 
-  test("is refused, and nothing taken", () => {
+  test("is refused, and nothing is merged", () => {
     const { take, sessions, events, node } = bench();
     const { item, whole } = birth(DAY + 5_000);
     expect([take(item), take(whole)]).toEqual(["refused", "refused"]);
@@ -220,7 +220,7 @@ describe("a clock more than 24 h ahead", () => {
     expect(take(birth(DAY - 1).item)).toBe("ok");
   });
 
-  test.each([farAhead, latest])("is refused wherever it hides: %i", (hlc) => {
+  test.each([farAhead, latest])("is refused in any part of an update: %i", (hlc) => {
     const { item, whole } = birth();
     const idleStamp = { hlc, writer: 22 as WriterId };
     const { take } = bench();
@@ -232,7 +232,7 @@ describe("a clock more than 24 h ahead", () => {
     expect(take({ ...item, fields: { ...item.fields, unknown } })).toBe("refused");
   });
 
-  test("P12: no copy raises a session's clock above what it says, so that commits go on", () => {
+  test("P12: cannot enter a session through a copy that declares a lower clock", () => {
     const { take, node, events } = bench();
     const { whole } = birth(365 * DAY);
     const says = hlcFromMillis(START_MS);

@@ -138,7 +138,7 @@ describe("writing to storage", () => {
   });
 });
 
-test("P10: a point is durable only when all that was urgent by then is on the disk, and then it is", () => {
+test("P10: a point is durable exactly when all earlier urgent changes are on disk", () => {
   const step = fc.oneof(
     fc.record({ do: fc.constant("change"), name: fc.constantFrom("a", "b", "c", "d", "e", "f") }),
     fc.record({ do: fc.constant("bulk"), name: fc.constantFrom("a", "b", "g", "h") }),

@@ -25,7 +25,7 @@ function decoded(frame: Uint8Array): Message {
 }
 
 describe("a message", () => {
-  test.each(MESSAGE_TYPES)("%s comes out of its frame as it went in", (type) => {
+  test.each(MESSAGE_TYPES)("%s is unchanged after encoding and decoding", (type) => {
     const property = fc.property(messageOf(type), (message) => {
       const frame = encodeMessage(message);
       expect(decodeFrame(frame)).toEqual(message);
@@ -34,13 +34,13 @@ describe("a message", () => {
     fc.assert(property, { numRuns: 60 });
   });
 
-  test("has a number of its own", () => {
+  test("has a unique type number", () => {
     const codes = Object.values(MESSAGE_CODES);
     expect(new Set(codes).size).toBe(codes.length);
     expect(Object.keys(MESSAGE_CODES).sort()).toEqual([...MESSAGE_TYPES].sort());
   });
 
-  test("keeps nothing of its frame alive", () => {
+  test("keeps no reference to its frame", () => {
     const unknown = new Map([
       ["f", { join: "last", value: [Uint8Array.of(1, 2)], stamp: { hlc: 1, writer: 1 } }],
     ]);
@@ -63,7 +63,7 @@ describe("a message", () => {
   });
 });
 
-describe("P11: of a newer version", () => {
+describe("P11: frames from a newer version", () => {
   test("trailing fields of any message are ignored", () => {
     const property = fc.property(MESSAGE, PLAIN, (message, extra) => {
       const wire = toWire(message);

@@ -41,11 +41,11 @@ test.each([
   ["a member without a writer", [MEMBERS_RECORD, 3, [["a", 1, 0, false, 0, "a:1"]]]],
   ["an address of a megabyte", [MEMBERS_RECORD, 3, [["a", 1, 0, false, 5, "a".repeat(1 << 20)]]]],
   ["another record", ["A".repeat(22), 3, []]],
-])("P12: %s is damage", (_, body) => {
+])("P12: a members record counts as damaged when it holds %s", (_, body) => {
   expect(decodeMembers(packRecord(body, KEY), KEY)).toBe("damaged");
 });
 
-test("P12: so is what was altered, and what is of another cluster", () => {
+test("P12: a members record counts as damaged when it was altered or is from another cluster", () => {
   const record = encodeMembers(MEMBERS, KEY);
   expect(decodeMembers(record, [11, 23])).toBe("damaged");
   expect(decodeMembers(record.subarray(1), KEY)).toBe("damaged");

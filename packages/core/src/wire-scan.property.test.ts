@@ -68,6 +68,6 @@ test(`values nest ${NESTING_MAX} deep and no deeper`, () => {
   }
 });
 
-test("an empty frame is no value", () => {
+test("the scan rejects an empty frame", () => {
   expect(isWellFormed(new Uint8Array())).toBe(false);
 });

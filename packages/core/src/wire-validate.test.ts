@@ -175,7 +175,7 @@ describe("a frame of a known type", () => {
         [[id, 2, [null, null, null, null, null, null, null, [["f", "xor", 1, 0, 0]]], null]],
       ],
     ],
-  ])("P8: an item that %s is unreadable, and the message is one", (_, wire) => {
+  ])("P8: an item that %s is unreadable, and its message still decodes", (_, wire) => {
     const frame = pack([wire[0], ...wire.slice(1, -1), [...(wire.at(-1) as []), [id, 0, 5, 0]]]);
     const items = [
       { kind: "unreadable", session: id },
@@ -184,7 +184,7 @@ describe("a frame of a known type", () => {
     expect(decodeFrame(frame)).toMatchObject({ items });
   });
 
-  test("an idle time without end, as b2f7650 wrote it, is the longest that there is", () => {
+  test("an infinite idle time from b2f7650 decodes as the maximum", () => {
     for (const idle of [Number.POSITIVE_INFINITY, Number.NaN]) {
       const frame = pack([13, 1, [[id, 1, [0, 9, idle, 0, 0, 9, []], 1, new Uint8Array()]]]);
       const envelope = { idleMs: LIFE_MS_MAX };
@@ -192,7 +192,7 @@ describe("a frame of a known type", () => {
     }
   });
 
-  test("P11: a hello without sums, as old versions say it, or with nil for them, has none", () => {
+  test("P11: a hello with missing or nil sums decodes without sums", () => {
     const hello = [1, 1, 1, 1, "c", member, 5, 5];
     for (const wire of [hello, [...hello, null]]) {
       expect(decodeFrame(pack(wire))).toMatchObject({ type: "hello", memberSums: undefined });

@@ -270,7 +270,7 @@ test("P7: nodes with storage that are told to stop at once all exit 0", async ()
 });
 
 describe("draining on a signal without peers", () => {
-  test("it does not wait for a balancer, finishes its requests, and exits 1 with what it held", async () => {
+  test("the node skips the delay, finishes its requests, and exits 1 with its session count", async () => {
     const a = await node("a");
     await a.sessions.create().commit();
     const { url, exited, exits, lines, finishSlow } = await app(a, { readinessDelayMs: 2_000 });
@@ -289,7 +289,7 @@ describe("draining on a signal without peers", () => {
     );
   });
 
-  test("it exits 0 when everything is on its disk, and says so", async () => {
+  test("the node exits 0 and logs it when all sessions are on its disk", async () => {
     const a = await node("a", [], { storage: createMemoryStorage() });
     await a.sessions.create().commit();
     const { exited, lines } = await app(a);
@@ -302,7 +302,7 @@ describe("draining on a signal without peers", () => {
     ]);
   });
 
-  test("with nothing to lose it exits 0", async () => {
+  test("the node exits 0 when it has no sessions", async () => {
     const { exited } = await app(await node("a"));
     send();
     expect(await exited).toBe(0);

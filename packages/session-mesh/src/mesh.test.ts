@@ -96,7 +96,7 @@ test("a session's value can be typed when it is created, opened and loaded", asy
 });
 
 describe("three nodes", () => {
-  test("P1: what one acknowledges with two, the others hold", async () => {
+  test("P1: a write acknowledged by two peers is present on both", async () => {
     const [a, b, c] = await threeNodes();
     const session = a.sessions.create();
     session.value.user = "ada";
@@ -165,7 +165,7 @@ describe("three nodes", () => {
     expect(await alone.sessions.destroy(session.id)).toEqual({ acks: 0, degraded: false });
   });
 
-  test("M13: a regenerated id says when, so that a request under way can be told", async () => {
+  test("M13: a regenerated id reports the time of its regeneration", async () => {
     const [a, b] = await threeNodes();
     const session = a.sessions.create();
     await session.commit({ acks: "all" });
@@ -201,7 +201,7 @@ describe("three nodes", () => {
     expect(linkCount(b)).toBeGreaterThan(0);
   });
 
-  test("one link stays of two nodes that dial each other at once", async () => {
+  test("two nodes that dial each other at once keep one link", async () => {
     const ports = [await freePort(), await freePort()] as const;
     const seeds = ports.map((port) => `127.0.0.1:${port}`);
     const [a, b] = await Promise.all([
@@ -240,7 +240,7 @@ describe("three nodes", () => {
 });
 
 describe("P7: leaving", () => {
-  test("close() drains first, says farewell, and then nothing works any more", async () => {
+  test("close() drains, notifies the peers, and makes later calls fail", async () => {
     const [a, b, c] = await threeNodes();
     const session = a.sessions.create();
     session.value.user = "ada";
@@ -258,7 +258,7 @@ describe("P7: leaving", () => {
     expect(await a.close()).toBe(outcome);
   });
 
-  test("alone, it says what it alone held", async () => {
+  test("a node without peers reports how many sessions only it held", async () => {
     const a = await node("a");
     await a.sessions.create().commit();
     expect(await a.close()).toMatchObject({ confirmed: false, peers: 0, soleHeldCount: 1 });
@@ -273,7 +273,7 @@ describe("P7: leaving", () => {
     expect(await b.close({ drain: false })).toMatchObject({ confirmed: false });
   });
 
-  test("await using closes", async () => {
+  test("`await using` closes the mesh", async () => {
     const a = await node("a");
     await a[Symbol.asyncDispose]();
     expect(() => a.sessions.create()).toThrow(/closed/);
@@ -281,7 +281,7 @@ describe("P7: leaving", () => {
 });
 
 describe("P12: connections from outside the cluster", () => {
-  test("another secret: unready with the reason, said loudly on both sides", async () => {
+  test("a wrong secret makes the node unready, and both sides log the reason", async () => {
     const a = await node("a");
     const events = heard(a);
     const b = await node("b", {
@@ -302,7 +302,7 @@ describe("P12: connections from outside the cluster", () => {
     for (const line of lines) expect(line).toMatch(remedy);
   });
 
-  test("another idKey: refused by name, with a word if only blanks, quotes or letter case differ", async () => {
+  test("a different idKey is refused, with a hint if only blanks, quotes or letter case differ", async () => {
     const a = await node("a", { idKey: "0123456789abcdef".repeat(2) });
     const idKey = '\uFEFF"0123456789ABCDEF0123456789abcdef" ';
     const b = await node("b", { seeds: [a.address], idKey });
@@ -312,7 +312,7 @@ describe("P12: connections from outside the cluster", () => {
     expect(lines.join()).toMatch(/Set exactly the same `idKey`/);
   });
 
-  test("cookie secrets without one in common: linked, and said on each node", async () => {
+  test("nodes without a common cookie secret connect, and each logs a warning", async () => {
     const [a, b] = [await node("a"), await node("b")];
     a.noteCookieSecrets(["the first secret", "the second one"]);
     const c = await node("c", { seeds: [a.address, b.address] });
@@ -327,14 +327,14 @@ describe("P12: connections from outside the cluster", () => {
     expect(lines.join()).toMatch(/Set the same `secret` of meshSession on every node/);
   });
 
-  test("another cluster: unready with the reason", async () => {
+  test("a wrong cluster name makes the node unready, with the reason", async () => {
     const a = await node("a", { cluster: "shop" });
     const b = await node("b", { cluster: "blog", seeds: [a.address], joinGraceMs: 0 });
     await vi.waitFor(() => expect(b.readiness().reasons[0]).toMatch(/refuses .*cluster/));
     expect(lines.some((line) => /same `cluster`/.test(line))).toBe(true);
   });
 
-  test("a taken node name beyond ASCII: refused, and neither process ends", async () => {
+  test("a duplicate non-ASCII node name is refused, and neither process ends", async () => {
     const name = "köln-".repeat(12).slice(0, 60);
     const a = await node(name);
     await node(name, { seeds: [a.address] });
@@ -342,14 +342,14 @@ describe("P12: connections from outside the cluster", () => {
     expect(a.isAlive).toBe(true);
   });
 
-  test("a taken node name: refused with the remedy", async () => {
+  test("a duplicate node name is refused with the remedy", async () => {
     const a = await node("twin");
     const b = await node("twin", { seeds: [a.address], joinGraceMs: 0 });
     await vi.waitFor(() => expect(lines.join()).toMatch(/node-id.*Give each node its own `node`/));
     expect(b.readiness().ready).toBe(false);
   });
 
-  test("a web page", async () => {
+  test("a connection from a web page is refused", async () => {
     const a = await node("a");
     const socket = new WebSocket(a.address, { origin: "http://localhost:3000" });
     const status = await new Promise((resolve) =>
@@ -358,7 +358,7 @@ describe("P12: connections from outside the cluster", () => {
     expect(status).toBe(403);
   });
 
-  test("malformed and oversized frames before the proof: closed, told, and no harm done", async () => {
+  test("a malformed or oversized frame before authentication is reported and closes the link", async () => {
     const a = await node("a");
     const events = heard(a);
     const attacks = [
@@ -381,15 +381,18 @@ describe("P12: connections from outside the cluster", () => {
     ["an array of four billion", Buffer.from([0xdd, 0xff, 0xff, 0xff, 0xff])],
     ["a map of four billion", Buffer.from([0xdf, 0xff, 0xff, 0xff, 0xff])],
     ["above the limit", Buffer.alloc(2_200_000, 0x90)],
-  ])("a frame after the proof (%s): closed, told, and no harm done", async (_name, attack) => {
-    const limits = { ...LIMITS, frameBytesMax: 2_097_152, sessionBytesMax: 1_048_576 };
-    const a = await node("a", { limits, listen: { port: 0 } });
-    const events = heard(a);
-    await sendAndWaitForClose(a.address, [attack], { secret: SECRET });
-    await vi.waitFor(() => expect(events.map(({ type }) => type)).toContain("frame-rejected"));
-    expect(a.isAlive).toBe(true);
-    expect(await a.sessions.create().commit({ acks: 0 })).toMatchObject({ status: "committed" });
-  });
+  ])(
+    "a bad frame after authentication (%s) is reported and closes the link",
+    async (_name, attack) => {
+      const limits = { ...LIMITS, frameBytesMax: 2_097_152, sessionBytesMax: 1_048_576 };
+      const a = await node("a", { limits, listen: { port: 0 } });
+      const events = heard(a);
+      await sendAndWaitForClose(a.address, [attack], { secret: SECRET });
+      await vi.waitFor(() => expect(events.map(({ type }) => type)).toContain("frame-rejected"));
+      expect(a.isAlive).toBe(true);
+      expect(await a.sessions.create().commit({ acks: 0 })).toMatchObject({ status: "committed" });
+    },
+  );
 });
 
 describe("readiness", () => {
@@ -409,7 +412,7 @@ describe("readiness", () => {
     await vi.waitFor(() => expect(b.readiness().ready).toBe(true), 2_000);
   });
 
-  test("with seeds it waits for one, and stays ready when it is lost again", async () => {
+  test("a node with seeds waits for one, and stays ready when that seed is lost", async () => {
     const a = await node("a");
     const b = await node("b", { seeds: [a.address] });
     expect(b.readiness().reasons[0]).toMatch(/no other node was reached yet; ready alone in 10 s/);
@@ -447,7 +450,7 @@ test("an error from an event listener is logged once, and does not stop the node
   expect(mesh.isAlive).toBe(true);
 });
 
-test("two live nodes of one name are told of loudly, by a node that both reach, with the remedy", async () => {
+test("a node that sees two live peers with one name logs it with the remedy", async () => {
   const lines: string[] = [];
   const hub = await node("hub", { log: (line) => void lines.push(line) });
   const events: Event[] = [];

@@ -28,7 +28,7 @@ function linesOf(
   return lines;
 }
 
-test("says once why each seed was not reached, in one line whatever the reason holds", () => {
+test("the log reports each unreachable seed once, with the reason on one line", () => {
   const lines = linesOf({}, [
     ["ws://10.0.0.6:7946", "connect ECONNREFUSED"],
     ["ws://10.0.0.7:7946", `alert\nnumber 116\u001b[2J${"x".repeat(5_000)}\n`],
@@ -40,7 +40,7 @@ test("says once why each seed was not reached, in one line whatever the reason h
   expect(lines[0]?.length).toBeLessThan(600);
 });
 
-test("does not log a node as alone when it met a peer, is leaving, or has no seeds", () => {
+test("a node is not logged as alone when it met a peer, is leaving, or has no seeds", () => {
   const failures = [["ws://10.0.0.6:7946", "connect ECONNREFUSED"]] as const;
   expect(linesOf({ hasMet: true }, failures)).toEqual([]);
   expect(linesOf({ isLeaving: true }, failures)).toEqual([]);

@@ -19,7 +19,7 @@ const refusal = (options: object): string => {
   return "accepted";
 };
 
-describe("one option by itself", () => {
+describe("validation of single options", () => {
   test.each<[object, RegExp]>([
     [{ secrets: SECRET }, /Unknown option `secrets` of createMesh. Valid options: .*secret/],
     [{ secret: "short" }, /`secret` must have at least 16 characters; .*openssl rand/],
@@ -103,13 +103,13 @@ describe("one option by itself", () => {
     await expect(createMesh({ listen: { port: -1 } })).rejects.toThrow(MeshError);
   });
 
-  test("undefined is as good as absent", () => {
+  test("an undefined option counts as omitted", () => {
     const options = { secret: undefined, seeds: undefined, node: undefined };
     expect(refusal(options)).toBe("accepted");
   });
 });
 
-describe("addresses get one spelling", () => {
+describe("address normalization", () => {
   test.each([
     ["10.0.0.6:7946", "ws://10.0.0.6:7946"],
     ["ws://10.0.0.6:7946", "ws://10.0.0.6:7946"],
@@ -126,7 +126,7 @@ describe("addresses get one spelling", () => {
     expect(checkOptions({ seeds: [given] }).seeds).toEqual([canonical]);
   });
 
-  test("where TLS is spoken, those without a scheme are wss://", () => {
+  test("an address without a scheme gets wss:// when TLS is on", () => {
     const { seeds, advertise } = checkOptions({
       tls: {},
       seeds: ["a:1", "ws://b:1"],
@@ -166,7 +166,7 @@ describe("P12: a secret is required unless every address is loopback", () => {
     expect(refusal(options)).toContain(address);
   });
 
-  test("a server that does not listen yet may be anywhere", async () => {
+  test("a server that is not listening yet does not count as loopback", async () => {
     const listen = { server: createServer() };
     expect(refusal({ listen })).toMatch(/`advertise` is required.*is not listening yet/);
     expect(refusal({ listen, advertise: "127.0.0.1:3000" })).toMatch(/`secret` is required/);

@@ -30,7 +30,7 @@ const became = (to: MemberState): EventBody => ({
   reason: "",
 });
 
-test("a peer that does not answer is one line, and its return another", () => {
+test("an unresponsive peer is logged once, and so is its return", () => {
   const { lines, hear } = bench();
   for (const state of ["suspect", "down", "down", "alive", "alive"] as const) hear(became(state));
   expect(lines).toEqual([
@@ -40,13 +40,13 @@ test("a peer that does not answer is one line, and its return another", () => {
   ]);
 });
 
-test("a peer that leaves is none", () => {
+test("a peer that leaves is not logged as a problem", () => {
   const { lines, hear } = bench();
   for (const state of ["left", "gone", "alive"] as const) hear(became(state));
   expect(lines).toEqual([]);
 });
 
-test("a link that comes and goes is said again after ten minutes", () => {
+test("a flapping link is logged again after ten minutes", () => {
   const { lines, hear, wait } = bench();
   for (let minute = 0; minute < 11; minute++, wait(MINUTE)) {
     hear(became("down"));

@@ -6,18 +6,18 @@ const ID_KEY = new Uint8Array(32).fill(7);
 const ids = new RawIds(rawIdKeys(ID_KEY, ["an old secret of the cluster"]));
 const BORN_MS = Date.UTC(2026, 5, 1);
 
-test("an id says when it was made, to the second, to every node of the cluster", () => {
+test("every node of the cluster can read an id's creation time, to the second", () => {
   const id = ids.create(BORN_MS + 999);
   expect(id).toMatch(/^[\w-]{48}$/);
   const rotated = new RawIds(rawIdKeys(ID_KEY, ["a new secret", "an old secret of the cluster"]));
   expect(rotated.bornAtMs(id)).toBe(BORN_MS);
 });
 
-test("no two are equal", () => {
+test("generated ids are unique", () => {
   expect(new Set(Array.from({ length: 100 }, () => ids.create(BORN_MS))).size).toBe(100);
 });
 
-test("an id that was altered, made under another secret or made up is none of ours", () => {
+test("an id is not recognized when it is altered, invented or made with another secret", () => {
   const id = ids.create(BORN_MS);
   const later = Buffer.from(id, "base64url");
   later.writeUInt32BE(later.readUInt32BE(24) + 1, 24);

@@ -33,7 +33,7 @@ const refused = {
   byPeer: true,
 } as const;
 
-test("a node that holds what the others held is ready", () => {
+test("a node is ready once it has loaded its peers' sessions", () => {
   expect(judgeReadiness(status, facts)).toEqual({
     ready: true,
     reasons: [],
@@ -53,7 +53,7 @@ test("a node that has met no peer is not ready, and reports for how long", () =>
   });
 });
 
-test("a node that is being filled is not ready, and says how far it is", () => {
+test("a node that is loading sessions is not ready, and reports its progress", () => {
   const judged = judgeReadiness({ ...fillingTo(0.456, 9_500), members: [peer] }, facts);
   expect(judged).toEqual({
     ready: false,
@@ -67,7 +67,7 @@ test("a node that is being filled is not ready, and says how far it is", () => {
   });
 });
 
-test("required peers are waited for without end", () => {
+test("a node that requires peers stays unready until it has one", () => {
   expect(judgeReadiness(status, { ...facts, requirePeers: true }).ready).toBe(false);
   const linked = { ...status, members: [peer] };
   expect(judgeReadiness(linked, { ...facts, requirePeers: true }).ready).toBe(true);
@@ -81,7 +81,7 @@ test("a seed that refuses keeps a node unready beyond the grace, and the reason 
   ]);
 });
 
-test("a refusal elsewhere, or after joining, changes nothing", () => {
+test("a refusal from a non-seed, or after joining, does not affect readiness", () => {
   const elsewhere = { ...refused, address: "ws://10.0.0.7:1" };
   expect(judgeReadiness({ ...status, refusals: [elsewhere] }, facts).ready).toBe(true);
   expect(judgeReadiness({ ...status, hasJoined: true, refusals: [refused] }, facts).ready).toBe(
@@ -89,7 +89,7 @@ test("a refusal elsewhere, or after joining, changes nothing", () => {
   );
 });
 
-test("leaving, an unsafe clock and a bug each make a node unready, and all are told", () => {
+test("leaving, an unsafe clock and a bug each make a node unready, and all are reported", () => {
   const judged = judgeReadiness(
     { ...status, hasJoined: true, isClockSafe: false, clockOffsetMs: -70_000.4 },
     { ...facts, isAlive: false, isLeaving: true },

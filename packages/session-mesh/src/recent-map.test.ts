@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RecentMap } from "./recent-map.js";
 
 describe("RecentMap", () => {
-  it("never holds more than it may", () => {
+  it("never exceeds its capacity", () => {
     const map = new RecentMap<number, number>(10);
     for (let key = 0; key < 1_000; key += 1) map.set(key, key);
     expect(map.size).toBeLessThanOrEqual(10);
@@ -10,7 +10,7 @@ describe("RecentMap", () => {
     expect(map.get(0)).toBeUndefined();
   });
 
-  it("keeps what is asked for, whatever else comes", () => {
+  it("keeps an entry that is read while others are added", () => {
     const map = new RecentMap<number, string>(10);
     map.set(-1, "wanted");
     for (let key = 0; key < 1_000; key += 1) {
@@ -20,7 +20,7 @@ describe("RecentMap", () => {
     expect(map.size).toBeLessThanOrEqual(10);
   });
 
-  it("answers with what was set last", () => {
+  it("returns the value that was set last", () => {
     const map = new RecentMap<string, number>(4);
     map.set("a", 1);
     map.set("b", 1);

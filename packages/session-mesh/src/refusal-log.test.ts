@@ -23,7 +23,7 @@ const refusal = (
   ...over,
 });
 
-test("logs a refusal with both nodes, the reason and the remedy", () => {
+test("a refusal is logged with both nodes, the reason and the remedy", () => {
   const { lines, log } = setUp();
   log(refusal());
   log(refusal({ address: "ws://10.0.0.6:7946", byPeer: true }));

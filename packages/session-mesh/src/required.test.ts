@@ -23,13 +23,13 @@ function refusalOf(call: (...args: never[]) => unknown, ...args: readonly unknow
   return "accepted";
 }
 
-describe("a mesh that is missing", () => {
+describe("a call without a mesh", () => {
   const session = (of: Mesh) => meshSession(of, { secret: "sixteen characters or more" });
   test.each([
     ["createAdmin", createAdmin],
     ["meshSession", session],
     ["drainOnSignal", drainOnSignal],
-  ])("%s says so, and how one is made", (name, call) => {
+  ])("%s throws an error that explains how to create one", (name, call) => {
     for (const given of [undefined, null, {}, Promise.resolve(mesh), "mesh"]) {
       const refusal = refusalOf(call as (...args: never[]) => unknown, given);
       expect(refusal).toContain(`${name} was called without a mesh`);
@@ -38,15 +38,15 @@ describe("a mesh that is missing", () => {
   });
 });
 
-describe("options that are none", () => {
-  test("null is told what there is", async () => {
+describe("invalid options", () => {
+  test("null is refused with the list of valid options", async () => {
     const text = /options of .* must be an object. Valid options: /;
     await expect(createMesh(null as never)).rejects.toThrow(text);
     expect(refusalOf(createAdmin, mesh, null)).toMatch(text);
     expect(refusalOf(drainOnSignal, mesh, server, null)).toMatch(text);
   });
 
-  test("one that is misspelt is refused by name", () => {
+  test("a misspelt option is refused by name", () => {
     const misspelt = { readinessDelayMS: 1 };
     const before = process.listenerCount("SIGTERM");
     expect(refusalOf(drainOnSignal, mesh, server, misspelt)).toMatch(

@@ -19,7 +19,7 @@ const setting = (name: string, value: string): Operation => ({
   content: { kind: "scalar", value },
 });
 
-test("P4: a node that joins later is not sent the session that had the name before", async () => {
+test("P4: a joining node does not receive the expired session of a reused id", async () => {
   const network = createMemoryNetwork();
   const open = (node: string, seeds: string[]): Promise<Mesh> =>
     createMesh({

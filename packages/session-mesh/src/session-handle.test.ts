@@ -48,7 +48,7 @@ describe("a new session", () => {
     expect(valueOf(session)).toEqual({});
   });
 
-  test("lives as long as it was told", async () => {
+  test("has the requested lifetime", async () => {
     const session = mesh.sessions.create({ idleMs: 60_000, absoluteMs: 90_000 });
     session.value.x = 1;
     await session.commit();
@@ -59,11 +59,11 @@ describe("a new session", () => {
     expect(again(session).idleMs).toBe(30_000);
   });
 
-  test.each([0, -1, Number.NaN, "1"])("does not live for %s ms", (absoluteMs) => {
+  test.each([0, -1, Number.NaN, "1"])("refuses a lifetime of %s ms", (absoluteMs) => {
     expect(() => mesh.sessions.create({ absoluteMs: absoluteMs as number })).toThrow(/above 0/);
   });
 
-  test("lives for a century where it was told to live without end", async () => {
+  test("lives for a century when its lifetime is infinite", async () => {
     const endless = Number.POSITIVE_INFINITY;
     const session = mesh.sessions.create({ idleMs: endless, absoluteMs: endless });
     session.value.x = 1;
@@ -83,7 +83,7 @@ describe("a new session", () => {
 });
 
 describe("committing", () => {
-  test("finds what was changed in place, and nothing where nothing was", async () => {
+  test("detects changes made in place, and writes nothing without changes", async () => {
     const session = await stored({ cart: { items: [{ sku: 1, count: 1 }] } });
     const request = again(session);
     expect(request.hasChanged()).toBe(false);
@@ -95,7 +95,7 @@ describe("committing", () => {
     expect(valueOf(session)).toEqual({ cart: { items: [{ sku: 1, count: 2 }] } });
   });
 
-  test("what cannot be stored is refused with its path, and changes nothing", async () => {
+  test("refuses an unstorable value with its path, and changes nothing", async () => {
     const session = await stored({ ok: 1 });
     session.value.deep = { list: [() => 1] };
     expect(() => session.hasChanged()).toThrow(/session\.deep\.list\[0\].*function/);
@@ -158,7 +158,7 @@ describe("committing", () => {
     expect(mesh.sessions.open(session.id).status).toBe("destroyed");
   });
 
-  test("keys that are traps for objects are data", async () => {
+  test("stores keys such as __proto__ as plain data", async () => {
     const trap = JSON.parse(
       '{"__proto__":{"polluted":1},"constructor":{"prototype":2},"":3}',
     ) as object;
@@ -184,7 +184,7 @@ describe("committing", () => {
 });
 
 describe("P2: a request goes on after its commit, while another one has written", () => {
-  test("what the other wrote shows, and is neither undone nor written again", async () => {
+  test("the other request's write is visible, and is neither undone nor repeated", async () => {
     const session = await stored({ cart: { items: [{ sku: 1 }, { sku: 2 }] }, theme: "dark" });
     const [mine, theirs] = [again(session), again(session)];
     (theirs.value.cart as { items: unknown[] }).items.push({ sku: 3 });
@@ -242,7 +242,7 @@ describe("P2: a request goes on after its commit, while another one has written"
     expect(mine.hasChanged()).toBe(false);
   });
 
-  test("an object that stands at two places is not torn by a write to one of them", async () => {
+  test("an object stored at two paths stays intact when one path is written", async () => {
     const shared = { x: 1 };
     const session = await stored({ a: shared, b: shared });
     const theirs = again(session);
@@ -348,7 +348,7 @@ describe("M8: counters", () => {
     expect(valueOf(session)).toEqual({ stats: { views: 5 } });
   });
 
-  test("a reset keeps what it had not seen", async () => {
+  test("a reset keeps concurrent increments", async () => {
     const session = await stored({});
     session.counter("views").increment(10);
     await session.commit();
@@ -367,7 +367,7 @@ describe("M8: counters", () => {
     expect(valueOf(session)).toEqual({ views: 0 });
   });
 
-  test("a path or an amount that makes no sense is refused", () => {
+  test("an invalid path or amount is refused", () => {
     const session = mesh.sessions.create();
     expect(() => session.counter()).toThrow(/SM_COUNTER_PATH/);
     expect(() => session.counter("x").increment(Number.NaN)).toThrow(/finite/);
@@ -377,13 +377,16 @@ describe("M8: counters", () => {
 });
 
 describe("loading a session", () => {
-  test.each(["", "x".repeat(129), undefined, 5])("%j is no id of ours", async (id) => {
-    expect(mesh.sessions.open(id as string)).toEqual({ status: "absent" });
-    expect(await mesh.sessions.load(id as string)).toEqual({ status: "absent" });
-    expect(await mesh.sessions.destroy(id as string)).toEqual({ acks: 0, degraded: false });
-  });
+  test.each(["", "x".repeat(129), undefined, 5])(
+    "%j is not accepted as a session id",
+    async (id) => {
+      expect(mesh.sessions.open(id as string)).toEqual({ status: "absent" });
+      expect(await mesh.sessions.load(id as string)).toEqual({ status: "absent" });
+      expect(await mesh.sessions.destroy(id as string)).toEqual({ acks: 0, degraded: false });
+    },
+  );
 
-  test("P12: the raw id is nowhere in what a node stores, sends or tells", async () => {
+  test("P12: the raw id appears in nothing that a node stores, sends or emits", async () => {
     const told: unknown[] = [];
     mesh.on("event", (event) => told.push(event));
     const session = await stored({ user: "ada" });

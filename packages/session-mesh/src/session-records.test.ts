@@ -55,13 +55,13 @@ test("P3: a session that is not held can be destroyed until the time it would ex
   await Promise.all([a.close({ drain: false }), b.close({ drain: false })]);
 });
 
-test("P9: a miss is asked of peers, and absent when all have said so", async () => {
+test("P9: a missing record is absent once all peers have said that they lack it", async () => {
   const [a, b] = await twoMeshes();
   expect(await a.records.pull(a.records.nameOf("nowhere"))).toBe("absent");
   await Promise.all([a.close({ drain: false }), b.close({ drain: false })]);
 });
 
-test("P12: keys that are derived are the cluster's, and differ by purpose and by idKey", async () => {
+test("P12: derived keys are equal across the cluster, and differ by purpose and by idKey", async () => {
   const network = createMemoryNetwork();
   const open = (node: string, idKey: string): Promise<Mesh> =>
     createMesh({ node, transport: network.transport(node), idKey });

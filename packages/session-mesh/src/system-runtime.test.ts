@@ -105,7 +105,7 @@ describe("a runtime that meets a bug", () => {
     await expect(runtime.ask("acks", crash)).rejects.toMatchObject({ code: "failed" });
   });
 
-  test("whatever a replica throws counts as a bug, and outside inputs do not throw on", () => {
+  test("any exception from the replica counts as a bug, and does not escape from external inputs", () => {
     runtime.feed(() => {
       throw new TypeError("undefined is not a function");
     });

@@ -43,7 +43,7 @@ test("a session whose user was removed is marked, and one that never had a user 
 });
 
 test.each([1_001, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY, -1, 0.5, "7", null])(
-  "P12: a login dated %j by a peer is the oldest there is, and a cutoff is none",
+  "P12: a peer's timestamp %j makes a login the oldest possible, and a cutoff invalid",
   (time) => {
     expect(loginIn(fieldsOf([["user", [ADA, time]]]), LATEST_MS)).toEqual({
       user: ADA,

@@ -33,7 +33,7 @@ describe("sessions", () => {
 });
 
 describe("cutoffs", () => {
-  test("M11: they are a maximum, in any order and however often", () => {
+  test("M11: merge to their maximum, in any order and with repetitions", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1 }), (times) => {
         const index = new UserIndex();
@@ -44,7 +44,7 @@ describe("cutoffs", () => {
     );
   });
 
-  test("a login at the cutoff is over, one after it and another user's are not", () => {
+  test("end a login made at the cutoff, but not a later one or another user's", () => {
     const index = new UserIndex();
     index.raise({ user: ADA, atMs: 5 });
     const isOver = [4, 5, 6].map((sinceMs) => index.isCutOff({ user: ADA, sinceMs }));
@@ -52,7 +52,7 @@ describe("cutoffs", () => {
     expect(index.isCutOff({ user: "bob" as UserName, sinceMs: 1 })).toBe(false);
   });
 
-  test("one is forgotten with the session that holds it, and not with an earlier one's", () => {
+  test("are forgotten with their own record, not with the record of an earlier cutoff", () => {
     const index = new UserIndex();
     const earlier = "earlier" as SessionId;
     for (const [id, atMs] of [

@@ -28,7 +28,7 @@ test("P12: a cookie cannot name a user or the record of a user's cutoffs", () =>
   expect(reached).not.toContain(holder);
 });
 
-test("a user, a day and a salt each make another holder", () => {
+test("the id of a cutoff record depends on the user, the day and the salt", () => {
   const names = new UserNames(idKey);
   const [ada, bob] = [names.nameOf("ada"), names.nameOf("bob")];
   const ids = [
@@ -40,12 +40,12 @@ test("a user, a day and a salt each make another holder", () => {
   expect(new Set(ids).size).toBe(ids.length);
 });
 
-test("users whose texts no UTF-8 can tell apart are two users", () => {
+test("different user ids with the same UTF-8 encoding get different names", () => {
   const names = new UserNames(idKey);
   expect(names.nameOf("\ud800")).not.toBe(names.nameOf("\ud801"));
 });
 
-test("a name is the same when it had to be forgotten meanwhile", () => {
+test("a user's name is unchanged after eviction from the cache", () => {
   const names = new UserNames(idKey);
   const name = names.nameOf("ada");
   for (let n = 0; n < 10_001; n += 1) names.nameOf(`user ${n}`);

@@ -30,7 +30,7 @@ test.each([
   expect(outcomesOf(source)).toEqual(outcomes);
 });
 
-test("neither types nor assertions are mistaken, but what is cast is", () => {
+test("mutations skip types and assertions, but include expressions inside casts", () => {
   expect(outcomesOf("interface A { b: true }\nassert(a < b, `no`);")).toEqual([]);
   expect(outcomesOf("const x = (y as A)!.z as unknown;")).toEqual([]);
   expect(outcomesOf("const x = (y - z) as A;")).toEqual(["other sign: const x = (y + z) as A;"]);

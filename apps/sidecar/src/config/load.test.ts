@@ -38,8 +38,8 @@ function problemsOf(content: object | string): readonly string[] {
 
 const KEY = "a-key-of-a-cluster";
 
-describe("what is not given has a default", () => {
-  test("an empty file is a node of loopback that speaks Redis' protocol", () => {
+describe("configuration defaults", () => {
+  test("an empty file starts a node on loopback with the Redis protocol", () => {
     const config = load({});
     expect(config.redis.listen).toEqual([{ host: "127.0.0.1", port: 6379 }]);
     expect(config.redis.clientsMax).toBe(10_000);
@@ -55,7 +55,7 @@ describe("what is not given has a default", () => {
 });
 
 describe("flags and variables", () => {
-  test("a flag goes over a variable, and a variable over the file, key by key", () => {
+  test("a flag overrides a variable, and a variable overrides the file, key by key", () => {
     const config = load(
       { node: "file", cluster: "file", redis: { user: "file" } },
       {
@@ -66,7 +66,7 @@ describe("flags and variables", () => {
     expect([config.node, config.cluster, config.redis.user]).toEqual(["flag", "variable", "file"]);
   });
 
-  test("a text becomes what its key wants", () => {
+  test("text is converted to the type of its key", () => {
     const { redis, seeds, requirePeers, keys } = load(
       {},
       {
@@ -88,14 +88,14 @@ describe("flags and variables", () => {
     expect(seeds).toEqual(["127.0.0.1:1", "127.0.0.1:2"]);
   });
 
-  test("the variable in which a wrong value stood is named", () => {
+  test("an invalid value is reported with the name of its variable", () => {
     const environment = { SESSION_MESH_REDIS_CLIENTS_MAX: "many" };
     expect(() => load({}, { environment })).toThrow(
       "`redis.clientsMax` (SESSION_MESH_REDIS_CLIENTS_MAX) must be a whole number of at least 1",
     );
   });
 
-  test("a variable that names no key is warned of", () => {
+  test("an unknown variable causes a warning", () => {
     const { warnings } = loadConfig({ environment: { SESSION_MESH_NOD: "a" }, flags: {} });
     expect(warnings).toEqual([expect.stringContaining("SESSION_MESH_NOD is ignored")]);
   });
@@ -160,7 +160,7 @@ describe("lists", () => {
   });
 });
 
-describe("words", () => {
+describe("booleans and choices", () => {
   test("the letter case of true, false and names of choices does not count", () => {
     const environment = {
       SESSION_MESH_REQUIRE_PEERS: "True",
@@ -172,7 +172,7 @@ describe("words", () => {
   });
 });
 
-describe("the file", () => {
+describe("the configuration file", () => {
   const content =
     '{\n  // this node\n  "node": "web-1", /* of */\n  "seeds": ["127.0.0.1:1",],\n}\n';
 
@@ -195,13 +195,16 @@ describe("the file", () => {
     ["a missing comma", `{ "idKey": "${KEY}"\n"node": "a" }`, /:2:1: a comma is missing between/],
     ["a secret and nothing else", KEY, /must contain one object/],
     ["what is nested too deeply", "[".repeat(100_000), /must contain one object/],
-  ])("says the place and the remedy for %s, and nothing of the content", (_name, written, said) => {
-    const problems = problemsOf(written);
-    expect(problems).toEqual([expect.stringMatching(said)]);
-    expect(problems.join()).not.toContain(KEY.slice(0, 5));
-  });
+  ])(
+    "reports the position and the remedy for %s, without quoting the content",
+    (_name, written, said) => {
+      const problems = problemsOf(written);
+      expect(problems).toEqual([expect.stringMatching(said)]);
+      expect(problems.join()).not.toContain(KEY.slice(0, 5));
+    },
+  );
 
-  test("a secret in place of its file's path is not said", () => {
+  test("a secret given instead of a file path is not printed", () => {
     const problems = problemsOf({ secretFile: KEY });
     expect(problems).toEqual([
       expect.stringMatching(/`secretFile` cannot be read .*\. Set the path/),
@@ -210,7 +213,7 @@ describe("the file", () => {
   });
 });
 
-describe("what is wrong is said with its key and its remedy", () => {
+describe("an invalid setting is reported with its key and its remedy", () => {
   test.each<[string, object | string, (string | RegExp)[]]>([
     ["no JSON", "{", [/sidecar.json:1:2: an object is not closed; add `}`/]],
     ["no object", "[]", [/must contain one object/]],
@@ -246,7 +249,7 @@ describe("what is wrong is said with its key and its remedy", () => {
     expect(problemsOf(content)).toEqual(problems.map((problem) => expect.stringMatching(problem)));
   });
 
-  test("several problems are said at once", () => {
+  test("several problems are reported together", () => {
     expect(problemsOf({ node: "", cluster: 1, redis: { user: [] } })).toHaveLength(3);
   });
 });
@@ -278,7 +281,7 @@ describe("P12: closed by default", () => {
     expect(problemsOf({ ...place, idKey: KEY })).toEqual([]);
   });
 
-  test("secrets come from files as well, a line each where there may be several", () => {
+  test("secrets can be read from files, one per line", () => {
     const secretFile = file(`${KEY}-new\n${KEY}-old\n`, "secret");
     const tokenFile = file(`${KEY}\r\n`, "token");
     const config = load({ secretFile, admin: { tokenFile }, redis: { passwordFile: tokenFile } });

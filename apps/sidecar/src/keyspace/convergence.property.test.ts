@@ -38,7 +38,7 @@ async function shown(client: Client): Promise<unknown[]> {
   return [...all, await client("DBSIZE")];
 }
 
-test("P2: two sidecars that were apart agree once they have met", async () => {
+test("P2: two sidecars converge after a partition heals", async () => {
   const rig = await createRig(2, { merge: [{ keys: "sess:*", format: "json" }] });
   const [a, b] = [rig.client(0), rig.client(1)];
   let writes = 0;

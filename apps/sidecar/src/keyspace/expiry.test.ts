@@ -22,8 +22,8 @@ function changeAt(
   return change?.fields?.get("x")?.value as number | undefined;
 }
 
-describe("P4: when a key ends", () => {
-  test("a write says the exact end, and the next use moves it by a step", () => {
+describe("P4: key expiry", () => {
+  test("a write sets the exact expiry, and the next use extends it by a step", () => {
     const copy = copyUntil(WRITTEN_AT_MS + TTL_MS);
     expect(changeAt(WRITTEN_AT_MS + 1, copy, { isWrite: true })).toBe(WRITTEN_AT_MS + 1 + TTL_MS);
     const moved = changeAt(WRITTEN_AT_MS + 1, copy, { isWrite: false }) ?? 0;

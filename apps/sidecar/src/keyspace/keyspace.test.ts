@@ -2,14 +2,14 @@
 import { describe, expect, test, vi } from "vitest";
 import { createRig } from "./model/rig.suite.js";
 
-test("P9: a node that has just started asks those it is to meet before it says that there is nothing", async () => {
+test("P9: a starting node asks its seeds before it reports a key as missing", async () => {
   const rig = await createRig(1);
   await rig.client(0)("SET", "k", "v");
   const late = await rig.add();
   expect(await late("GET", "k")).toBe("v");
 });
 
-test("a hash with 65,536 fields takes no further one, and changes those that it has", async () => {
+test("a hash with 65,536 fields refuses new fields and accepts changes to existing ones", async () => {
   const rig = await createRig(1);
   const client = rig.client();
   for (const half of ["a", "b"]) {
@@ -32,7 +32,7 @@ describe("two sidecars", () => {
     expect(rig.meshes[0]?.status().sessions).toMatchObject({ tombstones: 0 });
   });
 
-  test("P5: what one has answered to, the other shows at once", async () => {
+  test("P5: a write that one has answered is readable on the other at once", async () => {
     const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
     expect(await a("SET", "k", "v", "EX", 100)).toBe("OK");
@@ -106,7 +106,7 @@ describe("two sidecars", () => {
     expect(await save("restore")).toBe("gone");
   });
 
-  test("a write that its caller no longer waits for is not done", async () => {
+  test("a write is refused when its caller's deadline has passed", async () => {
     const rig = await createRig(1);
     const a = rig.client(0);
     const save = (value: string, beforeMs: number): Promise<unknown> =>
@@ -196,7 +196,7 @@ describe("an id that no reachable node knows, while a member is missing", () => 
   });
 });
 
-test("MESH.IDKEY says the same key on every node, and the time", async () => {
+test("MESH.IDKEY returns the same key on every node, and the time", async () => {
   const rig = await createRig(2);
   const [key, nowMs] = (await rig.client(0)("MESH.IDKEY")) as [string, number];
   expect(await rig.client(1)("MESH.IDKEY")).toEqual([key, expect.any(Number)]);

@@ -45,7 +45,7 @@ describe("hashes", () => {
     await (await both(it, "HGETALL", "h")).are(["x", "1", "y", "2"]);
   });
 
-  test("M2, M3: of one field the later write stays, a deletion as well", async () => {
+  test("M2, M3: the later write or deletion of a field wins", async () => {
     const it = await pair();
     await it.a("HSET", "h", "x", 0, "y", 0, "z", 0);
     await apart(
@@ -57,7 +57,7 @@ describe("hashes", () => {
     await (await both(it, "HGETALL", "h")).are(["x", "late", "z", "0"]);
   });
 
-  test("M3: a field that was set to nothing is empty and there, and does not come back", async () => {
+  test("M3: a field set to an empty value exists, and its old value does not return", async () => {
     const it = await pair();
     await it.a("HMSET", "s", "creationTime", "1", "sessionAttr:cart", "goods");
     await apart(
@@ -101,7 +101,7 @@ describe("numbers", () => {
     await (await both(it, "GET", "n")).are("3");
   });
 
-  test("beyond what can be counted exactly the result is a register", async () => {
+  test("a number too large to count exactly is stored as a plain value", async () => {
     const it = await pair();
     await it.a("SET", "n", "9223372036854775800");
     expect(await it.b("INCRBY", "n", 7)).toBe(9223372036854775807n);
@@ -110,7 +110,7 @@ describe("numbers", () => {
 });
 
 describe("destroying", () => {
-  test("M9, P3: what was deleted on one side takes along what the other wrote to it", async () => {
+  test("M9, P3: a deletion on one side of a partition drops the other side's writes to the key", async () => {
     const it = await pair();
     await it.a("HSET", "s", "user", "ada");
     await apart(
@@ -125,7 +125,7 @@ describe("destroying", () => {
     await (await both(it, "HGETALL", "s")).are(["user", "eve"]);
   });
 
-  test("P3: a key written anew after a deletion is another instance, on any node", async () => {
+  test("P3: a key written after its deletion is a new instance on every node", async () => {
     const it = await pair();
     for (let i = 0; i < 20; i++) {
       expect(await it.a("SET", "k", `v${i}`)).toBe("OK");
@@ -140,7 +140,7 @@ describe("destroying", () => {
     await (await both(it, "GET", "k")).are("b");
   });
 
-  test("P9: a key that is not held here is asked of the peers, its deletions as well", async () => {
+  test("P9: a node fetches a missing key and its deletions from the peers", async () => {
     const it = await pair();
     await it.rig.cut();
     await it.a("SET", "k", "old");
@@ -152,8 +152,8 @@ describe("destroying", () => {
   });
 });
 
-describe("ends", () => {
-  test("M10, P4: of two ends the later one said stays, and both sides agree", async () => {
+describe("expiry", () => {
+  test("M10, P4: the expiry that was set last wins on both sides", async () => {
     const it = await pair();
     await it.a("SET", "k", "v", "EX", 100);
     await apart(
@@ -164,7 +164,7 @@ describe("ends", () => {
     await (await both(it, "TTL", "k")).are(1000);
   });
 
-  test("P4: what has ended starts from empty, on either side", async () => {
+  test("P4: an expired key starts empty when it is written again on either side", async () => {
     const it = await pair();
     await it.a("HSET", "h", "old", 1);
     await it.a("PEXPIRE", "h", 30);
@@ -174,7 +174,7 @@ describe("ends", () => {
     await (await both(it, "TTL", "h")).are(-1);
   });
 
-  test("P4: an end that is asked for again and again is no write each time", async () => {
+  test("P4: repeating the same time to live does not cause a write each time", async () => {
     const it = await pair();
     let commits = 0;
     await it.a("SETEX", "k", 1000, "v");
@@ -191,7 +191,7 @@ describe("ends", () => {
   });
 });
 
-describe("a key that has ended here, and lives on beyond a cut", () => {
+describe("a key that expired on this side of a partition and is in use on the other", () => {
   const TTL_MS = 400;
 
   /** Cuts, and goes on using a key on one side until it has ended on the other; then `run` runs. */
@@ -220,7 +220,7 @@ describe("a key that has ended here, and lives on beyond a cut", () => {
     await (await both(it, "HGETALL", "h")).are(["cart", "new", "theme", "dark", "user", "ada"]);
   });
 
-  test("M1: keeps the attributes of a blob that is taken apart", async () => {
+  test("M1: keeps the attributes of a merged blob", async () => {
     const it = await pair({ merge: [{ keys: "sess:*", format: "json" }] });
     await it.a("SET", "sess:1", '{"user":"ada"}');
     await whileUsedElsewhere(it, "sess:1", async () => {
@@ -231,7 +231,7 @@ describe("a key that has ended here, and lives on beyond a cut", () => {
     await (await both(it, "GET", "sess:1")).are('{"cart":1,"user":"ada"}');
   });
 
-  test("M8: counts from nothing here", async () => {
+  test("M8: counts from zero on this side", async () => {
     const it = await pair();
     await it.b("INCRBY", "n", 40);
     await whileUsedElsewhere(it, "n", async () => {
@@ -240,7 +240,7 @@ describe("a key that has ended here, and lives on beyond a cut", () => {
     });
   });
 
-  test("P3: ends there as well when it is deleted here, and what follows lives", async () => {
+  test("P3: is deleted on both sides by DEL, and a later write survives", async () => {
     const it = await pair();
     await it.a("HSET", "h", "user", "ada");
     await whileUsedElsewhere(it, "h", async () => {
@@ -251,7 +251,7 @@ describe("a key that has ended here, and lives on beyond a cut", () => {
   });
 });
 
-test("P3: a key that was never heard of here ends beyond a cut when it is deleted here", async () => {
+test("P3: DEL removes a key that exists only on the other side of a partition", async () => {
   const it = await pair();
   await apart(
     it,
@@ -272,7 +272,7 @@ describe("local keys", () => {
   });
 });
 
-describe("blobs that are taken apart", () => {
+describe("blobs that merge by attribute", () => {
   const merge = [
     { keys: "sess:*", format: "json" },
     { keys: "php:*", format: "php" },
@@ -295,7 +295,7 @@ describe("blobs that are taken apart", () => {
     await (await both(it, "GET", "sess:1")).are(merged.replace("2", "3").replace("ada", "eve"));
   });
 
-  test("M1: two requests on one connection overlap as well", async () => {
+  test("M1: overlapping requests on one connection keep both changes", async () => {
     const it = await pair({ merge });
     await it.a("SET", "php:1", "n|i:1;");
     await it.a("GET", "php:1");
@@ -305,7 +305,7 @@ describe("blobs that are taken apart", () => {
     await (await both(it, "GET", "php:1")).are("n|i:1;b|i:2;a|i:1;");
   });
 
-  test("what was read last counts: readings that no write followed keep nothing alive", async () => {
+  test("a write is compared with the latest read, so earlier reads restore nothing", async () => {
     const it = await pair({ merge });
     const [plain, admin] = ['{"u":1}', '{"u":1,"admin":1}'];
     await it.a("SET", "sess:4", plain);
@@ -321,7 +321,7 @@ describe("blobs that are taken apart", () => {
     await (await both(it, "GET", "sess:4")).are('{"u":1,"user":2}');
   });
 
-  test("readings do not outlive their key, nor take back what a client says twice", async () => {
+  test("a remembered read is dropped with its key, and does not undo a repeated write", async () => {
     const it = await pair({ merge });
     const [plain, admin] = ['{"u":1}', '{"u":1,"admin":1}'];
     for (const end of [
@@ -344,7 +344,7 @@ describe("blobs that are taken apart", () => {
     await (await both(it, "GET", "sess:5")).are(plain);
   });
 
-  test("what was read is the base of one write: the next one that reads nothing says all there is", async () => {
+  test("a second write without a new read replaces the whole blob", async () => {
     const it = await pair({ merge });
     await it.a("SET", "sess:3", '{"x":1}');
     await it.a("GET", "sess:3");

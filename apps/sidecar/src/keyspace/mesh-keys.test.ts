@@ -14,8 +14,8 @@ async function later(rig: Rig, window: number): Promise<void> {
   await vi.waitFor(() => expect(windowOf(rig)).toBeGreaterThan(window), { interval: 5 });
 }
 
-describe("windows", () => {
-  test("P4: a key lives on in the next one, and a whole write takes it along", async () => {
+describe("lifetime windows", () => {
+  test("P4: a key stays readable in the next window, and moves there when it is overwritten", async () => {
     const rig = await createRig(2, { lifetimeMs: LIFETIME_MS, mesh: { limits } });
     const [a, b] = [rig.client(0), rig.client(1)];
     await later(rig, windowOf(rig));
@@ -37,7 +37,7 @@ describe("windows", () => {
     expect(await b("DBSIZE")).toBe(1);
   }, 40_000);
 
-  test("a time to live beyond the last one is shortened to it, and said so", async () => {
+  test("a time to live beyond the last window is shortened, and reported as shortened", async () => {
     const rig = await createRig(1, { lifetimeMs: LIFETIME_MS, mesh: { limits } });
     const client = rig.client();
     await client("SET", "k", "v", "EX", 1_000);
@@ -47,7 +47,7 @@ describe("windows", () => {
 });
 
 describe("deletions", () => {
-  test("many of one key leave the way to the next instance short, for a node that forgot it too", async () => {
+  test("a key that was deleted many times is found in few lookups, even without a cache", async () => {
     const rig = await createRig(1);
     const client = rig.client();
     for (let i = 0; i < 300; i++) {

@@ -36,7 +36,7 @@ function decodeAll(chunks: readonly Buffer[]): { found: Buffer[][]; decoder: Com
   return { found, decoder };
 }
 
-test("however the bytes of commands are cut, the commands are the same", () => {
+test("the decoder returns the same commands however the bytes are split into chunks", () => {
   const commands = fc.array(args, { maxLength: 6 });
   fc.assert(
     fc.property(commands, fc.array(fc.nat(10_000), { maxLength: 40 }), (sent, places) => {

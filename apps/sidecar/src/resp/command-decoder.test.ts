@@ -21,14 +21,14 @@ function decode(chunks: readonly (string | Buffer)[], limits = LIMITS): unknown[
   return found;
 }
 
-describe("commands", () => {
+describe("the command decoder", () => {
   test("an array of bulk strings is a command, whatever bytes are in it", () => {
     expect(decode(["*3\r\n$3\r\nSET\r\n$4\r\n\r\n\0a\r\n$0\r\n\r\n"])).toEqual([
       ["SET", "\r\n\0a", ""],
     ]);
   });
 
-  test("commands that came together are given one by one", () => {
+  test("commands in one chunk are returned one by one", () => {
     expect(decode(["*1\r\n$4\r\nPING\r\nPING\r\n*1\r\n$4\r\nQUIT\r\n"])).toEqual([
       ["PING"],
       ["PING"],
@@ -41,11 +41,11 @@ describe("commands", () => {
     expect(decode([...frame])).toEqual([["ECHO", "hello world"]]);
   });
 
-  test("arrays without items and empty lines are passed over", () => {
+  test("empty arrays and empty lines are skipped", () => {
     expect(decode(["*0\r\n*-1\r\n\r\n  \r\nPING\r\n"])).toEqual([["PING"]]);
   });
 
-  test("a line typed by a person is a command, quotes and escapes read", () => {
+  test("an inline command is decoded with its quotes and escapes", () => {
     const line = String.raw`SET "a \x41\n" 'it\'s'  x` + "\n";
     expect(decode([line])).toEqual([["SET", "a A\n", "it's", "x"]]);
   });
@@ -68,7 +68,7 @@ describe("commands", () => {
   });
 });
 
-test("a command with too many arguments is counted and not kept, and the next one is whole", () => {
+test("a command with too many arguments is discarded, and the next one is decoded intact", () => {
   const decoder = new CommandDecoder({ ...LIMITS, argumentsKeptMax: 20 });
   decoder.push(Buffer.from(`*50\r\n${"$3\r\nDEL\r\n".repeat(50)}*2\r\n$3\r\nGET\r\n$1\r\na\r\n`));
   expect((decoder.next() as Buffer[]).length).toBeLessThan(10);
@@ -77,7 +77,7 @@ test("a command with too many arguments is counted and not kept, and the next on
   expect(decoder.argumentCount).toBe(2);
 });
 
-describe("what is no frame gets the text of Redis, and nothing follows", () => {
+describe("a malformed frame gets Redis' error text and ends the decoding", () => {
   test.each([
     ["*x\r\n", "Protocol error: invalid multibulk length"],
     ["*101\r\n", "Protocol error: invalid multibulk length"],
@@ -96,7 +96,7 @@ describe("what is no frame gets the text of Redis, and nothing follows", () => {
     expect(decode([bytes, "*1\r\n$4\r\nPING\r\n"])).toEqual([text]);
   });
 
-  test("before AUTH a frame may be small only", () => {
+  test("a large frame is refused before AUTH", () => {
     expect(decode(["*11\r\n"], UNAUTHENTICATED)).toEqual([
       "Protocol error: unauthenticated multibulk length",
     ]);

@@ -4,7 +4,7 @@ import { matchesGlob } from "./glob.js";
 const matches = (pattern: string, text: string): boolean =>
   matchesGlob(Buffer.from(pattern), Buffer.from(text));
 
-describe("patterns as Redis reads them", () => {
+describe("a glob pattern matches as in Redis", () => {
   test.each([
     ["", "", true],
     ["*", "", true],

@@ -45,14 +45,14 @@ const KINDS: readonly [string, Reply, string, string][] = [
   ["text for people", { kind: "verbatim", text: "hi" }, "$2\r\nhi\r\n", "=6\r\ntxt:hi\r\n"],
 ];
 
-describe("each kind in both protocols", () => {
+describe("a reply is encoded in RESP2 and RESP3", () => {
   test.each(KINDS)("%s", (_name, written, second, third) => {
     expect(encode(written, 2)).toBe(second);
     expect(encode(written, 3)).toBe(third);
   });
 });
 
-test("replies written together are taken together, once", () => {
+test("the encoder returns pending replies together, once", () => {
   const encoder = new ReplyEncoder();
   encoder.write(reply.OK, 2);
   encoder.write(reply.ONE, 3);
@@ -61,7 +61,7 @@ test("replies written together are taken together, once", () => {
   expect(encoder.take()).toEqual([]);
 });
 
-test("bytes that were taken stay what they were while more is written", () => {
+test("bytes returned by the encoder stay unchanged when more replies are written", () => {
   const encoder = new ReplyEncoder();
   const taken: Buffer[] = [];
   const expected: string[] = [];
@@ -75,7 +75,7 @@ test("bytes that were taken stay what they were while more is written", () => {
   expect(Buffer.concat(taken).equals(Buffer.from(expected.join("")))).toBe(true);
 });
 
-test("a long value is handed on, not copied, and a long list fits as well", () => {
+test("the encoder passes on a long value without copying, and encodes a long list", () => {
   const encoder = new ReplyEncoder();
   const long = Buffer.alloc(100_000, "v");
   encoder.write(reply.bulk(long), 2);

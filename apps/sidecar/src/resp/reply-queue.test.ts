@@ -60,7 +60,7 @@ test("replies leave in the order of their commands, whichever is ready first", a
   expect(queue.length).toBe(0);
 });
 
-test("a command whose effect is to come holds up the next one until it has had it", async () => {
+test("a command that has not taken effect yet blocks the next one", async () => {
   const { queue, told, taken } = createQueue();
   const [effect, reply] = [promised(), promised()];
   expect(

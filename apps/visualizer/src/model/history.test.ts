@@ -49,8 +49,8 @@ function historyOf({ facts, nowMs }: ReturnType<typeof twoBadDays>, factsMax?: n
   return history;
 }
 
-describe("the time machine", () => {
-  test("any moment looks as it did when it was the present, however one comes there", () => {
+describe("the visualizer's history", () => {
+  test("shows a past moment as it was, however the user navigates to it", () => {
     const history = historyOf(days);
     const moments = [0.9, 0.2, 0.55, 0.56, 0.4, 0.99].map((part) => part * days.nowMs);
     for (const atMs of moments) {
@@ -77,7 +77,7 @@ describe("the time machine", () => {
     expect(history.nowMs).toBe(days.partedAtMs[0]);
   });
 
-  test("steps to the next fact that matters and back to the same picture", () => {
+  test("steps to the next relevant event, and back to the same picture", () => {
     const history = historyOf(days);
     history.seek(days.partedAtMs[1] ?? 0);
     history.step(1);
@@ -111,7 +111,7 @@ describe("the time machine", () => {
   test.each([
     ["it is full", { factsMax: 10_000 }],
     ["it is old, but for the latest", { factsMin: 5_000, ageMsMax: 1_000 }],
-  ])("forgets the oldest when %s, and nothing else", (_when, bounds) => {
+  ])("drops only the oldest entries when %s", (_when, bounds) => {
     const history = new History(bounds);
     const rounds = Math.ceil(25_000 / days.facts.length);
     for (let round = 0; round < rounds; round++) {

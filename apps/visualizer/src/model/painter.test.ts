@@ -23,7 +23,7 @@ function watched(options: ScenarioOptions): { mesh: Scenario; draw: () => Pictur
   return { mesh, draw };
 }
 
-test("a partition, a write on each side, two colours; healed, one", () => {
+test("a session written on both sides of a partition has two colours, and one after the heal", () => {
   const { mesh, draw } = watched({ nodes: 5, seed: 1 });
   mesh.write("n1", "s1", { cart: "tea" }).settle();
   const before = draw();
@@ -104,7 +104,7 @@ test("a deploy is seen from its drain to the new process", () => {
   expect(divergedCount).toBe(0);
 });
 
-test("a machine with a disk begins with what it held", () => {
+test("a machine with a disk is shown with its stored sessions when it restarts", () => {
   const { mesh, draw } = watched({ nodes: 2, seed: 6, disks: {} });
   mesh.write("n1", "s1", { cart: "tea" }).settle().run("1s");
   mesh.crash("n1").crash("n2").restart("n1").restart("n2").run("5s");

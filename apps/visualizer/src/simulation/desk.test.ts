@@ -23,7 +23,7 @@ test("each frame has one answer, and time passes by whole milliseconds", () => {
   expect(timesOf(answers)).toEqual([2_000, 2_016, 2_033, 2_050, 2_066, 2_083]);
 });
 
-test("a frame that costs too much is cut short, and what it left out is not made up for", () => {
+test("a frame over its time budget is cut short, and the skipped time is not caught up", () => {
   let costMs = 0;
   const { desk, answers } = opened(() => (costMs += 5));
   desk.hear({ ask: "frame", passMs: 1_000 });
@@ -31,7 +31,7 @@ test("a frame that costs too much is cut short, and what it left out is not made
   expect(timesOf(answers)).toEqual([2_000, 2_012, 2_012]);
 });
 
-test("the deeds are told when they change, and a session is looked at where it is", () => {
+test("the desk reports the user's actions when they change, and inspects a session on its nodes", () => {
   const { desk, answers } = opened(() => 0);
   const deed = { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } as const;
   desk.hear({ ask: "act", deed });
@@ -45,7 +45,7 @@ test("the deeds are told when they change, and a session is looked at where it i
   expect(looked).toMatchObject({ number: 3, copies: [found, found, found] });
 });
 
-test("a session is looked at as it was, also where the run was opened at a later moment", () => {
+test("a session's past state can be inspected when the run was opened at a later moment", () => {
   const answers: Answer[] = [];
   const write = (user: string) =>
     ({ do: "write", node: "n1", session: "ada", patch: { user } }) as const;
@@ -67,7 +67,7 @@ test("a session is looked at as it was, also where the run was opened at a later
   expect(copies).toEqual([found("bob"), found("ada"), found("ada"), absent, found("bob")]);
 });
 
-test("a seed of the suite tells here what it tells there", () => {
+test("a seed gives the same run in the visualizer as in the test suite", () => {
   const answers: Answer[] = [];
   new Desk(
     (answer) => answers.push(answer),

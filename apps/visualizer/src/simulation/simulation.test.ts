@@ -21,7 +21,7 @@ function run(simulation: Simulation, passMs: number, ...deeds: readonly Deed[]):
 const valuesOf = (copies: readonly CopyLook[]): unknown[] =>
   copies.map(({ status, value }) => value ?? status);
 
-test("both sides of a partition write, and become one when it heals", () => {
+test("writes on both sides of a partition converge when it heals", () => {
   const simulation = joined();
   run(simulation, 500, { do: "write", node: "n1", session: "ada", patch: { user: "ada" } });
   const groups = [
@@ -55,7 +55,7 @@ test("nodes join before a visitor comes", () => {
   expect(alive.length).toBeGreaterThanOrEqual(4 * 3);
 });
 
-test("an address leads to the same run, at the same moment", () => {
+test("a URL restores the same run at the same moment", () => {
   const first = joined();
   const told: Fact[] = [];
   const hear = (): void => void told.push(...first.takeBatch().facts);

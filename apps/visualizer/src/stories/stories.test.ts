@@ -37,7 +37,7 @@ test("each story is told in under a minute, and leaves time to read it", () => {
   }
 });
 
-test("the step that speaks is the latest that says something", () => {
+test("a story shows the caption of the latest step that has one", () => {
   expect(speakingAt(DEATH, 0)).toBeUndefined();
   expect(speakingAt(DEATH, 14_100)?.says).toMatch(/^She orders a lamp/);
   expect(speakingAt(DEATH, 14_200)?.says).toMatch(/^“Thank you/);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { changesBetween } from "./changes.js";
 
-test("describes additions, removals, assignments and a logout", () => {
+test("the list of changes describes additions, removals, assignments and a logout", () => {
   const before = {
     node: "n1",
     status: "found" as const,

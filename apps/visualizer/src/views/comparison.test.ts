@@ -7,7 +7,7 @@ test.each([
   ["[1,2,2]", "[1,2]", ["2"]],
   ["[1,2,3]", "[3,2,1]", ["1", "3"]],
   ['{"a":12,"b":2,"c":3}', '{"a":13,"b":2,"c":4}', ["12", "3"]],
-])("marks the odd elements of %s beside %s", (text, other, odd) => {
+])("the comparison marks the elements of %s that differ from %s", (text, other, odd) => {
   expect(
     compare(text, other)
       .filter(({ isOdd }) => isOdd)

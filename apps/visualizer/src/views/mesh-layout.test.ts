@@ -14,14 +14,17 @@ function mesh(count: number) {
   return { names, links, places: ringOf(names, SIZE) };
 }
 
-test.each([2, 3, 4, 5, 7, 12, 20])("the hint among %i nodes cuts off just the one", (count) => {
-  const { links, places } = mesh(count);
-  const hint = lineAround("n1", places);
-  const crossed = hint ? linksAcross(hint, links, places) : [];
-  expect(crossed.map(({ a, b }) => `${a} ${b}`)).toEqual(
-    links.filter(({ a }) => a === "n1").map(({ a, b }) => `${a} ${b}`),
-  );
-});
+test.each([2, 3, 4, 5, 7, 12, 20])(
+  "the suggested cut among %i nodes isolates exactly one",
+  (count) => {
+    const { links, places } = mesh(count);
+    const hint = lineAround("n1", places);
+    const crossed = hint ? linksAcross(hint, links, places) : [];
+    expect(crossed.map(({ a, b }) => `${a} ${b}`)).toEqual(
+      links.filter(({ a }) => a === "n1").map(({ a, b }) => `${a} ${b}`),
+    );
+  },
+);
 
 test("the first two nodes stand side by side, the first on the left", () => {
   const { places } = mesh(4);
@@ -30,7 +33,7 @@ test("the first two nodes stand side by side, the first on the left", () => {
   expect(first?.x).toBeLessThan(second?.x ?? 0);
 });
 
-test("a click means the link that it is near, and none from afar", () => {
+test("a click selects a nearby link, and no distant one", () => {
   const { links, places } = mesh(4);
   const [first, second] = [places.get("n1"), places.get("n2")];
   if (!first || !second) throw new Error("no places");

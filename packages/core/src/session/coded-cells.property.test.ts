@@ -28,7 +28,7 @@ function sets(seed: number, { shared, changed }: { shared: number; changed: numb
   return { ours, theirs, differing };
 }
 
-test("a session id is its words", () => {
+test("a session id survives conversion to words and back", () => {
   const random = createPrng(1);
   const words = new Uint32Array(6);
   for (let i = 0; i < 1_000; i++) {
@@ -38,7 +38,7 @@ test("a session id is its words", () => {
   }
 });
 
-test("P8: the first cells tell exactly what differs, whatever the sets share", () => {
+test("P8: coded cells decode to exactly the difference of two sets", () => {
   for (const [changed, cells] of [
     [0, 1],
     [1, 8],
@@ -59,7 +59,7 @@ test("P8: the first cells tell exactly what differs, whatever the sets share", (
   }
 });
 
-test("too few cells say that they are too few", () => {
+test("decoding reports when there are too few cells", () => {
   const { ours, theirs } = sets(1, { shared: 500, changed: 100 });
   expect(ours.differing(theirs.first(50))).toBeUndefined();
 });

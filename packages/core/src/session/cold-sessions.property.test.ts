@@ -98,7 +98,7 @@ class Pair {
   }
 }
 
-test("M11: a table that evicts at once and one that never does say the same of every session", () => {
+test("M11: a table that evicts at once holds the same sessions as one that never evicts", () => {
   const taken = new Map<string, number>();
   const property = fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
     const pair = new Pair();

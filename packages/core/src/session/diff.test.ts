@@ -213,7 +213,7 @@ describe("atomic values and counters", () => {
     expect(session.write({ w: 1 })).toEqual({ w: 1 });
   });
 
-  test("a counter in a new object, declared, reset and declared again", () => {
+  test("a counter in a new object can be declared, reset and declared again", () => {
     const session = new Session();
     const change = (n: number, reset?: number): unknown => {
       const snapshot = session.document.read();

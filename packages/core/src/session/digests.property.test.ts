@@ -92,7 +92,7 @@ describe("the digest of a session", () => {
 });
 
 describe("the digest of a tombstone", () => {
-  test("is of its name and its end, not of when it was regenerated", () => {
+  test("depends on its id and expiry, but not on the time of regeneration", () => {
     const property = fc.property(SESSION, fc.nat(), fc.nat(), (session, endMs, atMs) => {
       const tombstone = { absoluteExpiresAtMs: endMs, regeneratedAtMs: 0 };
       const digest = digester.ofTombstone(session, tombstone);
@@ -104,7 +104,7 @@ describe("the digest of a tombstone", () => {
     fc.assert(property, { numRuns: 50 });
   });
 
-  test("is never that of the session", () => {
+  test("differs from the digest of the live session", () => {
     const property = fc.property(SESSION, ENVELOPE, (session, envelope) => {
       const { absoluteExpiresAtMs } = envelope;
       const tombstone = digester.ofTombstone(session, { absoluteExpiresAtMs, regeneratedAtMs: 0 });
@@ -114,7 +114,7 @@ describe("the digest of a tombstone", () => {
   });
 });
 
-test("values of unknown fields that differ have texts that differ", () => {
+test("different values of unknown fields have different canonical texts", () => {
   const property = fc.property(PLAIN, PLAIN, (a, b) => {
     expect(canonical(a) === canonical(b)).toBe(isSame(a, b));
   });
@@ -164,7 +164,7 @@ test("an incremental digest of fields equals a fresh one", () => {
   fc.assert(property, { numRuns: 200 });
 });
 
-test("a path is named by 16 digits that say nothing without the key", () => {
+test("a path's digest has 16 digits and depends on the key", () => {
   const hash = digester.ofPath("A".repeat(22) as never, "/cart/items");
   expect(hash).toMatch(/^[0-9a-f]{16}$/);
   expect(new SessionDigester([9, 9]).ofPath("A".repeat(22) as never, "/cart/items")).not.toBe(hash);

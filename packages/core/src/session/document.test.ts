@@ -175,7 +175,7 @@ describe("merge laws by example", () => {
     expect(merges).toMatchObject([{ law: "M7" }]);
   });
 
-  test("M8: increments of a number that becomes a counter, and a reset", () => {
+  test("M8: a number that becomes a counter merges increments and a reset", () => {
     const count = (by: number) => (live: Live, snapshot: Snapshot) => {
       live["n"] += by;
       declareCounter(snapshot, ["n"]);
@@ -190,7 +190,7 @@ describe("merge laws by example", () => {
     expect(reset.value).toEqual({ n: 3 });
   });
 
-  test("M8: a plain number written where a counter lives is its difference", () => {
+  test("M8: a plain number written to a counter adds the difference", () => {
     const [a, b] = [new Node(1), new Node(2)];
     b.hear(
       a.do((live, snapshot) => {
@@ -392,7 +392,7 @@ describe("bounds", () => {
     expect(node.document.encode().length - before).toBeLessThan(50 * 50);
   });
 
-  test("floors that neither contain the other both count", () => {
+  test("two counter resets both apply when neither includes the other", () => {
     const doc = new Y.Doc({ guid: "x" });
     const push = (writer: number, ...entries: unknown[]): Uint8Array => {
       doc.clientID = writer;

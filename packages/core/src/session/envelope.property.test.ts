@@ -54,7 +54,7 @@ describe("joining copies", () => {
     );
   });
 
-  test("M10: touch and touch, touch and idle time: the later touch, and both", () => {
+  test("M10: keeps the later of two touches, and both a touch and a new idle time", () => {
     fc.assert(
       fc.property(envelope, small, small, fc.nat({ max: 99 }), (start, t1, t2, idleMs) => {
         const later = { hlc: 10 as Hlc, writer: 1 as WriterId };

@@ -49,7 +49,7 @@ describe("fields of a newer version", () => {
     return there.unknown.get("newer")?.value;
   };
 
-  test("max takes the larger, min the smaller, or what is true, last the later", () => {
+  test("join by their declared rule: max, min, or, last", () => {
     expect(valueOf(having("max", 3), having("max", 20))).toBe(20);
     expect(valueOf(having("min", 3), having("min", 20))).toBe(3);
     expect(valueOf(having("or", true), having("or", false))).toBe(true);

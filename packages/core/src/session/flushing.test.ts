@@ -5,7 +5,7 @@ import { DIRTY_SESSIONS_MAX } from "./table.js";
 
 const S = sessionId(1);
 
-test("computes one digest for many writes, on the writer and on its peer", () => {
+test("the table computes one digest for many writes, on the writer and on its peer", () => {
   const nodes = [new TableNode(11), new TableNode(22)] as const;
   const [writer, peer] = nodes;
   peer.integrate(writer.write(S, (value) => (value["n"] = 0)));
@@ -33,7 +33,7 @@ test.each([
   expect(commits.map(copy)).toMatchObject(expected);
 });
 
-test("puts off a bounded number of digests, and works them off in slices", () => {
+test("the table defers a bounded number of digests, and computes them in slices", () => {
   const node = new TableNode(11, { hotBytesMax: 2 ** 32 });
   for (let i = 0; i < DIRTY_SESSIONS_MAX + 10; i++) node.write(sessionId(i), () => {});
   const dirtyCount = (): number => [...node.table.sessions()].filter((s) => s.isDirty).length;
@@ -44,7 +44,7 @@ test("puts off a bounded number of digests, and works them off in slices", () =>
   expect(node.sums.toArray()).toEqual(node.freshSums().toArray());
 });
 
-test("P1: refuses an outdated object, which would lose a peer's write", () => {
+test("P1: the table refuses an outdated session object, which would lose a peer's write", () => {
   const [writer, peer] = [new TableNode(11), new TableNode(22)];
   peer.integrate(writer.write(S, (value) => (value["n"] = 1)));
   const outdated = peer.table.get(S);
@@ -52,7 +52,7 @@ test("P1: refuses an outdated object, which would lose a peer's write", () => {
   expect(() => outdated && peer.table.use(outdated)).toThrow("outdated object");
 });
 
-test("packs idle sessions, except those that a user or a peer still writes", () => {
+test("the table packs idle sessions, except those that a user or a peer still writes", () => {
   const limits = { hotBytesMax: 100_000, coldDeltasMax: 0 };
   const nodes = [new TableNode(11, limits), new TableNode(22, limits)] as const;
   const [writer, peer] = nodes;
@@ -72,7 +72,7 @@ test("packs idle sessions, except those that a user or a peer still writes", () 
   expect(writer.table.inspect().faults).toEqual([]);
 });
 
-test("keeps idle sessions hot while they take little memory", () => {
+test("the table keeps idle sessions hot while they take little memory", () => {
   const node = new TableNode(11);
   node.write(S, (value) => (value["n"] = 1));
   node.nowMs += 60_000;
@@ -80,7 +80,7 @@ test("keeps idle sessions hot while they take little memory", () => {
   expect(node.table.counts.hot).toBe(1);
 });
 
-test("keeps most sessions hot when slightly more take turns than fit", () => {
+test("the table keeps most sessions hot when slightly more take turns than fit", () => {
   const node = new TableNode(11, { hotSessionsMax: 2_000, hotBytesMax: 2 ** 32 });
   const evictionsOf = (from: number, count: number, n: number): number => {
     node.events.length = 0;
@@ -94,7 +94,7 @@ test("keeps most sessions hot when slightly more take turns than fit", () => {
   expect([0, 1].map((n) => evictionsOf(5_000, 1_500, n))).toEqual([1_500, 0]);
 });
 
-test("P4: collects a session by its shortened idle time, hot or packed", () => {
+test("P4: the table collects a session by its shortened idle time, hot or packed", () => {
   const nodes = [new TableNode(11, { hotSessionsMax: 1 }), new TableNode(22)] as const;
   const [writer, peer] = nodes;
   writer.nowMs += 1;
@@ -109,7 +109,7 @@ test("P4: collects a session by its shortened idle time, hot or packed", () => {
   }
 });
 
-test("packs a burst of new sessions, except those that are written again", () => {
+test("the table packs a burst of new sessions, except those that are written again", () => {
   const node = new TableNode(11, { hotBytesMax: 1_000_000 });
   for (const i of [0, 1, 1]) node.write(sessionId(i), (value) => (value["n"] = i));
   for (let i = 2; i < 300; i++) node.write(sessionId(i), (value) => (value["n"] = i));

@@ -21,7 +21,7 @@ const shortened = (envelope: Envelope, atMs: number, idleMs: number): Envelope =
   withChange(envelope, { idleMs, nowMs: START_MS + atMs, stamp: stampAt(atMs) }).envelope;
 const endsInMs = (envelope: Envelope): number => expiresAtMs(envelope) - START_MS;
 
-test("a session of 30 days that is told to live 2 s ends 2 s later, and a twentieth at most", () => {
+test("a 30-day session shortened to 2 s expires after 2 s, at most a twentieth late", () => {
   const ending = shortened(LONG, 1_000, 2_000);
   expect(endsInMs(ending)).toBeGreaterThanOrEqual(3_000);
   expect(endsInMs(ending)).toBeLessThanOrEqual(3_100);
@@ -43,7 +43,7 @@ test("a commit of a node that did not know of the shorter lifetime counts as a u
   expect(endsInMs(merged)).toBeGreaterThanOrEqual(3_000);
 });
 
-test("copies agree on the end in any order", () => {
+test("copies agree on the expiry when joined in any order", () => {
   const copies = [shortened(LONG, 0, 2_000), shortened(LONG, 5, 60_000), shortened(LONG, 9, 1_000)];
   const [a, b, c] = copies as [Envelope, Envelope, Envelope];
   const ends = [joinEnvelopes(joinEnvelopes(a, b), c), joinEnvelopes(b, joinEnvelopes(c, a))];

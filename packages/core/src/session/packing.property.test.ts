@@ -54,7 +54,7 @@ test("a session's update takes little more than half of its bytes", () => {
   expect(PackedDocument.of(update).length).toBeLessThan(update.length * 0.55);
 });
 
-test("keeps bytes without repetition as they are", () => {
+test("packing leaves bytes without repetition unchanged", () => {
   for (const length of [0, 1, 12, 13, 100, 10_000]) {
     const update = Uint8Array.from({ length }, (_, i) => (i * 7) & 0xff);
     expect(PackedDocument.of(update).unpack().base).toEqual(update);
@@ -62,7 +62,7 @@ test("keeps bytes without repetition as they are", () => {
   }
 });
 
-test("returns base and deltas, whether they were added before or after a record", () => {
+test("a packed session returns base and deltas, whether added before or after a record", () => {
   const bytes = fc.uint8Array({ maxLength: 300, size: "max" });
   const bases = fc.option(bytes, { nil: undefined });
   const property = fc.property(

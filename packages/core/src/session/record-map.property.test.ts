@@ -30,7 +30,7 @@ const step = fc.record({
   isRemoval: fc.boolean(),
 });
 
-test("agrees with a Map after any sets and removals", () => {
+test("the record map agrees with a Map after any sets and removals", () => {
   const property = fc.property(fc.array(step, { maxLength: 50, size: "max" }), (steps) => {
     const [map, model] = [new RecordMap(), new Map<SessionId, Uint8Array>()];
     steps.forEach(({ which, isCrowded, length, isRemoval }, salt) => {

@@ -84,7 +84,7 @@ test("a record returns every field, and shows digest and times without unpacking
   fc.assert(property, { numRuns: 300 });
 });
 
-test("makes no record of a field that it could not return unchanged", () => {
+test("a session is not packed into a record when a field would be altered", () => {
   const born = createEnvelope({ nowMs: 1, idleMs: 1, absoluteMs: 1, stamp: NO_STAMP });
   const hasRecord = (value: unknown): boolean => {
     const unknown = new Map([["f", { join: "last" as const, value, stamp: NO_STAMP }]]);
@@ -94,7 +94,7 @@ test("makes no record of a field that it could not return unchanged", () => {
   expect([...odd, "plain"].filter(hasRecord)).toEqual(["plain"]);
 });
 
-test("P4: sends another node's touch with the next local commit only", () => {
+test("P4: a session sends another node's touch with the next local commit only", () => {
   const [other, node] = [new TableNode(11), new TableNode(22)];
   for (const n of [1, 2]) {
     other.nowMs += other.limits.idleMs / 2;

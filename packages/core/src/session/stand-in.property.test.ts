@@ -47,7 +47,7 @@ test("a stand-in hides what was written before it began", () => {
   expect(shownSince(standIn(5_000, undefined))).toBe(hlcAt(5_000));
 });
 
-test("a copy that was used in between joins the lives, in either direction", () => {
+test("a copy used in the meantime merges a stand-in with the expired session, in either order", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500);
   const other = standIn(5_000, ORIGINAL);
   expect(shownSince(joinEnvelopes(other, used))).toBeUndefined();
@@ -56,7 +56,7 @@ test("a copy that was used in between joins the lives, in either direction", () 
   expect(shownSince(withFields(other, touch))).toBeUndefined();
 });
 
-test("an unused copy leaves the lives apart", () => {
+test("an unused copy keeps a stand-in separate from the expired session", () => {
   const idle = touched(ORIGINAL, 900);
   expect(shownSince(joinEnvelopes(standIn(5_000, ORIGINAL), idle))).toBe(hlcAt(5_000));
 });
@@ -76,7 +76,7 @@ test("a stand-in that begins before a rounded end hides the earlier life unless 
   expect(shownSince(joinEnvelopes(touched(used, 900), other))).toBeUndefined();
 });
 
-test("a life that went on all the time shows, though a shorter one had ended meanwhile", () => {
+test("a life in continuous use stays visible although a shorter one has ended", () => {
   const used = touched(ORIGINAL, 900, 1_800, 2_700, 3_600, 4_500, 5_400, 6_300, 7_200, 8_100);
   const second = standIn(8_500, standIn(2_000, ORIGINAL));
   expect(shownSince(second)).toBe(hlcAt(8_500));
@@ -107,12 +107,12 @@ test("a shell's exact end overrides a touch that was rounded far ahead", () => {
   expect(shownSince(joinEnvelopes(endingAt(ahead, 900, 1_900), other))).toBeUndefined();
 });
 
-test("a stand-in that is used goes on", () => {
+test("a stand-in stays alive while it is used", () => {
   const used = touched(standIn(5_000, ORIGINAL), 5_900, 6_800);
   expect(shownSince(joinEnvelopes(used, standIn(7_000, ORIGINAL)))).toBe(hlcAt(5_000));
 });
 
-test("copies join to the same in any order", () => {
+test("copies with stand-ins join to the same result in any order", () => {
   const moments = fc.array(fc.nat(8_000), { maxLength: 3 });
   const copy = fc
     .tuple(fc.option(fc.nat(8_000), { nil: undefined }), moments, fc.boolean())

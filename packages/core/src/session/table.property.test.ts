@@ -115,7 +115,7 @@ function checkBytes(node: TableNode): void {
   }
 }
 
-test("the invariants hold throughout, and all nodes end up equal", () => {
+test("session tables keep their invariants and converge under random operations", () => {
   const runs = fc.array(step, { maxLength: 60, size: "max" });
   const seen = new Map<string, number>();
   const property = fc.property(runs, fc.constantFrom(1, 7, 60), (steps, checkEvery) => {

@@ -8,7 +8,7 @@ import { Tombstones } from "./records.js";
 const S = sessionId(1);
 const tombstone = fc.record({ absoluteExpiresAtMs: fc.nat(5), regeneratedAtMs: fc.nat(5) });
 
-test("M9, M13: any order and any repetition of the same news gives the same tombstone", () => {
+test("M9, M13: tombstones merge to the same result in any order and with repetitions", () => {
   const property = fc.property(fc.array(tombstone, { minLength: 1, maxLength: 8 }), (news) => {
     const [forward, backward] = [new Tombstones(), new Tombstones()];
     for (const each of news) forward.add(S, each);

@@ -69,7 +69,7 @@ function appendedBy(author: WriterId, entries: readonly unknown[][]): Appended[]
   });
 }
 
-test("encodes a commit to the same bytes as Yjs", () => {
+test("the update codec encodes a commit to the same bytes as Yjs", () => {
   fc.assert(
     fc.property(writer, commits, (author, entries) => {
       const ours = appendedBy(author, entries).map(encodeAppended);
@@ -87,7 +87,7 @@ const written = fc.uniqueArray(
   { selector: ([writer]) => writer, maxLength: 4 },
 );
 
-test("encodes a whole document to the same bytes as Yjs", () => {
+test("the update codec encodes a whole document to the same bytes as Yjs", () => {
   fc.assert(
     fc.property(written, (all) => {
       const left: StoredEntry[] = [];
@@ -116,13 +116,13 @@ test("encodes a whole document to the same bytes as Yjs", () => {
   );
 });
 
-test("stores only the count of consecutive dropped entries", () => {
+test("the update codec stores only the count of consecutive dropped entries", () => {
   const writer = 99 as WriterId;
   const last = { writer, clock: 89_999, raw: ["/views", 1, 1] };
   expect(encodeDocument([last], [writer, 90_000]).length).toBeLessThan(80);
 });
 
-test("measures and encodes text that is longer than the codec's buffers", () => {
+test("the update codec measures and encodes text that is longer than the codec's buffers", () => {
   for (const text of ["x".repeat(200_000), "x" + "😀".repeat(50_000), "é€".repeat(40_000)]) {
     const appended = { writer: 7 as WriterId, clock: 0, entries: [["/a", 1, text]] };
     expect(utf8Bytes(text)).toBe(new TextEncoder().encode(text).length);

@@ -30,7 +30,7 @@ test("a vector is the sorted pairs of its map", () => {
   );
 });
 
-test("a count only grows, in place", () => {
+test("a count in a version vector never decreases", () => {
   fc.assert(
     fc.property(map, writer, fc.integer({ min: 1, max: 9 }), (counts, id, count) => {
       const vector = vectorFromMap(counts);

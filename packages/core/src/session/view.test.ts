@@ -42,14 +42,17 @@ test("a patched view equals a rebuilt one, and later changes leave it as it was"
   fc.assert(property, { numRuns: 200 });
 });
 
-test.each([3, 100])("recognises a moved object by its identity in a list of %i", (length) => {
-  const document = SessionDocument.create();
-  const limits = { bytesMax: 1e6 };
-  const initial = { list: Array.from({ length }, (_, id) => ({ id })) };
-  const stamp = { hlc: 1 as Hlc, writer: 1 as WriterId };
-  document.commit(diff(document.read().base, initial, limits), stamp, 1);
-  const read = document.read();
-  const list = read.value["list"] as unknown[];
-  list.push(list.shift());
-  expect(diff(read.base, read.value, limits)).toMatchObject([{ kind: "move" }]);
-});
+test.each([3, 100])(
+  "a view recognises a moved object by its identity in a list of %i",
+  (length) => {
+    const document = SessionDocument.create();
+    const limits = { bytesMax: 1e6 };
+    const initial = { list: Array.from({ length }, (_, id) => ({ id })) };
+    const stamp = { hlc: 1 as Hlc, writer: 1 as WriterId };
+    document.commit(diff(document.read().base, initial, limits), stamp, 1);
+    const read = document.read();
+    const list = read.value["list"] as unknown[];
+    list.push(list.shift());
+    expect(diff(read.base, read.value, limits)).toMatchObject([{ kind: "move" }]);
+  },
+);

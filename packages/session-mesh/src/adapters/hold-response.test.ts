@@ -117,7 +117,7 @@ for (const [first, handler, answer] of firsts) {
   });
 }
 
-test("a held response looks to its handler as Node shows a sent one", async () => {
+test("a held response looks like a sent one to its handler", async () => {
   const seen: Record<string, unknown> = {};
   const codeOf = (call: () => unknown): unknown => {
     try {
@@ -160,7 +160,7 @@ test("a held response looks to its handler as Node shows a sent one", async () =
   });
 });
 
-test("writeHead that Node refuses asks no gate and can be made good", async () => {
+test("an invalid writeHead call commits nothing and can be retried", async () => {
   const app = await start((res) => {
     expect(() => res.writeHead(42)).toThrow(/Invalid status code/);
     expect(() => res.writeHead(200, { "x-bad": "a\nb" })).toThrow(/Invalid character/);
@@ -316,7 +316,7 @@ test("a client that goes away frees what was held, and the handler learns of it"
   expect(app.asked).toEqual({ head: 1, end: 1 });
 });
 
-test("a stream whose client goes away asks the end gate", async () => {
+test("the end gate runs when the client of a stream disconnects", async () => {
   const app = await start((res) => res.write("data: 1\n\n"));
   app.acknowledge();
   const client = app.send(get("/held"));
@@ -326,7 +326,7 @@ test("a stream whose client goes away asks the end gate", async () => {
   expect(app.asked).toEqual({ head: 1, end: 1 });
 });
 
-test("the end waits for its own gate when the head went before", async () => {
+test("end() waits for the end gate when the headers were already sent", async () => {
   const app = await start((res) => (res.write("first"), res.end("last")));
   app.acknowledge();
   const client = app.send(get("/tail"));

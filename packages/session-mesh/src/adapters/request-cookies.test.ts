@@ -17,7 +17,7 @@ function expected(header: string) {
 }
 
 describe("the cookies of a request", () => {
-  test("are those that a parser of the whole header finds, whatever it looks like", () => {
+  test("match those found by a full parser, for any header", () => {
     const names = ["sid", "sid-0abcdef", "sid-1abcdef", "sidx", "xsid", "-0abcdef"];
     const values = ["a", "%20", "%zz", '"', "s:id.mac", "sid=1", "other=sid=2"];
     const piece = fc.constantFrom(...names, "=", ";", "; ", " ", "\t", ...values);
@@ -31,7 +31,7 @@ describe("the cookies of a request", () => {
     );
   });
 
-  test("are none where there is no header", () => {
+  test("are empty without a Cookie header", () => {
     expect(requestCookies(undefined, NAME)).toEqual({ sessions: [], tokens: new Map() });
   });
 

@@ -13,8 +13,8 @@ const making = (item: string) => (replaced: string | undefined) =>
 const jarOf = (...cookies: readonly (TokenCookie | undefined)[]): Map<string, string> =>
   new Map(cookies.flatMap((cookie) => (cookie ? [[cookie.name, cookie.value] as const] : [])));
 
-describe("the name of a token", () => {
-  test("is given again to a request that brought what went out last under it", () => {
+describe("the name of a version cookie", () => {
+  test("is reused when the request carries its latest value", () => {
     const slots = new TokenSlots("sid");
     const first = slots.issue(ID, NOTHING, making("a"));
     const second = slots.issue(ID, jarOf(first), making("b"));
@@ -22,7 +22,7 @@ describe("the name of a token", () => {
     expect(slots.issue(ID, jarOf(first), making("c"))?.name).not.toBe(first?.name);
   });
 
-  test("is another for each of four responses that overlap; a fifth gets none", () => {
+  test("differs for four overlapping responses, and a fifth gets none", () => {
     const slots = new TokenSlots("sid");
     const overlapping = ["a", "b", "c", "d"].map((item) => slots.issue(ID, NOTHING, making(item)));
     expect(jarOf(...overlapping).size).toBe(4);
@@ -42,7 +42,7 @@ describe("the name of a token", () => {
     expect(slots.issue("another id", NOTHING, making("f"))).toBeDefined();
   });
 
-  test("is of one session, one process and one session cookie", () => {
+  test("is specific to one session, one process and one session cookie", () => {
     const [slots, other] = [new TokenSlots("sid"), new TokenSlots("sid")];
     const names = [slots, other].flatMap((each) =>
       [ID, "another id"].map((id) => each.issue(id, NOTHING, making("a"))?.name as string),
@@ -55,7 +55,7 @@ describe("the name of a token", () => {
     );
   });
 
-  test("is not a further one for a client that has eight", () => {
+  test("is not allocated when the client already has eight", () => {
     const slots = new TokenSlots("sid");
     const others = new Map(
       Array.from({ length: TOKEN_COOKIES_MAX }, (_, index) => [`sid-0aaaaa${index}`, "x"]),
@@ -63,7 +63,7 @@ describe("the name of a token", () => {
     expect(slots.issue(ID, others, making("a"))).toBeUndefined();
   });
 
-  test("is none at the bound of sessions, until one of them can be forgotten", () => {
+  test("is not allocated at the session limit until an entry expires", () => {
     let nowMs = 0;
     const slots = new TokenSlots("sid", { sessionsMax: 2, nowMs: () => nowMs });
     const issue = (id: string) => slots.issue(id, NOTHING, making("a"));
@@ -77,7 +77,7 @@ describe("the name of a token", () => {
   });
 });
 
-test("P5: in whatever order responses arrive, the client keeps the newest of what went out", () => {
+test("P5: the client keeps the newest revisions in whatever order responses arrive", () => {
   /** Each step: a request goes, a response goes out, or one that is under way arrives. */
   const steps = fc.array(fc.tuple(fc.constantFrom("send", "answer", "arrive"), fc.nat()), {
     minLength: 20,

@@ -15,8 +15,8 @@ const vectors = fc
   })
   .map((pairs) => pairs.sort(([a], [b]) => a - b).flat());
 
-describe("a token", () => {
-  test("P5: carries up to three revisions, and proves the session it is of", () => {
+describe("a version token", () => {
+  test("P5: carries up to three revisions, and is signed for its session", () => {
     fc.assert(
       fc.property(vectors, (revisions) => {
         const token = encodeToken(revisions, ID, SECRETS);
@@ -30,14 +30,14 @@ describe("a token", () => {
     );
   });
 
-  test("the largest counts come back too", () => {
+  test("preserves the largest revision counts", () => {
     const revisions = [Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
     expect(decodeToken(encodeToken(revisions, ID, SECRETS) as string)?.revisions).toEqual(
       revisions,
     );
   });
 
-  test("is signed with the first secret, and by an old one still believed", () => {
+  test("is signed with the first secret, and accepted with an older one", () => {
     const revisions = [5, 7];
     expect(encodeToken(revisions, ID, SECRETS)).toBe(encodeToken(revisions, ID, ["new"]));
     const old = decodeToken(encodeToken(revisions, ID, ["old"]) as string);
@@ -45,11 +45,11 @@ describe("a token", () => {
     expect(old?.isSignedFor(ID, ["new"])).toBe(false);
   });
 
-  test("does not take more than fits", () => {
+  test("is not encoded when its revisions do not fit", () => {
     expect(encodeToken([1, 1, 2, 1, 3, 1, 4, 1], ID, SECRETS)).toBeUndefined();
   });
 
-  test("that was changed in any place is not genuine any more", () => {
+  test("fails verification when any byte is changed", () => {
     const bytes = Buffer.from(encodeToken([5, 7, 8, 300], ID, SECRETS) as string, "base64url");
     for (let bit = 0; bit < bytes.length * 8; bit += 1) {
       const changed = Buffer.from(bytes);
@@ -59,7 +59,7 @@ describe("a token", () => {
     }
   });
 
-  test("can be anything a client sends: read in time, without a throw, never more than it holds", () => {
+  test("of arbitrary text causes no exception and fails verification", () => {
     fc.assert(
       fc.property(
         fc.oneof(fc.string(), fc.base64String(), fc.string({ unit: "binary" })),

@@ -21,7 +21,7 @@ test("P12: redaction keeps only the name of an unknown event type", () => {
   expect(parsed({ atMs: 1, type: "toString", value: 1 })).toEqual({ atMs: 1, type: "toString" });
 });
 
-test("a stranger's text is cut, and cannot break out of its line", () => {
+test("untrusted text is truncated and stays on one line", () => {
   const reason = `\n\nid: 9\ndata: ${"x".repeat(10_000)}`;
   const json = redactedJson({ atMs: 1, type: "frame-rejected", peer: undefined, reason });
   expect(json).not.toContain("\n");

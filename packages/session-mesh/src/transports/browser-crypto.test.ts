@@ -35,7 +35,7 @@ describe.each([
   ["a node dials a browser", nodeCrypto, browserCrypto],
   ["a browser dials a browser", browserCrypto, browserCrypto],
 ])("P12: %s", (_name, dialling, accepting) => {
-  test("they prove the secret, and frames open at the other end", () => {
+  test("both ends prove the secret and decrypt each other's frames", () => {
     const { dialer, acceptor } = link(dialling, accepting);
     for (const length of [0, 1, 16, 1_000, 70_000]) {
       const frame = Uint8Array.from({ length }, (_, i) => (i * 31) & 0xff);
@@ -44,20 +44,20 @@ describe.each([
     }
   });
 
-  test("an altered frame does not open", () => {
+  test("an altered frame fails decryption", () => {
     const { dialer, acceptor } = link(dialling, accepting);
     const sealed = Uint8Array.from(dialer.seal(Uint8Array.of(1, 2, 3)));
     sealed[0] = (sealed[0] ?? 0) ^ 1;
     expect(acceptor.open(sealed)).toBeUndefined();
   });
 
-  test("a share of small order, and one that is cut, are worth nothing", () => {
+  test("a key share that is truncated or of small order is rejected", () => {
     expect(dialling.createShare().combine(new Uint8Array(32))).toBeUndefined();
     expect(dialling.createShare().combine(new Uint8Array(31))).toBeUndefined();
   });
 });
 
-test("both go on with the same next key", () => {
+test("browser and Node cryptography derive the same next key", () => {
   const { dialer, acceptor } = link(browserCrypto, nodeCrypto);
   const frame = Uint8Array.of(7);
   for (let count = 0; count <= FRAMES_PER_KEY; count++) {

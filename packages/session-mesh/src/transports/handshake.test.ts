@@ -66,7 +66,7 @@ describe("P12: peers that know the secret", () => {
     expect(keyOf(dialer)).toBe(keyOf(acceptor));
   });
 
-  test("without a secret, where that is allowed, the cluster's name is what they share", () => {
+  test("authenticate by the cluster name when no secret is required", () => {
     const { dialer, acceptor } = run(shop(), shop());
     expect(keyOf(dialer)).toBe(keyOf(acceptor));
   });
@@ -121,7 +121,7 @@ describe("P12: strangers", () => {
     ["zero", new Uint8Array(32)],
     ["one", Uint8Array.of(1, ...new Uint8Array(31))],
     ["minus one", Buffer.from(`ec${"ff".repeat(30)}7f`, "hex")],
-  ])("a share of small order (%s) gives keys that everyone knows: malformed", (_name, share) => {
+  ])("a key share of small order (%s) is rejected as malformed", (_name, share) => {
     const acceptor = new Handshake("acceptor", shop(OLD));
     const open = new Handshake("dialer", shop(OLD)).start() as Uint8Array;
     const weak = Buffer.concat([open.subarray(0, 56), share]);
@@ -133,13 +133,13 @@ describe("P12: strangers", () => {
     expect(dialer.receive(answer).status).toBe("malformed");
   });
 
-  test("another cluster: refused before anything is proved", () => {
+  test("a node of another cluster is refused before authentication", () => {
     const { dialer, acceptor } = run(createCredentials("blog", [OLD], nodeCrypto), shop(OLD));
     expect(acceptor).toMatchObject({ status: "refused", code: "cluster", byPeer: false });
     expect(dialer).toMatchObject({ status: "refused", code: "cluster", byPeer: true });
   });
 
-  test("another version of the exchange: refused as a matter of protocol", () => {
+  test("another handshake version is refused as a protocol error", () => {
     const versionAt = 5;
     const { dialer, acceptor } = run(shop(OLD), shop(OLD), (frame, from) => {
       if (from === "acceptor" || frame[0] !== 1) return frame;
@@ -151,7 +151,7 @@ describe("P12: strangers", () => {
     expect(dialer).toMatchObject({ status: "refused", code: "protocol", byPeer: true });
   });
 
-  test("the proof of the dialer sent back to it proves nothing", () => {
+  test("the dialer rejects its own proof when it is reflected", () => {
     const dialer = new Handshake("dialer", shop(OLD));
     const open = dialer.start() as Uint8Array;
     const challenge = Uint8Array.of(2, ...open.subarray(1, 8), ...open.subarray(24, 88));
@@ -162,7 +162,7 @@ describe("P12: strangers", () => {
     expect(dialer.receive(reflected)).toMatchObject({ status: "refused", code: "proof" });
   });
 
-  test("a proof answers one challenge only: replayed at another one it is worthless", () => {
+  test("a proof is rejected when it is replayed for another challenge", () => {
     const credentials = shop(OLD);
     const dialer = new Handshake("dialer", credentials);
     const acceptor = new Handshake("acceptor", credentials);
@@ -175,7 +175,7 @@ describe("P12: strangers", () => {
     expect(replayed).toMatchObject({ status: "refused", code: "proof" });
   });
 
-  test("every byte of the exchange counts", () => {
+  test("the handshake fails when any byte is altered", () => {
     const credentials = shop(OLD);
     const lengths = { 1: 88, 2: 72, 3: 34, 4: 33 };
     for (const [kind, length] of Object.entries(lengths)) {
@@ -190,7 +190,7 @@ describe("P12: strangers", () => {
   });
 });
 
-describe("P12: malformed frames are a verdict, never a throw", () => {
+describe("P12: a malformed handshake frame is refused without an exception", () => {
   const start = (): Handshake => new Handshake("acceptor", shop(OLD));
   const opened = (): Handshake => {
     const acceptor = start();
@@ -221,7 +221,7 @@ describe("P12: malformed frames are a verdict, never a throw", () => {
     expect(opened().receive(frame).status).toBe("malformed");
   });
 
-  test("what a refusal says is cut and made printable before anyone logs it", () => {
+  test("a refusal's text is truncated and made printable before it is logged", () => {
     const words = Buffer.from(`\u001b[31m${"x".repeat(5_000)}`);
     const step = start().receive(Buffer.concat([Uint8Array.of(5, 0), words]));
     expect(step).toMatchObject({ status: "refused", byPeer: true });

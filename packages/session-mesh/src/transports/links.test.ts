@@ -152,7 +152,7 @@ describe("P12: links", () => {
     a.links.close(a.open[0] as LinkId, "again");
   });
 
-  test("a wrong secret: no link at either end, and both are told", async () => {
+  test("a wrong secret opens no link, and is reported at both ends", async () => {
     const wrong = createCredentials("shop", ["another secret, long enough"], nodeCrypto);
     const [a, b] = [await new Station("a", wrong).listen(), await new Station("b").listen()];
     a.links.dial("memory://b");
@@ -184,7 +184,7 @@ describe("P12: links", () => {
     await impostor.close();
   });
 
-  test("another cluster: the dialer learns that, and nothing else", async () => {
+  test("a dialer from another cluster learns only that the cluster differs", async () => {
     const blog = createCredentials("blog", [SECRET], nodeCrypto);
     const [a, b] = [await new Station("a", blog).listen(), await new Station("b").listen()];
     a.links.dial("memory://b");
@@ -205,7 +205,7 @@ describe("P12: links", () => {
     ]);
   });
 
-  test("frames that ride on the heels of a wrong proof are not looked at", async () => {
+  test("frames that directly follow a wrong proof are ignored", async () => {
     const a = await new Station("a").listen();
     const { connection, frames } = await stranger("memory://a");
     const wrong = createCredentials("shop", ["another secret, long enough"], nodeCrypto);
@@ -252,7 +252,7 @@ describe("P12: links", () => {
     expect(a.heard).toEqual(["misbehaved memory://stranger: no proof of the secret in time"]);
   });
 
-  test("however many strangers hang on, a member still gets in: the oldest stranger goes", async () => {
+  test("the oldest unauthenticated connection is closed to make room for a member", async () => {
     const a = await new Station("a").listen();
     const crowd = await Promise.all(
       Array.from({ length: 300 }, (_, i) => stranger("memory://a", `stranger-${i}`)),
@@ -266,7 +266,7 @@ describe("P12: links", () => {
     await vi.waitFor(() => expect(a.texts()).toEqual(["hello from b"]));
   });
 
-  test("what passes on them is sealed, and one altered frame ends the link at both ends", async () => {
+  test("are encrypted, and close at both ends when a frame is altered", async () => {
     const wire = createWire();
     const a = await new Station("a").listen();
     const b = new Station("b", CREDENTIALS, 1_000_000, wire.wrap(network.transport("b")));
@@ -288,7 +288,7 @@ describe("P12: links", () => {
     expect(a.texts()).toEqual(["hello from b"]);
   });
 
-  test("without a secret, on loopback only, they are not sealed", async () => {
+  test("are not encrypted on loopback without a secret", async () => {
     const wire = createWire();
     const open = createCredentials("shop", [], nodeCrypto);
     const a = await new Station("a", open).listen();

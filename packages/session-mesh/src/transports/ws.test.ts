@@ -106,7 +106,7 @@ const UPGRADE =
 
 const portOf = (address: string): number => Number(new URL(address).port);
 
-describe("P12: a port of its own", () => {
+describe("P12: a dedicated mesh port", () => {
   test.each(["https://evil.example", "null", "http://127.0.0.1"])(
     "refuses an upgrade from a web page (Origin: %s)",
     async (origin) => {
@@ -154,12 +154,12 @@ describe("P12: a port of its own", () => {
     for (const socket of strangers) socket.destroy();
   });
 
-  test("answers a plain request with what it is", async () => {
+  test("answers a plain HTTP request with a description of itself", async () => {
     const { address } = await listenAlone();
     expect(await fetchText(address.replace("ws", "http"))).toMatch(/^426 A session-mesh node/);
   });
 
-  test("dials nothing but addresses of its own form, though ws would", async () => {
+  test("dials only valid mesh addresses", async () => {
     const { transport, address, accepted } = await listenAlone();
     const outcome = (target: string): Promise<string> =>
       new Promise((resolve) => {
@@ -178,7 +178,7 @@ describe("P12: a port of its own", () => {
     expect(await outcome(address)).toBe("opened");
   });
 
-  test("says no to compression", async () => {
+  test("declines compression", async () => {
     const { address } = await listenAlone();
     const socket = new WebSocket(address);
     await new Promise((resolve) => socket.on("open", resolve));

@@ -19,7 +19,7 @@ const SAMPLES: readonly [BlobFormat, string, string[]][] = [
 ];
 
 describe("a blob", () => {
-  test.each(SAMPLES)("of %s is its fields: %s", (format, text, names) => {
+  test.each(SAMPLES)("in %s is split into its fields: %s", (format, text, names) => {
     const bytes = Buffer.from(text, "latin1");
     const fields = splitBlob(bytes, format);
     expect([...(fields?.keys() ?? ["none"])]).toEqual(names);
@@ -44,11 +44,11 @@ describe("a blob", () => {
     ["msgpack", "\x81\xa1a"],
     ["msgpack", "\xde\x00\x01\xa1a\x01"],
     ["msgpack", ""],
-  ])("of %s that would not come back the same stays whole: %s", (format, text) => {
+  ])("in %s stays whole when splitting would alter it: %s", (format, text) => {
     expect(splitBlob(Buffer.from(text, "latin1"), format)).toBeUndefined();
   });
 
-  test("of any bytes breaks nothing", () => {
+  test("of random bytes causes no exception", () => {
     const formats = fc.constantFrom<BlobFormat>("json", "php", "php_serialize", "msgpack");
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), formats, (bytes, format) => {
       const fields = splitBlob(bytes, format);
@@ -57,7 +57,7 @@ describe("a blob", () => {
     fc.assert(property, { numRuns: 2_000 });
   });
 
-  test("of any JSON object comes back", () => {
+  test("of any JSON object is unchanged after splitting and joining", () => {
     const property = fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
       const bytes = Buffer.from(JSON.stringify(value));
       const fields = splitBlob(bytes, "json");
@@ -68,7 +68,7 @@ describe("a blob", () => {
   });
 });
 
-test("an order is read as it was written, and nonsense is none", () => {
+test("the order of a blob's fields survives encoding, and a malformed order is ignored", () => {
   const order = { format: "php", names: ["a", "", "b:1", "\xff"] } as const;
   expect(decodeOrder(encodeOrder(order.names, order.format))).toEqual(order);
   for (const text of ["", "x1:a", "j1", "j-1:a", "jx:a"]) {

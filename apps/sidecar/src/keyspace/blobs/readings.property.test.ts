@@ -17,7 +17,7 @@ const STEP = fc.oneof(
   fc.record({ kind: fc.constant("write" as const), blob: BLOB, isFirst: fc.boolean() }),
 );
 
-test("two clients that take turns, each with many readings behind it", async () => {
+test("clients that take turns on a blob read the last write, regardless of earlier reads", async () => {
   const merge = [{ keys: "*", format: "json" }] as const;
   const rig = await createRig(2, { merge });
   const clients = [rig.client(0), rig.client(1)] as const;

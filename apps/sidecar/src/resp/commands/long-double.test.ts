@@ -25,13 +25,13 @@ test.each([
 });
 
 test.each(["", " 1", "1 ", "abc", "nan", "1e99999", "0x", "1_0", "--1"])(
-  "%j is no number",
+  "%j is rejected as a number",
   (text) => {
     expect(parseLongDouble(text)).toBeUndefined();
   },
 );
 
-test("infinite numbers are known and cannot be added", () => {
+test("infinity is parsed, but cannot be added", () => {
   const infinite = parseLongDouble("-inf");
   expect(infinite?.isInfinite).toBe(true);
   expect(infinite && addLongDoubles(infinite, LONG_ZERO)).toBeUndefined();
