@@ -12,7 +12,14 @@ const read = (path: string): string => readFileSync(new URL(`../${path}`, import
 
 const operations = read("docs/OPERATIONS.md");
 const monitoring = read("docs/MONITORING.md");
-const limitNames = Object.keys(DEFAULT_LIMITS) as (keyof Limits)[];
+
+/** Limits that are still accepted, but that nobody needs to set. */
+const UNLISTED: readonly string[] = [
+  "clockAheadMsMax",
+  "pushDelayMs",
+  "rangeDeadlineMs",
+] satisfies (keyof Limits)[];
+const listedLimits = Object.entries(DEFAULT_LIMITS).filter(([name]) => !UNLISTED.includes(name));
 
 /** The text under a heading of the second level. */
 function section(text: string, heading: string): string {
@@ -55,8 +62,8 @@ describe("limits", () => {
         return spans(names).map((name, index) => [name, amounts[index]] as const);
       },
     );
-    expect(documented.length).toBe(limitNames.length);
-    expect(Object.fromEntries(documented)).toEqual(DEFAULT_LIMITS);
+    expect(documented.length).toBe(listedLimits.length);
+    expect(Object.fromEntries(documented)).toEqual(Object.fromEntries(listedLimits));
   });
 
   test("a default says its unit: time and bytes have one, counts have none", () => {

@@ -32,7 +32,9 @@ function spans(text: string): string[] {
 }
 
 test("every key stands in the reference, with its default and what it means", () => {
-  const expected = CONFIG_KEYS.filter(({ name }) => !name.startsWith("limits.")).map(
+  // `keys.sessionAcks` is still accepted, but nobody needs to set it.
+  const isListed = (name: string) => !name.startsWith("limits.") && name !== "keys.sessionAcks";
+  const expected = CONFIG_KEYS.filter(({ name }) => isListed(name)).map(
     ({ name, defaultValue, description }) =>
       `| \`${name}\` | ${defaultValue === undefined ? "" : `\`${JSON.stringify(defaultValue)}\``} | ${description} |`,
   );

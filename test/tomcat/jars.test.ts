@@ -90,6 +90,15 @@ describe("docs/TOMCAT.md", () => {
       [...(names as string).matchAll(/`(\w+)`/g)].map(([, name]) => name as string),
     );
     const inherited = ["sessionAttributeNameFilter", "sessionAttributeValueClassNameFilter"];
-    expect(rows.filter((name) => !inherited.includes(name)).sort()).toEqual(options.sort());
+    // Still accepted, but nobody needs to set them.
+    const unlisted = [
+      "allowWebappClasses",
+      "connectTimeoutMs",
+      "keyPrefix",
+      "localIdleSeconds",
+      "localSessionsMax",
+    ];
+    const listed = rows.filter((name) => !inherited.includes(name));
+    expect([...listed, ...unlisted].sort()).toEqual(options.sort());
   });
 });
