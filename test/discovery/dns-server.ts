@@ -1,8 +1,6 @@
 /**
  * A DNS server for tests, on a UDP port of loopback: answers A and AAAA questions from a table that
  * a test changes while it runs.
- *
- * Not a DNS server for anything else: one question a packet, no compression but of the name asked.
  */
 import { createSocket, type Socket } from "node:dgram";
 import type { AddressInfo } from "node:net";

@@ -1,7 +1,6 @@
 /**
  * MessagePack as a peer could write it: plain values, and what only someone hostile would send.
  *
- * Not a codec: it writes only, and only what the fuzz needs.
  * The format: https://github.com/msgpack/msgpack/blob/master/spec.md.
  */
 

@@ -1,7 +1,5 @@
 /**
  * Certificates for tests, made on the spot: an authority and what it signs (X.509 v3, P-256).
- *
- * Not for anything but tests: the fields that a test does not need are left out.
  */
 import {
   generateKeyPairSync,

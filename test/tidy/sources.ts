@@ -1,7 +1,5 @@
 /**
  * The repository's files as the tidy rules see them: those that git tracks or would track.
- *
- * Not the rules themselves (rules.ts).
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";

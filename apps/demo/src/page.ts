@@ -1,7 +1,5 @@
 /**
  * The shop's one page, for people who click about by hand.
- *
- * Not for the demo's users, who ask for JSON.
  */
 import type { Shown } from "./users/shown.js";
 

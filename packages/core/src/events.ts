@@ -2,7 +2,7 @@
  * The one vocabulary of what happened in a replica: metrics, logs, the simulator and the visualizer
  * are readers of this union.
  *
- * Not commands, and no raw session ids or values: sessions are named by their keyed hash, paths by
+ * Events carry no raw session ids or values: sessions are named by their keyed hash, paths by
  * a hash of the path.
  */
 import type { Bytes, Millis, NodeId, SessionId, Stamp, WriterId } from "./ids.js";

@@ -1,7 +1,7 @@
 /**
  * The last step of this package's build: the jars that go with it, where this machine can make them.
  *
- * With `--required` (before publishing) a machine that cannot is an error. Not compiling itself.
+ * With `--required` (before publishing) a machine that cannot is an error.
  */
 import { TomcatJarError } from "./compile-jar.js";
 import { buildJars } from "./place-jars.js";

@@ -2,7 +2,7 @@
  * A transport inside one process, for meshes in tests and for trying things out.
  *
  * It keeps to the same rules as a socket: frames are copied, arrive later and in order, and are
- * bounded. Not a network with faults; that is the simulator's.
+ * bounded.
  */
 import { meshError } from "../mesh-error.js";
 import {

@@ -2,7 +2,6 @@
  * A frame as the tree of its arrays, whose leaves stay the bytes that they are: enough to put more
  * into a message than this version knows, and nothing of what it knows is changed on the way.
  *
- * Not a codec: what the leaves mean is the business of core/wire.
  * The format: https://github.com/msgpack/msgpack/blob/master/spec.md.
  */
 import { assert } from "@session-mesh/core";

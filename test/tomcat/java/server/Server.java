@@ -9,7 +9,7 @@ import org.apache.catalina.startup.Tomcat;
 
 /**
  * One Tomcat with one web application, on a free port of the loopback interface, until its standard
- * input ends. Says `port N` when it serves. Not the application (web.Shop).
+ * input ends. Says `port N` when it serves.
  *
  * <p>java server.Server BASE_DIRECTORY WEBAPP_DIRECTORY [OWN_PORT PEER_PORT]; with the ports of two
  * receivers its sessions are replicated by Tomcat's own DeltaManager.
