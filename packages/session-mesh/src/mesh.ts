@@ -172,7 +172,13 @@ export class Mesh {
     const seeds = config.seeds.filter((seed) => seed !== this.#address);
     this.#replica = new Replica({ ...config, seeds, address: this.#address }, this.#runtime);
     this.#runtime.attach(this.#replica);
-    this.#stored.restore(this.#replica);
+    try {
+      this.#stored.restore(this.#replica);
+    } catch (error) {
+      this.#runtime.end(meshError("SM_MESH_CLOSED", {}));
+      await Promise.all([this.#links.closeAll("the node leaves"), this.#stored.close()]);
+      throw error;
+    }
     this.#runtime.run((replica) => replica.start());
     if (this.#stored.isOpen) this.#users?.restored();
     this.#log.lookForPeers(options.joinGraceMs, () => this.#isLeaving);

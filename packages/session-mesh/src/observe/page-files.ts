@@ -4,7 +4,7 @@
  * The directory is listed once, at the beginning, and nothing but what was found then is ever opened:
  * no path that a reader sends can lead elsewhere. A page built anew is served after a restart.
  */
-import { createReadStream, readdirSync, statSync } from "node:fs";
+import { createReadStream, readdirSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, relative, resolve, sep } from "node:path";
 import { pipeline } from "node:stream";
@@ -41,7 +41,11 @@ export class PageFiles {
 
   /** Throws a MeshError where `directory` holds no page. */
   constructor(directory: string) {
-    this.#files = filesIn(resolve(directory));
+    try {
+      this.#files = filesIn(resolve(directory));
+    } catch (cause) {
+      throw meshError("SM_VISUALIZER_NOT_FOUND", { directory, file: INDEX }, { cause });
+    }
     if (this.#files.has(INDEX)) return;
     throw meshError("SM_VISUALIZER_NOT_FOUND", { directory, file: INDEX });
   }
@@ -63,7 +67,6 @@ export class PageFiles {
 }
 
 function filesIn(directory: string): ReadonlyMap<string, string> {
-  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return new Map();
   const found = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && Object.hasOwn(TYPES, extname(entry.name)))
     .map((entry) => join(entry.parentPath, entry.name));

@@ -12,6 +12,7 @@ import type { Duplex } from "node:stream";
 import type { Bytes, Millis } from "@session-mesh/core";
 import { type WebSocket, WebSocketServer } from "ws";
 import { refuseUpgrade } from "../transports/refuse-upgrade.js";
+import { orTerminate } from "../transports/ws-connection.js";
 
 /** A place is a hash of the room's name and key, which only its visitors have. */
 const PLACE = /^\/rooms\/([0-9a-f]{32})$/;
@@ -72,7 +73,11 @@ export class RoomRelay {
     if (isFull || this.#guests().length >= GUESTS_MAX) {
       return refuseUpgrade(socket, "503 Service Unavailable");
     }
-    this.#door.handleUpgrade(request, socket, head, (guest) => this.#admit(place, guest));
+    try {
+      this.#door.handleUpgrade(request, socket, head, (guest) => this.#admit(place, guest));
+    } catch {
+      socket.destroy();
+    }
   }
 
   /** Sends everybody away. */
@@ -120,7 +125,7 @@ export class RoomRelay {
     for (const guest of this.#guests()) {
       if (!guest.hasAnswered) guest.socket.terminate();
       guest.hasAnswered = false;
-      guest.socket.ping();
+      orTerminate(guest.socket, () => guest.socket.ping());
     }
   }
 
@@ -131,5 +136,5 @@ export class RoomRelay {
 
 function pass(text: Buffer, to: WebSocket): void {
   if (to.bufferedAmount > WAITING_BYTES_MAX) to.terminate();
-  else if (to.readyState === to.OPEN) to.send(text, { binary: false });
+  else if (to.readyState === to.OPEN) orTerminate(to, () => to.send(text, { binary: false }));
 }

@@ -41,7 +41,7 @@ function socketPathIn(directory: string): string {
 async function listen(path: string): Promise<Server | undefined> {
   const server = createServer((socket) => socket.destroy());
   return new Promise((resolve, reject) => {
-    server.once("error", (error: NodeJS.ErrnoException) => {
+    server.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "EADDRINUSE") resolve(undefined);
       else reject(unavailable(path, error));
     });
@@ -57,7 +57,10 @@ async function replaceStale(path: string): Promise<Server | undefined> {
   });
   const server = await listen(path);
   if (!server) return undefined;
-  const own = await stat(path);
+  const own = await stat(path).catch((cause: Error) => {
+    server.close();
+    throw unavailable(path, cause);
+  });
   await delay(SETTLE_MS);
   const now = await stat(path).catch(() => undefined);
   if (now?.ino === own.ino) return server;

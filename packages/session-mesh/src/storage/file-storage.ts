@@ -99,8 +99,7 @@ export class FileStorage implements OpenStorage {
 
   async close(): Promise<void> {
     await this.#writing.catch(() => {});
-    await this.#letGo();
-    await this.#unlock();
+    await this.#letGo().finally(this.#unlock);
   }
 
   /** Returns what says the same in the file. */

@@ -110,10 +110,13 @@ function storeIn(directory: string): StorePath {
 async function openDirectory(dataDir: string): Promise<OpenStorage> {
   const directory = await made(dataDir);
   const unlock = await lockDirectory(directory);
+  let root: RootDatabase | undefined;
   try {
     const path = storeIn(directory);
-    return new LmdbDirectory(await openWhole(path, dataDir), path, unlock);
+    root = await openWhole(path, dataDir);
+    return new LmdbDirectory(root, path, unlock);
   } catch (cause) {
+    await root?.close().catch(() => {});
     await unlock();
     throw cause instanceof MeshError ? cause : unavailable(dataDir, cause);
   }
@@ -129,12 +132,16 @@ async function openWhole(
   place: string,
 ): Promise<RootDatabase> {
   const root = open(path);
-  const { lastPageNumber, pageSize } = root.getStats() as Record<string, number>;
-  const { size } = await stat(path.path);
-  const isLong = size >= ((lastPageNumber ?? 0) + 1) * (pageSize ?? 0);
-  if (isLong || (await canBeRead(path))) return root;
-  await root.close();
-  throw meshError("SM_STORAGE_UNKNOWN", { place });
+  try {
+    const { lastPageNumber, pageSize } = root.getStats() as Record<string, number>;
+    const { size } = await stat(path.path);
+    const isLong = size >= ((lastPageNumber ?? 0) + 1) * (pageSize ?? 0);
+    if (isLong || (await canBeRead(path))) return root;
+    throw meshError("SM_STORAGE_UNKNOWN", { place });
+  } catch (error) {
+    await root.close().catch(() => {});
+    throw error;
+  }
 }
 
 function canBeRead(path: StorePath): Promise<boolean> {
@@ -179,8 +186,12 @@ class LmdbDirectory implements OpenStorage {
   }
 
   manifest(): Uint8Array | undefined {
-    this.#root.resetReadTxn();
-    return this.#meta.get(MANIFEST_KEY);
+    try {
+      this.#root.resetReadTxn();
+      return this.#meta.get(MANIFEST_KEY);
+    } catch (cause) {
+      throw unavailable(this.#place, cause);
+    }
   }
 
   setManifest(manifest: Uint8Array): Promise<void> {
@@ -188,9 +199,10 @@ class LmdbDirectory implements OpenStorage {
   }
 
   *records(): Iterable<StoredRecord> {
-    this.#root.resetReadTxn();
-    let leftCount = (this.#sessions.getStats() as { entryCount: number }).entryCount;
+    let leftCount: number;
     try {
+      this.#root.resetReadTxn();
+      leftCount = (this.#sessions.getStats() as { entryCount: number }).entryCount;
       for (const { key, value } of this.#sessions.getRange()) {
         leftCount -= 1;
         yield { session: key as SessionId, bytes: value };
@@ -261,8 +273,10 @@ class Writer {
       if (problem === undefined) asked?.resolve();
       else asked?.reject(new Error(problem));
     });
-    worker.on("error", (error) => this.#died(worker, error));
-    worker.on("exit", () => this.#died(worker, new Error("the thread that writes has ended")));
+    // An error is followed by the exit, which must not reject the requests of the next thread.
+    let cause = new Error("the thread that writes has ended");
+    worker.on("error", (error) => (cause = error));
+    worker.on("exit", () => this.#died(worker, cause));
     return worker;
   }
 

@@ -3,7 +3,14 @@
  * when the disk begins or ceases to fail.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { Millis, Replica, StorageBatch, StoredOutcome } from "@session-mesh/core";
+import type {
+  Millis,
+  Replica,
+  StorageBatch,
+  StoredOutcome,
+  StoredRecord,
+} from "@session-mesh/core";
+import { meshError } from "../mesh-error.js";
 import type { SystemRuntime } from "../system-runtime.js";
 import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
 import type { OpenStorage, SessionStorage } from "./session-storage.js";
@@ -56,6 +63,7 @@ export class StoredSessions {
   readonly #parts: StoredSessionsParts;
   #open: OpenStorage | undefined;
   #isFailing = false;
+  #needsManifest = false;
   #writtenAtMs: Millis = 0;
 
   constructor(parts: StoredSessionsParts) {
@@ -73,12 +81,28 @@ export class StoredSessions {
    */
   async openBefore<T>(rest: () => Promise<T>): Promise<T> {
     const { storage } = this.#parts;
-    if (storage) this.#open = await storage.open().catch((error) => this.#without(storage, error));
+    if (storage) {
+      this.#open = await this.#openOwn(storage).catch((error) => this.#without(storage, error));
+    }
     try {
-      await this.#claim();
+      await this.#claim().catch((error: unknown) => this.#failing(reasonOf(error)));
       return await rest();
     } catch (error) {
       await this.close();
+      throw error;
+    }
+  }
+
+  /** Opens the storage, unless its sessions belong to another cluster or `idKey`. */
+  async #openOwn(storage: SessionStorage): Promise<OpenStorage> {
+    const open = await storage.open();
+    try {
+      const manifest = open.manifest();
+      if (manifest) checkManifest(manifest, storage.place, this.#parts.owner);
+      this.#needsManifest = !manifest;
+      return open;
+    } catch (error) {
+      await this.#release(open);
       throw error;
     }
   }
@@ -91,38 +115,55 @@ export class StoredSessions {
     if (!isDiskTrouble(error)) throw error;
     this.#failing(reasonOf(error));
     const content = await storage.read?.().catch(() => undefined);
+    if (content?.manifest) checkManifest(content.manifest, storage.place, this.#parts.owner);
     return {
       manifest: () => content?.manifest,
       setManifest: () => Promise.resolve(),
       records: () => content?.records ?? [],
       write: async (batch) => {
-        const open = await storage.open();
-        this.#open = open;
-        await this.#claim();
-        this.#parts.runtime.feed((replica) => this.restore(replica));
-        await open.write(batch);
+        await this.#reopen(storage);
+        await this.#store(batch);
       },
       close: () => Promise.resolve(),
     };
   }
 
+  async #reopen(storage: SessionStorage): Promise<void> {
+    const open = await this.#openOwn(storage);
+    try {
+      if (!this.#open) throw meshError("SM_MESH_CLOSED", {});
+      // Read first: an error inside the replica would stop the node.
+      const records = [...open.records()];
+      this.#open = open;
+      this.#parts.runtime.feed((replica) => this.restore(replica, records));
+    } catch (error) {
+      await this.#release(open);
+      throw error;
+    }
+  }
+
   /** Gives a replica back what was stored. */
-  restore(replica: Replica): void {
-    if (!this.#open) return;
-    const { damaged, newer } = replica.restore(this.#open.records());
+  restore(
+    replica: Replica,
+    records: Iterable<StoredRecord> | undefined = this.#open?.records(),
+  ): void {
+    if (!records) return;
+    const { damaged, newer } = replica.restore(records);
     const left = [
       ...(damaged > 0 ? [`${damaged} damaged`] : []),
       ...(newer > 0 ? [`${newer} of a later version`] : []),
     ];
     if (left.length > 0) {
-      const records = left.join(" and ");
-      this.#parts.log(logLine("SM_STORAGE_DAMAGED", { place: this.#place, records }));
+      this.#parts.log(
+        logLine("SM_STORAGE_DAMAGED", { place: this.#place, records: left.join(" and ") }),
+      );
     }
   }
 
   /** Writes a batch, and tells the replica how that ended. */
   write(batch: StorageBatch): void {
-    this.#open?.write(batch).then(
+    if (!this.#open) return;
+    this.#store(batch).then(
       () => {
         if (this.#isFailing) this.#parts.log(`Can write to the storage in ${this.#place} again.`);
         this.#isFailing = false;
@@ -156,7 +197,22 @@ export class StoredSessions {
   async close(): Promise<void> {
     const open = this.#open;
     this.#open = undefined;
-    await open?.close();
+    if (open) await this.#release(open);
+  }
+
+  /** Never rejects: each batch was flushed when it was written. */
+  async #release(open: OpenStorage): Promise<void> {
+    try {
+      await open.close();
+    } catch (error) {
+      this.#failing(reasonOf(error));
+    }
+  }
+
+  async #store(batch: StorageBatch): Promise<void> {
+    if (this.#needsManifest) await this.#claim();
+    if (!this.#open) throw meshError("SM_MESH_CLOSED", {});
+    await this.#open.write(batch);
   }
 
   async #stalled(over: AbortSignal): Promise<undefined> {
@@ -168,11 +224,9 @@ export class StoredSessions {
   }
 
   async #claim(): Promise<void> {
-    const { storage, owner } = this.#parts;
-    if (!storage || !this.#open) return;
-    const manifest = this.#open.manifest();
-    if (manifest) checkManifest(manifest, storage.place, owner);
-    else await this.#open.setManifest(createManifest(owner));
+    if (!this.#needsManifest) return;
+    await this.#open?.setManifest(createManifest(this.#parts.owner));
+    this.#needsManifest = false;
   }
 
   #failing(reason: string): void {

@@ -50,14 +50,15 @@ export function adoptSocket(
       return socket.bufferedAmount;
     },
     send(frame) {
-      if (socket.readyState === socket.OPEN) socket.send(frame, { binary: true });
+      if (socket.readyState === socket.OPEN)
+        orTerminate(socket, () => socket.send(frame, { binary: true }));
     },
     trust() {
       unproven?.off("data", countUnproven);
     },
     close(reason) {
       ownReason ??= reason;
-      socket.close(CLOSE_CODE, fitReason(reason));
+      orTerminate(socket, () => socket.close(CLOSE_CODE, fitReason(reason)));
     },
   });
 
@@ -80,6 +81,15 @@ export function adoptSocket(
       isPeerFault: fault !== undefined,
     });
   });
+}
+
+/** A call into ws that throws costs this connection, not the node. */
+export function orTerminate(socket: WebSocket, call: () => void): void {
+  try {
+    call();
+  } catch {
+    socket.terminate();
+  }
 }
 
 /** Counts received bytes, and pauses the socket for one turn after every `TURN_BYTES_MAX`. */

@@ -22,7 +22,7 @@ import { refuseUpgrade } from "./refuse-upgrade.js";
 import { Strangers } from "./strangers.js";
 import type { Connection, ConnectionListener, Dial, Transport } from "./transport.js";
 import { acceptUpgrades, isAloneAt, keepUpgrades, withoutOffer } from "./upgrade-offers.js";
-import { adoptSocket } from "./ws-connection.js";
+import { adoptSocket, orTerminate } from "./ws-connection.js";
 
 /** How long the far end may take to answer a dial. */
 const DIAL_DEADLINE_MS = 3_000;
@@ -150,7 +150,7 @@ class WebSocketTransport implements Transport {
     const areClosed = open.map((socket) => new Promise((resolve) => socket.once("close", resolve)));
     for (const socket of open) {
       if (socket.readyState === socket.CONNECTING) socket.terminate();
-      else socket.close(1_001, "closed");
+      else orTerminate(socket, () => socket.close(1_001, "closed"));
     }
     const server = this.#ownServer;
     const isFreed = new Promise((resolve) => (server ? server.close(resolve) : resolve(undefined)));
@@ -177,10 +177,14 @@ class WebSocketTransport implements Transport {
     else {
       const { remoteAddress = "?", remotePort = 0 } = request.socket;
       const remote = hostPort(remoteAddress, remotePort);
-      this.#door.handleUpgrade(request, socket, head, (webSocket) => {
-        this.#track(webSocket);
-        adoptSocket({ socket: webSocket, remote, unproven: socket }, accepted);
-      });
+      try {
+        this.#door.handleUpgrade(request, socket, head, (webSocket) => {
+          this.#track(webSocket);
+          adoptSocket({ socket: webSocket, remote, unproven: socket }, accepted);
+        });
+      } catch {
+        socket.destroy();
+      }
     }
   };
 

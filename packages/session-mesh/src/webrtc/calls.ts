@@ -86,13 +86,13 @@ export class Calls {
         failed: () => {},
       },
     );
-    peer?.signal(offer);
+    if (peer) describeTo(peer, offer);
   }
 
   #onAnswer(peer: SimplePeer | undefined, answer: Signal): void {
     if (!peer || this.#answered.has(peer)) return;
     this.#answered.add(peer);
-    peer.signal(answer);
+    describeTo(peer, answer);
   }
 
   #begin(
@@ -167,6 +167,15 @@ export class Calls {
       config: { iceServers },
       ...(wrtc && { wrtc }),
     });
+  }
+}
+
+/** simple-peer throws when it has just been destroyed. */
+function describeTo(peer: SimplePeer, signal: Signal): void {
+  try {
+    peer.signal(signal);
+  } catch {
+    peer.destroy();
   }
 }
 
