@@ -8,6 +8,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { constantVersion } from "../../packages/session-mesh/constant-version.js";
+import { repositoryFields } from "../../packages/session-mesh/repository-fields.js";
 
 process.chdir(fileURLToPath(new URL(".", import.meta.url)));
 const OUT = "dist/package";
@@ -16,17 +17,22 @@ const read = (path) => JSON.parse(readFileSync(path, "utf8"));
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT, { recursive: true });
 await build({
-  ...{ entryPoints: ["src/main.ts"], outdir: `${OUT}/dist`, bundle: true, splitting: true },
-  ...{ format: "esm", platform: "node", target: "node20", conditions: ["session-mesh-source"] },
-  ...{
-    chunkNames: "[name]-[hash]",
-    external: ["lmdb"],
-    legalComments: "none",
-    logLevel: "warning",
-  },
+  entryPoints: ["src/main.ts"],
+  outdir: `${OUT}/dist`,
+  bundle: true,
+  splitting: true,
+  format: "esm",
+  platform: "node",
+  target: "node20",
+  conditions: ["session-mesh-source"],
+  chunkNames: "[name]-[hash]",
+  external: ["lmdb"],
+  legalComments: "none",
+  logLevel: "warning",
   // The other form of some packages finds its own files by a `require` that no bundler sees.
   mainFields: ["module", "main"],
-  ...{ plugins: [constantVersion()], absWorkingDir: process.cwd() },
+  plugins: [constantVersion()],
+  absWorkingDir: process.cwd(),
   // What the bundled packages of others ask for by `require` is in Node.
   banner: {
     js: 'import { createRequire as makeRequire } from "node:module";\nconst require = makeRequire(import.meta.url);',
@@ -40,5 +46,5 @@ const { name, description, license, bin, type, peerDependencies, peerDependencie
   read("package.json");
 const { version } = read("../../package.json");
 const manifest = { name, version, description, license, type, bin, files: ["dist", "java"] };
-const rest = { peerDependencies, peerDependenciesMeta, engines };
+const rest = { peerDependencies, peerDependenciesMeta, engines, ...repositoryFields() };
 writeFileSync(`${OUT}/package.json`, `${JSON.stringify({ ...manifest, ...rest }, undefined, 2)}\n`);

@@ -8,6 +8,7 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { repositoryFields } from "./repository-fields.js";
 
 process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
 const OUT = "packages/session-mesh/dist/package";
@@ -15,9 +16,11 @@ const OUT = "packages/session-mesh/dist/package";
 execFileSync("node", ["packages/session-mesh/bundle.js", "--force"], { stdio: "inherit" });
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT, { recursive: true });
-for (const name of ["dist", "README.md", "CHANGELOG.md", "LICENSE"]) {
+for (const name of ["dist", "docs", "CHANGELOG.md", "LICENSE"]) {
   cpSync(name, `${OUT}/${name}`, { recursive: true });
 }
-const manifest = JSON.parse(readFileSync("package.json", "utf8"));
+const readme = readFileSync("packages/session-mesh/README.md", "utf8");
+writeFileSync(`${OUT}/README.md`, readme.replaceAll("](../../", "]("));
+const manifest = { ...JSON.parse(readFileSync("package.json", "utf8")), ...repositoryFields() };
 for (const name of ["scripts", "devDependencies", "devEngines"]) delete manifest[name];
 writeFileSync(`${OUT}/package.json`, `${JSON.stringify(manifest, undefined, 2)}\n`);

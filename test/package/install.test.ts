@@ -3,12 +3,13 @@
  * empty folder outside this checkout. The main job runs there without a warning.
  */
 import { execFile } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { repositoryFields } from "../../packages/session-mesh/repository-fields.js";
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -43,7 +44,12 @@ let url = "";
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "session-mesh-package-"));
   const made = "packages/session-mesh/package-folder.js";
-  await run("node", [made], { cwd: ROOT });
+  const origin = {
+    GIT_CONFIG_COUNT: "1",
+    GIT_CONFIG_KEY_0: "remote.origin.url",
+    GIT_CONFIG_VALUE_0: "git@example.org:shop/session-mesh.git",
+  };
+  await run("node", [made], { cwd: ROOT, env: { ...process.env, ...origin } });
   const packed = ["pack", `./${dirname(made)}/dist/package`, "--json"];
   const { stdout } = await run("npm", [...packed, "--pack-destination", folder], { cwd: ROOT });
   file = join(folder, (JSON.parse(stdout) as [{ filename: string }])[0].filename);
@@ -180,4 +186,26 @@ test("the packed manifest matches the source manifest", () => {
   const entries = Object.keys(sources.exports).filter((entry) => entry !== "./command");
   expect(Object.keys(packed.exports)).toEqual(entries);
   expect(packed.peerDependencies).toEqual(sources.peerDependencies);
+});
+
+test("the package names its repository, and has a README whose links stay inside it", async () => {
+  await run("tar", ["-xzf", file], { cwd: folder });
+  const read = (name: string): string => readFileSync(join(folder, "package", name), "utf8");
+  expect(JSON.parse(read("package.json"))).toMatchObject({
+    repository: { url: "git+https://example.org/shop/session-mesh.git" },
+    homepage: "https://example.org/shop/session-mesh#readme",
+  });
+  const links = [...read("README.md").matchAll(/\]\(([^)#]+)/g)].map(([, path = ""]) => path);
+  expect(links).toContain("docs/ERRORS.md");
+  expect(links.filter((path) => !existsSync(join(folder, "package", path)))).toEqual([]);
+});
+
+test.each([
+  ["https://ann:token@example.org:8443/a/b.git", "https://example.org:8443/a/b#readme"],
+  ["ssh://git@example.org:2222/a/b/", "https://example.org/a/b#readme"],
+  ["/home/ann/session-mesh", undefined],
+  ["C:/session-mesh", undefined],
+  ["", undefined],
+])("the origin %j gives the homepage %s", (origin, homepage) => {
+  expect(repositoryFields(origin).homepage).toBe(homepage);
 });
