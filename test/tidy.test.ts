@@ -14,6 +14,7 @@ const ENTRIES = new Set([
   "packages/session-mesh/src/index.ts",
   "packages/session-mesh/src/browser/index.ts",
   "packages/session-mesh/src/webrtc/index.ts",
+  "packages/session-mesh/src/testing/index.ts",
   "packages/session-mesh/src/adapters/express.ts",
   "packages/session-mesh/src/adapters/express-types.ts",
   "packages/session-mesh/src/adapters/fetch.ts",

@@ -240,6 +240,11 @@ export const ERRORS = {
     problem: "The mesh is closed.",
     remedy: "Close the app's server before the mesh, as drainOnSignal does.",
   },
+  SM_TEST_NOT_SETTLED: {
+    code: "failed",
+    problem: "The test cluster did not settle: {obstacle}.",
+    remedy: "Stop writing while it settles, and set `mesh.log` to see why nodes refuse each other.",
+  },
   SM_INTERNAL_ERROR: {
     code: "failed",
     problem: "A bug in session-mesh stopped this node: {reason}.",

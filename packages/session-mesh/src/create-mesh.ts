@@ -11,6 +11,7 @@ import { Mesh } from "./mesh.js";
 import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 import { deriveNamingKeys } from "./naming-keys.js";
 import { openDevelopmentStorage } from "./storage/development-storage.js";
+import { type Clock, systemClock } from "./timers.js";
 import { createCredentials } from "./transports/handshake.js";
 import { SEAL_BYTES } from "./transports/link-crypto.js";
 import { MeshSignalling } from "./transports/mesh-signalling.js";
@@ -27,13 +28,18 @@ const HOST_NAME_LENGTH_MAX = 48;
  * Starts a node. Resolves when it listens; joining goes on behind, see {@link Mesh.readiness}.
  * Rejects with a MeshError that names the remedy; nothing is open then.
  */
-export async function createMesh(options: MeshOptions = {}): Promise<Mesh> {
+export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
+  return createMeshOn(systemClock, options);
+}
+
+/** {@link createMesh} with another clock than the machine's. */
+export async function createMeshOn(clock: Clock, options: MeshOptions): Promise<Mesh> {
   const checked = checkOptions(options);
   checkPlacement(checked);
   const worker = await takeWorkerPort(checked);
   try {
     const control = new ControlSocket();
-    const mesh = await assemble(worker?.options ?? checked, worker?.server, control);
+    const mesh = await assemble(worker?.options ?? checked, worker?.server, { control, clock });
     await mesh.start();
     // A network in memory belongs to a test, which no operator looks for.
     if (!checked.transport?.isLoopback) control.open(controlHandler(mesh));
@@ -48,7 +54,7 @@ export async function createMesh(options: MeshOptions = {}): Promise<Mesh> {
 async function assemble(
   given: CheckedOptions,
   opened: Server | undefined,
-  control: ControlSocket,
+  { control, clock }: { control: ControlSocket; clock: Clock },
 ): Promise<Mesh> {
   const { cluster } = given;
   const { idKey, digestKey, idKeyPrints } = deriveNamingKeys(cluster, given.idKey, nodeCrypto);
@@ -77,6 +83,7 @@ async function assemble(
     idKey,
     discovery,
     signalling,
+    clock,
     onClosed: () => control.close(),
     transport: checked.transport ?? createTransport({ ...checked, opened }, discovery, signalling),
   });

@@ -24,6 +24,7 @@ import { SessionRecords } from "./session-records.js";
 import { Sessions } from "./sessions.js";
 import { StoredSessions } from "./storage/stored-sessions.js";
 import { SystemRuntime } from "./system-runtime.js";
+import type { Clock } from "./timers.js";
 import { DialBack, isCheckFrame } from "./transports/dial-back.js";
 import { Links, type LinksObserver } from "./transports/links.js";
 import type { Credentials } from "./transports/handshake.js";
@@ -68,6 +69,7 @@ export interface MeshParts {
   readonly transport: Transport;
   readonly signalling: MeshSignalling;
   readonly discovery: Discovery;
+  readonly clock: Clock;
   readonly onClosed?: () => void;
 }
 
@@ -128,6 +130,7 @@ export class Mesh {
         failed: (error) => this.#fail(error),
       },
       createPrng(randomBytes(6).readUIntBE(0, 6)),
+      parts.clock,
     );
     this.signalling = parts.signalling.attach(this.#runtime);
     this.#links = new Links(transport, credentials, {
@@ -162,6 +165,11 @@ export class Mesh {
   /** False once the node met a bug of its own and stopped: only a restart helps. */
   get isAlive(): boolean {
     return this.#failure === undefined;
+  }
+
+  /** For adapters: `Date.now()`, unless a test has moved this node's clock. */
+  nowMs(): Millis {
+    return this.#parts.clock.wallMs();
   }
 
   /** Opens the port and begins to join. Rejects with a MeshError when it cannot; nothing stays open. */
@@ -210,7 +218,7 @@ export class Mesh {
    * may live on an unreachable node (P9).
    */
   note(type: "changed-after-headers" | "stale-served" | "miss-incomplete", id: string): void {
-    this.#emit({ type, session: this.sessions.nameOf(id) }, Date.now());
+    this.#emit({ type, session: this.sessions.nameOf(id) }, this.nowMs());
   }
 
   /** For adapters: the app's cookie secrets. Nodes that share none log a warning. */
@@ -319,7 +327,7 @@ export class Mesh {
     };
   }
 
-  readonly #emitNow = (event: EventBody): void => this.#emit(event, Date.now());
+  readonly #emitNow = (event: EventBody): void => this.#emit(event, this.nowMs());
 
   #emit(body: EventBody, atMs: Millis): void {
     this.#log.hear(body);

@@ -395,7 +395,7 @@ export class SessionHandle<Value extends object = SessionValue> {
     } else {
       this.#birth = origin.birth;
       this.#snapshot = context.runtime.run((replica) => replica.blank());
-      this.#lifetimes = lifetimesAtBirth(origin.birth, context.limits);
+      this.#lifetimes = lifetimesAtBirth(origin.birth, context);
       this.#revisions = [];
     }
     this.#user = this.#context.users?.userIn(this.value);
@@ -685,9 +685,9 @@ function isRawId(id: unknown): id is string {
 /** The lifetimes that a new session would get if it were committed now. */
 function lifetimesAtBirth(
   birth: { readonly idleMs?: Millis; readonly absoluteMs?: Millis },
-  limits: Limits,
+  { limits, runtime }: SessionContext,
 ): Lifetimes {
-  const createdAtMs = Date.now();
+  const createdAtMs = runtime.clock.wallMs();
   const idleMs = Math.min(birth.idleMs ?? limits.idleMs, LIFE_MS_MAX);
   const absoluteMs = Math.min(birth.absoluteMs ?? limits.absoluteMs, LIFE_MS_MAX);
   const absoluteExpiresAtMs = createdAtMs + absoluteMs;

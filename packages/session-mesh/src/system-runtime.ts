@@ -20,7 +20,7 @@ import {
   type Timer,
 } from "@session-mesh/core";
 import { meshError, MeshError } from "./mesh-error.js";
-import { after, soon } from "./timers.js";
+import { type Clock, soon, systemClock } from "./timers.js";
 
 /** The longest delay that a timer can take. */
 const TIMER_MS_MAX: Millis = 2_147_483_647;
@@ -56,6 +56,7 @@ interface Waiting {
 /** The runtime of one replica. */
 export class SystemRuntime implements Runtime {
   readonly random: Prng;
+  readonly clock: Clock;
   readonly #outputs: RuntimeOutputs;
   readonly #timers = new Set<() => void>();
   readonly #tickets = new Tickets<Waiting>();
@@ -63,14 +64,17 @@ export class SystemRuntime implements Runtime {
   #pending: (() => void)[] = [];
   #isRunning = false;
   #isDelivering = false;
-  #wallMs: Millis = Date.now();
-  #elapsedMs: Millis = performance.now();
+  #wallMs: Millis;
+  #elapsedMs: Millis;
   /** Why no input is taken any more. */
   #ended: MeshError | undefined;
 
-  constructor(outputs: RuntimeOutputs, random: Prng) {
+  constructor(outputs: RuntimeOutputs, random: Prng, clock: Clock = systemClock) {
     this.#outputs = outputs;
     this.random = random;
+    this.clock = clock;
+    this.#wallMs = clock.wallMs();
+    this.#elapsedMs = clock.elapsedMs();
   }
 
   /** Hands over the replica that was built on this runtime; once, before any input. */
@@ -84,8 +88,8 @@ export class SystemRuntime implements Runtime {
     assert(!this.#isRunning, "an input must not arrive inside another one");
     assert(this.#replica !== undefined, "a replica must be attached before the first input");
     this.#isRunning = true;
-    this.#wallMs = Date.now();
-    this.#elapsedMs = performance.now();
+    this.#wallMs = this.clock.wallMs();
+    this.#elapsedMs = this.clock.elapsedMs();
     let result: T;
     try {
       result = input(this.#replica);
@@ -190,7 +194,7 @@ export class SystemRuntime implements Runtime {
       if (isAwaited) soon(fire);
       else fire();
     };
-    const cancel = after(Math.min(delayMs, TIMER_MS_MAX), onTime, { isAwaited });
+    const cancel = this.clock.after(Math.min(delayMs, TIMER_MS_MAX), onTime, { isAwaited });
     this.#timers.add(cancel);
   }
 

@@ -19,6 +19,22 @@ export function after(
   return () => clearTimeout(timer);
 }
 
+/** Where a node gets its time. */
+export interface Clock {
+  /** Since 1970. May jump. */
+  wallMs(): Millis;
+  /** Since any fixed moment. Never goes back. */
+  elapsedMs(): Millis;
+  readonly after: typeof after;
+}
+
+/** The machine's own clock. */
+export const systemClock: Clock = {
+  wallMs: () => Date.now(),
+  elapsedMs: () => performance.now(),
+  after,
+};
+
 /** Runs `action` after whatever has arrived by now. */
 export function soon(action: () => void): void {
   const { setImmediate } = globalThis as { setImmediate?: (action: () => void) => void };

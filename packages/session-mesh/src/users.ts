@@ -145,7 +145,7 @@ export class Users {
   /** Ends all sessions that the user has begun until now. Throws a MeshError for what is no user. */
   revoke(user: unknown): Revoked {
     const name = this.#nameOf(user);
-    const cutoffMs = Math.max(Date.now(), this.#index.cutoffOf(name) ?? 0);
+    const cutoffMs = Math.max(this.#parts.runtime.clock.wallMs(), this.#index.cutoffOf(name) ?? 0);
     const cutoff: Cutoff = { user: name, atMs: cutoffMs };
     this.#index.raise(cutoff);
     const { result, destroyedCount } = this.#parts.runtime.run((replica) => {
@@ -182,7 +182,7 @@ export class Users {
   #loginNow(user: string): Login {
     const name = this.#names.nameOf(user);
     const cutoffMs = this.#index.cutoffOf(name) ?? -1;
-    return { user: name, sinceMs: Math.max(Date.now(), cutoffMs + 1) };
+    return { user: name, sinceMs: Math.max(this.#parts.runtime.clock.wallMs(), cutoffMs + 1) };
   }
 
   /** Dates the login of an unmarked session to its creation. */
@@ -231,7 +231,7 @@ export class Users {
     const period = Math.floor(cutoff.atMs / HOLDER_PERIOD_MS);
     const { absoluteMs, clockMarginMs } = this.#parts.limits;
     const endsAtMs = (period + 1) * HOLDER_PERIOD_MS + absoluteMs + 2 * clockMarginMs;
-    const lifeMs = endsAtMs - Date.now();
+    const lifeMs = endsAtMs - this.#parts.runtime.clock.wallMs();
     const change = {
       operations: [],
       fields: fieldsOfCutoff(cutoff),
@@ -247,7 +247,7 @@ export class Users {
 
   /** Later times cannot come from a member's clock. */
   #latestMs(): Millis {
-    return Date.now() + this.#parts.limits.clockAheadMsMax;
+    return this.#parts.runtime.clock.wallMs() + this.#parts.limits.clockAheadMsMax;
   }
 }
 

@@ -177,7 +177,8 @@ export class HttpSession {
         this.#isIncomingDestroyed = true;
         // The cookie is not cleared: a slow response must not wipe that of a newer login.
         const { regeneratedAtMs: atMs } = result;
-        const isRetired = atMs > 0 && Date.now() - atMs < this.#sessions.regenerateGraceMs;
+        const ageMs = this.#adapter.mesh.nowMs() - atMs;
+        const isRetired = atMs > 0 && ageMs < this.#sessions.regenerateGraceMs;
         return isRetired ? this.#begin(this.#sessions.create(), "retired") : this.#beginNew();
       }
       default:

@@ -42,6 +42,7 @@ const NAMES_A_TURN = 500;
 
 /** The store. Every method takes a callback or returns a promise. */
 export class MeshStore<T extends SessionData = SessionData> extends session.Store {
+  readonly #mesh: Mesh;
   readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
   readonly #writer: SessionWriter;
@@ -54,6 +55,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   constructor(mesh: Mesh, options: MeshStoreOptions = {}) {
     super();
     requireMesh(mesh, "MeshStore");
+    this.#mesh = mesh;
     this.#sessions = mesh.sessions;
     this.#settings = storeSettings(options);
     mesh.inspector.prefixes.add(this.#settings.prefix);
@@ -118,7 +120,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       const all: T[] = [];
       await this.#forEach((name) => {
         const found = this.#sessions.peek(name);
-        if (found) all.push(toSessionData(found.value, found.expiresAtMs) as unknown as T);
+        if (found)
+          all.push(
+            toSessionData(found.value, found.expiresAtMs - this.#mesh.nowMs()) as unknown as T,
+          );
       });
       return all;
     }, callback);
@@ -205,7 +210,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
     const data = toSessionData(
       handle.value,
-      handle.expiresAtMs,
+      handle.expiresAtMs - this.#mesh.nowMs(),
       new MarkedData(new ReadMark(this, sid, handle)),
     );
     this.#seen.add(sid);

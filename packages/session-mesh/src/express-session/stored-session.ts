@@ -34,7 +34,7 @@ export function storedCookie(value: StoredValue): CookieFields | undefined {
 /** What to hand out of a stored session: fresh at the top, the attributes' values as they are. */
 export function toSessionData(
   value: StoredValue,
-  idleUntilMs: Millis,
+  leftMs: Millis,
   data: Record<string, unknown> = {},
 ): Record<string, unknown> {
   for (const name of Object.keys(value)) {
@@ -42,7 +42,7 @@ export function toSessionData(
   }
   // Null is the cookie of a session that was stored without one.
   if (value[COOKIE] !== null)
-    data[COOKIE] = cookieToShow(storedCookie(value) ?? DEFAULT_COOKIE_FIELDS, idleUntilMs);
+    data[COOKIE] = cookieToShow(storedCookie(value) ?? DEFAULT_COOKIE_FIELDS, leftMs);
   return data;
 }
 
@@ -149,13 +149,13 @@ export function isPast(cookie: unknown, lifeMs: Millis | null): boolean {
 }
 
 /**
- * The cookie to hand out of a session that idles until `idleUntilMs`, which is never before, and at
+ * The cookie to hand out of a session that expires in `leftMs`, which is never before, and at
  * most one quantum after, the moment at which the cookie expires.
  */
-function cookieToShow(fields: CookieFields, idleUntilMs: Millis): Record<string, unknown> {
+function cookieToShow(fields: CookieFields, leftMs: Millis): Record<string, unknown> {
   const { originalMaxAge } = fields;
   if (typeof originalMaxAge !== "number") return { ...fields };
-  return { ...fields, expires: new Date(Math.min(idleUntilMs, Date.now() + originalMaxAge)) };
+  return { ...fields, expires: new Date(Date.now() + Math.min(leftMs, originalMaxAge)) };
 }
 
 /** express-session computes the age anew whenever it resets it, and loses a millisecond now and then. */

@@ -1,0 +1,48 @@
+/** Nodes in the test's own process. They close when the test is over. */
+import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
+import { createTestCluster } from "session-mesh/testing";
+import { whenOver } from "./cleanup.js";
+import { untilJoined } from "./links.js";
+import { TcpLink } from "./tcp-link.js";
+
+/** Starts nodes in memory, with a network to cut and a clock to move. */
+export const startCluster: typeof createTestCluster = async (options) => {
+  const cluster = await createTestCluster(options);
+  whenOver(() => cluster.close());
+  return cluster;
+};
+
+/** Starts a node on a real socket and the real clock. Its log is dropped unless `log` is set. */
+export async function startNode(options: MeshOptions = {}): Promise<Mesh> {
+  const mesh = await createMesh({ log: () => {}, ...options });
+  whenOver(() => mesh.close({ drain: false }));
+  return mesh;
+}
+
+/** Starts such nodes, and waits until they have joined each other. */
+export async function startNodes(
+  count: number,
+  options: MeshOptions | ((index: number) => MeshOptions | Promise<MeshOptions>) = {},
+): Promise<Mesh[]> {
+  const nodes: Mesh[] = [];
+  while (nodes.length < count) {
+    const own = typeof options === "function" ? await options(nodes.length) : options;
+    nodes.push(await startNode({ seeds: nodes.map(({ address }) => address), ...own }));
+  }
+  await untilJoined(...nodes);
+  return nodes;
+}
+
+/** Opens a TCP link for this test. */
+export async function openLink(portBehind?: number): Promise<TcpLink> {
+  const link = await TcpLink.open(portBehind);
+  whenOver(() => link.close());
+  return link;
+}
+
+/** A list that fills with the events of a node from now on. */
+export function recordEvents(mesh: Mesh): Event[] {
+  const events: Event[] = [];
+  mesh.on("event", (event) => events.push(event));
+  return events;
+}

@@ -1,0 +1,22 @@
+/** Ports of loopback. */
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server } from "node:net";
+
+/** Lets a server listen on a port that the system chooses, and returns that port. */
+export async function listenOnLoopback(server: Server): Promise<number> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+/** A port on which nothing listens. */
+export async function freePort(): Promise<number> {
+  const server = createServer();
+  const port = await listenOnLoopback(server);
+  await once(server.close(), "close");
+  return port;
+}
+
+/** The port of an origin or of a node's address. */
+export function portOf(url: string): number {
+  return Number(new URL(url).port);
+}
