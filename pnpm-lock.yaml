@@ -503,7 +503,11 @@ importers:
         specifier: workspace:*
         version: link:../core
 
-  packages/tomcat: {}
+  packages/tomcat:
+    dependencies:
+      '@session-mesh/core':
+        specifier: workspace:*
+        version: link:../core
 
   test:
     dependencies:

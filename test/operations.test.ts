@@ -154,14 +154,12 @@ describe("log lines", () => {
 
   test("every line has a paragraph under its id, and no other has", () => {
     const explained = spans(text).filter((span) => span.startsWith("SM_"));
-    const ofSidecar = "SM_COMMAND_FAILED";
-    expect(read("apps/sidecar/src/serve.ts")).toContain(`(${ofSidecar})`);
-    expect(explained.sort()).toEqual([...Object.keys(LOG_LINES), ofSidecar].sort());
+    expect(explained.sort()).toEqual(Object.keys(LOG_LINES).sort());
   });
 
   test("every text is written somewhere", () => {
     const code = sources(".ts").filter(
-      ({ path }) => /^packages\/session-mesh\/src\//.test(path) && !path.endsWith("log-lines.ts"),
+      ({ path }) => /^(packages|apps)\/[\w-]+\/src\//.test(path) && !path.endsWith("log-lines.ts"),
     );
     const unused = Object.keys(LOG_LINES).filter(
       (id) => !code.some(({ text }) => text.includes(`"${id}"`)),

@@ -40,7 +40,7 @@ describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
     writeFileSync(file, "");
     const { status, stderr } = run("tomcat-jar", file);
     expect(status).toBe(1);
-    expect(stderr).toMatch(/^session-mesh: cannot make .*; name a directory\n$/);
+    expect(stderr).toMatch(/^session-mesh: Cannot create .* \(SM_JAR_DIRECTORY\)\n$/);
   });
 
   test("are written by session-mesh tomcat-jar, which says where", () => {
@@ -56,7 +56,7 @@ describe("without a Tomcat to compile against", () => {
   test("tomcat-jar reports what is missing, and how to get it", () => {
     const { status, stderr } = run("tomcat-jar", directory, "--tomcat-lib", join(directory, "no"));
     expect(status).toBe(1);
-    expect(stderr).toContain("name its lib directory with --tomcat-lib");
+    expect(stderr).toContain("Pass its lib directory with `--tomcat-lib`");
     expect(() => compileJar(join(directory, "x.jar"), librariesOf(directory))).toThrow(
       TomcatJarError,
     );

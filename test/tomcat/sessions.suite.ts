@@ -277,15 +277,17 @@ function expectations(cluster: () => Cluster): void {
     const user = new Browser();
     await user.get(first, "set?name=x&value=1");
     expect((await user.get(first, "object?name=o&value=web.Opaque")).status).toBe(500);
-    expect(first.log()).toContain('attribute "o": web.Opaque is not Serializable; make it so');
+    expect(first.log()).toContain('attribute "o": web.Opaque is not Serializable. Implement');
     expect((await user.get(first, "object?name=o&value=javax.naming.NamingException")).status).toBe(
       500,
     );
     expect(first.log()).toContain(
-      'attribute "o": name javax.naming.NamingException, or its package',
+      'attribute "o": its class is not allowed. Name javax.naming.NamingException, or its package',
     );
     expect((await user.get(first, "object?name=o&value=nested web.Opaque")).status).toBe(500);
-    expect(first.log()).toContain("java.io.NotSerializableException: web.Opaque; make its classes");
+    expect(first.log()).toContain(
+      "java.io.NotSerializableException: web.Opaque). Make its classes",
+    );
     expect(
       (await user.get(first, "object?name=o&value=nested javax.naming.NamingException")).status,
     ).toBe(500);

@@ -4,6 +4,7 @@
  * Known on Linux alone; elsewhere nothing is said.
  */
 import { readFileSync } from "node:fs";
+import { logLine } from "session-mesh/records";
 
 /** Files beside connections: the mesh's links, storage, logs. */
 const OTHERS = 512;
@@ -28,8 +29,6 @@ export function openFilesWarning(
   if (filesMax >= needed) return undefined;
   const also =
     memcachedClientsMax > 0 ? ` and \`memcached.clientsMax\` is ${memcachedClientsMax}` : "";
-  return (
-    `\`redis.clientsMax\` is ${clientsMax}${also}, but this process can open only ${filesMax} files. Raise ` +
-    `LimitNOFILE (or ulimit -n) to at least ${needed}, or lower \`redis.clientsMax\`.`
-  );
+  const bounds = `\`redis.clientsMax\` is ${clientsMax}${also}`;
+  return logLine("SM_OPEN_FILES", { bounds, filesMax, needed });
 }

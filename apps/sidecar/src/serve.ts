@@ -10,7 +10,7 @@ import {
   type MeshOptions,
 } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
-import { errorMessage } from "session-mesh/records";
+import { errorMessage, logLine } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
@@ -114,9 +114,8 @@ function failureLogger(mesh: Mesh, log: (line: string) => void): SocketDoor["onF
     // A write may wait for peers that do not answer for longer than this node can stay.
     if (failure instanceof MeshError && failure.code === "closed") return;
     const trace = failure instanceof Error ? (failure.stack ?? failure.message) : String(failure);
-    log(
-      `[session-mesh] ${mesh.node}: A bug made ${commandName} fail. Please report this: (SM_COMMAND_FAILED)\n${trace}`,
-    );
+    const line = logLine("SM_COMMAND_FAILED", { command: commandName });
+    log(`[session-mesh] ${mesh.node}: ${line}\n${trace}`);
   };
 }
 

@@ -259,7 +259,7 @@ export const ERRORS = {
   SM_NO_REQUEST: {
     problem: "`withSession` was called without a request.",
     remedy:
-      "Pass the `Request`, or a cookie jar such as `await cookies()` of Next. For node:http, use session-mesh/express.",
+      "Pass the `Request` or a cookie jar such as Next's `await cookies()`; for node:http, use session-mesh/express.",
   },
   SM_NO_RESPONSE: {
     problem: "The handler that `withSession` called did not return a `Response`.",
@@ -279,7 +279,7 @@ export const ERRORS = {
   },
   SM_REGENERATE_TOO_LATE: {
     problem: "Cannot regenerate the session: the response has started without the new cookie.",
-    remedy: "Call `regenerate` before the response. The session stays as it was.",
+    remedy: "Call `regenerate` before the response; the session stays as it was.",
   },
   SM_SESSION_LIMIT: {
     problem: "The session was not saved: this node has reached `{limit}`.",
@@ -287,11 +287,11 @@ export const ERRORS = {
   },
   SM_WRITE_DEGRADED: {
     problem: "Only {acks} other nodes confirmed the write in time, fewer than `acks` requires.",
-    remedy: "Check the members in `mesh.status()`. The write may still be kept.",
+    remedy: "Check the members in `mesh.status()`; the write may still be kept.",
   },
   SM_COOKIE_VALUE: {
     problem: "`cookie.{name}` cannot be {value}.",
-    remedy: "The options of meshSession list the valid values.",
+    remedy: "Use a value that the `cookie` option of meshSession accepts.",
   },
   SM_WRITE_HEAD_PAIRS: {
     problem: "`writeHead` got a header name without a value.",
@@ -367,7 +367,7 @@ export const ERRORS = {
   SM_CONFIG_ID_KEY_REQUIRED: {
     problem: "`idKey` is required, because {place} is not loopback.",
     remedy:
-      "Set the same one on every node, for example from `openssl rand -hex 32`. Never change it.",
+      "Set the same one on every node, for example from `openssl rand -hex 32`, and never change it.",
   },
   SM_CONFIG_PASSWORD_REQUIRED: {
     problem: "`redis.listen` on {host} needs `redis.password`: others could read every session.",
@@ -413,5 +413,154 @@ export const ERRORS = {
   SM_REDIS_LISTEN: {
     problem: "Cannot listen on {place} ({reason}).",
     remedy: "Correct `redis.listen`, or create the directory of the socket.",
+  },
+
+  // The command
+  SM_CLI_ARGUMENTS: {
+    problem: "Invalid arguments ({reason}).",
+    remedy: "See `--help`, or follow this example: `{example}`.",
+  },
+  SM_CLI_ADDRESS: {
+    problem: "Unexpected argument: it is not an address.",
+    remedy: "Pass HOST:PORT or a URL, and give cookies on standard input.",
+  },
+  SM_CLI_LOCAL_ONLY: {
+    problem: "Unexpected argument: this verb takes only options, and works on this machine only.",
+    remedy: "Follow this example: `{example}`.",
+  },
+  SM_CLI_WAIT: {
+    problem: "`--wait` is not a valid number of seconds.",
+    remedy: "Pass a number above 0 and up to {limit}.",
+  },
+  SM_CLI_QUERY_REQUIRED: {
+    problem: "No session was named.",
+    remedy: "Give a cookie or a session id on standard input, or pass `--user`.",
+  },
+  SM_CLI_USER_EMPTY: {
+    problem: "`--user` is empty.",
+    remedy: "Pass the user's id.",
+  },
+  SM_CLI_COOKIE: {
+    problem: "Standard input has several lines, or more than {limit} bytes.",
+    remedy: "Give one cookie.",
+  },
+  SM_CLI_CONFIG_REQUIRED: {
+    problem: "`doctor` has no configuration to check.",
+    remedy: "Name it with `--config FILE`.",
+  },
+  SM_CLI_CONFIG_NOT_JSON: {
+    problem: "{file} is not valid JSON.",
+    remedy: "Check its quotes and commas.",
+  },
+  SM_CLI_CONFIG_IMPORT: {
+    problem: "Cannot import {file} ({reason}).",
+    remedy: "Check the path, and that Node can run the file.",
+  },
+  SM_CLI_CONFIG_NO_EXPORT: {
+    problem: "{file} has no default export.",
+    remedy: "Export the options of createMesh.",
+  },
+  SM_CLI_CONTROL_FOLDER: {
+    problem: "{folder} must be a folder of this user with mode 0700.",
+    remedy: "Correct its owner and mode, and restart the node.",
+  },
+  SM_CLI_NO_NODE: {
+    problem: "No node answers in {folder}.",
+    remedy:
+      "Run this as the node's user, or set SESSION_MESH_CONTROL_DIR for both to a short, writable path.",
+  },
+  SM_CLI_WHICH_NODE: {
+    problem: "Cannot tell which node on this machine you mean.",
+    remedy: "Choose one with --node: {names}.",
+  },
+  SM_CLI_NO_ANSWER: {
+    problem: "{node} does not answer ({reason}).",
+    remedy: "Check that it is running, or ask another node.",
+  },
+  SM_CLI_TOKEN: {
+    problem: "{node} needs its admin token.",
+    remedy: "Set SESSION_MESH_ADMIN_TOKEN to it.",
+  },
+  SM_CLI_NOT_ADMIN: {
+    problem: "{node} is not an admin endpoint, or runs an older version.",
+    remedy: "Check the port.",
+  },
+  SM_CLI_UNKNOWN_REQUEST: {
+    problem: "The node does not know this request.",
+    remedy: "Use the command of the node's version.",
+  },
+  SM_JAR_DIRECTORY: {
+    problem: "Cannot create {directory} ({reason}).",
+    remedy: "Name a directory that this user can write to.",
+  },
+  SM_JAR_NO_TOMCAT: {
+    problem: "There are no jars of Tomcat to compile against.",
+    remedy: "Pass its lib directory with `--tomcat-lib`, or install Debian's libtomcat10-java.",
+  },
+  SM_JAR_NO_JDK: {
+    problem: "Cannot run {program}.",
+    remedy: "Install JDK 11 or later (Debian: default-jdk-headless).",
+  },
+  SM_JAR_COMPILE: {
+    problem: "{program} failed with the output below.",
+    remedy: "Use JDK 11 or later, and the jars of Tomcat 9, 10.1 or 11.",
+  },
+
+  // HTTP endpoints
+  SM_HTTP_HOST_MALFORMED: {
+    problem: "The Host header is malformed.",
+    remedy: "Send a host name or an address, with an optional port.",
+  },
+  SM_HTTP_HOST: {
+    problem: "The Host header names another host.",
+    remedy: "If the name belongs to this machine, add it to `hosts`.",
+  },
+  SM_HTTP_ORIGIN: {
+    problem: "The Origin header names another site.",
+    remedy: "If that site may read this server, add it to `origins`.",
+  },
+  SM_HTTP_TOKEN: {
+    problem: "The token is missing or wrong.",
+    remedy: "Send it as `Authorization: Bearer TOKEN`.",
+  },
+  SM_HTTP_LOCAL_ONLY: {
+    problem: "Without a `token`, the admin server answers neither other machines nor proxies.",
+    remedy: "Set a `token`, or ask directly from this machine.",
+  },
+  SM_HTTP_VALUES_LOCAL: {
+    problem: "Session values are shown only to this machine.",
+    remedy: "Ask from the node's machine, without a proxy.",
+  },
+  SM_HTTP_METHOD: {
+    problem: "This path does not accept the request's method.",
+    remedy: "Use {valid}.",
+  },
+  SM_HTTP_PATH: {
+    problem: "Unknown path.",
+    remedy: "Valid paths: {valid}.",
+  },
+  SM_HTTP_FILE: {
+    problem: "The visualizer has no such file.",
+    remedy: "Reload the page.",
+  },
+  SM_HTTP_SESSION_HASH: {
+    problem: "The path does not end with a session's hash.",
+    remedy: "Copy a hash from `/events` or `/lookup`.",
+  },
+  SM_HTTP_QUERY: {
+    problem: "The request names neither a cookie nor a user, or both.",
+    remedy: "Send one of the headers x-session-cookie and x-session-user.",
+  },
+  SM_HTTP_STREAMS: {
+    problem: "Too many clients are reading the event stream.",
+    remedy: "Close one, or try again later.",
+  },
+  SM_HTTP_OFFER: {
+    problem: "The body is not an observer's offer.",
+    remedy: "Send { node, offer } as JSON.",
+  },
+  SM_HTTP_OFFER_UNANSWERED: {
+    problem: "The node did not answer the offer.",
+    remedy: "Check that it is running and accepts observers.",
   },
 } as const;

@@ -492,7 +492,7 @@ export class Membership {
       if (member.probedAtMs <= reachedAtMs) {
         if (nowMs - reachedAtMs >= HEARSAY_MS) this.#probe(member);
       } else if (nowMs - member.probedAtMs >= suspicionMs) {
-        this.#suspect(member, "reached by nobody");
+        this.#suspect(member, "no peer reaches it");
       }
     } else if (state === "suspect" && nowMs - reachedAtMs >= suspicionMs) {
       this.roster.setState(member, "down", "not reached in time");

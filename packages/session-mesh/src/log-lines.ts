@@ -101,6 +101,33 @@ export const LOG_LINES = {
     problem: "Cannot read the sessions in {place}, so the node starts without them.",
     remedy: "Log in again.",
   },
+  SM_SHORT_SECRET: {
+    problem: "The `secret` that signs session cookies has only {length} characters.",
+    remedy:
+      "Make one of at least {least} with `openssl rand -hex 32`, and list it before the old one.",
+  },
+  SM_COOKIE_WITHHELD: {
+    problem:
+      "The session cookie was withheld: its options require HTTPS, and the request used HTTP.",
+    remedy:
+      "Behind a proxy that ends TLS, {trust} and send X-Forwarded-Proto; otherwise remove those options.",
+  },
+  SM_LMDB_TOO_OLD: {
+    problem: "lmdb {version} can end the process when the disk is full.",
+    remedy: "Install lmdb {least} or later.",
+  },
+  SM_OPEN_FILES: {
+    problem: "{bounds}, but this process can open only {filesMax} files.",
+    remedy: "Raise LimitNOFILE (or ulimit -n) to at least {needed}, or lower `redis.clientsMax`.",
+  },
+  SM_UNKNOWN_VARIABLE: {
+    problem: "The variable {name} is ignored: no configuration key has that name.",
+    remedy: "Compare its spelling with `session-mesh serve --help`.",
+  },
+  SM_COMMAND_FAILED: {
+    problem: "A bug made {command} fail.",
+    remedy: "Report this error with its stack trace.",
+  },
 } as const;
 
 /** What to do about each kind of refusal. */

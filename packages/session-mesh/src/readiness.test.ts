@@ -115,8 +115,8 @@ test("a node reports replication problems and stays ready", () => {
     warnings: [
       `${SEED} refuses this node (proof): it does not know the secret`,
       "not reached: b",
-      "linked, and takes in no changes: c",
-      "the disk fails: nothing that changes is stored",
+      "connected, but accepting no changes: c",
+      "the disk is failing: changes are not stored",
       "2 sessions of another version cannot be read here",
     ],
     filled: 1,

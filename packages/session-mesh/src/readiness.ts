@@ -89,8 +89,8 @@ function warningsOf({ members, refusals, storage, unreadableCount }: Status): st
   const behind = members.filter(({ isBehind }) => isBehind).map(({ node }) => node);
   const warnings = refusals.map(describeRefusal);
   if (silent.length > 0) warnings.push(`not reached: ${silent.join(", ")}`);
-  if (behind.length > 0) warnings.push(`linked, and takes in no changes: ${behind.join(", ")}`);
-  if (storage.isFailing) warnings.push("the disk fails: nothing that changes is stored");
+  if (behind.length > 0) warnings.push(`connected, but accepting no changes: ${behind.join(", ")}`);
+  if (storage.isFailing) warnings.push("the disk is failing: changes are not stored");
   if (unreadableCount > 0) {
     warnings.push(`${unreadableCount} sessions of another version cannot be read here`);
   }

@@ -18,8 +18,6 @@ export {
   type LocalCommit,
   type LocalDestroy,
   type LookResult,
-  messageOf,
-  type MessageValues,
   type Operation,
   PARTITION_COUNT,
   shownSince,
@@ -27,6 +25,7 @@ export {
   type View,
   type WantedAcks,
 } from "@session-mesh/core";
+export { logLine } from "./log-lines.js";
 export { RecentMap } from "./recent-map.js";
 export type { SessionRecords } from "./session-records.js";
 export {

@@ -10,6 +10,6 @@ try {
   buildJars();
 } catch (error) {
   if (!(error instanceof TomcatJarError)) throw error;
-  process.stderr.write(`the jars for Tomcat were not made: ${error.message}\n`);
+  process.stderr.write(`The jars for Tomcat were not built. ${error.message}\n`);
   if (process.argv.includes("--required")) process.exitCode = 1;
 }

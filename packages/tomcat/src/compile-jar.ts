@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorMessage } from "@session-mesh/core";
 
 /** The releases that the manager is made for. Tomcat 11 uses the jar of 10.1. */
 export const TOMCATS = ["9", "10"] as const;
@@ -47,10 +48,7 @@ function jarsIn(directory: string, pattern: RegExp): readonly string[] {
  */
 export function compileJar(file: string, libraries: readonly string[]): void {
   if (libraries.length === 0) {
-    throw new TomcatJarError(
-      "there are no jars of Tomcat to compile against: name its lib directory with --tomcat-lib," +
-        " or install Debian's libtomcat9-java or libtomcat10-java",
-    );
+    throw new TomcatJarError(errorMessage("SM_JAR_NO_TOMCAT", {}));
   }
   const classes = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
   try {
@@ -72,9 +70,8 @@ function javaSources(directory: string): readonly string[] {
 function run(program: string, options: readonly string[]): void {
   const { error, status, stderr } = spawnSync(program, options, { encoding: "utf8" });
   if (error) {
-    throw new TomcatJarError(
-      `${program} cannot be run: install a JDK (Debian: default-jdk-headless), 11 or later`,
-    );
+    throw new TomcatJarError(errorMessage("SM_JAR_NO_JDK", { program }));
   }
-  if (status !== 0) throw new TomcatJarError(`${program} failed:\n${stderr}`);
+  if (status !== 0)
+    throw new TomcatJarError(`${errorMessage("SM_JAR_COMPILE", { program })}\n${stderr}`);
 }

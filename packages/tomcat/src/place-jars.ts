@@ -1,13 +1,11 @@
 /**
- * Puts the jars where somebody wants them: those that came with the package, or made now.
- *
- * A published package brings them along. In a clone they are made when it is built, if there is a JDK
- * and a Tomcat to compile against; if not, when they are asked for. So a clone without a JDK builds and
- * passes its tests, and only who wants the jars needs one.
+ * Copies the packaged jars to a directory. If the build had no JDK or Tomcat, it compiles them on
+ * demand, so a clone builds without Java.
  */
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorMessage } from "@session-mesh/core";
 import {
   compileJar,
   librariesOf,
@@ -29,8 +27,8 @@ export function placeJars(directory: string, tomcatLib?: string): readonly strin
   try {
     mkdirSync(directory, { recursive: true });
   } catch (cause) {
-    const why = (cause as Error).message;
-    throw new TomcatJarError(`cannot make ${directory} (${why}); name a directory`, { cause });
+    const reason = (cause as Error).message;
+    throw new TomcatJarError(errorMessage("SM_JAR_DIRECTORY", { directory, reason }), { cause });
   }
   return TOMCATS.map((release) => {
     const file = join(directory, jarName(release));

@@ -4,7 +4,7 @@
  * Every problem says which key, where it was given, and the remedy; all of them at once.
  */
 import type { z } from "zod";
-import { errorMessage } from "session-mesh/records";
+import { errorMessage, logLine } from "session-mesh/records";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
 import { readConfigFile, type Tree } from "./config-file.js";
@@ -107,5 +107,5 @@ function unknownVariables(environment: ConfigSources["environment"]): string[] {
   return Object.keys(environment)
     .filter((name) => name.startsWith("SESSION_MESH_") && !known.has(name))
     .filter((name) => name !== "SESSION_MESH_CONFIG" && name !== "SESSION_MESH_CONTROL_DIR")
-    .map((name) => `The variable ${name} is ignored: no configuration key has that name.`);
+    .map((name) => logLine("SM_UNKNOWN_VARIABLE", { name }));
 }

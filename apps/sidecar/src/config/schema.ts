@@ -140,7 +140,7 @@ const redis = object({
     .default(false)
     .meta(
       notes(
-        "allow connections from other machines without a password; anyone who can connect reads all sessions",
+        "allow connections from other machines without a password; any client can read all sessions",
       ),
     ),
   databasesMax: count(1)
@@ -199,7 +199,7 @@ const memcached = object({
   listen: listenSchema("memcached", 11_211).meta(notes("in the same forms as `redis.listen`")),
   allowUnauthenticated: flag()
     .default(false)
-    .meta(notes("allow connections from other machines; anyone who can connect reads all items")),
+    .meta(notes("allow connections from other machines; any client can read all items")),
   valueBytesMax: count(1_024)
     .default(1_048_576)
     .meta(notes("largest value; a larger one is refused, and the old one stays")),

@@ -164,7 +164,7 @@ export class Sessions {
       if (this.#reread(key).wasDestroyed) return { status: "gone", ...NOT_WRITTEN };
       if (!key.copy && save.mode === "update") return { status: "absent", ...NOT_WRITTEN };
     }
-    if (Date.now() > save.beforeMs) throw new RefusedWrite("TOOLATE Nobody waits for this write");
+    if (Date.now() > save.beforeMs) throw new RefusedWrite("TOOLATE The deadline has passed");
     if (save.mode !== "adopt") key.revive();
     const isNew = !key.copy;
     const isUpToDate = versionOf(key.copy) === save.version;

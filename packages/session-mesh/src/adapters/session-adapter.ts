@@ -4,6 +4,7 @@
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import { UnsupportedValueError } from "@session-mesh/core";
+import { logLine } from "../log-lines.js";
 import { errorText, meshError } from "../mesh-error.js";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
@@ -153,9 +154,7 @@ function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSe
 function warnOfShort(secret: string): void {
   if (secret.length >= SECRET_LENGTH_MIN) return;
   process.emitWarning(
-    `The \`secret\` that signs session cookies has only ${secret.length} characters. Make one of at ` +
-      `least ${SECRET_LENGTH_MIN} with \`openssl rand -hex 32\`, and put it first in a list, followed ` +
-      "by the old one until the old cookies have expired.",
+    logLine("SM_SHORT_SECRET", { length: secret.length, least: SECRET_LENGTH_MIN }),
     { type: "SessionMeshWarning", code: "SESSION_MESH_SHORT_SECRET" },
   );
 }
@@ -280,13 +279,10 @@ export class SessionAdapter<Incoming> {
   cookieWithheld(): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
-    process.emitWarning(
-      'the session cookie was withheld: browsers drop one that is secure, partitioned, sameSite "none" ' +
-        "or named __Host- or __Secure- when it comes over plain HTTP. Behind a proxy that ends TLS, " +
-        `${this.#proxyRemedy}, and let the proxy send X-Forwarded-Proto; without TLS, leave these ` +
-        'options out and set cookie.secure to "auto"',
-      { type: "SessionMeshWarning", code: "SESSION_MESH_SECURE_COOKIE" },
-    );
+    process.emitWarning(logLine("SM_COOKIE_WITHHELD", { trust: this.#proxyRemedy }), {
+      type: "SessionMeshWarning",
+      code: "SESSION_MESH_SECURE_COOKIE",
+    });
   }
 
   /** The answer to a client whose session could not be written: the app's own, or a plain one. */

@@ -1,6 +1,6 @@
 /** What a node does for its control socket: the admin's reads, a logout, and a drain. */
 import type { IncomingMessage, RequestListener } from "node:http";
-import type { SessionId } from "@session-mesh/core";
+import { errorMessage, type SessionId } from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";
 import { queryOf, type SessionQuery } from "../observe/session-query.js";
 
@@ -43,7 +43,7 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
       return mesh.drain(Number.isSafeInteger(deadlineMs) && deadlineMs > 0 ? { deadlineMs } : {});
     }
     default:
-      throw new Error("The node does not know this request. Use the command of its version.");
+      throw new Error(errorMessage("SM_CLI_UNKNOWN_REQUEST", {}));
   }
 }
 

@@ -4,6 +4,7 @@ import { lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
 import { join, resolve } from "node:path";
+import { errorMessage } from "@session-mesh/core";
 
 /** Systems cut longer socket paths short. */
 const PATH_BYTES_MAX = 103;
@@ -26,9 +27,7 @@ export function controlSockets(): string[] {
   const stats = lstatSync(folder, { throwIfNoEntry: false });
   if (!stats) return [];
   if (!stats.isDirectory() || stats.uid !== process.getuid?.() || (stats.mode & 0o077) !== 0) {
-    throw new Error(
-      `${folder} must be a folder of this user with mode 0700. Correct it, and restart the node.`,
-    );
+    throw new Error(errorMessage("SM_CLI_CONTROL_FOLDER", { folder }));
   }
   return readdirSync(folder)
     .filter((name) => SOCKET_NAME.test(name))

@@ -4,7 +4,7 @@ import https from "node:https";
 import { text } from "node:stream/consumers";
 import type { NodeReport } from "../observe/node-report.js";
 import { controlFolder, controlSockets } from "./control-socket.js";
-import { CommandError, EXIT } from "./output.js";
+import { CommandError, EXIT, unreachableError, usageError } from "./output.js";
 
 const ANSWER_MS = 15_000;
 const LOCAL_ANSWER_MS = 3_000;
@@ -21,8 +21,7 @@ export async function ask<Answer>(
   const isRemote = "url" in target;
   const url = `${isRemote ? target.url : "http://localhost"}${path}`;
   const token = process.env["SESSION_MESH_ADMIN_TOKEN"];
-  const fail = (what: string): CommandError =>
-    new CommandError(EXIT.unreachable, `${isRemote ? target.url : "The node"} ${what}`);
+  const node = isRemote ? target.url : "The node";
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const all = { ...options, ...target, agent: false, signal: AbortSignal.timeout(timeout) };
     const request = (url.startsWith("https:") ? https : http).request(url, all, resolve);
@@ -30,7 +29,7 @@ export async function ask<Answer>(
     if (isRemote && token) request.setHeader("authorization", `Bearer ${token}`);
     request.end();
   }).catch(({ code }: NodeJS.ErrnoException) => {
-    throw fail(`does not answer (${code}). Check that it runs, or ask another node.`);
+    throw unreachableError("SM_CLI_NO_ANSWER", { node, reason: String(code) });
   });
   const { statusCode } = response;
   const body = await text(response)
@@ -38,10 +37,10 @@ export async function ask<Answer>(
     .catch(() => undefined);
   if (statusCode === 200 && typeof body === "object" && body && (!isRemote || body.node))
     return body;
-  if (statusCode === 401) throw fail("needs its admin token. Set SESSION_MESH_ADMIN_TOKEN to it.");
-  if (statusCode === 400 && body?.error) throw new CommandError(EXIT.usage, String(body.error));
-  if (statusCode !== 404 && body?.error) throw fail(`refuses: ${body.error}`);
-  throw fail("is not an admin endpoint, or runs an older version. Check the port.");
+  if (statusCode === 401) throw unreachableError("SM_CLI_TOKEN", { node });
+  if (statusCode === 404 || !body?.error) throw unreachableError("SM_CLI_NOT_ADMIN", { node });
+  // The node's own message has an id.
+  throw new CommandError(statusCode === 400 ? EXIT.usage : EXIT.unreachable, String(body.error));
 }
 
 /** Without a name, any local node will do if all are in one cluster, unless `isExact` is set. */
@@ -53,10 +52,7 @@ export async function localNode(name: string | undefined, isExact: boolean): Pro
     first?.report.members.some(({ writer }) => writer === report.members[0]?.writer) === true;
   if (first && (nodes.length === 1 || (!isExact && nodes.every(isMember)))) return first.target;
   const names = all.map(({ report }) => report.node).join(", ");
-  throw new CommandError(
-    EXIT.usage,
-    `Choose one of the nodes on this machine with --node: ${names}.`,
-  );
+  throw usageError("SM_CLI_WHICH_NODE", { names });
 }
 
 interface LocalNode {
@@ -77,9 +73,5 @@ export async function localNodes(): Promise<LocalNode[]> {
     each.status === "fulfilled" ? [each.value] : [],
   );
   if (nodes.length > 0) return nodes.sort((a, b) => a.report.node.localeCompare(b.report.node));
-  throw new CommandError(
-    EXIT.unreachable,
-    `No node answers in ${controlFolder()}. If one runs here, use its user, ` +
-      "and set SESSION_MESH_CONTROL_DIR for both to a short path that it can write.",
-  );
+  throw unreachableError("SM_CLI_NO_NODE", { folder: controlFolder() });
 }

@@ -1,4 +1,5 @@
 /** What a verb prints, and how it ends. */
+import { type ErrorId, errorMessage, type ErrorValues } from "@session-mesh/core";
 
 /** The exit codes. The last two are from sysexits.h. */
 export const EXIT = { ok: 0, problem: 1, unconfirmed: 2, unreachable: 69, usage: 78 } as const;
@@ -18,6 +19,19 @@ export class CommandError extends Error {
     super(message);
     this.exitCode = exitCode;
   }
+}
+
+/** Wrong input: exit code 78. */
+export function usageError<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): CommandError {
+  return new CommandError(EXIT.usage, errorMessage(id, values));
+}
+
+/** No usable node: exit code 69. */
+export function unreachableError<Id extends ErrorId>(
+  id: Id,
+  values: ErrorValues<Id>,
+): CommandError {
+  return new CommandError(EXIT.unreachable, errorMessage(id, values));
 }
 
 /** Names and values come from other machines, and must not steer the terminal. */

@@ -1,12 +1,13 @@
 /** The operator's verbs, for both binaries. Node's own parser keeps apps free of a dependency. */
-import { fstatSync, readFileSync } from "node:fs";
+import { fstatSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import type { MeshOptions } from "../options.js";
 import { doctor } from "./doctor.js";
 import { drain } from "./drain.js";
 import { localNode, type Target } from "./node-client.js";
-import { CommandError, EXIT, type Outcome, printable, table } from "./output.js";
+import { CommandError, EXIT, type Outcome, printable, table, usageError } from "./output.js";
 import { census, logOut, lookUp, readQuery } from "./sessions.js";
 import { localStatus, status } from "./status.js";
 
@@ -109,21 +110,22 @@ function parse({ takes, example }: Verb, args: string[]): Given {
     .map(
       (name) => [name, { type: ARGUMENTS[name][0].includes(" ") ? "string" : "boolean" }] as const,
     );
-  const { values, positionals } = parseArgs({
-    args,
-    options: Object.fromEntries(flags),
-    allowPositionals: true,
-  });
+  let parsed;
+  try {
+    parsed = parseArgs({ args, options: Object.fromEntries(flags), allowPositionals: true });
+  } catch (error) {
+    // Node's advice after the first sentence does not apply to these verbs.
+    const [reason = ""] = (error as Error).message.split(/\.\s/);
+    throw usageError("SM_CLI_ARGUMENTS", { reason, example });
+  }
+  const { values, positionals } = parsed;
   const [address] = positionals;
   // A cookie that is given by mistake must not be looked up as a host name.
   const isAddress = takes.includes("address") && /^https?:\/\/|:\d+(\/|$)/.test(address ?? "");
   if (positionals.length > Number(isAddress)) {
-    const hint = takes.includes("address")
-      ? "An address is HOST:PORT or a URL."
-      : "This verb works on this machine only.";
-    throw new Error(
-      `Unexpected argument. ${hint} Cookies go to standard input. Example: ${example}`,
-    );
+    throw takes.includes("address")
+      ? usageError("SM_CLI_ADDRESS", {})
+      : usageError("SM_CLI_LOCAL_ONLY", { example });
   }
   return { ...values, address };
 }
@@ -135,7 +137,7 @@ async function run(name: string, given: Given, readJson: ReadConfig): Promise<Ou
   if (name === "status") return (url ?? node) ? status(await target()) : localStatus();
   if (name === "drain") return drain(await target(), millisOf(given.wait) ?? DRAIN_SECONDS * 1_000);
   if (name === "doctor") {
-    if (!config) throw new Error("Name the configuration with --config FILE.");
+    if (!config) throw usageError("SM_CLI_CONFIG_REQUIRED", {});
     const read = /\.[cm]?js$/.test(config) ? importOptions : readJson;
     return doctor(() => read(config), millisOf(given.wait) ?? 0);
   }
@@ -145,30 +147,34 @@ async function run(name: string, given: Given, readJson: ReadConfig): Promise<Ou
   const headers = needsQuery || input.isFIFO() || input.isFile() ? await readQuery(user) : {};
   if (Object.keys(headers).length > 0)
     return (name === "logout" ? logOut : lookUp)(await target(), headers);
-  if (needsQuery) throw new Error("Give a cookie or a session id on standard input, or --user.");
+  if (needsQuery) throw usageError("SM_CLI_QUERY_REQUIRED", {});
   return census(await target());
 }
 
 function millisOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (Number(text) > 0 && Number(text) <= WAIT_SECONDS_MAX) return Math.ceil(Number(text) * 1_000);
-  throw new Error(`--wait must be a number of seconds, above 0 and up to ${WAIT_SECONDS_MAX}.`);
+  throw usageError("SM_CLI_WAIT", { limit: WAIT_SECONDS_MAX });
 }
 
 async function readOptions(file: string): Promise<MeshOptions> {
-  const text = readFileSync(file, "utf8");
+  const text = await readFile(file, "utf8").catch(({ message }: Error) => {
+    throw usageError("SM_CONFIG_UNREADABLE", { reason: message });
+  });
   try {
     return JSON.parse(text);
   } catch {
     // The parser's message quotes the file, which may contain the secret.
-    throw new Error(`${file} is not valid JSON. Check its quotes and commas.`);
+    throw usageError("SM_CLI_CONFIG_NOT_JSON", { file });
   }
 }
 
 async function importOptions(file: string): Promise<MeshOptions> {
-  const options = (await import(pathToFileURL(file).href)).default;
+  const { default: options } = await import(pathToFileURL(file).href).catch((error: unknown) => {
+    throw usageError("SM_CLI_CONFIG_IMPORT", { file, reason: String(error) });
+  });
   if (options) return options;
-  throw new Error(`${file} has no default export. Export the options of createMesh.`);
+  throw usageError("SM_CLI_CONFIG_NO_EXPORT", { file });
 }
 
 function helpOf(name: string, verb: Verb | undefined): string[] {

@@ -4,14 +4,14 @@ import type { Census, Lookup } from "../observe/inspector.js";
 import { duration } from "../observe/node-report.js";
 import type { Logout } from "./control-handler.js";
 import { ask, type Target } from "./node-client.js";
-import { CommandError, counted, EXIT, type Outcome, size, table } from "./output.js";
+import { counted, EXIT, type Outcome, size, table, usageError } from "./output.js";
 
 /** Escaped, it still fits into Node's 16 KiB of headers. */
 const COOKIE_BYTES_MAX = 5_000;
 
 /** Names the user, or else the cookie on the first line of standard input. */
 export async function readQuery(user: string | undefined): Promise<OutgoingHttpHeaders> {
-  if (user === "") throw new CommandError(EXIT.usage, "--user is empty. Give the user's id.");
+  if (user === "") throw usageError("SM_CLI_USER_EMPTY", {});
   if (user !== undefined) return { "x-session-user": encodeURIComponent(user) };
   if (process.stdin.isTTY) process.stderr.write("Cookie or session id: ");
   let input = "";
@@ -21,10 +21,7 @@ export async function readQuery(user: string | undefined): Promise<OutgoingHttpH
   }
   const cookie = input.trim();
   if (cookie.includes("\n") || Buffer.byteLength(input) > COOKIE_BYTES_MAX) {
-    throw new CommandError(
-      EXIT.usage,
-      `Give one cookie: one line of up to ${COOKIE_BYTES_MAX} bytes.`,
-    );
+    throw usageError("SM_CLI_COOKIE", { limit: COOKIE_BYTES_MAX });
   }
   return cookie === "" ? {} : { "x-session-cookie": encodeURIComponent(cookie) };
 }

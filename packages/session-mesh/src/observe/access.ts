@@ -12,6 +12,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
+import { errorMessage } from "@session-mesh/core";
 import { isLoopbackHost } from "../addresses.js";
 
 /** What is allowed beside loopback. */
@@ -83,29 +84,30 @@ export class Access {
 
   #judgeHost({ headers }: IncomingMessage): AccessRefusal | undefined {
     const bracketed = HOST.exec(headers.host ?? "")?.[1];
-    if (bracketed === undefined) return { status: 400, error: "the Host header is malformed" };
+    if (bracketed === undefined)
+      return { status: 400, error: errorMessage("SM_HTTP_HOST_MALFORMED", {}) };
     const host = bracketed.replace(/^\[|\]$/g, "").toLowerCase();
     if (isLoopbackHost(host) || isIP(host) !== 0 || this.#hosts.has(host)) return undefined;
-    return refuse("the Host header names another host; if it is this one, add it to `hosts`");
+    return refuse(errorMessage("SM_HTTP_HOST", {}));
   }
 
   #judgeOrigin(request: IncomingMessage): AccessRefusal | undefined {
     const { origin, host } = request.headers;
     if (origin === undefined || isSame(origin, host)) return undefined;
     if (this.foreignOrigin(request) !== undefined) return undefined;
-    return refuse("the Origin header names another site; if it may read this, add it to `origins`");
+    return refuse(errorMessage("SM_HTTP_ORIGIN", {}));
   }
 
   #judgeReader(request: IncomingMessage): AccessRefusal | undefined {
     if (this.#tokenHashes.length === 0) return this.#judgeNear(request);
     const given = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "")?.[1];
     if (given !== undefined && this.#isToken(given)) return undefined;
-    return { status: 401, error: "send the admin's token, as `Authorization: Bearer TOKEN`" };
+    return { status: 401, error: errorMessage("SM_HTTP_TOKEN", {}) };
   }
 
   #judgeNear(request: IncomingMessage): AccessRefusal | undefined {
     if (this.isNear(request)) return undefined;
-    return refuse("without a `token` the admin answers only to this machine, and not to a proxy");
+    return refuse(errorMessage("SM_HTTP_LOCAL_ONLY", {}));
   }
 
   #isToken(given: string): boolean {

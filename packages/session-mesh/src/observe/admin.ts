@@ -15,7 +15,7 @@
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import type { Bytes, Event } from "@session-mesh/core";
+import { type Bytes, errorMessage, type Event } from "@session-mesh/core";
 import type { Registry } from "prom-client";
 import { isLoopbackHost } from "../addresses.js";
 import { liveness, readiness } from "../http-probes.js";
@@ -137,7 +137,7 @@ export class Admin {
     if (this.#refuse(request, response, endpoint === this.#answerPage)) return;
     if (!endpoint) {
       const known = [...this.#endpoints.keys()].join(", ");
-      answer(response, 404, { error: `there is nothing here. There are: ${known}` });
+      answer(response, 404, { error: errorMessage("SM_HTTP_PATH", { valid: known }) });
       return;
     }
     const answering = (async () => endpoint(request, response))();
@@ -237,7 +237,7 @@ export class Admin {
     }
     if (method === "GET" || method === "HEAD") return false;
     response.setHeader("allow", "GET, HEAD");
-    answer(response, 405, { error: "the admin is only read: use GET or HEAD" });
+    answer(response, 405, { error: errorMessage("SM_HTTP_METHOD", { valid: "GET or HEAD" }) });
     return true;
   }
 
@@ -246,17 +246,21 @@ export class Admin {
     // Relative, so that it holds wherever the handler is mounted.
     if (name === "") response.writeHead(302, { location: "visualizer/" }).end();
     else if (!this.#page?.answer(name.slice(1), request, response)) {
-      answer(response, 404, { error: "the visualizer has no such file" });
+      answer(response, 404, { error: errorMessage("SM_HTTP_FILE", {}) });
     }
   };
 
   readonly #answerSession: Endpoint = (request, response) => {
     if (!this.#access.isNear(request)) {
-      answer(response, 403, { error: "values are shown only to this machine" });
+      answer(response, 403, { error: errorMessage("SM_HTTP_VALUES_LOCAL", {}) });
       return;
     }
     const session = revealed(this.#mesh, pathOf(request).slice(SESSIONS.length));
-    answer(response, session ? 200 : 404, session ?? { error: "that is no session's hash" });
+    answer(
+      response,
+      session ? 200 : 404,
+      session ?? { error: errorMessage("SM_HTTP_SESSION_HASH", {}) },
+    );
   };
 
   async #answerLookup(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -292,7 +296,7 @@ export class Admin {
     const status = { ...this.#mesh.status(), ...told };
     if (!this.#streams.open(response, status)) {
       response.setHeader("retry-after", "5");
-      answer(response, 503, { error: "too many read the event stream already; try again later" });
+      answer(response, 503, { error: errorMessage("SM_HTTP_STREAMS", {}) });
     }
   }
 }

@@ -3,7 +3,7 @@
  * that node. Pages of any site may ask, since nothing but the token lets them.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { SIGNAL_LENGTH_MAX } from "@session-mesh/core";
+import { errorMessage, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
 import type { OfferDesk } from "./offer-desk.js";
 
 /** Answers a request of an observer. */
@@ -27,15 +27,18 @@ export function createOfferHandler(
 ): OfferHandler {
   const answer = async (request: IncomingMessage): Promise<readonly [number, string]> => {
     if (request.method === "OPTIONS") return [204, ""];
-    if (request.method !== "POST") return problem(405, "an observer POSTs its offer");
+    if (request.method !== "POST")
+      return problem(405, errorMessage("SM_HTTP_METHOD", { valid: "POST" }));
     const token = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? "")?.[1];
     if (token === undefined || !isToken(token)) {
-      return problem(401, "send an observer's token, as `Authorization: Bearer TOKEN`");
+      return problem(401, errorMessage("SM_HTTP_TOKEN", {}));
     }
     const asked = parse(await bodyOf(request));
-    if (!asked) return problem(400, "send { node, offer } as JSON");
+    if (!asked) return problem(400, errorMessage("SM_HTTP_OFFER", {}));
     const answered = await desk.ask(asked.node, asked.offer);
-    return answered === undefined ? problem(504, "that node does not answer") : [200, answered];
+    return answered === undefined
+      ? problem(504, errorMessage("SM_HTTP_OFFER_UNANSWERED", {}))
+      : [200, answered];
   };
   return (request, response) => {
     answer(request).then(

@@ -1,6 +1,7 @@
 /** What an operator looks for. It travels in headers, because proxies log URLs. */
 import type { IncomingMessage } from "node:http";
 import { unescape } from "node:querystring";
+import { errorMessage } from "@session-mesh/core";
 
 /** How many cookies of one header are tried. */
 const COOKIES_MAX = 32;
@@ -21,7 +22,7 @@ export function queryOf({ headers, url = "" }: IncomingMessage): SessionQuery {
   const user = unescape(String(headers["x-session-user"] ?? "")) || undefined;
   const cookie = unescape(String(headers["x-session-cookie"] ?? ""));
   if ((user === undefined) === (cookie === "")) {
-    throw new TypeError("Send one of the headers x-session-cookie and x-session-user.");
+    throw new TypeError(errorMessage("SM_HTTP_QUERY", {}));
   }
   return { user, cookie, isEverywhere: url.endsWith("?everywhere") };
 }

@@ -13,6 +13,7 @@ import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
 import { type Database, open, type RootDatabase } from "lmdb";
+import { logLine } from "../log-lines.js";
 import { meshError, MeshError } from "../mesh-error.js";
 import { lockDirectory } from "./directory-lock.js";
 import {
@@ -55,8 +56,7 @@ function warnOfOldLmdb(): void {
   if (hasWarned || version === undefined || !isBelow(version, LMDB_VERSION_MIN)) return;
   hasWarned = true;
   process.emitWarning(
-    `lmdb ${version.join(".")} can end the process when the disk is full; install lmdb ` +
-      `${LMDB_VERSION_MIN.join(".")} or later`,
+    logLine("SM_LMDB_TOO_OLD", { version: version.join("."), least: LMDB_VERSION_MIN.join(".") }),
     { type: "SessionMeshWarning", code: "SESSION_MESH_LMDB_VERSION" },
   );
 }

@@ -10,6 +10,6 @@ public final class AttributeException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
   AttributeException(String message, Throwable cause) {
-    super("[session-mesh] " + message, cause);
+    super(message, cause);
   }
 }

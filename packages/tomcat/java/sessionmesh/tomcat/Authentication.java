@@ -137,9 +137,7 @@ final class Authentication {
     try {
       return CODEC.encode(note);
     } catch (IOException error) {
-      LOG.warn(
-          "[session-mesh] Cannot replicate the request that started a login: " + error
-              + ". It stays on this server. (SM_TOMCAT_LOGIN_REQUEST)");
+      LOG.warn(Problem.SM_TOMCAT_LOGIN_REQUEST.message(error));
       return null;
     }
   }
@@ -148,9 +146,7 @@ final class Authentication {
     try {
       return field == null ? null : CODEC.decode(field);
     } catch (IOException | ClassNotFoundException | RuntimeException error) {
-      LOG.warn(
-          "[session-mesh] Cannot read the request that started a login: " + error
-              + ". Run the same Tomcat release on all servers. (SM_TOMCAT_LOGIN_REQUEST)");
+      LOG.warn(Problem.SM_TOMCAT_LOGIN_REQUEST.message(error));
       return null;
     }
   }

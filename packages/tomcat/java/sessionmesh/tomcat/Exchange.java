@@ -237,7 +237,7 @@ final class Exchange implements ActionHook {
     try {
       hookField().set(response.getCoyoteResponse(), next);
     } catch (ReflectiveOperationException error) {
-      throw new IllegalStateException(error);
+      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
     }
   }
 

@@ -94,8 +94,6 @@ public abstract class ManagerOptions extends ManagerBase {
   private static void check(String option, String value, String one, String other)
       throws LifecycleException {
     if (value.equals(one) || value.equals(other)) return;
-    throw new LifecycleException(
-        "[session-mesh] " + option + "=\"" + value + "\" in context.xml: write \"" + one + "\" or \""
-            + other + "\"");
+    throw new LifecycleException(Problem.SM_TOMCAT_OPTION.message(option, value, one, other));
   }
 }

@@ -272,9 +272,7 @@ final class MeshClient {
     try {
       return reply.get();
     } catch (ClassCastException | NullPointerException error) {
-      throw new MeshUnavailableException(
-          "Cannot read the reply of the sidecar. Use the jar of the same release. (SM_TOMCAT_REPLY)",
-          error);
+      throw new MeshUnavailableException(Problem.SM_TOMCAT_REPLY.message(), error);
     }
   }
 

@@ -28,12 +28,8 @@ import org.apache.juli.logging.LogFactory;
 public final class MeshManager extends ManagerOptions {
   private static final Log LOG = LogFactory.getLog(MeshManager.class);
 
-  static final String UNSUPPORTED =
-      "[session-mesh] This Tomcat is not supported. Use Tomcat 9, 10.1 or 11."
-          + " (SM_TOMCAT_UNSUPPORTED)";
-  static final String CHANGE_LOST =
-      "[session-mesh] A session change was not saved, and it is too late to fail the request."
-          + " Fix the cause below. (SM_TOMCAT_CHANGE_LOST)";
+  static final String UNSUPPORTED = Problem.SM_TOMCAT_UNSUPPORTED.message();
+  static final String CHANGE_LOST = Problem.SM_TOMCAT_CHANGE_LOST.message();
   private static final int ID_LENGTH_MAX = 256;
 
   private final AtomicLong saves = new AtomicLong();
@@ -237,17 +233,10 @@ public final class MeshManager extends ManagerOptions {
     if (isLocal || isSkipping()) return;
     String type = value.getClass().getName();
     if (!(value instanceof Serializable)) {
-      throw new AttributeException(
-          "attribute \"" + name + "\": " + type + " is not Serializable; make it so, or set"
-              + " unserializable=\"skip\" to keep such attributes on this server"
-              + " (SM_TOMCAT_ATTRIBUTE)",
-          null);
+      throw new AttributeException(Problem.SM_TOMCAT_NOT_SERIALIZABLE.message(name, type), null);
     }
     if (codec.allows(value)) return;
-    throw new AttributeException(
-        "attribute \"" + name + "\": name " + type + ", or its package, in `allow` of the Manager"
-            + " in context.xml on all servers (SM_TOMCAT_ATTRIBUTE)",
-        null);
+    throw new AttributeException(Problem.SM_TOMCAT_NOT_ALLOWED.message(name, type), null);
   }
 
   void onSaved(boolean isDegraded) {

@@ -11,7 +11,7 @@ public final class MeshUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   MeshUnavailableException(String message, Throwable cause) {
-    super("[session-mesh] " + message, cause);
+    super(message, cause);
   }
 
   /** Whether the sidecar answered, and said no. */

@@ -173,13 +173,11 @@ final class RespPool {
     boolean isTooLarge = isAnswer && error.getMessage().startsWith(TOO_LARGE);
     if (isTooLarge) {
       return new AttributeException(
-          "the session is full: " + error.getMessage() + " (SM_TOMCAT_SESSION_FULL)", error);
+          Problem.SM_TOMCAT_SESSION_FULL.message(error.getMessage()), error);
     }
     if (!isAnswer) isDown = true;
-    String said = isAnswer ? "said: " : "cannot be used (is `session-mesh serve` running there?): ";
-    return new MeshUnavailableException(
-        "the sidecar at " + address + " " + said + error.getMessage() + " (SM_TOMCAT_SIDECAR)",
-        error);
+    Problem problem = isAnswer ? Problem.SM_TOMCAT_REFUSED : Problem.SM_TOMCAT_SIDECAR;
+    return new MeshUnavailableException(problem.message(address, error.getMessage()), error);
   }
 
   private static byte[] bytes(String text) {

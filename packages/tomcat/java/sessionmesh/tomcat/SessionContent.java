@@ -98,9 +98,7 @@ final class SessionContent {
       value = codec.decode(bytes);
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
       unreadable.add(name);
-      LOG.warn(
-          "[session-mesh] Cannot read attribute \"" + name + "\": " + error
-              + ". Deploy its classes and name them in `allow`. (SM_TOMCAT_UNREADABLE)");
+      LOG.warn(Problem.SM_TOMCAT_UNREADABLE.message(name, error));
       return null;
     }
     if (value == null) return null;
@@ -271,22 +269,14 @@ final class SessionContent {
         hasDeferred = true;
         return null;
       }
-      String text =
-          "attribute \""
-              + name
-              + "\" of "
-              + value.getClass().getName()
-              + " cannot be replicated: "
-              + error;
+      String type = value.getClass().getName();
       if (!isSkipping) {
-        String remedy =
-            isBusy
-                ? "; change a copy, and set that"
-                : "; make its classes Serializable and name them in `allow`, or set"
-                    + " unserializable=\"skip\" to keep such attributes on this server";
-        throw new AttributeException(text + remedy + " (SM_TOMCAT_ATTRIBUTE)", error);
+        Problem problem = isBusy ? Problem.SM_TOMCAT_ATTRIBUTE_BUSY : Problem.SM_TOMCAT_ATTRIBUTE;
+        throw new AttributeException(problem.message(name, type, error), error);
       }
-      if (complained.add(name)) LOG.warn("[session-mesh] " + text + "; it stays on this server");
+      if (complained.add(name)) {
+        LOG.warn(Problem.SM_TOMCAT_ATTRIBUTE_SKIPPED.message(name, type, error));
+      }
       return null;
     }
   }

@@ -58,7 +58,7 @@ final class SessionIds extends StandardSessionIdGenerator {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac.doFinal(body);
     } catch (GeneralSecurityException error) {
-      throw new IllegalStateException("[session-mesh] every Java has HmacSHA256", error);
+      throw new AssertionError("This Java lacks HmacSHA256", error);
     }
   }
 }
