@@ -4,7 +4,7 @@
  * The directory is listed once, at the beginning, and nothing but what was found then is ever opened:
  * no path that a reader sends can lead elsewhere. A page built anew is served after a restart.
  */
-import { createReadStream, readdirSync } from "node:fs";
+import { createReadStream, existsSync, readdirSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join, relative, resolve, sep } from "node:path";
 import { pipeline } from "node:stream";
@@ -67,6 +67,8 @@ export class PageFiles {
 }
 
 function filesIn(directory: string): ReadonlyMap<string, string> {
+  // A wrong directory can be large, and listing it would block the process.
+  if (!existsSync(join(directory, INDEX))) return new Map();
   const found = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && Object.hasOwn(TYPES, extname(entry.name)))
     .map((entry) => join(entry.parentPath, entry.name));
