@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { parseCLI } from "vitest/node";
 
 /** Tests that give the same answer whatever the machine is doing: a failure is a failure. */
 const DETERMINISTIC = [
@@ -8,8 +9,23 @@ const DETERMINISTIC = [
   "test/simulation/**/*.test.ts",
 ];
 
-/** These write the same packed files, so they run one after the other. */
-const PACKING = ["test/package/*.test.ts", "test/interop/install.test.ts"];
+/** These write the same packed files or use every core, so they run one after the other. */
+const ALONE = ["test/package/*.test.ts", "test/interop/install.test.ts", "test/demo/*.test.ts"];
+
+/** Installation routes, foreign clients, further Tomcats, and long runs on networks of their own. */
+const EXTENDED = [
+  "test/package/*.test.ts",
+  "test/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
+  "test/interop/{memcached-clients,memcached-suite,redis-suite}.test.ts",
+  "test/tomcat/{tomcat9,tomcat11,jars}.test.ts",
+  "test/demo-tomcat/*.test.ts",
+  "test/demo/sabotage.test.ts",
+  "test/processes/{nat,networks}.test.ts",
+  "test/browser/room-soak.test.ts",
+];
+
+const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
+const isExtended = namesTests || process.env["SESSION_MESH_TESTS"] === "all";
 
 const REAL_TIME = {
   setupFiles: ["test/patience.ts"],
@@ -21,6 +37,8 @@ export default defineConfig({
   resolve: { conditions: ["session-mesh-source"] },
   ssr: { resolve: { conditions: ["session-mesh-source"] } },
   test: {
+    exclude: ["**/node_modules/**", ...(isExtended ? [] : EXTENDED)],
+    setupFiles: ["test/property-seed.ts"],
     // Long enough for a property test on a machine that is busy with others.
     testTimeout: 60_000,
     // Most real-time tests wait for other processes, so two cores can run two of them.
@@ -32,7 +50,7 @@ export default defineConfig({
         test: {
           name: "real time",
           include: ["packages/*/src/**/*.test.ts", "apps/*/src/**/*.test.ts", "test/**/*.test.ts"],
-          exclude: ["**/node_modules/**", ...DETERMINISTIC, ...PACKING],
+          exclude: [...DETERMINISTIC, ...ALONE],
           // After the simulations, which use every core.
           sequence: { groupOrder: 1 },
           ...REAL_TIME,
@@ -41,8 +59,8 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: "packing",
-          include: PACKING,
+          name: "alone",
+          include: ALONE,
           maxWorkers: 1,
           sequence: { groupOrder: 2 },
           ...REAL_TIME,

@@ -2,18 +2,14 @@
  * The demo as its command line runs it: promises kept end in 0, broken ones do not, and however it
  * ends, no process is left.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-
-const MAIN = fileURLToPath(new URL("../../apps/demo/dist/main.js", import.meta.url));
-const SLOW_MACHINE_MS = 240_000;
-const SHORT = ["--headless", "--seconds", "1", "--users", "20"];
+import { run, SHORT, SLOW_MACHINE_MS, start, textOf } from "./command.js";
 
 let folder = "";
 
@@ -21,32 +17,6 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "session-mesh-demo-"));
 });
 afterAll(() => rm(folder, { recursive: true }));
-
-interface Ended {
-  readonly code: number | null;
-  readonly printed: string;
-}
-
-/** Starts the demo as the leader of a process group, so that what it leaves behind can be seen. */
-function start(args: readonly string[]): ChildProcess {
-  return spawn(process.execPath, [MAIN, ...args], { detached: true, stdio: "pipe" });
-}
-
-async function run(args: readonly string[]): Promise<Ended> {
-  const demo = start(args);
-  const printed = textOf(demo);
-  const [code] = (await once(demo, "close")) as [number | null];
-  return { code, printed: printed() };
-}
-
-function textOf(demo: ChildProcess): () => string {
-  let text = "";
-  for (const stream of [demo.stdout, demo.stderr]) {
-    stream?.setEncoding("utf8");
-    stream?.on("data", (chunk: string) => (text += chunk));
-  }
-  return () => text;
-}
 
 function hasProcesses(demo: ChildProcess): boolean {
   try {
@@ -86,46 +56,6 @@ describe.concurrent("the demo", () => {
       expect(report.logouts).toBeGreaterThan(5);
       expect(report.convergenceMs.max).toBeGreaterThan(0);
       expect(report.requestMs.p99).toBeGreaterThan(0);
-    },
-    SLOW_MACHINE_MS,
-  );
-
-  test(
-    "a write that is acknowledged before it is made breaks P1, and is caught",
-    async () => {
-      const { code, printed } = await run([...SHORT, "--sabotage", "early-ack"]);
-      expect(code).toBe(1);
-      expect(printed).toContain("broken: P1");
-    },
-    SLOW_MACHINE_MS,
-  );
-
-  test(
-    "an unreplicated logout is reported as a violation of P3",
-    async () => {
-      const { code, printed } = await run([...SHORT, "--sabotage", "no-tombstone"]);
-      expect(code).toBe(1);
-      expect(printed).toContain("broken: P3");
-    },
-    SLOW_MACHINE_MS,
-  );
-
-  test(
-    "skipping repair after a partition is reported as a violation of P8",
-    async () => {
-      const { code, printed } = await run([...SHORT, "--sabotage", "no-audit"]);
-      expect(code).toBe(1);
-      expect(printed).toContain("broken: P8");
-    },
-    SLOW_MACHINE_MS,
-  );
-
-  test(
-    "a request without its version token is reported as a violation of P5",
-    async () => {
-      const { code, printed } = await run([...SHORT, "--sabotage", "no-token"]);
-      expect(code).toBe(1);
-      expect(printed).toContain("broken: P5");
     },
     SLOW_MACHINE_MS,
   );
