@@ -5,7 +5,6 @@ import { spawnSync } from "node:child_process";
  * points to the fork. A local path and the credentials in a URL are left out.
  *
  * @param {string} [origin]
- * @returns {{ repository?: { type: string, url: string }, homepage?: string }}
  */
 export function repositoryFields(origin = readOrigin()) {
   // git-clone(1), "GIT URLS": user@host:path is short for ssh://user@host/path.

@@ -1,0 +1,4 @@
+export function repositoryFields(origin?: string): {
+  repository?: { type: string; url: string };
+  homepage?: string;
+};
