@@ -2,14 +2,23 @@
  * The package as people install it: by each package manager, from a packed file and by git URL, into an
  * empty folder outside this checkout. The main job runs there without a warning.
  */
-import { execFile } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, spawn } from "node:child_process";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 import { repositoryFields } from "../../packages/session-mesh/repository-fields.js";
+import { Browser, freePort, stopChild, until } from "../kit/index.js";
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -36,6 +45,7 @@ const WANTED = [
   "content-disposition@1.0.1",
 ];
 const MINUTES = 60_000;
+const NEXT_ENV = { ...process.env, NODE_ENV: "production", NEXT_TELEMETRY_DISABLED: "1" };
 
 let folder = "";
 let file = "";
@@ -74,6 +84,31 @@ async function installed(name: string, install: readonly string[]): Promise<stri
   return cwd;
 }
 
+/** Runs an app on two nodes until the test is over, and returns their origins. */
+async function serveTwice(
+  { onTestFinished }: TestContext,
+  cwd: string,
+  argumentsFor: (ports: { web: number; mesh: number; seed: number }) => string[],
+): Promise<string[]> {
+  const [one, two] = [await freePort(), await freePort()];
+  const serve = async (mesh: number, seed: number): Promise<string> => {
+    const web = await freePort();
+    const env = { ...NEXT_ENV, MESH_PORT: String(mesh), MESH_SEEDS: `127.0.0.1:${seed}` };
+    const child = spawn("node", argumentsFor({ web, mesh, seed }), { cwd, env, stdio: "ignore" });
+    onTestFinished(async () => void (await stopChild(child)));
+    const origin = `http://127.0.0.1:${web}`;
+    const isReady = (): Promise<boolean> =>
+      fetch(`${origin}/readyz`).then(
+        ({ ok }) => ok,
+        () => false,
+      );
+    await until(`${origin} is ready`, isReady, 2 * MINUTES);
+    return origin;
+  };
+  // The second node is ready only when it has joined the first.
+  return [await serve(one, two), await serve(two, one)];
+}
+
 const ROUTES: readonly (readonly [string, () => readonly string[]])[] = [
   ["npm, file", () => ["npm", "install", file, ...BESIDE]],
   ["npm, git", () => ["npm", "install", url, ...BESIDE]],
@@ -86,12 +121,85 @@ const ROUTES: readonly (readonly [string, () => readonly string[]])[] = [
   ],
 ];
 
-test.concurrent.for(ROUTES)("%s", { timeout: 10 * MINUTES }, async ([name, install], context) => {
-  const cwd = await installed(name.replace(/\W+/g, "-"), install());
-  const { stdout, stderr } = await run("node", ["main-job.mjs"], { cwd });
-  context.expect(stdout).toBe("1 2 function\n");
-  context.expect(stderr).toBe("");
-});
+test.concurrent.for(ROUTES)(
+  "the README's app runs on two nodes when installed by %s",
+  { timeout: 10 * MINUTES },
+  async ([name, install], context) => {
+    const cwd = await installed(name.replace(/\W+/g, "-"), install());
+    const { stdout, stderr } = await run("node", ["main-job.mjs"], { cwd });
+    context.expect(stdout).toBe("1 2 function\n");
+    context.expect(stderr).toBe("");
+
+    const readme = readFileSync(join(cwd, "node_modules/session-mesh/README.md"), "utf8");
+    const [, code = ""] = /```js\n(.*?)```/s.exec(readme) ?? [];
+    const [one = "", two = ""] = await serveTwice(context, cwd, ({ web, mesh, seed }) => {
+      const ports: Record<string, number> = { 3000: web, 7946: mesh, 7947: seed };
+      return [
+        "--input-type=module",
+        "-e",
+        code.replace(/3000|794[67]/g, (port) => `${ports[port]}`),
+      ];
+    });
+    const browser = new Browser();
+    await browser.get(one);
+    context.expect((await browser.get(two)).text).toMatch(/^2 views/);
+  },
+);
+
+const NEXT_FILES = {
+  "next.config.js": 'export default { serverExternalPackages: ["session-mesh"] };',
+  "app/layout.js": "export default ({ children }) => <html><body>{children}</body></html>;",
+  "app/readyz/route.js": `import "../../session.js";
+    export const GET = async () =>
+      new Response("", { status: (await globalThis.mesh).readiness().ready ? 200 : 503 });`,
+  "app/page.js": `import { cookies } from "next/headers";
+    import { withSession } from "../session.js";
+    import { login } from "./actions.js";
+    export default async () =>
+      <form action={login}><b>{await withSession(await cookies(), ({ user }) => user)}</b></form>;`,
+};
+
+test(
+  "Next builds the guide's app, and two servers share its login and cart",
+  { timeout: 10 * MINUTES },
+  async (context) => {
+    const cwd = await installed("next", [
+      "npm",
+      "install",
+      file,
+      "next@16.5.3",
+      "react@19",
+      "react-dom@19",
+    ]);
+    const guide =
+      /^## Next$.*?^## /ms.exec(readFileSync(join(ROOT, "docs/FETCH.md"), "utf8"))?.[0] ?? "";
+    const files = [...guide.matchAll(/```js\n\/\/ (\S+)\n(.*?)```/gs)].map((match) =>
+      match.slice(1),
+    );
+    for (const [path = "", code = ""] of [...files, ...Object.entries(NEXT_FILES)]) {
+      mkdirSync(join(cwd, dirname(path)), { recursive: true });
+      writeFileSync(join(cwd, path), code);
+    }
+    const next = "node_modules/next/dist/bin/next";
+    await run("node", [next, "build"], { cwd, env: NEXT_ENV });
+    const [one = "", two = ""] = await serveTwice(context, cwd, ({ web }) => [
+      next,
+      "start",
+      "--hostname=127.0.0.1",
+      `--port=${web}`,
+    ]);
+
+    const browser = new Browser();
+    const form = new FormData();
+    form.set(/\$ACTION_ID_\w+/.exec((await browser.get(one)).text)?.[0] ?? "", "");
+    form.set("user", "ann");
+    await browser.get(one, { method: "POST", body: form });
+    expect((await browser.get(two)).text).toContain("<b>ann</b>");
+    await browser.get(`${two}/cart`, { method: "POST", body: "tea" });
+    const cart = await browser.get(`${one}/cart`, { method: "POST", body: "milk" });
+    expect(cart.text).toBe('["tea","milk"]');
+  },
+);
 
 test(
   "each entry loads by import and by require, and apps of TypeScript find its types",
