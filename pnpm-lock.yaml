@@ -279,7 +279,7 @@ importers:
         specifier: '>=2.13'
         version: 3.3.0
       lmdb:
-        specifier: '>=3'
+        specifier: '>=3.5.9'
         version: 3.5.9
       prom-client:
         specifier: '>=15.1'
