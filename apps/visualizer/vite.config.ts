@@ -29,7 +29,7 @@ function defect(built: Canary): Plugin {
   };
 }
 
-/** What a shared run was made with: the commit, and the defect if there is one. Elsewhere nothing. */
+/** Identifies the build in shared links: the commit, and the canary if there is one. */
 function build(): string {
   try {
     const commit = execFileSync("git", ["rev-parse", "--short", "HEAD"], { encoding: "utf8" });

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import type { FromApp } from "./ipc.js";
 import type { Sabotage } from "./sabotage.js";
 
-/** Who may read the admins of the app servers. */
+/** Access settings for the admin servers. */
 export interface AdminSettings {
   readonly token: string;
   /** The site whose page reads them. */
@@ -24,7 +24,7 @@ interface AppProcessOptions {
   readonly node: string;
   readonly port: number;
   readonly seeds: readonly string[];
-  /** Where its peers are to find it. */
+  /** The address that its peers dial. */
   readonly advertise: string;
   /** Hears from which local port it dials a peer. */
   readonly dialled: (port: number) => void;
@@ -89,7 +89,7 @@ export class AppProcess {
     return `http://127.0.0.1:${this.port}`;
   }
 
-  /** What it told last. */
+  /** Its latest reported status. */
   get status(): Status | undefined {
     return this.#status;
   }

@@ -24,14 +24,14 @@ const READINESS_DELAY_MS = 2_000;
 const KEEP_ALIVE_MS = 65_000;
 const DRAIN_DEADLINE_MS = 60_000;
 /**
- * How long a peer's answer is waited for. The defaults, 100 and 150 ms, bound what a user of a real
- * shop waits when a peer is slow. Here all nodes, a hundred users and, on a build machine, other jobs
- * share a few cores, where any answer may take seconds; a run is to tell broken promises from a slow
- * machine, so an answer that is late must not be taken for one that nobody has. What ends a wait
- * early does so here too: nobody waits for who is known to be dead or cut off.
+ * How long to wait for a peer. The demo's nodes and users share a few cores, where an answer can
+ * take seconds. With the defaults (100 and 150 ms), a slow machine would look like a broken
+ * promise. Nodes still do not wait for a peer that is known to be down.
  */
 const ANSWER_DEADLINE_MS = 10_000;
-/** The same of silence. Who is killed or cut off is noticed at once all the same: his sockets close. */
+/**
+ * How long a peer may be silent. A kill or a cut closes sockets, so it is still noticed at once.
+ */
 const SUSPECT_FLOOR_MS = 10_000;
 /** A healed cut is seen soon. */
 const REDIAL_DELAY_MS_MAX = 500;

@@ -1,8 +1,6 @@
 /**
- * The sabotage `no-audit`, beneath the mesh's public interface, where nobody else reaches: every audit
- * round ends as if the two nodes held the same, so what a push has missed is never repaired.
- *
- * The rounds themselves go on, since a node that drains or joins waits for one.
+ * The sabotage `no-audit`, which patches the mesh's internals. Every audit reports equal nodes, so
+ * a missed push is never repaired. Audits still run, because drains and joins wait for them.
  */
 import { decodeFrame, encodeMessage, Replica } from "@session-mesh/core";
 

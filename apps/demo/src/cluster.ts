@@ -11,7 +11,7 @@ import { Diallers, MeshGate } from "./mesh-gate.js";
 import type { Sabotage } from "./sabotage.js";
 import type { Upstream } from "./upstream.js";
 
-/** What a cluster is made of. */
+/** The settings of a cluster. */
 interface ClusterOptions {
   readonly nodes: number;
   readonly sabotage: Sabotage | undefined;
@@ -20,11 +20,11 @@ interface ClusterOptions {
   readonly log: (line: string) => void;
 }
 
-/** One place for an app server, whoever fills it at the moment. */
+/** A position in the cluster. A deploy replaces its process. */
 export interface Slot {
   readonly name: string;
   readonly port: number;
-  /** Where its admin listens, if nobody else does. */
+  /** The preferred port of its admin server. */
   readonly adminPort: number;
   process: AppProcess | undefined;
   upstream: Upstream | undefined;
@@ -32,7 +32,7 @@ export interface Slot {
   sideUpstream: Upstream | undefined;
   /** Through which its peers reach its mesh. */
   gate: MeshGate | undefined;
-  /** What is being done with it, for people. */
+  /** The current action, for the status table. */
   doing: string;
 }
 
@@ -48,7 +48,7 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #cookieSecret: string = crypto.randomUUID();
   readonly #diallers = new Diallers();
-  /** Who cannot reach whom. */
+  /** The current network cuts. */
   readonly cuts: Cuts;
   /** Hears that a process stands still, or goes on. */
   onPause: (node: string, isPaused: boolean) => void = () => {};
@@ -122,14 +122,14 @@ export class Cluster {
     slot.doing = "";
   }
 
-  /** Resolves when all are linked to all whom they can reach. */
+  /** Resolves when every node is linked to all nodes that it can reach. */
   async untilLinked(): Promise<void> {
     await this.#until("all are linked", () => {
       const all = this.processes;
       const running = all.filter(({ isPaused }) => !isPaused);
       return running.every(({ node, status }) => {
         const reached = all.filter((other) => !this.cuts.isCut(node, other.node));
-        // Who stands still may be linked or not; neither is waited for.
+        // A paused node may or may not be linked, so skip it.
         const fewest = reached.filter(({ isPaused }) => !isPaused).length;
         const linked = status?.members ?? 0;
         return linked >= fewest && linked <= reached.length;
@@ -162,7 +162,7 @@ export class Cluster {
 
   async #end(slot: Slot, signal: NodeJS.Signals): Promise<Exit> {
     const { process, upstream } = slot;
-    if (!process || !upstream) throw new Error(`${slot.name} does not run`);
+    if (!process || !upstream) throw new Error(`${slot.name} is not running`);
     upstream.retire();
     process.signal(signal);
     const exit = await process.exited;

@@ -14,7 +14,7 @@ type Listener = (a: string, b: string, isCut: boolean) => void;
 
 export class Cuts {
   readonly #slots: readonly Gated[];
-  /** Each name with whom it is cut off from. */
+  /** For each node, the nodes that it cannot reach. */
   readonly #cutOff = new Map<string, Set<string>>();
   readonly #listeners = new Set<Listener>();
 
@@ -64,7 +64,7 @@ export class Cuts {
     for (const [a, b] of this.all) this.set(a, b, false);
   }
 
-  /** Tells a gate, perhaps a new one, who may not pass. */
+  /** Tells a gate which nodes to block. */
   apply(name: string): void {
     this.#slots.find((slot) => slot.name === name)?.gate?.cut(this.#cutOff.get(name) ?? new Set());
   }

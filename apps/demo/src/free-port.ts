@@ -1,6 +1,4 @@
-/**
- * Listening on a port that may be taken: the next free one is as good. And ports that nobody has.
- */
+/** Finds free ports, and falls back to the next port when one is taken. */
 import { once } from "node:events";
 import type { Server } from "node:http";
 import { type AddressInfo, createServer } from "node:net";

@@ -1,7 +1,6 @@
 /**
- * What an app server tells the supervisor that started it, over the channel between them.
- *
- * The other way nothing is said: signals stop a process, and the channel's end too.
+ * Messages from an app server to its supervisor. The supervisor sends none: it stops a process with
+ * a signal, or by closing the channel.
  */
 
 /** A message from an app server. */

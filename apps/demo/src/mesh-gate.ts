@@ -1,20 +1,18 @@
 /**
- * A gate in front of one node's mesh port: forwards bytes, and can be told who is not let through.
- *
- * All links to a node pass its gate, since the gate's address is the one that the node advertises. A
- * cut ends the connections under way and every new one, as a switch that fails would.
+ * A TCP proxy in front of a node's mesh port. The node advertises the gate's address, so all links
+ * to it pass through. A cut closes the blocked nodes' connections and refuses new ones.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** How long a dialler may take to say that a connection is his. */
+/** How long a dialling node may take to identify its connection. */
 const DIALLER_DEADLINE_MS = 5_000;
 const DIALLER_POLL_MS = 5;
 
-/** Who dials from which local port. */
+/** Maps local ports to the nodes that dial from them. */
 interface KnownDiallers {
-  /** Who dialled from `port`; undefined when nobody says so in time. */
+  /** The node that dialled from `port`, or undefined after the deadline. */
   of(port: number): Promise<string | undefined>;
 }
 
@@ -45,7 +43,7 @@ interface Crossing {
   readonly near: Socket;
 }
 
-/** One gate; it lets nobody through before {@link MeshGate.openTo}. */
+/** Blocks all connections until {@link MeshGate.openTo} is called. */
 export class MeshGate {
   readonly #server: Server;
   readonly #diallers: KnownDiallers;

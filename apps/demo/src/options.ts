@@ -1,6 +1,4 @@
-/**
- * What the command line asks of a run, checked.
- */
+/** Parses and validates the command line. */
 import { parseArgs } from "node:util";
 import { isSabotage, SABOTAGES, type Sabotage } from "./sabotage.js";
 
@@ -16,7 +14,7 @@ export interface DemoOptions {
   readonly isHeadless: boolean;
   /** Stay up after the report, to be clicked about by hand. */
   readonly isKept: boolean;
-  /** No storyline, no verdicts: who watches does what happens. */
+  /** The viewer controls the cluster. There is no storyline and no verdict. */
   readonly isPlayed: boolean;
   /** The visualizer shows what is in sessions. */
   readonly isRevealing: boolean;

@@ -1,11 +1,9 @@
-/**
- * The shop's one page, for people who click about by hand.
- */
+/** The shop's HTML page, for manual visits. */
 import type { Shown } from "./users/shown.js";
 
 /** The page that shows a session and changes it. */
 export function page({ node, user, cart, likes, views }: Shown): string {
-  const who = user === null ? "nobody is logged in" : `logged in as <b>${escape(user)}</b>`;
+  const who = user === null ? "not logged in" : `logged in as <b>${escape(user)}</b>`;
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>The shop</title>
 <style>

@@ -34,7 +34,7 @@ export class Partition {
     });
   }
 
-  /** The route of a user, who is always on the same side. */
+  /** The route of a user. Each user is assigned to one side. */
   routeOf(userNumber: number): Route {
     const own = userNumber % 2;
     return {
@@ -51,7 +51,7 @@ export class Partition {
     return this.#isCut || isCutByVisitor || this.#healedAtMs >= sinceMs;
   }
 
-  /** Sends users to their side, and cuts the links between the halves; resolves to who is where. */
+  /** Routes users to their side and cuts the links between the sides. Resolves to the sides. */
   async cut(): Promise<readonly [readonly string[], readonly string[]]> {
     const { slots } = this.#cluster;
     const half = Math.ceil(slots.length / 2);

@@ -31,7 +31,7 @@ const STOREFRONT: Storefront = {
   isInterrupted: ({ headers }) => headers[INTERRUPTED_HEADER] === "yes",
 };
 
-/** What a run left behind. */
+/** The result of a run. */
 interface Outcome {
   readonly verdicts: readonly Verdict[];
 }

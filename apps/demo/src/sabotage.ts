@@ -16,8 +16,8 @@ import { blindAudits } from "./blind-audits.js";
 
 /**
  * `early-ack` breaks P1: a write is acknowledged at once, and made five seconds later.
- * `no-tombstone` breaks P3: a logout drops the session here, and tells nobody.
- * `no-audit` breaks P8: nothing is remembered for those who were away, and no comparison of what two
+ * `no-tombstone` breaks P3: a logout drops the session here, and tells no peer.
+ * `no-audit` breaks P8: nothing is remembered for unreachable peers, and no comparison of what two
  * nodes hold finds a difference.
  * `no-token` breaks P5: no response tells its user's next request what it has seen.
  */

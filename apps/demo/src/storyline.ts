@@ -7,7 +7,7 @@ import type { Cluster, Slot } from "./cluster.js";
 import type { Partition } from "./partition.js";
 import type { Tally } from "./outcome/tally.js";
 
-/** What the storyline works with. */
+/** The dependencies of the storyline. */
 interface StorylineOptions {
   readonly cluster: Cluster;
   readonly partition: Partition;

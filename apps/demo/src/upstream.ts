@@ -49,7 +49,7 @@ export class Upstream {
     this.#isReady = false;
   }
 
-  /** It is about to end: once it is not ready, who answers there is somebody else on a freed port. */
+  /** The process is stopping. Once it is not ready, another process may reuse its port. */
   retire(): void {
     this.#isRetiring = true;
   }

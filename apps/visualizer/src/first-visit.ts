@@ -1,7 +1,4 @@
-/**
- * What there is to see when somebody opens the page without knowing what to ask for: a session, and a
- * few users whose requests land here and there.
- */
+/** The default scene: one session, and a few users whose requests go to random nodes. */
 import type { DatedDeed } from "./simulation/plan.js";
 
 /** When the visitor arrives, in virtual time. */

@@ -35,7 +35,7 @@ const room = roomIn(window.location);
 const cluster = liveAddress(window.location);
 const isMade = plan.suite !== undefined || plan.deeds.length > 0;
 if (room) {
-  // Whoever is sent this page's address can enter.
+  // The page's address is the invitation to the room.
   window.history.replaceState(null, "", addressOfRoom(room));
   void theatre.enter(room);
 } else if (cluster) theatre.watch(cluster);

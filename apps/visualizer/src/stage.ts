@@ -1,6 +1,4 @@
-/**
- * What stands between a source and the views: the moment that is shown, the pace, and one redraw a frame.
- */
+/** Connects a source to the views: the moment shown, the speed, and one redraw for each frame. */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./model/fact.js";
 import { History, type Landmark } from "./model/history.js";
@@ -20,12 +18,12 @@ const EVERYTHING = { factsMax: Infinity, factsMin: Infinity };
 /** What a stage plays. */
 export interface Play {
   readonly source: Source;
-  /** What the source will have done by itself, where that is known. */
+  /** The source's scripted deeds, if known. */
   readonly deeds?: readonly DatedDeed[];
   readonly story?: Story;
   /** Begins a new run at a moment of this one, with other deeds; where the source can. */
   readonly fork?: ((atMs: Millis, deeds: readonly Deed[]) => void) | undefined;
-  /** The build that the run was made with, where it is told. */
+  /** The build that made the run, if known. */
   readonly madeWith?: string | undefined;
 }
 
@@ -51,7 +49,7 @@ export class Stage {
   #frame = 0;
   #frameAtMs = 0;
   #toldAtMs = 0;
-  /** Who has not heard yet that text should change. */
+  /** Listeners that have not yet been notified of a text change. */
   #untold: (() => void)[] = [];
 
   constructor({ source, deeds = [], story, fork, madeWith }: Play) {
@@ -90,7 +88,7 @@ export class Stage {
     return !this.#history.isFollowing;
   }
 
-  /** What leads to the shown moment, for the page's address. */
+  /** A link to the moment shown. */
   get address(): string | undefined {
     return this.source.address(this.picture.nowMs);
   }
@@ -105,7 +103,7 @@ export class Stage {
     this.#fork?.(this.picture.nowMs, []);
   }
 
-  /** What people call a session or a path that facts name by its hash. */
+  /** The readable name of a session's or a path's hash. */
   nameOf(hash: string): string {
     return this.#names.get(hash) ?? hash.slice(0, 8);
   }

@@ -34,7 +34,7 @@ export class Theatre {
     this.#show(this.#stage);
   }
 
-  /** The mesh as somebody finds it who has read nothing. */
+  /** The default scene, for a first visit. */
   visit(plan: Omit<Plan, "deeds">, atMs: Millis = VISIT_AT_MS): void {
     this.simulate({ ...plan, deeds: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs));
   }
@@ -66,12 +66,12 @@ export class Theatre {
 
   /** Makes this tab a node among others. */
   async enter(room: Room): Promise<void> {
-    // Only who enters a room loads what its links need.
+    // Load the WebRTC code only when the visitor enters a room.
     const { enterRoom } = await import("./sources/room.js");
     this.open({ source: enterRoom(room) });
   }
 
-  /** Shows a recorded run; rejects with a sentence for people where the file is none. */
+  /** Shows a recorded run. Rejects with a readable message if the file is not a recording. */
   async replay(file: Blob): Promise<void> {
     this.#play(await readRecording(file));
   }

@@ -1,13 +1,10 @@
 /**
- * Where nodes are found: parsing, one canonical spelling for each, and which ones never leave the
- * machine.
- *
- * Canonical is `ws://host:port`, or `wss://` where TLS is spoken, with a path only where it is not
- * the default one, so that a seed and the address its node advertises are equal strings.
+ * Parses node addresses. The canonical form is `ws://host:port` or `wss://host:port`, without the
+ * default path, so that a seed and an advertised address compare equal.
  */
 import { isIP, isIPv6 } from "node:net";
 
-/** Where the mesh is found on a server that it shares with an app. */
+/** The upgrade path on a server that is shared with an app. */
 export const DEFAULT_PATH = "/session-mesh";
 
 /** Longest address accepted. */
@@ -21,12 +18,12 @@ const MEMORY_ADDRESS = /^memory:\/\/[\w.-]+$/;
 /** Addresses that name a node, and no host. */
 const NAMED_ADDRESS = /^(memory|webrtc):/;
 
-/** What became of parsing an address: its canonical form, or what is wrong with it. */
+/** The canonical form of an address, or the reason why it is invalid. */
 export type ParsedAddress =
   | { readonly ok: true; readonly address: string }
   | { readonly ok: false; readonly problem: string };
 
-/** What an address without a scheme means, and what a node listens with. */
+/** A node's scheme, which is also the default for addresses without one. */
 export type Scheme = "ws" | "wss";
 
 /**

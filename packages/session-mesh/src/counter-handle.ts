@@ -7,7 +7,7 @@ import { errorText } from "./mesh-error.js";
 
 /** A counter; its changes are committed with the session's. */
 export interface CounterHandle {
-  /** What it shows, uncommitted changes included; 0 where there is none. */
+  /** The current value, including uncommitted changes; 0 if the counter does not exist. */
   readonly value: number;
   /** Adds; returns the new value. */
   increment(by?: number): number;

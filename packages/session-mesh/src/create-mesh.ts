@@ -21,7 +21,7 @@ import { composeTransports } from "./transports/two-transports.js";
 import { createWebSocketTransport } from "./transports/ws.js";
 import { appOf, takeWorkerPort } from "./worker-port.js";
 
-/** What is kept of the machine's name in a node's. */
+/** The longest host name within a node's name. */
 const HOST_NAME_LENGTH_MAX = 48;
 
 /**

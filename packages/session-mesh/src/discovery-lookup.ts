@@ -10,14 +10,14 @@ const ANSWER_DEADLINE_MS = 2_000;
 /** How often it is asked before it counts as failed. */
 const TRIES = 2;
 
-/** What DNS servers say where a name has no record of a kind; anything else is a failure. */
+/** The DNS codes for "no such record". Any other code is a failure. */
 const NO_RECORD: readonly unknown[] = ["ENODATA", "ENOTFOUND"];
 
 /** Looks names up. */
 export interface NameLookup {
   /** Every A and AAAA record; rejects when there is none, or when not all could be asked for. */
   addressesOf(name: string): Promise<string[]>;
-  /** What is under way rejects soon. */
+  /** Rejects pending lookups. */
   cancel(): void;
 }
 

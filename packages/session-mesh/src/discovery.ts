@@ -45,7 +45,7 @@ export interface DiscoverySettings {
 export class Discovery {
   readonly #settings: DiscoverySettings;
   readonly #seeds: readonly string[];
-  /** What each seed that has a name leads to; absent until it was found once. */
+  /** The addresses of each DNS seed, once a lookup has succeeded. */
   readonly #found = new Map<string, readonly string[]>();
   readonly #failing = new Set<string>();
   readonly #stop = new AbortController();
@@ -57,7 +57,7 @@ export class Discovery {
     this.#settings = settings;
   }
 
-  /** Where to find others, now: this node's own address is not among them. */
+  /** The current seed addresses, excluding this node's own. */
   seeds(): string[] {
     const others = this.#seeds.filter((seed) => seed !== this.#ownAddress);
     const all = others.flatMap((seed) => this.#found.get(seed) ?? [seed]);

@@ -19,9 +19,7 @@ import { requireOptions } from "./required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";
 import { logLine } from "./log-lines.js";
 
-/**
- * What takes an app's requests, where that is no HTTP server: another protocol's, or several together.
- */
+/** A server to drain that is not a single HTTP server, such as a Redis port. */
 export interface Door {
   /** From now on clients are to be told that they should go, where the protocol can say it. */
   announce(): void;
@@ -54,14 +52,14 @@ const NAMES: readonly (keyof DrainOnSignalOptions)[] = [
 const READINESS_DELAY_MS: Millis = 5_000;
 const DEADLINE_MS: Millis = 25_000;
 
-/** What is left of the deadline for the mesh when requests will not end. */
+/** The share of the deadline that is reserved for the mesh if requests do not finish. */
 const MESH_SHARE = 0.2;
 
 type Settled = Required<DrainOnSignalOptions>;
 
 /**
- * Leaves when the process is asked to. Call it once, with the server that takes the app's requests.
- * Returns what takes the signal handlers away again. Throws a MeshError for options that cannot be.
+ * Drains the node and exits on a signal. Call it once, with the app's server. Returns a function
+ * that removes the signal handlers. Throws a MeshError for invalid options.
  */
 export function drainOnSignal(
   mesh: Mesh,

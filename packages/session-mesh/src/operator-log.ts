@@ -5,7 +5,7 @@ import { logLine, REFUSAL_REMEDIES } from "./log-lines.js";
 /** How many addresses the line about a node that is alone names. */
 const ADDRESSES_SHOWN_MAX = 3;
 
-/** Of how many peers a line about their cookie secrets is written. */
+/** The number of peers for which differing cookie secrets are logged. */
 const PEERS_MAX = 256;
 
 /** Characters that end a line or steer a terminal. */
@@ -98,7 +98,7 @@ const TROUBLE_REPEAT_MS: Millis = 600_000;
 /** How many troubles are remembered: a few for each member of a large cluster. */
 const TROUBLES_MAX = 1_024;
 
-/** What is shown of a reason that a peer caused. */
+/** Reasons from peers are cut to this length. */
 const PEER_REASON_LENGTH_MAX = 120;
 
 interface Trouble {
@@ -164,7 +164,7 @@ export class PeerTroubleLog {
     this.#say(line);
   }
 
-  /** Says that it is over, where it was said that it began; without a line it is no news. */
+  /** Logs the end of a problem, if its start was logged and `line` is given. */
   #end(key: string, line: string | undefined): void {
     const trouble = this.#troubles.get(key);
     if (!trouble || trouble.isOver) return;
@@ -183,10 +183,10 @@ const short = (reason: string): string => reason.slice(0, PEER_REASON_LENGTH_MAX
 
 const REFUSAL_REPEAT_MS: Millis = 10_000;
 
-/** How many different refusals are told within that time; strangers could make up any number. */
+/** Distinct refusals logged in one interval. Unauthenticated clients could cause any number. */
 const REFUSALS_MAX = 64;
 
-/** What is told: a refusal, or that two live nodes have one name and replace each other's links. */
+/** A refusal, or two live nodes with the same name. */
 export type RefusalEvent = Extract<EventBody, { type: "peer-refused" | "node-name-taken" }>;
 
 /** Creates what turns refusals into lines, at a bounded rate. */

@@ -60,16 +60,15 @@ export interface MeshOptions {
   /** Where peers dial this node, as `host:port`. Default: where it listens, unless that is a wildcard. */
   readonly advertise?: string;
   /**
-   * Where to find members, as `host:port`; the node itself may be among them. A host that is a name
-   * (`dns:` may stand before it) means every address that DNS has for it, looked up while running.
+   * Nodes to connect to, as `host:port`. The list may include this node. A DNS name, with an
+   * optional `dns:` prefix, stands for all its addresses and is looked up periodically.
    */
   readonly seeds?: readonly string[];
   /** How seeds that are names are looked up. */
   readonly discovery?: DiscoveryOptions;
   /**
-   * What members prove to one another, and what keys the sealing of every frame; at least 16
-   * characters. Required unless every address is loopback. Several rotate it: add the new one
-   * everywhere first, then take the old one away.
+   * Proves membership and encrypts traffic; at least 16 characters. Required unless every address
+   * is loopback. To replace it, deploy `[old, new]` to all nodes, then `[new]`.
    */
   readonly secret?: string | readonly string[];
   /**
@@ -102,18 +101,18 @@ export interface MeshOptions {
   /** Bounds and periods; see {@link Limits}. */
   readonly limits?: Partial<Limits>;
   /**
-   * Where this node's admin is to be read, as `http://10.0.0.5:9464`. The other members are told, so
-   * that the visualizer, opened at any node, finds them all.
+   * The URL of this node's admin server, such as `http://10.0.0.5:9464`. Nodes exchange these URLs,
+   * so that the visualizer finds all of them.
    */
   readonly adminUrl?: string;
   /** Carries frames in place of WebSockets; `listen` is then not used. */
   readonly transport?: Transport;
   /**
-   * Links over WebRTC as well, for nodes that no address leads to: `webRtc(…)` of session-mesh/webrtc.
-   * Peers are told the node's name as its address then, unless it advertises another one.
+   * Adds WebRTC links for nodes behind NAT: pass `webRtc(…)` from session-mesh/webrtc. Without
+   * `advertise`, peers then dial this node by its name.
    */
   readonly webRtc?: WebRtc;
-  /** Where sessions are stored, to survive a power cut of all nodes: `createLmdbStorage`, say. */
+  /** Disk storage, such as `createLmdbStorage(…)`, so that sessions survive if all nodes stop. */
   readonly storage?: SessionStorage;
   /**
    * What an acknowledgement says of a node's own copy: that it is on its disk, or only in memory, and
@@ -156,7 +155,7 @@ export interface CheckedOptions {
   readonly log: (line: string) => void;
 }
 
-/** Of a node and of a cluster. */
+/** Applies to the names of nodes and clusters. */
 export const NAME_LENGTH_MAX = 64;
 const JOIN_GRACE_MS: Millis = 10_000;
 const CLUSTER = "default";
@@ -204,10 +203,10 @@ const durability: Check = (value) =>
 /** Every peer keeps it. */
 const ADMIN_URL_LENGTH_MAX = 256;
 
-/** What may stand before a seed to say that it is a name. */
+/** The optional prefix of a DNS seed. */
 const DNS_PREFIX = /^dns:(?!\/\/)/i;
 
-/** What is wrong with a value, with the remedy; undefined when nothing is. */
+/** Returns the problem and its remedy, or undefined if the value is valid. */
 type Check = (value: unknown) => string | undefined;
 
 /** Above 0 and finite. */
@@ -335,10 +334,10 @@ const secret: Check = (value) => {
 /** Largest value that anything counted in bytes, entries or milliseconds may take. */
 const VALUE_MAX = 2 ** 48;
 
-/** What a frame holds beside its sessions. */
+/** The size of a frame without its sessions. */
 const OVERHEAD_BYTES = 4_096;
 
-/** What must hold between two limits: the first is at least the second, or the reason applies. */
+/** Pairs of limits in which the first must be at least the second, with the reason. */
 const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
   ["suspectFloorMs", "heartbeatIntervalMs", "or every idle node would be suspected"],
   ["frameBytesMax", "pushBatchBytesMax", "or a batch could not be sent"],
@@ -348,7 +347,7 @@ const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
   ["clockAheadMsMax", "clockMarginMs", "or clocks within the margin would be refused"],
 ];
 
-/** What is wrong with `value` as a set of limits; undefined when nothing is. */
+/** Returns the problem, or undefined if the limits are valid. */
 function limitsProblem(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null)
     return "must be an object, such as { sessionsMax: 1000 }";

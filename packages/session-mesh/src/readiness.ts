@@ -6,9 +6,9 @@ export interface Readiness {
   readonly ready: boolean;
   /** Why the node is not ready and what to do. Absent when it is ready. */
   readonly message?: string;
-  /** One line each, for people. */
+  /** Why the node is not ready, one line each. */
   readonly reasons: readonly string[];
-  /** What keeps sessions from reaching other nodes or the disk, one line each; the node may be ready. */
+  /** Problems with replication or the disk, one line each. The node may still be ready. */
   readonly warnings: readonly string[];
   /** Which part of what the other nodes held when this one started it holds by now, from 0 to 1. */
   readonly filled: number;

@@ -1,10 +1,7 @@
 /**
- * After a commit: makes what the application holds and what the mesh holds the same again, so that
- * the next difference tells only what is changed from now on.
- *
- * The application may keep references to objects within its session across a commit. So objects that
- * were handed out to it are changed in place where another request's change has merged in; objects
- * of its own (a shared constant, say) are never touched, but replaced by copies.
+ * Updates the application's value after a commit, so that the next diff contains only new changes.
+ * The application may keep references into its session, so objects that came from the mesh are
+ * updated in place. Its own objects, such as shared constants, are replaced by copies.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Base, Snapshot } from "@session-mesh/core";
@@ -23,13 +20,13 @@ function noteHandedOut(value: unknown, handedOut: HandedOut): void {
   for (const part of Object.values(value)) noteHandedOut(part, handedOut);
 }
 
-/** What the application holds: what it read it from, and which objects it was given. */
+/** The application's snapshot, and the objects that it received. */
 export interface Held {
   readonly snapshot: Snapshot;
   readonly handedOut: HandedOut;
 }
 
-/** Carries what the application holds over to `fresh`, what the mesh holds now. */
+/** Updates the application's value to match `fresh`. */
 export function rebase({ snapshot, handedOut }: Held, fresh: Snapshot): Snapshot {
   const rebaser = new Rebaser(snapshot.base, fresh.base, handedOut);
   const value = rebaser.settle(snapshot.value, fresh.value) as Snapshot["value"];
@@ -49,7 +46,7 @@ class Rebaser {
     this.#handedOut = handedOut;
   }
 
-  /** What is to stand where `live` stood: itself if it is, or can be made, equal to `fresh`. */
+  /** Returns `live` if it can be updated to equal `fresh`, and otherwise a replacement. */
   settle(live: unknown, fresh: unknown): unknown {
     const settled = this.#settle(live, fresh);
     const view = settled === fresh ? undefined : this.identities.get(fresh);

@@ -1,9 +1,6 @@
 /**
- * A map of bounded size for what would otherwise be computed again and again: it keeps what was asked
- * for lately.
- *
- * Two generations: when the young one is full it becomes the old one, and what the old one held is
- * forgotten unless it was asked for meanwhile. A hit costs one look-up, and moves nothing.
+ * A bounded cache with two generations. When the young one is full it replaces the old one, which
+ * drops the entries that were not used meanwhile. A hit in the young one costs one look-up.
  */
 
 /** A cache with two generations. */

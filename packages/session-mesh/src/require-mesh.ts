@@ -1,11 +1,9 @@
-/**
- * What is asked of every argument that must be a mesh, since a missing `await` is soon forgotten.
- */
+/** Validates a mesh argument. The usual mistake is a missing `await`. */
 import type { Mesh } from "./mesh.js";
 import { meshError } from "./mesh-error.js";
 
-/** Throws a MeshError that names the remedy, unless `mesh` is a mesh; `who` was called with it. */
-export function requireMesh(mesh: unknown, who: string): asserts mesh is Mesh {
+/** Throws a MeshError unless `mesh` is a mesh. `caller` names the function in the message. */
+export function requireMesh(mesh: unknown, caller: string): asserts mesh is Mesh {
   if (typeof mesh === "object" && mesh !== null && "sessions" in mesh) return;
-  throw meshError("SM_MESH_REQUIRED", { function: who });
+  throw meshError("SM_MESH_REQUIRED", { function: caller });
 }

@@ -1,6 +1,4 @@
-/**
- * What is asked of the options of whatever takes some: that they are there, and that each is known.
- */
+/** Checks that options are an object without unknown keys. */
 import { meshError } from "./mesh-error.js";
 
 /** Throws a MeshError unless `options` is an object whose names are all among `known`. */

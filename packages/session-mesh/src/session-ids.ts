@@ -37,7 +37,7 @@ export class RawIds {
     this.#keys = keys;
   }
 
-  /** What another process needs to make ids of its own. */
+  /** The key with which another process can create ids. */
   get key(): Uint8Array {
     return this.#keys[0] as Uint8Array;
   }

@@ -1,7 +1,4 @@
-/**
- * TLS between nodes: what a node shows to incoming connections, and what it asks of those that it dials.
- * Frames are sealed beneath it as ever: TLS adds what an organisation's certificates can say.
- */
+/** TLS options for incoming and outgoing connections. Frames are still encrypted inside TLS. */
 import type { Server } from "node:http";
 import {
   type ConnectionOptions,
@@ -32,7 +29,7 @@ export function isTlsServer(server: Server): boolean {
   return "setSecureContext" in server;
 }
 
-/** What is wrong with `value` as `listen.tls`; undefined when nothing is. */
+/** Returns the problem with `listen.tls`, or undefined if it is valid. */
 export function listenTlsProblem(value: unknown): string | undefined {
   const problem = contextProblem(value);
   if (problem !== undefined) return problem;
@@ -45,7 +42,7 @@ export function listenTlsProblem(value: unknown): string | undefined {
   return undefined;
 }
 
-/** What is wrong with `value` as `tls`; undefined when nothing is. */
+/** Returns the problem with `tls`, or undefined if it is valid. */
 export function dialTlsProblem(value: unknown): string | undefined {
   const problem = contextProblem(value);
   if (problem !== undefined) return problem;
@@ -55,7 +52,7 @@ export function dialTlsProblem(value: unknown): string | undefined {
     : `cannot have \`${misplaced}\`; set it in \`listen.tls\``;
 }
 
-/** How to dial where nothing else is said: with what the node shows of itself, trusting the same. */
+/** The default for outgoing connections: the certificate and authority of `listen.tls`. */
 export function dialTlsFrom(tls: ListenTls | undefined): DialTls | undefined {
   if (!tls) return undefined;
   const { requestCert: _request, SNICallback: _choose, rejectUnauthorized: _lax, ...context } = tls;

@@ -37,7 +37,7 @@ import type { SystemRuntime } from "./system-runtime.js";
 /** A user's cutoffs of one day are one session, so that many revokes leave few sessions behind. */
 const HOLDER_PERIOD_MS: Millis = 86_400_000;
 
-/** What users need of their mesh. */
+/** The parts of the mesh that user tracking needs. */
 export interface UsersParts {
   readonly runtime: SystemRuntime;
   readonly path: UserPath;
@@ -53,9 +53,9 @@ export interface UserLogin extends Login {
   readonly expiresAtMs: Millis;
 }
 
-/** What a revoke did here. */
+/** The local result of a revocation. */
 export interface Revoked {
-  /** What the user began until then is over. */
+  /** The user's sessions from before this time are revoked. */
   readonly cutoffMs: Millis;
   /** How many sessions this node ended; other nodes may hold some that it did not know. */
   readonly destroyedCount: number;
@@ -142,7 +142,7 @@ export class Users {
     }
   }
 
-  /** Ends all sessions that the user has begun until now. Throws a MeshError for what is no user. */
+  /** Ends all sessions that the user has started so far. Throws a MeshError for an invalid user. */
   revoke(user: unknown): Revoked {
     const name = this.#nameOf(user);
     const cutoffMs = Math.max(this.#parts.runtime.clock.wallMs(), this.#index.cutoffOf(name) ?? 0);
@@ -265,12 +265,12 @@ export class UserIndex {
     return this.#cutoffs.size;
   }
 
-  /** Whether a session holds a cutoff, and is no session of an application. */
+  /** Whether a session stores a cutoff instead of application data. */
   isHolder(session: SessionId): boolean {
     return this.#holders.has(session);
   }
 
-  /** Until when all that a user began is over; undefined where there is no cutoff. */
+  /** The time of the user's latest revocation, if any. */
   cutoffOf(user: UserName): Millis | undefined {
     return this.#cutoffs.get(user);
   }
@@ -468,7 +468,7 @@ export type UserPath = readonly string[];
 /** How deep the attribute may lie; a session cannot nest deeper. */
 const PATH_LENGTH_MAX = 100;
 
-/** What is wrong with a `userAttribute`, with the remedy; undefined when nothing is. */
+/** Returns the problem with `userAttribute`, or undefined if it is valid. */
 export function userAttributeProblem(value: unknown): string | undefined {
   const path = typeof value === "string" ? value.split(".") : value;
   const isPath =
@@ -512,7 +512,7 @@ function userTextOf(user: unknown): string | undefined {
 
 const ATOMIC: unknown = Object.getPrototypeOf(atomic(null));
 
-/** What a session will hold of it: `atomic` marks are taken off, and database ids say their text. */
+/** The value as a session stores it: `atomic` is unwrapped, and database ids become text. */
 function asStored(part: unknown): unknown {
   if (typeof part !== "object" || part === null) return part;
   if (Object.getPrototypeOf(part) === ATOMIC) return asStored((part as { value: unknown }).value);

@@ -31,7 +31,7 @@ type OwnPlace = Extract<CheckedOptions["listen"], { readonly port: number }>;
 /** The port that a worker took. */
 export interface WorkerPort {
   readonly server: Server;
-  /** What was asked for, with this worker's port, address, name and seeds. */
+  /** The options, with this worker's port, address, name and seeds. */
   readonly options: CheckedOptions;
 }
 

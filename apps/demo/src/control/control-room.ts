@@ -1,12 +1,12 @@
 /**
- * What the demo's supervisor has for the visualizer, on loopback:
+ * The endpoints that the demo serves to the visualizer, on loopback:
  *
  *   /visualizer/   the page
  *   /happenings    what the supervisor does, as it does it (SSE): cuts and pauses, which no node can tell
  *   /deeds         POST: does one, see deeds.ts
  *
  * The last two need a key, drawn anew by each run; it travels in the fragment of the page's address,
- * which browsers send to nobody.
+ * which browsers do not send.
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -82,7 +82,7 @@ export class ControlRoom {
       return answer(response, 401, "the key belongs to another run");
     if (path === "/happenings" && method === "GET") return this.#open(response);
     if (path === "/deeds" && method === "POST") return void this.#do(request, response);
-    answer(response, 404, "there is nothing here");
+    answer(response, 404, "unknown path");
   }
 
   #isKey(given = ""): boolean {

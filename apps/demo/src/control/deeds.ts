@@ -59,7 +59,7 @@ async function doToOne(
     if (process) refuse(`${name} runs`);
     return cluster.launch(slot);
   }
-  if (!process) return refuse(`${name} does not run`);
+  if (!process) return refuse(`${name} is not running`);
   if (what === "kill") return void (await cluster.kill(slot));
   cluster.pause(slot, what === "pause");
   if (what !== "deploy") return;

@@ -1,6 +1,4 @@
-/**
- * What was promised, and whether the counts of a run keep it. The numbers are those of the README.
- */
+/** Checks a run's counts against the promises of docs/PROMISES.md. */
 import type { Report } from "./report.js";
 import type { Tally } from "./tally.js";
 
@@ -20,7 +18,7 @@ export interface Size {
   readonly hasJoins: boolean;
 }
 
-/** What a run of 30 s with 100 users must reach, or it has shown nothing; smaller runs in proportion. */
+/** The minimum load for a valid run of 30 s with 100 users. Smaller runs are scaled. */
 const LEAST = { seconds: 30, users: 100, writes: 2_000, logouts: 100, logoutsInFlight: 20 };
 
 /** What 100 users must do while the sides are apart; fewer users in proportion. */
@@ -57,7 +55,7 @@ export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
     {
       promise: "P2 Concurrent requests merge",
       isKept: tally.mergeFaults === 0,
-      counted: `two tabs at a time; ${tally.mergeFaults} doubled, foreign or different on a process`,
+      counted: `two tabs at a time; ${tally.mergeFaults} values duplicated, unexpected or unequal`,
     },
     {
       promise: "P3 A logout is final",

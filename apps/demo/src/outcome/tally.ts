@@ -36,23 +36,23 @@ export class Tally {
   logouts = 0;
   /** Logouts that were sent while another request of the same session was under way. */
   logoutsInFlight = 0;
-  /** Behind what its user had seen, though somebody who could be reached had it (P5). */
+  /** Reads that were stale although a reachable node had the data (P5). */
   staleReads = 0;
-  /** Behind, and marked so, while nobody who had it could be reached. */
+  /** Reads that were marked stale while no reachable node had the data. */
   staleDeclared = 0;
   deploys = 0;
   kills = 0;
   partitions = 0;
   /** Sessions written on both sides of a partition while it lasted. */
   writtenOnBothSides = 0;
-  /** Users who went to the other side while it lasted. */
+  /** Users that changed sides during a cut. */
   crossings = 0;
   joins = 0;
   /** Deployed processes that did not exit with code 0. */
   badExits = 0;
   /** Responses that went out with fewer acknowledgements than asked for. */
   degraded = 0;
-  /** Things seen in a session twice, or that nobody put there, or that differ between processes. */
+  /** Values that are duplicated, were never written, or differ between processes. */
   mergeFaults = 0;
   /** Sessions that were not the same on all processes in the end. */
   unequalAtEnd = 0;

@@ -1,6 +1,4 @@
-/**
- * What came of a run, as text: one line of it, and the verdicts at the end.
- */
+/** Formats a run's progress line and its final verdicts. */
 import type { Verdict } from "./promises.js";
 import type { Report } from "./report.js";
 

@@ -46,7 +46,7 @@ KeepAliveTimeout 120
 MaxKeepAliveRequests 0
 Timeout 60
 ProxyRequests Off
-# A Tomcat that is back is asked at once; that it was away is for the balancer to remember.
+# Retry a restarted Tomcat at once. HAProxy tracks its health.
 ProxyPass / http://127.0.0.1:${ports.tomcat}/ retry=0
 `;
 }

@@ -1,12 +1,9 @@
-/**
- * Several runs beside one another, as a Markdown table: what was counted, good and bad, and what the
- * ways to share sessions cost.
- */
+/** A Markdown table that compares the losses and costs of the session managers. */
 import type { Report } from "../outcome/report.js";
 import type { Tally } from "../outcome/tally.js";
 import type { ManagerName } from "./session-managers.js";
 
-/** What is compared of one run. */
+/** The figures of one run. */
 export interface Compared {
   readonly manager: ManagerName;
   readonly report: Report;

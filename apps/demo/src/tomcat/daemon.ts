@@ -81,7 +81,7 @@ export class Daemon {
     return this.exited;
   }
 
-  /** The last lines that it printed, for people who look for the reason of a failure. */
+  /** The end of its log, for failure reports. */
   logTail(): string {
     return readFileSync(this.#logFile, "utf8")
       .trimEnd()

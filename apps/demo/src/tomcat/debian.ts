@@ -23,7 +23,7 @@ const NEEDS: readonly Need[] = [
   { package: "haproxy", isThere: () => hasProgram("haproxy") },
 ];
 
-/** What two machines need where this is root. */
+/** Additional packages for network namespaces, which are used when running as root. */
 const ROOT_NEEDS: readonly Need[] = [
   { package: "iproute2", isThere: () => hasProgram("ip") },
   { package: "nftables", isThere: () => hasProgram("nft") },
@@ -35,7 +35,7 @@ export function missingPackages(): string[] {
   return needs.filter(({ isThere }) => !isThere()).map((need) => need.package);
 }
 
-/** Where a program is; its bare name where it is not. Debian's daemons are in no user's PATH. */
+/** A program's path, or its bare name if it is not found. Debian's daemons are not in PATH. */
 export function programPath(name: string): string {
   const folders = [...(process.env.PATH ?? "").split(delimiter), ...SBIN];
   const paths = folders.filter((folder) => folder !== "").map((folder) => join(folder, name));

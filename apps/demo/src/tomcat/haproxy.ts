@@ -4,8 +4,8 @@
  *   door    ─▶ either machine, whichever is next       what all users come in by
  *   side 1  ─▶ machine 1 alone,   side 2 ─▶ machine 2  while the machines are cut off one another
  *
- * A request goes to the other machine when it was refused (503: there is no Tomcat, or nobody who keeps
- * its sessions), and reads also when they broke off; any other write may have been done, so its client
+ * A request goes to the other machine when it was refused (503: there is no Tomcat, or its
+ * sidecar is down), and reads also when they broke off; any other write may have been done, so its client
  * is told.
  */
 import { once } from "node:events";
@@ -33,7 +33,7 @@ const POLL_MS = 50;
 /** So long that only what hangs exceeds it, on however busy a machine. */
 const IDLE_DEADLINE_MS = 60_000;
 const RETRIES = 10;
-/** The two halves of a door: what may be asked twice, and what may not. */
+/** Retry conditions: reads are safe to repeat, and writes are not. */
 const READS = "conn-failure empty-response junk-response response-timeout 502 503 504";
 const WRITES = "conn-failure 503";
 

@@ -23,7 +23,7 @@ interface Ports {
   readonly redis: number;
   /** The sidecar's, to the other sidecar. */
   readonly mesh: number;
-  /** The sidecar's, to those who ask whether it is well. */
+  /** The sidecar's admin port, for health checks. */
   readonly admin: number;
 }
 

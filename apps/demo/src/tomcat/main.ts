@@ -1,6 +1,6 @@
 /**
  * The command line of the demo with Tomcats: runs it, and exits 0 only when every promise was kept.
- * What Tomcat's own ways to share sessions keep is counted, and not held against anybody.
+ * Losses under Tomcat's own session managers are reported, and do not fail the run.
  *
  *   0  kept    1  broken, or the run itself failed    2  wrong command line, or programs are missing
  *   130  Ctrl-C

@@ -1,6 +1,4 @@
-/**
- * What the command line asks of a run, checked.
- */
+/** Parses and validates the command line. */
 import { parseArgs } from "node:util";
 import { UsageError, wholeNumber } from "../options.js";
 import { MANAGERS, type ManagerName } from "./session-managers.js";

@@ -53,7 +53,7 @@ async function endAll(signal: NodeJS.Signals, waitMs: number): Promise<void> {
   }
 }
 
-/** Also of one that nobody has fetched: its parent may be gone. */
+/** Covers zombies too, because their parent may be gone. */
 function hasEnded(pid: number): boolean {
   try {
     return /^State:\s*[ZX]/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));

@@ -1,5 +1,5 @@
 /**
- * What must not outlive the demo, written down with somebody who does: see reaper-process.ts.
+ * Registers the demo's resources with a separate process, which removes them when the demo ends.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -19,7 +19,7 @@ import { Site } from "./site.js";
 import { playStoryline } from "./storyline.js";
 import { Streets } from "./streets.js";
 
-/** What came of a run. */
+/** The result of a run. */
 export interface Outcome extends Compared {
   readonly verdicts: readonly Verdict[];
 }

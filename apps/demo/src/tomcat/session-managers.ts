@@ -1,7 +1,4 @@
-/**
- * Who keeps the sessions of the two Tomcats: the mesh, or what Tomcat brings along. What each adds to
- * Tomcat's configuration.
- */
+/** The session managers that the demo compares, and the Tomcat configuration of each. */
 import type { Machine } from "./machines.js";
 
 /** The ways to share sessions that the demo knows. */
@@ -18,7 +15,7 @@ export interface ManagerXml {
   readonly context: string;
 }
 
-/** For people: who keeps the sessions. */
+/** A description for the demo's output. */
 export const MANAGER_TITLES: Readonly<Record<ManagerName, string>> = {
   mesh: "session-mesh: a valve in Tomcat, a sidecar on each machine",
   delta: "Tomcat's DeltaManager, with its default settings (asynchronous)",
@@ -32,7 +29,7 @@ const SIDECAR_TIMEOUT_MS = 20_000;
 /** Channel options: 8 asynchronous; 6 = 2 acknowledged + 4 synchronised, as Tomcat numbers them. */
 const SEND_OPTIONS = { delta: 8, "delta-sync": 6 } as const;
 
-/** What Tomcat is told of the sidecar on its machine: the lines of docs/TOMCAT.md. */
+/** The configuration from docs/TOMCAT.md. */
 export function meshXml({ ports }: Machine): ManagerXml {
   return {
     engine: "",
@@ -42,7 +39,7 @@ export function meshXml({ ports }: Machine): ManagerXml {
   };
 }
 
-/** What Tomcat on `machine` is told when its own managers share the sessions. */
+/** The configuration for one of Tomcat's own managers. */
 export function ownManagerXml(
   name: Exclude<ManagerName, "mesh">,
   machine: Machine,

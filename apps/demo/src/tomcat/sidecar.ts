@@ -12,12 +12,12 @@ import { Daemon } from "./daemon.js";
 import type { Machine } from "./machines.js";
 import type { Reaper } from "./reaper.js";
 
-/** What a sidecar is made of. */
+/** The settings of a sidecar. */
 interface SidecarOptions {
   readonly machine: Machine;
   readonly others: readonly Machine[];
   readonly folder: string;
-  /** What the sidecars prove to one another, and what hides keys between them. */
+  /** Used as both `secret` and `idKey`. */
   readonly secret: string;
   readonly reaper: Reaper;
 }
@@ -26,9 +26,8 @@ interface SidecarOptions {
 const SESSION_MESH: string = fileURLToPath(import.meta.resolve("@session-mesh/cli/dist/main.js"));
 
 /**
- * How long a peer's answer is waited for. The defaults bound what a user of a real shop waits when a
- * peer is slow; here everything shares a few cores, and an answer that is late must not be taken for
- * one that nobody has. Who is killed is noticed at once all the same, as his connections close.
+ * How long to wait for a peer. All processes share a few cores, so the defaults would treat a late
+ * answer as a missing session. A kill closes connections, so it is still noticed at once.
  */
 const ANSWER_DEADLINE_MS = 10_000;
 /** A cut says nothing, and is noticed by silence. */

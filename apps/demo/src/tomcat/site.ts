@@ -16,12 +16,12 @@ import { Sidecar, tomcatJar } from "./sidecar.js";
 import { Tomcat } from "./tomcat.js";
 import { buildWebapps, type Webapps } from "./webapps.js";
 
-/** What a site is made of. */
+/** The settings of a site. */
 interface SiteOptions {
   readonly manager: ManagerName;
   /** The shop's new version is the old one. */
   readonly hasSameClasses: boolean;
-  /** Where everything of it is written; it must not be there yet. */
+  /** The folder for all its files. It must not exist yet. */
   readonly folder: string;
   readonly reaper: Reaper;
   readonly say: (line: string) => void;
@@ -33,14 +33,14 @@ export interface Place {
   readonly tomcat: Tomcat;
   /** Undefined where Tomcat's own managers share the sessions. */
   readonly sidecar: Sidecar | undefined;
-  /** What is wrong with it on purpose at the moment. */
+  /** Whether it is deliberately out of service. */
   isOut: boolean;
 }
 
 /** So long that only what hangs exceeds it, on however busy a machine. */
 const READY_DEADLINE_MS = 300_000;
 const READY_POLL_MS = 100;
-/** How long those who cannot be asked are given to find one another after a cut. */
+/** Time to reconnect after a cut, for managers that do not report their members. */
 const MEETING_MS = 10_000;
 const MIB = 1_048_576;
 
@@ -80,7 +80,7 @@ export class Site {
     const apaches = await Promise.all(
       machines.all.map((one) => startApache(one, join(folder, `httpd-${one.number}`), reaper)),
     );
-    // With a session's cookie, so that who keeps sessions is asked too.
+    // Sends a session cookie, so that the check covers the session manager.
     const check = { path: "/readyz", headers: { Cookie: "JSESSIONID=health" } };
     const haproxy = await Haproxy.start(machines, { folder, check, reaper });
     const site = new Site({ machines, places, webapps, haproxy });
@@ -88,7 +88,7 @@ export class Site {
     return site;
   }
 
-  /** Of those that are well, their doors past the balancer. */
+  /** The direct addresses of the machines in service. */
   servers(): Server[] {
     return this.places
       .filter(({ isOut }) => !isOut)

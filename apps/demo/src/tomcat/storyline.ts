@@ -7,7 +7,7 @@ import type { Tally } from "../outcome/tally.js";
 import type { Streets } from "./streets.js";
 import type { Place, Site } from "./site.js";
 
-/** What the storyline works with. */
+/** The dependencies of the storyline. */
 interface StorylineOptions {
   readonly site: Site;
   readonly streets: Streets;

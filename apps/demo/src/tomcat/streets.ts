@@ -11,7 +11,7 @@ import type { Site } from "./site.js";
 
 interface Killing {
   readonly server: string;
-  /** Of performance.now(): until when a request may have been sent to the dying process. */
+  /** Requests until this `performance.now()` may have gone to the dying process. */
   untilMs: number;
 }
 
@@ -33,7 +33,7 @@ export class Streets implements Storefront {
     this.#site = site;
   }
 
-  /** The route of a user, who is always on the same side. */
+  /** The route of a user. Each user is assigned to one side. */
   routeOf(userNumber: number): Route {
     const [side1, side2] = this.#site.haproxy.sideUrls;
     const [own, other] = userNumber % 2 === 0 ? [side1, side2] : [side2, side1];

@@ -9,7 +9,7 @@ import type { Machine } from "./machines.js";
 import type { Reaper } from "./reaper.js";
 import type { ManagerXml } from "./session-managers.js";
 
-/** What a Tomcat is made of. */
+/** The settings of a Tomcat. */
 interface TomcatOptions {
   readonly machine: Machine;
   readonly folder: string;

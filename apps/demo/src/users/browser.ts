@@ -6,7 +6,7 @@ import { type Received, send } from "./http-client.js";
 import type { Tally } from "../outcome/tally.js";
 import { SERVER_HEADER, type Storefront } from "./storefront.js";
 
-/** What came of a request. */
+/** The result of a request. */
 export interface Answer {
   /** `interrupted`: the process was killed under it, and nothing was acknowledged. */
   readonly outcome: "answered" | "failed" | "interrupted";
@@ -18,16 +18,16 @@ export interface Answer {
   readonly server: string;
   /** To how many servers the balancer sent it. */
   readonly attempts: number;
-  /** The server says itself that what it shows may be behind what the user has seen (P5, P9). */
+  /** The server marked the response as stale (P5, P9). */
   readonly isMarkedStale: boolean;
 }
 
-/** What a request says beside its path. */
+/** The options of a request. */
 interface Asking {
   readonly form?: Readonly<Record<string, string>>;
   /** Sent in place of the jar's; the jar then takes nothing from the answer. */
   readonly cookie?: string;
-  /** Where to, if not to the user's own side. */
+  /** Overrides the user's usual origin. */
   readonly origin?: string;
 }
 
@@ -68,7 +68,7 @@ export class Browser {
     return this.#jar.getCookieStringSync(JAR_URL);
   }
 
-  /** Of it the session's id alone, without what tells a server what this browser has seen. */
+  /** The session cookie alone, without the version cookies. */
   get sessionCookie(): string {
     const cookies = this.#jar.getCookiesSync(JAR_URL);
     return cookies.find(({ key }) => key === this.#storefront.sessionCookie)?.cookieString() ?? "";

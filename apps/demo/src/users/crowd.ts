@@ -1,6 +1,4 @@
-/**
- * The crowd: as many users as asked for, and the prober, who live while things happen to the shop.
- */
+/** Runs the simulated users and the prober during the storyline. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isEnoughDone, type Size } from "../outcome/promises.js";
 import type { Tally } from "../outcome/tally.js";
@@ -9,7 +7,7 @@ import { probe } from "./prober.js";
 import type { Route, Server, Storefront } from "./storefront.js";
 import { User } from "./user.js";
 
-/** Where a crowd lives, and what is written down of it. */
+/** The crowd's routes, and the records that it writes. */
 interface CrowdOptions {
   readonly size: Size;
   readonly storefront: Storefront;
@@ -18,7 +16,7 @@ interface CrowdOptions {
   readonly servers: () => readonly Server[];
   readonly tally: Tally;
   readonly ledgers: Ledger[];
-  /** What ended otherwise than by a logout. */
+  /** Sessions that ended without a logout. */
   readonly retired: Ended[];
   /** Users leave it to an audit to decide what is lost. */
   readonly isAudited?: boolean;

@@ -7,7 +7,7 @@ import type { Shown } from "./shown.js";
 /** So long that only a request that hangs exceeds it, on however busy a machine. */
 const TIMEOUT_MS = 60_000;
 
-/** What the process at `origin` shows of the session, which this does not change. Rejects on failure. */
+/** Reads a session at `origin` without changing it. Rejects on failure. */
 export async function peek(origin: string, cookie: string): Promise<Shown> {
   const url = `${origin}/peek`;
   const { status, text } = await send(url, { method: "GET", cookie, timeoutMs: TIMEOUT_MS });

@@ -4,7 +4,7 @@
  */
 import { Agent, type IncomingHttpHeaders, request } from "node:http";
 
-/** What is sent. */
+/** A request. */
 export interface Sent {
   readonly method: "GET" | "POST";
   readonly cookie?: string;
@@ -13,7 +13,7 @@ export interface Sent {
   readonly timeoutMs: number;
 }
 
-/** What came back, read to its end. */
+/** A response with its whole body. */
 export interface Received {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;

@@ -1,8 +1,6 @@
 /**
- * What was acknowledged to one user in one session, and what pages may therefore show.
- *
- * An item is one thing put into the session, with a name that no other write has. A write whose
- * answer never came may stand or not; a write that was acknowledged must stand.
+ * The writes of one session, against which pages are checked. Each item has a unique name. An
+ * acknowledged write must be visible; an unanswered one may be.
  */
 import type { Shown } from "./shown.js";
 
@@ -81,7 +79,7 @@ export class Ledger implements Ended {
     return { itemCount: this.#acknowledged.length, views: this.#viewsLeast };
   }
 
-  /** What `shown` lacks of what had been acknowledged at `mark`, known losses left out. */
+  /** The writes acknowledged at `mark` that `shown` lacks, excluding known losses. */
   compare(shown: Shown, mark: Mark): Difference {
     const has = new Set([...shown.cart, ...Object.keys(shown.likes)]);
     const due = this.#acknowledged.slice(0, mark.itemCount);
@@ -108,7 +106,7 @@ export class Ledger implements Ended {
     return hadLosses;
   }
 
-  /** What a page shows that it must not: items shown twice, items never put there, views too many. */
+  /** Finds duplicate items, unexpected items and surplus views. */
   faults(shown: Shown): string[] {
     const twice = shown.cart.filter((item, index) => shown.cart.indexOf(item) !== index);
     const items = [...shown.cart, ...Object.keys(shown.likes)];

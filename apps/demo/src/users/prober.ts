@@ -13,7 +13,7 @@ import type { Server, Storefront } from "./storefront.js";
 const PROBE_INTERVAL_MS = 100;
 const PROBE_DEADLINE_MS = 10_000;
 
-/** What the prober works with. */
+/** The dependencies of the prober. */
 interface ProberOptions {
   /** The servers that are ready at the moment. */
   readonly servers: () => readonly Server[];

@@ -9,17 +9,17 @@ import type { Tally } from "../outcome/tally.js";
 import type { Shown } from "./shown.js";
 import type { Server } from "./storefront.js";
 
-/** What is read back. */
+/** The processes and sessions to compare. */
 interface ReadBackOptions {
   readonly processes: readonly Server[];
   readonly ledgers: readonly Ledger[];
-  /** What ended otherwise than by a logout. */
+  /** Sessions that ended without a logout. */
   readonly retired: readonly Ended[];
   readonly tally: Tally;
 }
 
 interface Settling extends ReadBackOptions {
-  /** Of performance.now(): when the processes must be equal. */
+  /** The `performance.now()` by which the processes must be equal. */
   readonly deadlineAtMs: number;
 }
 

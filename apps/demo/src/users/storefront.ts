@@ -3,7 +3,7 @@
  */
 import type { Received } from "./http-client.js";
 
-/** Tells the client who answered. */
+/** The header that names the answering server. */
 export const SERVER_HEADER = "demo-server";
 
 /** What all users of a run know of the shop. */
@@ -11,8 +11,8 @@ export interface Storefront {
   /** The name of the cookie that carries the session's id. */
   readonly sessionCookie: string;
   /**
-   * Whether a session that could not be looked for everywhere (P9) takes writes under its id, which are
-   * merged at the heal. If not, such a page shows nobody, says that it may be stale, and writes nothing.
+   * Whether an unknown session (P9) accepts writes, which merge after the heal. If not, the page
+   * shows no user, is marked stale, and writes nothing.
    */
   readonly doesWriteUnknown: boolean;
   /** To how many servers the balancer sent the request. */

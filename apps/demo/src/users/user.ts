@@ -9,7 +9,7 @@ import type { Route, Storefront } from "./storefront.js";
 import type { Shown } from "./shown.js";
 import type { Tally } from "../outcome/tally.js";
 
-/** What a user needs of the run. */
+/** The dependencies of a user. */
 interface UserOptions {
   readonly name: string;
   readonly storefront: Storefront;
@@ -40,10 +40,10 @@ const SLOW_MS = { min: 120, max: 300 };
 const STALE_RETRIES_MS = [20, 50, 100, 200, 400, 800, 1_600];
 const CHANCE_OF_STAYING = 0.1;
 const CHANCE_OF_SLOW_REQUEST = 0.5;
-/** Begins a day later, say, rather than hammering a shop that does not let him in. */
+/** Backs off after a failed login. */
 const DISCOURAGED_MS = 1_000;
 
-/** A user, who lives until the run is over. */
+/** A simulated user, active until the run ends. */
 export class User {
   readonly #options: UserOptions;
   #itemCount = 0;
@@ -199,7 +199,7 @@ export class User {
     this.#options.tally.note(`${ledger.user} lost ${JSON.stringify(last)}`);
   }
 
-  /** Where the session ended; undefined when no server said so. */
+  /** Returns the server that confirmed the logout, if any did. */
   async #logOut(browser: Browser, ledger: Ledger): Promise<LoggedOut | undefined> {
     const { route, tally } = this.#options;
     ledger.state = "unclear";

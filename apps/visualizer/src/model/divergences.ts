@@ -8,7 +8,7 @@ import type { Millis } from "@session-mesh/core";
 /** Every write differs for a moment. */
 const LASTING_MS: Millis = 250;
 
-/** Of more, the latest are kept. */
+/** Older divergences are dropped. */
 const DIVERGENCES_MAX = 400;
 
 export class Divergences {

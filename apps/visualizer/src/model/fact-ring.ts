@@ -9,7 +9,7 @@ import type { Checkpoint } from "./scene.js";
 /** Few enough to be gone through in a few milliseconds, many enough that checkpoints are rare. */
 const SEGMENT_FACTS = 4_000;
 
-/** How much is kept: what is too old goes, but for the latest; and of those, too, what is too many. */
+/** Bounds on the age and the number of facts. The latest facts are kept regardless of age. */
 export interface RingBounds {
   readonly factsMax: number;
   /** So many stay, however old they are. */

@@ -1,7 +1,4 @@
-/**
- * What every source tells, live, simulated or recorded: something happened, and when, in the source's
- * own time.
- */
+/** The events that every source emits, stamped with the source's own time. */
 import type { Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
 

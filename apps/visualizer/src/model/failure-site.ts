@@ -1,4 +1,4 @@
-/** Where a promise broke, as far as the checker's words say it: `on n3: <session> …`. */
+/** Parses the node and session from a checker's message: `on n3: <session> …`. */
 
 export interface FailureSite {
   /** The machine; undefined where the whole is at fault. */

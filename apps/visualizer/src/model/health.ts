@@ -1,12 +1,12 @@
 /** The state of a live cluster, put together from what each node says of itself and its peers. */
 import type { MemberState, Millis, ReplicaStatus } from "@session-mesh/core";
 
-/** What the stream begins with. */
+/** The first message of an event stream. */
 export interface NodeStatus extends ReplicaStatus {
   /** A fingerprint of each session; undefined where there are too many to show. */
   readonly held?: readonly (readonly [session: string, a: number, b: number])[];
   readonly isRevealing?: boolean;
-  /** Of session-mesh; older ones do not say. */
+  /** The version of session-mesh. Older nodes omit it. */
   readonly version?: string;
   /** Its answer at `/status`, which older nodes lack. */
   readonly report?: Report | undefined;

@@ -27,13 +27,13 @@ const QUIET_EVENTS: ReadonlySet<string> = new Set([
 /** How many facts are gone through for a trail: some milliseconds. */
 const TRAIL_SEARCHED = 50_000;
 
-/** What one can jump to. */
+/** A target for jumps on the timeline. */
 export type Landmark = "divergence" | "violation";
 
 export class History {
   readonly #painter = new Painter();
   readonly #ring: FactRing;
-  /** Where one stands in the past: the state after all facts before number `next`. */
+  /** The position in the past: the state after all facts before number `next`. */
   #past: { scene: Scene; next: number; nowMs: Millis } | undefined;
 
   constructor(bounds: Partial<RingBounds> = {}) {
@@ -56,7 +56,7 @@ export class History {
     return [this.#ring.at(this.#ring.first)?.atMs ?? nowMs, nowMs];
   }
 
-  /** What happened since the last batch. A past that is shown stays. */
+  /** Appends a batch, without moving the moment shown. */
   hear({ nowMs, facts }: { readonly nowMs: Millis; readonly facts: readonly Fact[] }): void {
     for (const fact of facts) {
       this.#ring.push(fact, () => this.#painter.save());

@@ -1,12 +1,11 @@
 /**
- * What stands on the timeline: faults, deploys, heals, the violation, in words for people.
- *
- * Things that happen at one moment, such as the cuts of a partition, are one mark.
+ * The timeline's labels for faults, deploys, heals and violations. Simultaneous facts, such as the
+ * cuts of a partition, share one mark.
  */
 import type { Fact } from "./fact.js";
 import type { Mark } from "./picture.js";
 
-/** Of more, the latest are kept. */
+/** Older marks are dropped. */
 const MARKS_MAX = 400;
 
 export class Marks {
@@ -44,7 +43,7 @@ export class Marks {
       case "path-mended":
         return this.#add({ atMs, kind: "heal", text: this.#mended(fact.from, fact.to) });
       case "note":
-        // A fault of a run by chance; those that facts tell of have their mark already.
+        // A random fault. Faults that have their own facts are marked already.
         if (fact.node !== "-" || this.all.at(-1)?.atMs === atMs) return;
         return this.#add({ atMs, kind: kindOf(fact.text), text: fact.text });
       case "violation":

@@ -1,8 +1,6 @@
 /**
- * Who is there and who reaches whom, as facts tell it.
- *
- * A node that no source says to have started, in a live cluster seen from one side, is as the others see
- * it. Members have ids, which change with restarts; a picture names the machines.
+ * Derives nodes and links from facts. A node without a source of its own is shown as its peers see
+ * it. Member ids change at each restart, so a picture uses machine names.
  */
 import type { EventBody, MemberState, Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -104,7 +102,7 @@ export class MeshScene {
     for (const first of left) {
       left.delete(first);
       const side = [first];
-      // Whoever is found is asked in turn whom he reaches.
+      // Follow the links of each node that is found.
       for (const name of side) {
         for (const other of left) {
           if (this.#areParted(name, other)) continue;
@@ -164,7 +162,7 @@ export class MeshScene {
   /** A node says how a member stands in its eyes. */
   #see(by: string, event: Extract<EventBody, { type: "member-changed" }>): void {
     const member = this.#node(this.nameOf(event.member));
-    // What is said of a former process is no news of the one that runs.
+    // Ignore events about an earlier process of this machine.
     if (member.id !== event.member) return;
     member.seenBy.set(by, event.to);
     member.incarnation = Math.max(member.incarnation, event.incarnation);
@@ -253,7 +251,7 @@ export class MeshScene {
       ...{ name, id: name, state: "running", seenBy: new Map() },
       ...{ incarnation: 0, writers: [], version: "", isKnown: false },
     };
-    // In order, whoever was heard of first.
+    // Sort the nodes, so that the order of arrival does not matter.
     const others = [...this.nodes.values()];
     const after = others.filter((other) => byName.compare(other.name, name) > 0);
     for (const other of after) this.nodes.delete(other.name);

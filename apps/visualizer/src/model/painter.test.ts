@@ -61,7 +61,7 @@ test("a killed node is shown as down, and restarts empty until its peers have fi
     ["n2", "down"],
   ]);
   expect(without.links.filter(({ isOpen }) => isOpen)).toHaveLength(1);
-  // Who is down is compared with nobody.
+  // A node that is down is left out of the comparison.
   mesh.write("n1", "s1", { cart: "milk" }).run("1s");
   expect(draw().divergedCount).toBe(0);
 

@@ -23,7 +23,7 @@ export class Painter {
     return this.#scene.nowMs;
   }
 
-  /** What stands for the whole time. */
+  /** The marks and plots of the whole run. */
   get timeline(): Pick<Picture, "marks" | "series"> {
     return { marks: this.#marks.all, series: this.#series };
   }
@@ -33,7 +33,7 @@ export class Painter {
     return this.#divergences.beganAtMs;
   }
 
-  /** What happened, in order. */
+  /** Applies facts in order. */
   apply(facts: readonly Fact[]): void {
     for (const fact of facts) this.hear(fact);
   }

@@ -1,6 +1,4 @@
-/**
- * What is shown at one moment: who is there, who reaches whom, and what each holds of every session.
- */
+/** The state at one moment: nodes, links, and each node's copy of each session. */
 import type { Law, MemberState, Millis, SessionDescription, Stamp } from "@session-mesh/core";
 
 /** One process, as its own words and the world around it show it. */
@@ -14,18 +12,18 @@ export interface NodePicture {
   readonly seenBy: ReadonlyMap<string, MemberState>;
   readonly incarnation: number;
   readonly version: string;
-  /** What clocks and revisions call the processes that ran there, the latest last. */
+  /** The writer ids of the processes that ran there, oldest first. */
   readonly writers: readonly number[];
 }
 
-/** What lies between two nodes; `a` comes before `b`. */
+/** The link between two nodes; `a` sorts before `b`. */
 export interface LinkPicture {
   readonly a: string;
   readonly b: string;
   readonly isOpen: boolean;
   /** Nothing passes from `a` to `b`, or from `b` to `a`. */
   readonly isCut: readonly [ab: boolean, ba: boolean];
-  /** What passed lately, newest last, to be drawn as it flows. */
+  /** Recent frames to animate, oldest first. */
   readonly frames: readonly {
     readonly atMs: Millis;
     readonly isFromA: boolean;
@@ -41,7 +39,7 @@ export function fingerprintOf({ a, b }: SessionDescription["digest"]): string {
   return `${a.toString(36)}.${b.toString(36)}`;
 }
 
-/** A write, by whom and at which clock. */
+/** A write, with its author and clock. */
 export interface WritePicture {
   readonly atMs: Millis;
   readonly node: string;

@@ -50,7 +50,7 @@ export class Scene {
     this.sessions.equal(atMs, node, this.mesh.nameOf(event.peer));
   }
 
-  /** What is to be seen at `nowMs`, when all that happened until then was heard. */
+  /** The picture at `nowMs`. All earlier facts must have been applied. */
   show(nowMs: Millis): Omit<Picture, "marks" | "series"> {
     this.pass(nowMs);
     this.mesh.sweep(this.#nowMs);

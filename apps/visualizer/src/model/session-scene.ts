@@ -89,7 +89,7 @@ export class SessionScene {
     }
   }
 
-  /** Two nodes found that they hold the same: who is known says what the other one holds. */
+  /** An audit found two nodes equal, so the known node's copies apply to the other. */
   equal(atMs: Millis, one: string, other: string): void {
     // Of two, the one whose disk spoke earlier has told more since.
     const guessed = [...this.#guessed].findLast((node) => node === one || node === other);
@@ -235,7 +235,7 @@ function isLive(copy: Copy): boolean {
   return copy !== undefined && copy !== "destroyed";
 }
 
-/** Nothing and a tombstone are the same to whoever asks. */
+/** A missing session and a tombstone look the same to a reader. */
 function differ(copies: ReadonlyMap<string, Copy>, nodes: readonly string[]): boolean {
   const first = nodes[0] === undefined ? undefined : copies.get(nodes[0]);
   for (const node of nodes) {

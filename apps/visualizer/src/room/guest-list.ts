@@ -1,6 +1,6 @@
 /**
- * Who is in a room, as its page is shown it: a node comes in when it is first heard of, and is forgotten
- * some seconds after it left, since tabs come and go.
+ * The nodes shown in a room. A node is added when it is first seen, and removed a few seconds after
+ * it leaves.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { Told } from "../model/fact.js";
@@ -15,7 +15,7 @@ export class GuestList {
   readonly #tell: (told: readonly Told[]) => void;
   readonly #names = new ShownNames();
   readonly #pushed = new PushedBytes();
-  /** Who is shown; with when to forget it, once it left. */
+  /** The nodes shown, with the time of removal for those that have left. */
   readonly #shown = new Map<string, ReturnType<typeof setTimeout> | undefined>();
 
   constructor(tell: (told: readonly Told[]) => void) {
@@ -31,7 +31,7 @@ export class GuestList {
     return this.#names.renamed(deed, (shown) => this.#names.nodeOf(shown));
   }
 
-  /** Takes what happened, in order, and tells of it what concerns those who are here. */
+  /** Takes facts in order, and passes on those about the nodes shown. */
   hear(happenings: Iterable<Told>): void {
     const told = [...happenings].flatMap((happening) => this.#review(happening));
     const shown = told.map((each) => this.#names.renamed(each, (node) => this.#names.of(node)));

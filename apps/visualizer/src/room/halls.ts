@@ -1,6 +1,6 @@
 /**
- * Where those in a room hear one another before they are linked: tabs of one browser on a channel that
- * only pages of their origin hear, others at a node that lets them meet (`rooms` of its admin).
+ * Signalling for rooms. Tabs of one browser use a same-origin channel. Other browsers use the relay
+ * of an admin server that has `rooms` set.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Hall, Said } from "./meeting.js";
@@ -8,7 +8,7 @@ import type { Hall, Said } from "./meeting.js";
 /** How long after its end a connection to the node is tried again. */
 const RETRY_MS: Millis = 2_000;
 
-/** Of what is said while there is no connection, the latest wait for one. */
+/** Messages queued while disconnected. Older ones are dropped. */
 const WAITING_MAX = 64;
 
 /** For tabs of one browser. */
@@ -23,7 +23,7 @@ export function hallOfTabs(place: string): Hall {
   };
 }
 
-/** For whoever reaches the admin at this address. */
+/** Open to any browser that reaches the admin server at this address. */
 export function hallAtNode(admin: string, place: string): Hall {
   const url = new URL(`rooms/${place}`, admin);
   url.protocol = url.protocol === "https:" ? "wss:" : "ws:";
@@ -62,7 +62,7 @@ export function hallAtNode(admin: string, place: string): Hall {
   };
 }
 
-/** A node, and whoever is at the same place there, may say anything. */
+/** Input from the relay and its other clients is untrusted. */
 function parseSaid(data: unknown): Said | undefined {
   if (typeof data !== "string") return undefined;
   try {

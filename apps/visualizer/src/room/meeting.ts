@@ -1,7 +1,4 @@
-/**
- * How those who have the same pass find each other, and exchange offers and answers: each hears what
- * any of them says.
- */
+/** A broadcast channel on which tabs with the same pass exchange WebRTC offers and answers. */
 import type { Signalling } from "session-mesh/webrtc";
 
 export interface Meeting {
@@ -12,15 +9,15 @@ export interface Meeting {
   leave(): void;
 }
 
-/** Carries what one says to all others who are there. */
+/** Broadcasts to all other tabs in the room. */
 export interface Hall {
   say(said: Said): void;
-  /** `heard` is given what others say, whoever they are; `opened` is called when they hear this end again. */
+  /** `heard` receives the messages of other tabs. `opened` is called after each connect. */
   enter(heard: (said: Said) => void, opened: () => void): void;
   leave(): void;
 }
 
-/** What is said in a hall. */
+/** A signalling message. */
 export type Said =
   | { readonly here: string; readonly isAnswer: boolean }
   | { readonly to: string; readonly from: string; readonly signal: string };

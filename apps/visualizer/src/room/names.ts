@@ -9,7 +9,7 @@ const ANIMALS = [
 /** So that no two of a room are ever the same. */
 const SUFFIX_LENGTH = 4;
 
-/** Where tabs of one browser see which animal the last of them was. */
+/** The storage key for the animal name of this browser's latest tab. */
 const LAST_ANIMAL = "session-mesh room animal";
 
 /** A name that no other tab has; those opened one after another are different animals. */

@@ -7,7 +7,7 @@
  *   a ──look────▶ b, a ◀──looked── b   a session as b has it
  *   a ──deed────▶ b   what a's visitor does to b
  *
- * Of two tabs, the one with the lower address calls. Whoever loses a neighbour asks who is there.
+ * Of two tabs, the one with the lower address calls. A tab that loses one announces itself again.
  */
 import type { EventBody, LinkId, Millis } from "@session-mesh/core";
 import { browserCrypto, createCredentials, Links, type Transport } from "session-mesh/browser";
@@ -24,20 +24,20 @@ export type Word =
   | { readonly say: "looked"; readonly number: number; readonly copy: CopyLook }
   | { readonly say: "deed"; readonly deed: Deed };
 
-/** Who hears of neighbours. */
+/** Callbacks for neighbour events. */
 export interface NeighboursListener {
   /** What a new neighbour is told first. */
   greeting(): Word;
   heard(name: string, word: Word): void;
   left(name: string): void;
-  /** Others should be asked who is there, and told that this tab is, at its address. */
+  /** This tab should announce its address and ask for the others'. */
   announce(address: string): void;
 }
 
 /** A neighbour that does not read is cut off, and met again. */
 const SEND_BUFFER_BYTES_MAX = 4_194_304;
 
-/** How long after losing a neighbour it is asked who is there. */
+/** The delay between losing a neighbour and searching for tabs again. */
 const ASK_MS: Millis = 500;
 
 export class Neighbours {
@@ -45,7 +45,7 @@ export class Neighbours {
   readonly #links: Links;
   /** By link; the name is known when the other end has said it. */
   readonly #names = new Map<LinkId, string | undefined>();
-  /** Whom this tab called, or is calling. */
+  /** The tabs that this tab has called or is calling. */
   readonly #called = new Set<string>();
   readonly #calledBy = new Map<LinkId, string>();
   #address = "";
@@ -80,7 +80,7 @@ export class Neighbours {
     this.#listener.announce(this.#address);
   }
 
-  /** Somebody is there, at this address. */
+  /** A tab has announced itself at this address. */
   met(address: string): void {
     if (address <= this.#address || this.#called.has(address)) return;
     this.#called.add(address);
@@ -104,7 +104,7 @@ export class Neighbours {
 
   #received(link: LinkId, frame: Uint8Array): void {
     const word = decode(frame);
-    if (!word) return this.#links.close(link, "nothing that a tab says");
+    if (!word) return this.#links.close(link, "invalid message");
     const name = this.#names.get(link);
     if (word.say === "status") {
       if (name === undefined) this.#names.set(link, word.status.node);
@@ -135,7 +135,7 @@ function encode(word: Word): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(word));
 }
 
-/** Who has the room's key is trusted with what the page shows, not with its life. */
+/** A tab with the room's key may change what the page shows, but must not crash it. */
 function decode(frame: Uint8Array): Word | undefined {
   try {
     const word = JSON.parse(new TextDecoder().decode(frame)) as Word | null;

@@ -1,13 +1,13 @@
 /**
- * What a room's name and key open: a cluster of its own, that no server has, and a place to meet whose
- * name gives neither away.
+ * Derives a separate cluster and a meeting place from a room's name and key. The place's name
+ * reveals neither.
  */
 import { browserCrypto } from "session-mesh/browser";
 
 /** A room as its address names it. */
 export interface Room {
   readonly name: string;
-  /** Random: whoever has it may enter. */
+  /** A random key that grants entry. */
   readonly key: string;
   /** The admin of a node at which visitors with other browsers are met; without, tabs of this one. */
   readonly via?: string | undefined;
@@ -16,11 +16,11 @@ export interface Room {
 export interface Pass {
   readonly cluster: string;
   readonly secret: string;
-  /** Where those who have the same pass find each other. */
+  /** The meeting place for tabs with the same pass. */
   readonly meeting: string;
 }
 
-/** The same for all who know the room. */
+/** The same in every tab of the room. */
 export function passOf({ name, key }: Room): Pass {
   const derive = (info: string, length: number): string => {
     const bytes = browserCrypto.hkdf(key, { salt: `session-mesh room\0${name}`, info, length });

@@ -1,12 +1,9 @@
-/**
- * Who is kept apart from whom in a room. Each node decides for itself, and tells the others; a path is
- * cut where either end has cut it.
- */
+/** The cuts in a room. Each node announces its own, and a path is cut if either end has cut it. */
 import type { Happening } from "@session-mesh/sim";
 
 /** What a node has decided. */
 export interface Decision {
-  /** It speaks to nobody, whoever comes. */
+  /** The node is cut off from all others, including future ones. */
   readonly isMuted: boolean;
   readonly cuts: readonly string[];
 }
@@ -19,7 +16,7 @@ export class Paths {
     return this.#cuts(a, b) || this.#cuts(b, a);
   }
 
-  /** A node decided, or left where there is no decision. Returns what is cut and mended by that. */
+  /** Applies a node's decision, or its departure if undefined. Returns the paths that changed. */
   decide(node: string, decision: Decision | undefined): Happening[] {
     if (decision) this.#decisions.set(node, decision);
     else this.#decisions.delete(node);

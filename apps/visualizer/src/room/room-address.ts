@@ -1,9 +1,9 @@
 /**
- * Where the page's address names a room. All but its name is in the fragment, which a browser sends to
- * nobody:
+ * Where the page's address names a room. All but its name is in the fragment, which a browser does
+ * not send:
  *
  *   ?room=NAME                    for tabs of this browser
- *   ?room=NAME#key=…&via          for all who have this address, by way of the node that serves the page
+ *   ?room=NAME#key=…&via          for any browser, by way of the node that serves the page
  *   ?room=NAME#key=…&via=URL      or of another one
  *
  * Tabs of one browser that name no key share the one that the first of them made.
@@ -29,7 +29,7 @@ export function roomIn({ href }: { readonly href: string }): Room | undefined {
   return { name, key, via: adminAt(URL.canParse(via) ? via : new URL("..", page).href) };
 }
 
-/** The address's end that leads whoever has it into the room. */
+/** The end of the room's invitation URL. */
 export function addressOfRoom({ name, key, via }: Room): string {
   const place = via === undefined ? "" : `&via=${encodeURIComponent(via)}`;
   return `?room=${encodeURIComponent(name)}#key=${key}${place}`;

@@ -16,7 +16,7 @@ import { Visits } from "./visits.js";
 /** A neighbour that says nothing of a session by then is taken to be away; one that left, at once. */
 const LOOK_DEADLINE_MS: Millis = 5_000;
 
-/** Of more, the oldest are called in vain until the mesh forgets them. */
+/** Beyond this, the oldest addresses are dialled until the mesh forgets them. */
 const LEFT_MAX = 100;
 
 type Entry = Extract<Ask, { ask: "enter" }>;
@@ -30,9 +30,9 @@ export class RoomDesk {
   readonly #paths = new Paths();
   /** Whose replica is at which address. */
   readonly #addresses = new Map<string, string>();
-  /** Where nobody is any more: tabs never come back to an address. */
+  /** Addresses of closed tabs. A tab never reuses an address. */
   readonly #left = new Set<string>();
-  /** Who was asked what it holds, and has not said. */
+  /** The tabs that have not yet answered a request for their copy. */
   readonly #looks = new Map<number, { node: string; resolve: (copy: CopyLook) => void }>();
   #lookCount = 0;
   #decision: Decision = { isMuted: false, cuts: [] };
@@ -67,7 +67,7 @@ export class RoomDesk {
     this.#neighbours.met(address);
   }
 
-  /** Whoever is concerned does it. */
+  /** Each affected tab performs the action itself. */
   act(asked: Deed): void {
     const deed = this.#guests.inDeed(asked);
     const concerned = "node" in deed ? [deed.node] : "a" in deed ? [deed.a, deed.b] : undefined;
@@ -145,7 +145,7 @@ export class RoomDesk {
   }
 
   #reviewSeeds(): void {
-    // Of two tabs one calls, as neighbours do: a connection is dear.
+    // Connections are expensive, so only one tab of each pair calls.
     const called = [...this.#addresses].filter(([, name]) => name > this.#name);
     const seeds = called.map(([address]) => address);
     this.#node.runtime.feed((replica) => replica.setSeeds(seeds));
@@ -157,7 +157,7 @@ export class RoomDesk {
       case "cut":
         return this.#decide({ isMuted, cuts: [...new Set([...cuts, this.#otherOf(deed)])] });
       case "mend": {
-        // Who speaks to one again is not mute, but still apart from the others.
+        // Mending one path ends the mute, but the other paths stay cut.
         const kept = isMuted ? this.#neighbours.names : cuts;
         const other = this.#otherOf(deed);
         return this.#decide({ isMuted: false, cuts: kept.filter((name) => name !== other) });

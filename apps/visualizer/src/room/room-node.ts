@@ -23,7 +23,7 @@ import {
 } from "session-mesh/browser";
 import type { Pass } from "./pass.js";
 
-/** Tabs come and go: whoever is away is forgotten soon, and whoever is back is met at once. */
+/** Short time-outs, because tabs open and close often. */
 const LIMITS: Limits = {
   ...DEFAULT_LIMITS,
   ...{ goneAfterMs: 30_000, redialDelayMsMax: 1_000, auditIntervalMs: 3_000 },
@@ -34,7 +34,7 @@ const LIMITS: Limits = {
 /** Frames larger than the replica's own: by the seal. */
 const SEND_BUFFER_BYTES_MAX = 4 * LIMITS.frameBytesMax;
 
-/** Who hears of the node. */
+/** Callbacks for the node's events. */
 export interface RoomNodeListener {
   tell(event: EventBody): void;
   /** Whether the end at this address is gone, or kept apart by a visitor. */
@@ -99,13 +99,13 @@ export class RoomNode {
     this.runtime.run((replica) => replica.start());
   }
 
-  /** What is cut may have changed: closes what should not be open. */
+  /** Closes the connections that are now cut. */
   reviewCuts(): void {
     this.#transport.review();
   }
 }
 
-/** Opens no connection to whom the visitor has cut off, and closes those there are. */
+/** Closes and refuses connections to the nodes that the visitor has cut off. */
 class CutTransport implements Transport {
   readonly isLoopback = false;
   readonly #transport: Transport;

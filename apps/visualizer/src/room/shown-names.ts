@@ -8,7 +8,7 @@ export class ShownNames {
   readonly #shown = new Map<string, string>();
   readonly #nodes = new Map<string, string>();
 
-  /** What is shown of a node; the same for as long as it is not forgotten. */
+  /** A node's display name, which is stable until the node is forgotten. */
   of(node: string): string {
     const known = this.#shown.get(node);
     if (known !== undefined) return known;
@@ -41,10 +41,10 @@ export class ShownNames {
   }
 }
 
-/** What is shown of a node where no other one is called so: of the own one, always. */
+/** The display name if it is unambiguous. This tab's node always uses it. */
 export function shortOf(node: string): string {
   return node.split("-")[0] ?? node;
 }
 
-/** Where happenings and deeds name nodes. */
+/** The fields of facts and deeds that contain node names. */
 const ENDS: ReadonlySet<string> = new Set(["node", "from", "to", "a", "b"]);

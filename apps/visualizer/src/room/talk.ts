@@ -1,4 +1,4 @@
-/** What the page and the worker of a room say to each other. */
+/** Messages between the page and the room's worker. */
 import type { Port } from "session-mesh/browser";
 import type { Told } from "../model/fact.js";
 import type { CopyLook, Deed } from "../sources/source.js";
@@ -11,11 +11,11 @@ export type Ask =
       readonly pass: Pass;
       /** This tab's name. */
       readonly name: string;
-      /** Where the page lends its transports: for the mesh, and for what is said beside it. */
+      /** Ports to the page's transports: one for the mesh, and one for the side channel. */
       readonly mesh: Port;
       readonly beside: Port;
     }
-  /** Somebody is there, at this address. */
+  /** A tab has announced itself at this address. */
   | { readonly ask: "met"; readonly address: string }
   | { readonly ask: "act"; readonly deed: Deed }
   | { readonly ask: "look"; readonly number: number; readonly session: string };

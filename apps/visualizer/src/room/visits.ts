@@ -1,7 +1,4 @@
-/**
- * What requests do on this tab's node: they change a session, or end it. And there is always one to
- * play with: when the last was logged out, the next begins.
- */
+/** Simulated requests on this tab's node. After a logout, a new session starts. */
 import {
   diff,
   type JsonValue,
@@ -18,7 +15,7 @@ const LOOK_MS: Millis = 1_000;
 
 const SESSION_BYTES_MAX = 16_384;
 
-/** What a session begins with, on whichever tab: equal ones become one. */
+/** The initial value. It is the same on all tabs, so concurrent creations merge. */
 const AT_FIRST = { user: "Ada", city: "Paris" };
 
 type Request = Extract<Deed, { readonly session: string }>;
@@ -63,12 +60,12 @@ export class Visits {
     const session = sessionIdOf(name);
     this.#name(session, name);
     await this.#fetch(session);
-    // Where others answer late, the next look may have gone on already: tabs must not skip one.
+    // After a late answer, another lookup may have advanced already. Do not skip a session.
     if (count !== this.#count) return;
     const { status } = this.#runtime.run((replica) => replica.look(session));
     if (status === "destroyed") {
       this.#count += 1;
-      // Who comes late has many to pass.
+      // A late joiner has many to skip.
       return this.#keep();
     }
     if (status === "absent") this.#change(session, (value) => Object.assign(value, AT_FIRST));

@@ -8,13 +8,13 @@ import { Simulation } from "./simulation.js";
 import { factsOfSeed } from "./suite.js";
 import type { Answer, Ask } from "./talk.js";
 
-/** What a frame may take of a core. */
+/** The processor time that one frame may take. */
 const FRAME_COST_MS_MAX: Millis = 12;
 
 /** Virtual time between two looks at the clock. */
 const SLICE_MS: Millis = 4;
 
-/** What a look into the past may take of a core, while time stands still; the next one goes on there. */
+/** The processor time for one step of a replay. The next step continues from there. */
 const LOOK_BACK_COST_MS_MAX: Millis = 1_000;
 const LOOK_BACK_SLICE_MS: Millis = 100;
 
@@ -22,7 +22,7 @@ export class Desk {
   readonly #say: (answer: Answer) => void;
   readonly #costMs: () => Millis;
   #simulation: Simulation | undefined;
-  /** The same run at an earlier moment, where somebody looked at that. */
+  /** A replay of the run, for inspecting an earlier moment. */
   #past: Simulation | undefined;
   /** Virtual time that is due; a run goes on by whole milliseconds. */
   #dueMs: Millis = 0;

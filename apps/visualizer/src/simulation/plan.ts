@@ -21,7 +21,7 @@ export interface Plan {
   /** How many there are at first; drawn by the seed where the suite begins. */
   readonly nodes: number;
   readonly seed: number;
-  /** What went before, where the run did not begin in this page. */
+  /** The earlier part of a run that began outside this page. */
   readonly suite?: SuitePart | undefined;
   /** In order of time. */
   readonly deeds: readonly DatedDeed[];

@@ -1,6 +1,6 @@
 /**
- * What an application does in a request: it reads a session on its node, asks the peers where it is not
- * held there, changes plain data, commits the difference, and answers when that is acknowledged.
+ * A simulated request: read the session, fetch it if missing, change it, commit the difference, and
+ * wait for the acknowledgement.
  */
 import { diff, type JsonValue, type SessionId } from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
@@ -14,12 +14,12 @@ const SESSION_BYTES_MAX = 1 << 20;
 export class Requests {
   readonly #witness: Witness | undefined;
 
-  /** The witness hears of writes that were acknowledged, where there is one. */
+  /** The optional witness records acknowledged writes. */
   constructor(witness: Witness | undefined) {
     this.#witness = witness;
   }
 
-  /** Changes a session, which is created where nobody has it. */
+  /** Changes a session, and creates it if no node has it. */
   change(run: NodeRun, session: SessionId, apply: Change): void {
     if (run.input((replica) => replica.describe(session))) {
       this.#commit(run, session, apply);
@@ -29,7 +29,7 @@ export class Requests {
     run.input((replica) => replica.pull(ticket, session));
   }
 
-  /** Ends a session for good; is over when whoever can be reached knows. */
+  /** Destroys a session. Completes when all reachable nodes have confirmed. */
   logOut(run: NodeRun, session: SessionId): void {
     const result = run.input((replica) => replica.destroy(session));
     if (result.status !== "committed") return;

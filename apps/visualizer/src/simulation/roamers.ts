@@ -1,13 +1,13 @@
 /**
- * Users who roam: each logs in, fills a cart on whatever node a balancer sends him to, logs out, and
- * comes back as another.
+ * Simulated users. Each logs in, fills a cart on random nodes, logs out, and starts again as a new
+ * user.
  */
 import { type Millis, type Prng, type SessionId } from "@session-mesh/core";
 import type { Cluster, NodeRun, Simulator } from "@session-mesh/sim";
 import type { Requests } from "./requests.js";
 import type { SessionNames } from "./session-names.js";
 
-/** What users need of their world. */
+/** The dependencies of the users. */
 export interface RoamersPort {
   readonly simulator: Simulator;
   readonly cluster: Cluster;
@@ -42,7 +42,7 @@ const GOODS = [
 /** Between two requests of one user. */
 const THINKING_MS: readonly [Millis, Millis] = [400, 4_000];
 
-/** Where more are there they take their time, so that all of them together ask no more often. */
+/** Above this number, users slow down to keep the total request rate constant. */
 const HASTY_COUNT = 40;
 
 /** They do not all come at once. */
@@ -65,7 +65,7 @@ export class Roamers {
     this.#random = port.simulator.fork();
   }
 
-  /** So many are there from now on; who is too many closes his browser, and stays logged in. */
+  /** Sets the number of users. Surplus users leave without logging out. */
   setCount(count: number): void {
     this.#wanted = count;
     for (let delayMs = 0; this.#present < count; delayMs += ARRIVING_MS) {
@@ -112,7 +112,7 @@ export class Roamers {
     });
   }
 
-  /** Whom a balancer sends a request to. */
+  /** The load balancer's choice for a request. */
   #balanced(): NodeRun | undefined {
     const serving = this.#port.cluster.runs().filter((run) => run.isServing);
     return serving.length > 0 ? this.#random.pick(serving) : undefined;

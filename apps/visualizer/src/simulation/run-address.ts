@@ -10,7 +10,7 @@ import type { Deed } from "../sources/source.js";
 import { suiteAddress, suiteRunIn } from "../sources/suite-address.js";
 import type { DatedDeed, Plan, SuitePart } from "./plan.js";
 
-/** What each deed says, in order. */
+/** The fields of each deed, in order. */
 const TERMS: { readonly [name in Deed["do"]]: readonly string[] } = {
   cut: ["a", "b"],
   mend: ["a", "b"],
@@ -79,11 +79,11 @@ export function addressOf(plan: Plan, { atMs, build }: { atMs: Millis; build: st
   return `${run}#at=${Math.floor(atMs)}${done}`;
 }
 
-/** What an address asks for; what it does not say, or says wrongly, is as in a first visit. */
+/** Parses a plan from a URL. Missing and invalid parts get their defaults. */
 export function planIn({ search, hash }: { search: string; hash: string }): {
   readonly plan: Plan;
   readonly atMs: Millis;
-  /** The build that the run was made with, where it is told. */
+  /** The build that made the run, if known. */
   readonly build: string | undefined;
 } {
   const asked = new URLSearchParams(search);

@@ -1,8 +1,4 @@
-/**
- * What people call what facts name by hashes: sessions by the names that they were given here.
- *
- * The session names of a live cluster never leave that cluster.
- */
+/** Maps the hashes in facts to the names of simulated sessions. A live cluster reveals no names. */
 import { isSessionId, type SessionId } from "@session-mesh/core";
 import { sessionIdOf } from "@session-mesh/sim";
 
@@ -11,7 +7,7 @@ export class SessionNames {
   readonly #names = new Map<string, string>();
   #news: Record<string, string> = {};
 
-  /** The id of a session that is told by its name, or by the id that facts gave it. */
+  /** Resolves a session's name or id to its id. */
   idOf(session: string): SessionId {
     if (this.#names.has(session) || isSessionId(session)) return session as SessionId;
     const id = sessionIdOf(session);

@@ -64,7 +64,7 @@ export class Simulation {
   /** Lets time pass until a whole millisecond; what the plan holds is done on the way. */
   runUntil(untilMs: Millis): void {
     if (this.#isOver) return;
-    assert(Number.isInteger(untilMs), `${untilMs} is no whole millisecond`);
+    assert(Number.isInteger(untilMs), `${untilMs} is not a whole number of milliseconds`);
     for (let next = this.#ahead[0]; next && next.atMs <= untilMs; next = this.#ahead[0]) {
       this.#ahead.shift();
       this.#passUntil(next.atMs);
@@ -85,7 +85,7 @@ export class Simulation {
     this.#guard(() => this.#do(deed));
   }
 
-  /** A broken promise is told, and ends the run. */
+  /** Reports a broken promise and ends the run. */
   #guard(run: () => void): void {
     try {
       run();

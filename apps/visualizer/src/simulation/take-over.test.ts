@@ -39,7 +39,7 @@ test("after a take-over faults stop, and the healed nodes converge with the visi
       simulation.act({ do: "resume", node });
       simulation.act({ do: "start", node });
     }
-    // Who was paused or down for long is given up, and joins again.
+    // A node that was paused or down for long is given up, and joins again.
     simulation.runUntil(UNTIL_MS + 40_000);
     const [first] = simulation.look("ada");
     const patch = { user: "ada" };

@@ -1,6 +1,6 @@
 /**
- * What the page and the worker of a simulation say to each other. The page asks for each frame, so that
- * there is one answer a frame and none that nobody waits for.
+ * Messages between the page and the simulation's worker. The page requests each frame, so answers
+ * never pile up.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
@@ -29,7 +29,7 @@ export type Answer =
   | {
       readonly answer: "frame";
       readonly batch: Batch;
-      /** What is done and what is to come, where that changed. */
+      /** Past and planned deeds, if they changed. */
       readonly deeds?: readonly DatedDeed[];
     }
   | { readonly answer: "look"; readonly number: number; readonly copies: readonly CopyLook[] }

@@ -16,7 +16,7 @@ export function mendBetween(network: Network, a: string, b: string): void {
   while (network.paths.isCut(b, a)) network.mend(b, a);
 }
 
-/** Each group reaches only itself; a node that no group names reaches nobody. */
+/** Cuts the links between groups. A node in no group is isolated. */
 export function part(
   network: Network,
   nodes: readonly string[],

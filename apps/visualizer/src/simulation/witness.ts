@@ -3,7 +3,7 @@
  *
  * - P3: what was logged out on a node is never there again.
  * - P8: a cluster that is whole is equal within {@link CONVERGENCE_MS_MAX}.
- * - P1: by then everybody has what was acknowledged, unless more servers died than acknowledged it.
+ * - P1: by then each node has what was acknowledged, unless more servers died than acknowledged it.
  *
  * The suite's checkers cover more promises, because they know every write of their own users.
  */
@@ -25,7 +25,7 @@ export interface Watched {
   readonly cluster: Cluster;
 }
 
-/** A write that its user was told of. */
+/** An acknowledged write. */
 interface Answered {
   readonly writer: number;
   readonly rev: number;
@@ -57,7 +57,7 @@ export class Witness {
     this.#lookLater();
   }
 
-  /** A user was told that his write is kept. */
+  /** Records an acknowledged write. */
   answered(
     run: NodeRun,
     session: SessionId,

@@ -1,4 +1,4 @@
-/** The worker's shell: what the page asks goes to the desk, what the desk says goes to the page. */
+/** The worker's entry point: forwards messages between the page and the desk. */
 import { Desk } from "./desk.js";
 import type { Ask } from "./talk.js";
 

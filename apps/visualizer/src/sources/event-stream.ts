@@ -24,7 +24,7 @@ export class Refused extends Error {
   }
 }
 
-/** A request with the token, where there is one. Rejects when nobody answers, or with a refusal. */
+/** Sends a request, with the token if there is one. Rejects if it fails or is refused. */
 export async function ask(
   url: string | URL,
   { token, signal }: Asking,

@@ -1,6 +1,6 @@
 /**
  * Where the page's address says that a live cluster is. All of it is in the fragment, which a browser
- * sends to nobody:
+ * does not send:
  *
  *   #live                                   the node that serves this page
  *   #live=http://10.0.0.5:9464&token=…      another one, or several, with commas between them
@@ -15,13 +15,13 @@ export interface LiveAddress {
   /** Admins to begin with; each tells of the others. */
   readonly admins: readonly string[];
   readonly token: string | undefined;
-  /** By whom all nodes are watched, where the page reaches none. */
+  /** The relay for all nodes, if the page reaches none directly. */
   readonly via: Via | undefined;
-  /** Who does deeds, where there is one. */
+  /** The demo's supervisor, if there is one. */
   readonly supervisor: { readonly url: string; readonly key: string } | undefined;
 }
 
-/** What a page's address says; undefined where it means no live cluster. */
+/** Parses the page's URL. Returns undefined if it names no live cluster. */
 export function liveAddress({ href }: { readonly href: string }): LiveAddress | undefined {
   const page = new URL(href);
   const said = new URLSearchParams(page.hash.slice(1));

@@ -29,7 +29,7 @@ const DEEDS: readonly Deed["do"][] = [
 /** A page in the background gets no frames; what waits then is told at once when it is so much. */
 const WAITING_MAX = 20_000;
 
-/** How long it is gathered who is new, before a node is asked for all members. */
+/** How long to collect new links before fetching the member list. */
 const MEMBERS_DELAY_MS: Millis = 100;
 
 const MARKS_MAX = 400;
@@ -87,7 +87,7 @@ class Live implements Source {
   }
 
   setPace(): void {
-    // What is live passes as it does.
+    // A live source always runs in real time.
   }
 
   async look(session: string): Promise<readonly CopyLook[]> {
@@ -167,7 +167,7 @@ class Live implements Source {
     if (frame) this.#waiting.push({ atMs: Date.now(), ...frame });
   }
 
-  /** Somebody was linked who may be new: the nodes that are reached know where his admin is. */
+  /** A new node may have linked. Its peers know the URL of its admin server. */
   async #askMembers(): Promise<void> {
     if (this.#isAskingMembers) return;
     this.#isAskingMembers = true;

@@ -5,7 +5,7 @@
 import { observe } from "session-mesh/webrtc";
 import { type Asking, readEvents, type Told } from "./event-stream.js";
 
-/** By whom nodes are watched that the page does not reach. */
+/** The relay for nodes that the page cannot reach. */
 export interface Via {
   /** Where a member takes offers of observers. */
   readonly url: string;
@@ -13,7 +13,7 @@ export interface Via {
   readonly ice: readonly string[];
 }
 
-/** What stands for the admin of a node that is watched so: no URL of HTTP has this scheme. */
+/** A placeholder scheme for nodes that are observed over WebRTC. */
 const SCHEME = "observe:";
 
 /** See {@link SCHEME}. */

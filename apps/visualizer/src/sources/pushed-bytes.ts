@@ -1,6 +1,5 @@
 /**
- * What passes between live nodes, from what they tell: that a write of one arrived at another. The
- * frames themselves, with what else is in them, are nowhere told of.
+ * Estimates the traffic between live nodes from their writes, because nodes do not report frames.
  */
 import type { Bytes, EventBody } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
@@ -10,7 +9,7 @@ type Frame = Extract<Happening, { type: "frame-sent" }>;
 /** Sessions whose latest write is remembered; the oldest is forgotten first. */
 const SESSIONS_MAX = 5_000;
 
-/** What a write takes that arrived before it was told of. */
+/** The assumed size of a write that arrives before its commit is reported. */
 const BYTES_USUAL: Bytes = 64;
 
 /** The code of a push on the wire. */
@@ -19,7 +18,7 @@ const PUSH_CODE = 7;
 export class PushedBytes {
   readonly #bytes = new Map<string, Bytes>();
 
-  /** What passed to `node` when it told this event, if anything did. */
+  /** The frame that `node` must have received to emit this event, if any. */
   frameOf(node: string, event: EventBody): Frame | undefined {
     if (event.type === "session-committed") {
       this.#bytes.delete(event.session);

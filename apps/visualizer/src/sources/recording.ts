@@ -34,7 +34,7 @@ interface Header {
   readonly canary?: string;
 }
 
-/** Says in words for people why a file is not shown. */
+/** Its message tells the visitor why the file cannot be shown. */
 export class RecordingError extends Error {}
 
 /**
@@ -68,7 +68,7 @@ export async function readRecording(file: Blob, pageBuild: string = BUILD): Prom
 function take(line: string, facts: Fact[]): void {
   if (line === "") return;
   const fact = parsed(line) as Fact;
-  // Of a type that a later build tells and this one does not show.
+  // Skip the types of later builds.
   if (TYPES.has(fact.type)) facts.push(fact);
 }
 

@@ -84,7 +84,7 @@ class RoomSource implements Source {
   }
 
   setPace(): void {
-    // What is live passes as it does.
+    // A live source always runs in real time.
   }
 
   look(session: string): Promise<readonly CopyLook[]> {

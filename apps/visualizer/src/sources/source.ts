@@ -1,19 +1,16 @@
-/**
- * Where facts come from: a simulation in this page, a recording, a live cluster, or a room of tabs. All
- * look the same to whoever draws.
- */
+/** The views' interface to a simulation, a recording, a live cluster or a room. */
 import type { JsonValue, Millis } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
 import type { Health } from "../model/health.js";
 import type { Mark } from "../model/picture.js";
 import type { Lookup, Query } from "./lookup.js";
 
-/** What the visitor does to a cluster. Whatever it does not know, a source leaves out of `deeds`. */
+/** An action of the visitor. A source lists those that it supports in `deeds`. */
 export type Deed =
   | { readonly do: "cut" | "mend"; readonly a: string; readonly b: string }
   | { readonly do: "heal" | "add" }
   | { readonly do: "kill" | "start" | "pause" | "resume" | "deploy"; readonly node: string }
-  /** Speaks to nobody, whoever comes; and to everybody again. */
+  /** Cuts the node off from all others, including future ones, or reconnects it. */
   | { readonly do: "mute" | "unmute"; readonly node: string }
   /** Each group reaches only itself. */
   | { readonly do: "part"; readonly groups: readonly (readonly string[])[] }
@@ -44,16 +41,16 @@ export interface Batch {
   readonly facts: readonly Fact[];
   /** The present state of a live cluster, and its own lines for the timeline. */
   readonly live?: { readonly health: Health; readonly marks: readonly Mark[] };
-  /** What is over is told at once, and shown from here on; without, the present is shown. */
+  /** The moment at which to start showing a finished run. Default: the present. */
   readonly showFromMs?: Millis;
-  /** Names for people of what facts name by hashes, where they are known: sessions, and their paths. */
+  /** Readable names for the hashes of sessions and paths, if known. */
   readonly names?: Readonly<Record<string, string>>;
 }
 
 /** A session as one node has it, where values may be seen. */
 export interface CopyLook {
   readonly node: string;
-  /** `hidden`: the node does not show what is in sessions. `unseen`: nobody looked at the time. */
+  /** `hidden`: the node does not reveal values. `unseen`: they were not fetched at the time. */
   readonly status:
     | "found"
     | "absent"
@@ -64,7 +61,7 @@ export interface CopyLook {
     | "unseen";
   readonly value?: JsonValue;
   readonly expiresAtMs?: Millis;
-  /** Of what it holds, where the source can tell. */
+  /** The fingerprint of the copy, if the source knows it. */
   readonly fingerprint?: string;
   /** Writer and count of commits, flat. */
   readonly revisions?: readonly number[];
@@ -87,7 +84,7 @@ export interface Source {
   search?(query: Query): Promise<readonly Lookup[]>;
   /** The same at a moment of the past, where the source can go back; nothing if that takes too long. */
   lookBack?(session: string, atMs: Millis): Promise<readonly CopyLook[]>;
-  /** What leads to this moment of the same run, for the page's address; undefined where nothing does. */
+  /** A link to this moment of the run, if the source supports links. */
   readonly address: (atMs: Millis) => string | undefined;
   stop(): void;
 }

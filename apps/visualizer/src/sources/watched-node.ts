@@ -1,9 +1,9 @@
 /**
  * One node of a live cluster, followed by its event stream for as long as it can be reached.
  *
- *   status     it runs, whom it knows, and what it holds: all that was told of it before is void
+ *   status     it runs, with these members and sessions; replaces all earlier state
  *   events     as they happen
- *   the end    tried again at once; when nobody answers, the process is taken to be gone
+ *   the end    tried again at once; without an answer, the process is taken to be gone
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
@@ -11,7 +11,7 @@ import type { NodeStatus, PeerView, Report, Sighting } from "../model/health.js"
 import { ask, type Asking, Refused, type Told } from "./event-stream.js";
 import { readNode, type Via } from "./observed-node.js";
 
-/** Who hears of a node. */
+/** Callbacks for a node's events. */
 export interface NodeListener {
   readonly tell: (happening: Happening) => void;
   /** It answers; false where the same process is followed already, under another address. */
@@ -34,7 +34,7 @@ const NEW_PEER: PeerView = {
 
 const RETRY_MS = { min: 100, max: 2_000 } as const;
 
-/** A node that nobody reaches for so long is given up; whoever meets it again tells of it. */
+/** Stop following a node that is unreachable for this long. Its peers report its return. */
 const GIVEN_UP_MS: Millis = 120_000;
 
 export class WatchedNode {
@@ -54,7 +54,7 @@ export class WatchedNode {
     this.#listener = listener;
   }
 
-  /** What it said last, while it is reached. */
+  /** Its latest status, while it is reachable. */
   get status(): NodeStatus | undefined {
     return this.#isUp ? this.#status : undefined;
   }
@@ -213,7 +213,7 @@ function unlinkedAt(member: NodeStatus["members"][number]) {
   return member.unlinkedForMs === undefined ? undefined : Date.now() - member.unlinkedForMs;
 }
 
-/** What a node's status says, as if it had just happened. */
+/** Converts a node's status to facts. */
 export function* beginning(status: NodeStatus): Iterable<Happening> {
   const { node, writer, members, held = [], version = "" } = status;
   const told = (event: EventBody): Happening => ({ type: "event", node, event });

@@ -89,7 +89,7 @@ export const LOGOUT: Story = {
 /** A text and an object where only one can be (M12). */
 export const KINDS: Story = {
   id: "kinds",
-  title: "Two kinds at one path",
+  title: "A string and an object under one name",
   nodes: 4,
   session: "edsger",
   steps: [
@@ -117,7 +117,7 @@ export const KINDS: Story = {
     { atMs: 20_000, deed: { do: "heal" }, says: "The network heals." },
     {
       atMs: 24_000,
-      says: "Every server shows the kind that was written last: the complete object.",
+      says: "Every server shows the type that was written last: the complete object.",
     },
   ],
   endsAtMs: 29_000,

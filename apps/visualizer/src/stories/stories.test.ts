@@ -7,7 +7,7 @@ import { CLOCKS, DEATH, DEPLOY } from "./servers.js";
 import { STORIES } from "./stories.js";
 import { planOf, speakingAt, type Story } from "./story.js";
 
-/** Nobody reads faster than that without haste. */
+/** A comfortable reading speed. */
 const READ_CHARACTERS_PER_S = 32;
 
 /** What each node has of a story's session at these moments, and everything that was told. */

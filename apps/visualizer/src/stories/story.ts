@@ -7,7 +7,7 @@ import type { Millis } from "@session-mesh/core";
 import type { Plan } from "../simulation/plan.js";
 import type { Deed } from "../sources/source.js";
 
-/** Something is said, something is done, or both. */
+/** A caption, an action, or both. */
 export interface Step {
   /** Since the run began. */
   readonly atMs: Millis;

@@ -122,7 +122,7 @@ function NewField(properties: {
   );
 }
 
-/** What a small form can change; undefined is a field that this node lacks. */
+/** Whether a text field can edit the value. Undefined is a field that this node lacks. */
 function isText(value: JsonValue | undefined): value is string | number | undefined {
   return value === undefined || typeof value === "string" || typeof value === "number";
 }

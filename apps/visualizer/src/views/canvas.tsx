@@ -9,7 +9,7 @@ import type { Size } from "./mesh-layout.js";
 /** Draws on a canvas. */
 export type Pen = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
 
-/** What a drawing is made on. */
+/** The drawing context, with its size and colours. */
 export interface Paper {
   readonly pen: Pen;
   readonly size: Size;
@@ -22,8 +22,8 @@ interface Properties {
   readonly stage: Stage;
   readonly draw: (paper: Paper) => void;
   /**
-   * What was drawn before stays, and more is drawn only as often as text changes. Such a canvas is drawn
-   * apart from the page: others are copied in each frame where there is no graphics card.
+   * Keeps the previous drawing, and redraws only as often as text changes. Such a canvas is
+   * rendered separately; without a GPU, others are copied in every frame.
    */
   readonly isKept?: boolean;
   readonly onSize?: (size: Size) => void;

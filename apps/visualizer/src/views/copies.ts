@@ -10,7 +10,7 @@ import type { Stage } from "../stage.js";
 /** How many values are remembered; the oldest goes first. */
 const SEEN_MAX = 500;
 
-/** Who drags the time looks at no moment for that long. */
+/** Longer than the pauses while the time slider is dragged. */
 const REST_MS = 120;
 
 export function useCopies(stage: Stage, session: SessionPicture | undefined): readonly CopyLook[] {
@@ -38,7 +38,7 @@ export function useCopies(stage: Stage, session: SessionPicture | undefined): re
     let isCurrent = true;
     void stage.source.look(id).then((looked) => {
       if (!isCurrent) return;
-      // Nothing where values are not shown; what is held is known all the same.
+      // Empty if values are hidden. Fingerprints are still known.
       const isTold = looked.length > 0;
       show(
         isTold ? looked.map((copy) => orOver(copy, session)) : remembered(session, seen.current),
@@ -59,7 +59,10 @@ export function useCopies(stage: Stage, session: SessionPicture | undefined): re
   return copies;
 }
 
-/** Does something when the visitor rests; `then`, unless he has gone on. Returns how to call it off. */
+/**
+ * Runs a task once the visitor pauses, and calls `then` unless cancelled. Returns the cancel
+ * function.
+ */
 function soonOnce(work: () => Promise<() => void>): () => void {
   let isCurrent = true;
   const timer = setTimeout(() => {
@@ -71,7 +74,7 @@ function soonOnce(work: () => Promise<() => void>): () => void {
   };
 }
 
-/** Where values are hidden, it is known all the same that somebody logged out. */
+/** A logout is visible even if values are hidden. */
 function orOver(copy: CopyLook, { copies }: SessionPicture): CopyLook {
   const isOver = copy.status === "hidden" && copies.get(copy.node) === "destroyed";
   return isOver ? { ...copy, status: "destroyed" } : copy;

@@ -1,6 +1,4 @@
-/**
- * What happened, in words for people who have not read the code.
- */
+/** Describes facts in plain words. */
 import { type EventBody, hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
 import { clockText } from "./time.js";

@@ -15,7 +15,7 @@ interface Properties {
 
 /** An input that looks like text. */
 export function Field({ value, label, differs, tint, write }: Properties): preact.JSX.Element {
-  // What is being typed stays, whatever arrives meanwhile.
+  // Incoming changes must not overwrite the visitor's typing.
   const [draft, setDraft] = useState<string>();
   const shown = String(value ?? "");
   const commit = (): void => {

@@ -1,7 +1,4 @@
-/**
- * The one large sentence: what a story tells, or what the visitor may do next, and the button that heals
- * the cuts. And the stories.
- */
+/** The headline (a story's caption or a suggestion), the heal button, and the list of stories. */
 import { BUILD, isOfAnotherBuild } from "../build.js";
 import type { Health } from "../model/health.js";
 import type { Stage } from "../stage.js";
@@ -56,7 +53,7 @@ export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Elem
   );
 }
 
-/** What the page can tell, and that it may tell another run than the one that was shared. */
+/** The list of stories, and a warning if a shared run comes from another build. */
 export function Stories(properties: {
   readonly stage: Stage;
   readonly theatre: Theatre;
@@ -109,7 +106,7 @@ function presentOrPast({ isPast, picture }: Stage, health: Health): string {
     : liveSentence(health, picture);
 }
 
-/** What else there is to say where this page is itself a node. */
+/** The headline for a room, where this page is a node. */
 function wordsForTab({ source, picture }: Stage, chapter: Chapter): string | undefined {
   if (source.ownNode === undefined) return undefined;
   if (picture.nodes.size === 1) return "Open this page in another tab: each tab is a node.";
@@ -138,7 +135,7 @@ function wordsFor(chapter: Chapter, nodes: readonly string[]): string {
   }
 }
 
-/** What there is to say of a cluster that one only watches. */
+/** The headline for a cluster that the visitor cannot control. */
 function stateOf(stage: Stage): string {
   const { nodes, divergedCount } = stage.picture;
   if (violationOf(stage)) {

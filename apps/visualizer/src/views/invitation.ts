@@ -1,7 +1,4 @@
-/**
- * What the page invites its visitor to do next, so that he sees two truths become one: cut, write on
- * both sides, heal.
- */
+/** Suggests the visitor's next step: cut, write on both sides, heal. */
 import type { LinkPicture, Picture, SessionPicture } from "../model/picture.js";
 
 /** How far the visitor has come. */

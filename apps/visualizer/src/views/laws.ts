@@ -13,6 +13,6 @@ export const LAWS: Readonly<Record<Law, string>> = {
   M9: "Logged out and written: logged out. A logout is final.",
   M10: "Both sides saw the user: the later visit counts.",
   M11: "The same write came twice: no difference.",
-  M12: "Two kinds at one path: the kind written last wins.",
+  M12: "Two types under one name: the type written last wins.",
   M13: "Got a new id on both sides: the old id ends, each new session lives.",
 };

@@ -60,7 +60,7 @@ function sessionsText({ members, sides }: Health, sessions: Picture["sessions"])
     if (!isDiverged) continue;
     if (new Set(statuses.map(({ node }) => copies.get(node) ?? "destroyed")).size > 1) count += 1;
   }
-  // Of a large cluster, the page knows only the sessions that changed recently.
+  // In a large cluster, the page knows only the sessions that changed recently.
   const knowsAll = statuses.every(
     ({ held, sessions: { hot, cold } }) => held && hot + cold <= sessions.size,
   );

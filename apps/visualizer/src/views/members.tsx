@@ -88,7 +88,7 @@ function cellsOf(member: Member): (string | undefined)[] {
 
 function stateText({ state, status, goneAtMs }: Member): string {
   if (goneAtMs !== undefined) return `${state} since ${secondsOf(goneAtMs)}`;
-  return state === "running" && !status ? "running, as its peers say" : state;
+  return state === "running" && !status ? "running, according to its peers" : state;
 }
 
 /** The age of its oldest change that a peer lacks. */

@@ -7,7 +7,7 @@ import type { Point } from "./mesh-layout.js";
 
 /** How long a frame's dot is on its way, in the source's time. */
 const FLIGHT_MS = 600;
-/** Where a cut link is broken, on the way from its first node: not in the middle, where links cross. */
+/** The position of the gap in a cut link. It is off centre, because links cross in the middle. */
 const CUT_AT = 0.38;
 /** With many nodes, a dot for each frame would be a fog; each link has its share. */
 const DOTS_MAX = 200;
@@ -22,7 +22,7 @@ export interface MeshScene {
   readonly hovered: LinkPicture | undefined;
   /** The line that the visitor draws to cut. */
   readonly knife: readonly [Point, Point] | undefined;
-  /** Where a cut would part the mesh, as an invitation. */
+  /** A suggested line for a cut. */
   readonly hint: readonly [Point, Point] | undefined;
 }
 
@@ -97,7 +97,7 @@ function drawLink(
   else drawLine(pen, a, b);
 }
 
-/** What passes over a link now; of what is sent in quick succession, the first. */
+/** Draws the frames on a link. A burst is drawn as its first frame. */
 function drawTraffic(pen: Pen, link: LinkPicture, { picture, places }: MeshScene): void {
   const [a, b] = [places.get(link.a), places.get(link.b)];
   if (!a || !b) return;

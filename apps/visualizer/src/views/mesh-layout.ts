@@ -1,6 +1,4 @@
-/**
- * Where nodes and links lie in the drawing of the mesh, and what a point or a line drawn by hand meets.
- */
+/** Positions of nodes and links, and hit tests for clicks and drawn lines. */
 import type { LinkPicture } from "../model/picture.js";
 
 /** A place on the page, in CSS pixels from the drawing's upper left corner. */
@@ -21,7 +19,7 @@ const MARGIN = 46;
 const ASPECT_MAX = 1.8;
 /** How far a hint goes beyond the links that it crosses. */
 const HINT_MORE = 34;
-/** At most this part of the way to a neighbour, who would be hidden. */
+/** The largest fraction of the distance to a neighbour. More would cover it. */
 const HINT_MORE_PART = 0.15;
 /** Where it crosses the links to the node's neighbours, on the way to them. */
 const HINT_AT = 0.4;

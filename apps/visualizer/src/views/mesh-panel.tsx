@@ -86,7 +86,7 @@ function MuteButton(properties: {
   );
 }
 
-/** What a simulated network is like until somebody changes it. */
+/** The defaults of the simulated network. */
 const NETWORK_AT_FIRST = { latencyMs: 15, lossRate: 0 };
 
 /** Latency, loss, and how many users there are. */

@@ -91,7 +91,7 @@ export function Mesh({ stage, inviteAround }: Properties): preact.JSX.Element {
   );
 }
 
-/** Where the shown moment breaks a promise. */
+/** The node on which a promise is broken, if any. */
 function brokenIn({ violation }: Picture): string | undefined {
   return violation && failureSite(violation).node;
 }

@@ -38,7 +38,7 @@ export function NodeMenu({ stage, node, isLeft, close }: Properties): preact.JSX
   const { deeds } = stage.source;
   useEffect(() => {
     element.current?.querySelector<HTMLElement>(".row button")?.focus();
-    // Who used the keyboard is where he was before.
+    // Restore the keyboard focus.
     return () => document.querySelector<HTMLElement>(`.node[aria-label^="${node.name},"]`)?.focus();
   }, [node.name]);
   useLeaving(close);

@@ -60,7 +60,7 @@ export function Plots({ stage }: { readonly stage: Stage }): preact.JSX.Element 
   );
 }
 
-/** What the plot ends on, in words; it is all that a screen reader needs of it. */
+/** The plot's latest value as text, for screen readers. */
 function latestOf(plot: Plot, series: Series): string {
   return plot
     .values(series)

@@ -1,7 +1,7 @@
-/** What the suite's checkers hold, in words: put in by vite.config.ts from docs/SIMULATOR.md. */
+/** Descriptions of the checkers. vite.config.ts extracts them from docs/SIMULATOR.md. */
 declare const __PROMISES__: Readonly<Record<string, string>> | undefined;
 
-/** What a checker holds; undefined where it is not known. */
+/** A checker's description, if known. */
 export function promiseOf(checker: string): string | undefined {
   return typeof __PROMISES__ === "object" ? __PROMISES__[checker] : undefined;
 }

@@ -1,4 +1,4 @@
-/** What a request that lands on a node would change there: add to the cart, or log out. */
+/** Controls that simulate a request on one node: add to the cart, or log out. */
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../sources/source.js";
 import type { Stage } from "../stage.js";

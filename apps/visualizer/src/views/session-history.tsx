@@ -1,4 +1,4 @@
-/** How a session came to be what it is: who wrote, at which clock, and by which law writes merged. */
+/** A session's history: each write with its node and clock, and each merge with its rule. */
 import { hlcToMillis, type Law, type Stamp } from "@session-mesh/core";
 import type { MergePicture, Picture, SessionPicture } from "../model/picture.js";
 import { LAWS } from "./laws.js";
@@ -9,7 +9,7 @@ import { writersOf } from "./writers.js";
 /** The latest of each kind; the rest is on the timeline. */
 const SHOWN_MAX = 4;
 
-/** Laws by which nobody wins. */
+/** Merge rules that have no winner. */
 const BOTH_STAY: ReadonlySet<Law> = new Set(["M1", "M5", "M7", "M8", "M10", "M11"]);
 
 export function SessionHistory({

@@ -1,4 +1,4 @@
-/** The matrix in words, for those who read rather than look: which nodes hold the same of each session. */
+/** The matrix as a table: which nodes have equal copies of each session. */
 import type { SessionPicture } from "../model/picture.js";
 import type { Stage } from "../stage.js";
 

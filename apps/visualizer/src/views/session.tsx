@@ -120,7 +120,7 @@ function Columns(properties: {
   );
 }
 
-/** Where values are not shown, what a node holds is known by its fingerprint. */
+/** Shows fingerprints if values are hidden. */
 function Fingerprints(properties: {
   readonly session: SessionPicture;
   readonly columns: readonly CopyLook[];
@@ -142,7 +142,7 @@ function Fingerprints(properties: {
   );
 }
 
-/** What is kept beside the values: how many writes of whom are in them, and until when they live. */
+/** A copy's metadata: the number of writes by each node, and the expiry. */
 function Keeping(properties: {
   readonly columns: readonly CopyLook[];
   readonly session: SessionPicture;

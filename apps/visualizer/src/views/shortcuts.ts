@@ -1,4 +1,4 @@
-/** Keys that work wherever the visitor is, save where he writes. */
+/** Keyboard shortcuts. They are off in text fields. */
 import type { Stage } from "../stage.js";
 
 /** Begins to listen. Returns how to stop. */

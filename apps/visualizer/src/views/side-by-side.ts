@@ -31,7 +31,7 @@ export function facing(
   return names.filter((name) => name === first || name === second);
 }
 
-/** Where a promise broke, and some others; first those that the checker names. */
+/** The nodes to show for a violation, starting with those that the checker names. */
 export function around(violation: Mark, picture: Picture): readonly string[] {
   const { node } = failureSite({ detail: violation.text });
   const names = [...picture.nodes.keys()];

@@ -1,4 +1,4 @@
-/** Dark or light: as the visitor's system is, until he chooses. */
+/** The dark or light theme. It follows the system until the visitor chooses one. */
 import type { Theme } from "./colours.js";
 
 const KEY = "session-mesh-theme";
@@ -14,7 +14,7 @@ export function setTheme(theme: Theme, isChosen: boolean): void {
   document.documentElement.dataset["theme"] = theme;
 }
 
-/** Shows the theme that was chosen before, or the system's for as long as none is; tells of changes. */
+/** Applies the saved theme, or else the system's, and reports changes. */
 export function followTheme(changed: () => void): void {
   const system = window.matchMedia("(prefers-color-scheme: dark)");
   const apply = (): void => {

@@ -16,7 +16,7 @@ export function spanText(spanMs: Millis): string {
   return minutes > 120 ? `${Math.round(minutes / 60)} hours` : `${minutes} minutes`;
 }
 
-/** A moment to the millisecond, for whoever steps through a run. */
+/** Formats a time to the millisecond, for stepping through a run. */
 export function exactSecondsOf(atMs: Millis): string {
   return atMs > A_DATE_MS ? clockText(atMs) : `${(atMs / 1000).toFixed(3)} s`;
 }

@@ -1,4 +1,4 @@
-/** What happened, to read and to go back to: the plots, and the latest faults, deploys and violations. */
+/** The plots, and links to the latest faults, deploys and violations. */
 import type { Stage } from "../stage.js";
 import { Plots } from "./plots.js";
 import { secondsOf } from "./time.js";

@@ -23,7 +23,7 @@ export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
     if (address === undefined) return;
     const url = new URL(address, window.location.href).href;
     window.history.replaceState(null, "", url);
-    // Where the clipboard is refused, the address bar has it.
+    // If clipboard access is denied, the link is still in the address bar.
     await navigator.clipboard?.writeText(url).catch(() => undefined);
     say("The link opens this moment.");
     setTimeout(() => say(""), 3000);

@@ -4,7 +4,7 @@ import { textOf } from "./changes.js";
 
 interface Properties {
   readonly value: JsonValue | undefined;
-  /** What stands there on the other nodes. */
+  /** The same field on the other nodes. */
   readonly others: readonly (JsonValue | undefined)[];
   /** The colour of the side that wrote a value or list item. */
   readonly tintOf: (part: JsonValue) => string | undefined;

@@ -10,9 +10,9 @@ import { promiseOf } from "./promises.js";
 import { clockText, exactSecondsOf, secondsOf } from "./time.js";
 import { writesNamed } from "./writers.js";
 
-/** How much of what led to the shown moment is told. */
+/** The number of preceding events shown. */
 const TRAIL_SHOWN = 7;
-/** Of more things at one moment, the first says enough. */
+/** The number of events searched. Only the first of simultaneous ones is shown. */
 const TRAIL_SEARCHED = 60;
 
 /** They are about a session and say nothing of what it is. */

@@ -1,4 +1,4 @@
-/** Who wrote: clocks and revisions name writers by numbers, people know nodes. */
+/** Maps writer ids to node names. */
 import type { Picture, SessionPicture } from "../model/picture.js";
 
 /** The nodes of a session's writers, as far as its writes or the nodes are known. */

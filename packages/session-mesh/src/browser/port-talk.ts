@@ -1,13 +1,11 @@
 /**
- * What a page and a worker say to each other about a transport that the page has and the worker uses.
- *
- * Connections are known by numbers: what the worker dials by positive ones, what the page accepts by
- * negative ones.
+ * Messages that let a worker use a transport of its page. Outgoing connections have positive
+ * numbers, and incoming ones negative numbers.
  */
 import type { Bytes } from "@session-mesh/core";
 import type { Closing } from "../transports/transport.js";
 
-/** What is used here of a `MessagePort`, a browser's or Node's. */
+/** The part of `MessagePort` that is needed, in a browser or in Node. */
 export interface Port {
   postMessage(message: unknown, transfer: ArrayBuffer[]): void;
   onmessage: ((event: { readonly data: unknown }) => void) | null;

@@ -1,9 +1,7 @@
 /**
- * The sessions that express-session generates: which id each request came with, and what cookie the
- * app gives them.
- *
- * express-session forgets the id in a request's cookie when it gives the request another one. A session
- * of that id may live on an unreachable node, and must end with a logout or login all the same (P3).
+ * Tracks the incoming id and the cookie of sessions that express-session generates. express-session
+ * forgets the incoming id when it assigns a new one. That session may exist on an unreachable node,
+ * and a logout or login must still end it (P3).
  */
 import type { SessionData } from "express-session";
 import { RecentMap } from "../recent-map.js";
@@ -11,7 +9,7 @@ import { RecentMap } from "../recent-map.js";
 /** How many are remembered, to be found as long as their requests last: 200 bytes each. */
 const GENERATED_MAX = 16_384;
 
-/** What is used of a request. */
+/** The part of a request that is needed. */
 interface SessionRequest {
   sessionID?: string;
   session?: unknown;

@@ -74,10 +74,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   /**
-   * Stores a session, and answers when it is acknowledged. Of a session that express-session made of
-   * what was read, or another library copied: what has changed since, or since the last `set`;
-   * nothing, without an error, if it was destroyed meanwhile. Any other object replaces all that is
-   * stored. In place of a callback koa-session gives the session's idle time in milliseconds.
+   * Stores a session, and calls back once the write is acknowledged. For an object that came from
+   * `get`, it writes only the changes since the read or the last `set`, and nothing if the session
+   * was destroyed meanwhile. Any other object replaces the whole session. koa-session passes the
+   * idle time in milliseconds instead of a callback.
    */
   override set(sid: string, session: SessionData): Promise<void>;
   override set(sid: string, session: SessionData, maxAge: number): Promise<void>;
@@ -130,8 +130,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   /**
-   * The ids of live sessions that this process has read or written; of the latest 100,000. There is
-   * no list of all, since raw ids leave no node (P12).
+   * The live sessions among the last 100,000 ids that this process used. A complete list is not
+   * possible, because raw ids never leave a node (P12).
    */
   ids(): Promise<string[]>;
   ids(callback: (error: unknown, ids?: string[]) => void): void;
@@ -174,7 +174,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#generated.generate = generate;
   }
 
-  /** For express-session: makes a session of what was read, and remembers what that was. */
+  /**
+   * Called by express-session. Creates the session object, and remembers the value that was read.
+   */
   override createSession(
     req: Parameters<session.Store["createSession"]>[0],
     data: SessionData,
@@ -184,7 +186,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const { id: sid } = created;
     const handle = markOf(data)?.handleFor(this, sid);
     if (handle !== undefined) {
-      // Of what stands in for a session that may live elsewhere only the app knows the cookie (P9).
+      // A stand-in for an unreachable session (P9) has no stored cookie, so use the app's.
       if (handle.value[COOKIE] === undefined) this.#generated.giveCookie(req, created);
       this.#sources.set(created, sourceOf(sid, handle, created));
     }
@@ -242,7 +244,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return this.#note(data, this.#writer.touch(opened.session, this.#sourceOf(sid, data), data));
   }
 
-  /** What a request's session was made of; undefined for an object that was not read as `sid`. */
+  /** The read that `data` came from, or undefined if it was not read as `sid`. */
   #sourceOf(sid: string, data: object): Source | undefined {
     const mark = markOf(data);
     const source = this.#sources.get(mark ?? data);
@@ -304,7 +306,7 @@ class ReadMark {
     this.#handle = handle;
   }
 
-  /** What `store` read as session `sid`, if this is that read. */
+  /** The handle of this read, if it belongs to `store` and `sid`. */
   handleFor(store: object, sid: string): SessionHandle | undefined {
     return store === this.#store && sid === this.#sid ? this.#handle : undefined;
   }

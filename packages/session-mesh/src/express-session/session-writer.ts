@@ -24,7 +24,7 @@ import {
   withChanges,
 } from "./stored-session.js";
 
-/** What a session object was made of: where differences are taken from. */
+/** The read that a session object came from. Changes are computed against it. */
 export interface Source {
   readonly sid: string;
   readonly handle: SessionHandle;
@@ -36,9 +36,9 @@ export interface Source {
 
 /** The result of a save. */
 export interface Saved {
-  /** Where the next difference is taken from; undefined where nothing is known of the session. */
+  /** The base for the next write, or undefined if the session is unknown. */
   readonly source?: Source | undefined;
-  /** What is still waited for. */
+  /** The pending acknowledgement. */
   readonly acknowledged?: Promise<AckResult> | undefined;
 }
 
@@ -143,7 +143,7 @@ export class SessionWriter {
   #write(handle: SessionHandle, lifeMs: Millis | null | undefined): Written {
     const { counters, acks, ttlMs } = this.#settings;
     for (const path of counters) {
-      // By nothing: what the number there differs by from what was read is then an increment.
+      // Adding 0 declares the counter, so a change of the number becomes an increment.
       if (isNumberAt(handle.value, path)) handle.counter(...path).increment(0);
     }
     const idleMs = lifeMs === undefined ? undefined : Math.max(1, Math.round(lifeMs ?? ttlMs));

@@ -83,25 +83,25 @@ export function storeSettings(options: MeshStoreOptions): StoreSettings {
   return { counters: paths, freshReads, acks, ttlMs: ttl * 1_000, prefix };
 }
 
-/** The raw id under which the mesh knows the session `sid`; undefined for what is no id. */
+/** The mesh's raw id for `sid`, or undefined if `sid` is invalid. */
 export function rawIdOf(sid: unknown, { prefix }: StoreSettings): string | undefined {
   if (typeof sid !== "string" || sid === "") return undefined;
   const rawId = prefix + sid;
   return rawId.length <= RAW_ID_LENGTH_MAX ? rawId : undefined;
 }
 
-/** What `set` says of an id under which nothing can be stored. */
+/** The error of `set` for an invalid id. */
 export function badIdError({ prefix }: StoreSettings): MeshStoreError {
   const length = RAW_ID_LENGTH_MAX - prefix.length;
   return new MeshStoreError("id", errorText("SM_STORE_ID", { length }));
 }
 
-/** What `set` says of an id that was destroyed. */
+/** The error of `set` for a destroyed id. */
 export function destroyedError(): MeshStoreError {
   return new MeshStoreError("destroyed", errorText("SM_STORE_ID_DESTROYED", {}));
 }
 
-/** What `set` says at a limit of the mesh. */
+/** The error of `set` at a limit of the mesh. */
 export function fullError(limit = "sessionsMax"): MeshStoreError {
   return new MeshStoreError("full", errorText("SM_SESSION_LIMIT", { limit }));
 }

@@ -31,7 +31,7 @@ export function storedCookie(value: StoredValue): CookieFields | undefined {
   return typeof cookie === "object" && cookie !== null ? (cookie as CookieFields) : undefined;
 }
 
-/** What to hand out of a stored session: fresh at the top, the attributes' values as they are. */
+/** A shallow copy of a stored session, for the caller. */
 export function toSessionData(
   value: StoredValue,
   leftMs: Millis,
@@ -177,7 +177,7 @@ function timeOf(expires: unknown): Millis | undefined {
  */
 function withoutMethods(value: unknown, within: readonly object[] = []): unknown {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  // What contains itself is refused later, with its path.
+  // A cycle is refused later, with its path.
   if (within.includes(value)) return value;
   const inside = [...within, value];
   const { toJSON } = value as { toJSON?: unknown };

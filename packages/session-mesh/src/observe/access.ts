@@ -31,7 +31,7 @@ interface AccessRefusal {
   readonly error: string;
 }
 
-/** What a proxy in between leaves behind. */
+/** Headers that proxies add. */
 const PROXY_HEADERS = ["forwarded", "x-forwarded-for", "x-real-ip", "via"] as const;
 
 const HOST = /^(\[[0-9a-f:.]+\]|[^\s:/@[\]]+)(?::\d{1,5})?$/i;
@@ -58,7 +58,7 @@ export class Access {
     return this.#judgeSite(request) ?? this.#judgeReader(request);
   }
 
-  /** The same of a request for what is no secret, or that only asks whether it may ask. */
+  /** The same check for public files and preflight requests, which need no token. */
   judgeOpen(request: IncomingMessage): AccessRefusal | undefined {
     const isGuarded = this.#tokenHashes.length > 0;
     return this.#judgeSite(request) ?? (isGuarded ? undefined : this.#judgeNear(request));

@@ -1,4 +1,4 @@
-/** What `createAdmin` accepts, and its checks; every refusal names the option and the remedy. */
+/** The options of `createAdmin`, and their validation. */
 import type { Bytes } from "@session-mesh/core";
 import { meshError } from "../mesh-error.js";
 import { requireOptions } from "../required.js";
@@ -9,8 +9,8 @@ import { PageFiles } from "./page-files.js";
 /** How the admin endpoints are guarded. */
 export interface AdminOptions {
   /**
-   * What a reader sends as `Authorization: Bearer TOKEN`; at least 16 characters, several while one is
-   * replaced. Without one the admin answers only to this machine, and does not listen beyond it.
+   * The token that clients send as `Authorization: Bearer TOKEN`; at least 16 characters. Give a
+   * list while you replace it. Without a token, the server is limited to this machine.
    */
   readonly token?: string | readonly string[];
   /**

@@ -39,7 +39,7 @@ export type { AdminOptions } from "./admin-options.js";
 export type { AdminPlace } from "./admin-server.js";
 export { PageFiles } from "./page-files.js";
 
-/** Answers a request; what it does not know goes to `next`, where there is one. */
+/** Answers a request. Unknown paths go to `next`, if it is given. */
 export type AdminHandler = (
   request: IncomingMessage,
   response: ServerResponse,
@@ -48,7 +48,7 @@ export type AdminHandler = (
 
 const SESSIONS = "/sessions/";
 
-/** What a page of another site may send, where it may read at all. */
+/** The CORS headers for allowed origins. */
 const PREFLIGHT = {
   "access-control-allow-headers": "authorization, x-session-cookie, x-session-user",
   "access-control-allow-methods": "GET, HEAD",
@@ -58,8 +58,8 @@ const PREFLIGHT = {
 type Endpoint = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
 /**
- * Creates the endpoints of a node. It counts events from now on, so create it right after the mesh;
- * then mount `handler` in an app, or `listen`. Throws a MeshError for options that cannot be.
+ * Creates a node's admin endpoints. Call it right after `createMesh`, so that it counts all events;
+ * then mount `handler` in an app, or call `listen`. Throws a MeshError for invalid options.
  */
 export function createAdmin(mesh: Mesh, options: AdminOptions = {}): Admin {
   requireMesh(mesh, "createAdmin");
@@ -89,7 +89,7 @@ export class Admin {
     this.#page = page;
     this.#isRevealing = reveal;
     if (reveal) mesh.inspector.isRevealing = true;
-    // What a reader begins with may not be why it is cut off.
+    // The opening message alone must not exceed a stream's limit.
     this.#openingBytesMax = streamBytesMax / 2;
     this.#access = new Access(rules, (origin) => this.#isMember(origin));
     this.#hasToken = rules.tokens.length > 0;

@@ -20,13 +20,13 @@ export function watchEventLoop(registry: Registry): () => void {
   registry.registerMetric(
     new Gauge({
       name: "session_mesh_event_loop_delay_seconds",
-      help: "Lateness of the event loop since the last scrape, by quantile; 1 is the worst",
+      help: "Delay of the event loop since the last scrape, by quantile; 1 is the worst",
       labelNames: ["quantile"],
       registers: [],
       collect() {
         for (const quantile of QUANTILES) {
           const measured = delay.count === 0 ? 0 : delay.percentile(quantile * 100) / NANOSECONDS;
-          // What is measured is the time between two firings of a timer, not its lateness.
+          // Node measures the time between two firings of a timer, so subtract its interval.
           this.set({ quantile }, Math.max(0, measured - RESOLUTION_MS / 1_000));
         }
         delay.reset();

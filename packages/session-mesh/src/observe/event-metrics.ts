@@ -27,7 +27,7 @@ export function createEventMetrics(registry: Registry, node: string): (event: Ev
   registry.registerMetric(
     new Counter({
       name: "session_mesh_events_total",
-      help: "Everything that happened, by event type",
+      help: "Events, by type",
       labelNames: ["type"],
       registers: [],
       collect() {
@@ -57,7 +57,7 @@ function commitHandlers(registry: Registry): Handlers {
   const operations = counter(registry, "operations_total", "Operations in this node's commits");
   const lag = new Histogram({
     name: "session_mesh_convergence_lag_seconds",
-    help: "From a commit on its node to its merge here, by the two wall clocks; by how it came",
+    help: "Time from a commit on another node to its merge here, by delivery path",
     labelNames: ["path"],
     buckets: SECONDS_BUCKETS,
     registers: [registry],
@@ -87,7 +87,7 @@ function commitHandlers(registry: Registry): Handlers {
 
 function repairHandlers(registry: Registry): Handlers {
   const audits = labelled(registry, "audits_total", {
-    help: "Comparisons of fingerprints with a peer, by how they ended",
+    help: "Comparisons of fingerprints with a peer, by outcome",
     label: "outcome",
     values: ["equal", "repaired", "abandoned", "incomparable"],
   });
@@ -99,18 +99,18 @@ function repairHandlers(registry: Registry): Handlers {
     values: ["sent", "received"],
   });
   const catchUps = labelled(registry, "catch_ups_total", {
-    help: "Peers that came back behind, by how they catch up",
+    help: "Peers that had missed changes, by catch-up method",
     label: "rung",
     values: ["deltas", "states", "audit"],
   });
   const misses = labelled(registry, "misses_total", {
-    help: "Sessions not held here and asked of the peers, by the answer",
+    help: "Missing sessions requested from peers, by outcome",
     label: "outcome",
     values: ["found", "absent", "unknown"],
   });
   const missTime = seconds(registry, "miss_seconds", "How long the peers took to answer a miss");
   const merges = labelled(registry, "merges_total", {
-    help: "Writes at the same time that a merge law decided, by law",
+    help: "Concurrent writes, by the merge rule that decided",
     label: "law",
     values: LAWS,
   });
@@ -133,16 +133,24 @@ function repairHandlers(registry: Registry): Handlers {
 
 function joinHandlers(registry: Registry): Handlers {
   const joins = labelled(registry, "joins_total", {
-    help: "Times that this node was filled by others, by how that ended",
+    help: "Initial transfers of sessions to this node, by outcome",
     label: "outcome",
     values: ["complete", "incomplete"],
   });
-  const time = seconds(registry, "join_seconds", "How long that took");
-  const sessions = counter(registry, "join_sessions_total", "Sessions received so");
-  const bytes = counter(registry, "join_bytes_total", "Their bytes, about");
+  const time = seconds(registry, "join_seconds", "How long an initial transfer took");
+  const sessions = counter(
+    registry,
+    "join_sessions_total",
+    "Sessions received in initial transfers",
+  );
+  const bytes = counter(
+    registry,
+    "join_bytes_total",
+    "Approximate bytes received in initial transfers",
+  );
   const progress = new Gauge({
     name: "session_mesh_join_progress_ratio",
-    help: "How much has arrived while this node is filled by others, 1 when that is over",
+    help: "Progress of the initial transfer, from 0 to 1",
     registers: [registry],
   });
   progress.set(1);
@@ -167,8 +175,16 @@ function readerHandlers(registry: Registry): Handlers {
     label: "outcome",
     values: ["fresh", "stale"],
   });
-  const waitTime = seconds(registry, "token_wait_seconds", "How long such a request waited");
-  const lost = counter(registry, "token_lost_total", "Seen revisions that every member lacks");
+  const waitTime = seconds(
+    registry,
+    "token_wait_seconds",
+    "How long a request waited for changes that its user had seen",
+  );
+  const lost = counter(
+    registry,
+    "token_lost_total",
+    "Changes that a user saw and that no member has any more",
+  );
   const stale = counter(registry, "stale_served_total", "Responses marked Session-Mesh-Stale");
   return {
     "token-waited": ({ outcome, lostCount, waitedMs }) => {
@@ -182,7 +198,7 @@ function readerHandlers(registry: Registry): Handlers {
 
 function memberHandlers(registry: Registry): Handlers {
   const changes = labelled(registry, "member_changes_total", {
-    help: "Members whose state changed, by the new one",
+    help: "State changes of members, by new state",
     label: "to",
     values: ["alive", "suspect", "down", "left", "gone"],
   });
@@ -192,7 +208,11 @@ function memberHandlers(registry: Registry): Handlers {
     labelNames: ["code", "by"],
     registers: [registry],
   });
-  const rejected = counter(registry, "frames_rejected_total", "What no peer of ours would send");
+  const rejected = counter(
+    registry,
+    "frames_rejected_total",
+    "Invalid frames received on the mesh port",
+  );
   return {
     "member-changed": ({ from, to }) => {
       if (from !== to) changes.inc({ to });
@@ -204,12 +224,12 @@ function memberHandlers(registry: Registry): Handlers {
 
 function lifetimeHandlers(registry: Registry, node: string): Handlers {
   const destroyed = labelled(registry, "sessions_destroyed_total", {
-    help: "Sessions destroyed, by where that was asked for: on this node or on another",
+    help: "Sessions destroyed, by origin: this node or another",
     label: "origin",
     values: ["node", "peer"],
   });
   const collected = labelled(registry, "sessions_collected_total", {
-    help: "Sessions forgotten because their time was over",
+    help: "Expired sessions that were removed",
     label: "reason",
     values: ["idle", "absolute"],
   });
@@ -235,9 +255,13 @@ function storageHandlers(registry: Registry): Handlers {
   const records = counter(registry, "stored_records_total", "Sessions written to the disk");
   const bytes = counter(registry, "stored_bytes_total", "Their bytes");
   const time = seconds(registry, "store_seconds", "How long the disk took for a batch");
-  const failures = counter(registry, "store_failures_total", "Batches that the disk failed");
+  const failures = counter(
+    registry,
+    "store_failures_total",
+    "Batches that could not be written to the disk",
+  );
   const restored = labelled(registry, "restored_records_total", {
-    help: "Records found on the disk at the start, by what came of them",
+    help: "Records found on the disk at the start, by outcome",
     label: "outcome",
     values: ["session", "tombstone", "damaged", "newer"],
   });

@@ -1,9 +1,7 @@
 /**
- * What of an event leaves the process: an allow-list, so that a field added to an event stays
- * inside until it is listed here.
- *
- * Passed on are keyed hashes, sizes, clocks, node names and addresses. Events hold no raw ids and no
- * values in the first place (P12); this is the second lock on that door.
+ * The event fields that may leave the process: keyed hashes, sizes, clocks, node names and
+ * addresses. A new field stays private until it is listed. This is a second defence, because events
+ * contain no raw ids or values anyway (P12).
  */
 import type { Event, EventBody } from "@session-mesh/core";
 

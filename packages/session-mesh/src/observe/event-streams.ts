@@ -14,10 +14,10 @@ import type { ServerResponse } from "node:http";
 import type { Bytes, Event, Millis } from "@session-mesh/core";
 import { redactedJson } from "./event-redaction.js";
 
-/** How many readers there may be; a further one is told to come back later. */
+/** Further readers get a 503. */
 export const STREAMS_MAX = 16;
 
-/** What may wait for one reader, unless set otherwise. */
+/** The default limit on one reader's unsent data. */
 export const STREAM_BYTES_MAX: Bytes = 1_024 * 1_024;
 
 /** How often a silent stream shows that it lives; below the idle time-out of common proxies. */

@@ -1,7 +1,4 @@
-/**
- * What a node holds, for a new observer: a fingerprint for each session, and, where the admin
- * was told to reveal them, values.
- */
+/** A node's sessions for a new observer: fingerprints, and values if `reveal` is set. */
 import { type Bytes, isSessionId, type JsonObject, type Millis } from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";
 import { PARTITION_COUNT } from "../records.js";
@@ -12,7 +9,7 @@ export type HeldDigest = readonly [session: string, a: number, b: number];
 /** As many as a page can show at once; above that it begins with what changes. */
 const SESSIONS_MAX = 4_000;
 
-/** What one of them takes as JSON, at most. */
+/** The largest size of one entry as JSON. */
 const DIGEST_BYTES: Bytes = 50;
 
 /** Everything held, within `bytesMax`; undefined where it is more than can be shown. */

@@ -88,7 +88,7 @@ export interface ClusterReport {
 export class Inspector {
   /** Whether an admin with `reveal` exists. */
   isRevealing = false;
-  /** What the stores on this node put before an id. */
+  /** The id prefixes of this node's stores. */
   readonly prefixes: Set<string> = new Set([""]);
   /** The sessions that an id may name. A front door with its own naming replaces this. */
   namesOf = (id: string): SessionId[] =>

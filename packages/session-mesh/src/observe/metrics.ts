@@ -12,7 +12,7 @@ import { createStatusMetrics } from "./status-metrics.js";
 
 /** The metrics of one node. */
 export class Metrics {
-  /** Where more metrics may be registered; they are shown with the node's. */
+  /** Register your own metrics here to serve them with the node's. */
   readonly registry: Registry = new Registry();
   readonly #refresh: () => void;
   readonly #stopWatching: () => void;
@@ -26,7 +26,7 @@ export class Metrics {
     showStreams(this.registry, streams);
   }
 
-  /** What the text's Content-Type is. */
+  /** The Content-Type of the metrics text. */
   get contentType(): string {
     return this.registry.contentType;
   }
@@ -46,7 +46,7 @@ function showStreams(registry: Registry, streams: EventStreams): void {
   const registers = [registry];
   new Gauge({
     name: "session_mesh_event_streams_fill_ratio",
-    help: "Readers of the event stream, 1 at the most there may be",
+    help: "Readers of the event stream, as a fraction of the limit",
     registers,
     collect() {
       this.set(streams.count / STREAMS_MAX);

@@ -51,7 +51,7 @@ export interface NodeReport {
   readonly members: ReplicaStatus["members"];
 }
 
-/** What a report reads of a mesh. */
+/** The part of a mesh that a report needs. */
 export interface ReportedMesh {
   readonly limits: Limits;
   readonly isAlive: boolean;

@@ -1,12 +1,7 @@
 /**
- * session-mesh/observers: the event stream of the admin for clients that cannot reach a node by HTTP, over a
- * data channel of WebRTC that any other member helps to open. Needs `simple-peer`.
- *
- * An observer has a token of its own, which opens nothing else: it hears what the admin's event stream
- * tells, redacted alike, and may say nothing. Its channel is no link of the mesh.
- *
- * Invariants: 1. No event is sent without a valid token. 2. At most `OBSERVERS_MAX`
- * channels are open; one that does not keep up is closed, never waited for.
+ * session-mesh/observers: the admin server's event stream over WebRTC, for clients that cannot
+ * reach a node by HTTP. Needs `simple-peer`. An observer's token grants only the redacted events. A
+ * channel that does not keep up is closed.
  */
 import { createHash } from "node:crypto";
 import type { Bytes, Event, Millis } from "@session-mesh/core";
@@ -44,8 +39,8 @@ export interface ObserversOptions extends Pick<WebRtcOptions, "wrtc" | "iceServe
 }
 
 /**
- * Lets observers watch a node, and has it pass on their offers to others: mount `handler` where they
- * can reach it. Without `wrtc` it only passes offers on. Throws a MeshError for options that cannot be.
+ * Accepts observers, and forwards their offers to other nodes. Mount `handler` where they can reach
+ * it. Without `wrtc` it only forwards. Throws a MeshError for invalid options.
  */
 export async function createObservers(mesh: Mesh, options: ObserversOptions): Promise<Observers> {
   requireMesh(mesh, "createObservers");
@@ -143,7 +138,7 @@ export class Observers {
   }
 
   #begin(connection: Connection, readers: Set<Connection>): void {
-    // What an observer begins with may not be why it is cut off.
+    // The opening message alone must not exceed a stream's limit.
     const held = digestsOf(this.#mesh, this.#streamBytesMax / 2);
     const told = { version: VERSION, held, isRevealing: false };
     const status = { ...this.#mesh.status(), ...told };

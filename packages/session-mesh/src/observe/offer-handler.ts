@@ -20,7 +20,7 @@ const HEADERS = {
   "access-control-allow-methods": "POST",
 };
 
-/** Creates it. */
+/** Creates the handler. `isToken` validates an observer's token. */
 export function createOfferHandler(
   desk: OfferDesk,
   isToken: (token: string) => boolean,
@@ -53,7 +53,7 @@ function problem(status: number, error: string): readonly [number, string] {
   return [status, JSON.stringify({ error })];
 }
 
-/** What was sent; empty when it is too much. */
+/** The request body, or an empty string if it is too large. */
 async function bodyOf(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;

@@ -57,7 +57,7 @@ export class PageFiles {
     response.writeHead(200, {
       ...HEADERS,
       "content-type": TYPES[extname(file)],
-      // What the builder puts there has a hash of its content in its name.
+      // Asset names contain a hash of their content.
       "cache-control": name.startsWith("assets/") ? "max-age=31536000, immutable" : "no-cache",
     });
     if (request.method === "HEAD") response.end();

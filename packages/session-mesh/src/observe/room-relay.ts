@@ -1,11 +1,7 @@
 /**
- * Where pages of different browsers meet in a room of the visualizer: each page at a place
- * hears what the others there say, until they have connections of their own.
- *
- *   a ──text──▶ /rooms/PLACE ──text──▶ everybody else at PLACE
- *
- * What they say are WebRTC's offers and answers. Nothing is read and nothing is kept; no session is
- * within reach, since a relay knows no mesh.
+ * Relays WebRTC offers and answers between browsers in a visualizer room. Each text sent to
+ * /rooms/PLACE goes to all other clients there. The relay neither reads nor stores texts, and has
+ * no access to the mesh.
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
@@ -26,13 +22,13 @@ const GUESTS_IN_ROOM_MAX = 12;
 /** An offer with the candidates of a machine with a few dozen addresses, quoted. */
 const TEXT_BYTES_MAX: Bytes = 24_576;
 
-/** What a guest may say at once: to enter a full room takes a fifth of it. */
+/** A guest's burst limit. Entering a full room takes a fifth of it. */
 const BUDGET_BYTES_MAX: Bytes = 262_144;
 
 /** How fast the budget comes back. */
 const BUDGET_BYTES_A_SECOND: Bytes = 16_384;
 
-/** What the smallest text costs of it. */
+/** The minimum cost of one text. */
 const TEXT_COST: Bytes = 256;
 
 /** How much may wait for a guest that does not read. */
@@ -80,7 +76,7 @@ export class RoomRelay {
     }
   }
 
-  /** Sends everybody away. */
+  /** Disconnects all clients. */
   close(): void {
     clearInterval(this.#pinging);
     for (const { socket } of this.#guests()) socket.terminate();

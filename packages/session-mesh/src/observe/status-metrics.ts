@@ -30,16 +30,18 @@ type Setter = (status: ReplicaStatus) => void;
 function nodeGauges(registry: Registry, mesh: Mesh): Setter {
   const info = gauge(registry, "info", { help: "Always 1; names the node", labels: ["node"] });
   info.set({ node: mesh.node }, 1);
-  const ready = gauge(registry, "ready", { help: "1 where the node may have traffic" });
-  const alive = gauge(registry, "alive", { help: "0 once the node met a bug of its own" });
-  const joined = gauge(registry, "joined", { help: "1 once it was linked to another member" });
-  const filled = gauge(registry, "filled_ratio", {
-    help: "Which part of what the others held at its start the node holds; below 1 it is not ready",
+  const ready = gauge(registry, "ready", { help: "1 if the node is ready for traffic" });
+  const alive = gauge(registry, "alive", { help: "0 if an internal error stopped the node" });
+  const joined = gauge(registry, "joined", {
+    help: "1 once the node has connected to another member",
   });
-  const draining = gauge(registry, "draining", { help: "1 while and after it drains" });
-  const clockSafe = gauge(registry, "clock_safe", { help: "0 where the clock is too far off" });
+  const filled = gauge(registry, "filled_ratio", {
+    help: "Fraction of the other nodes' sessions that this node has loaded; below 1 it is not ready",
+  });
+  const draining = gauge(registry, "draining", { help: "1 once the node has started to drain" });
+  const clockSafe = gauge(registry, "clock_safe", { help: "0 if the clock is too far off" });
   const clockOffset = gauge(registry, "clock_offset_seconds", {
-    help: "The median of own and peers' clocks, as seen from the own one",
+    help: "The median of the cluster's clocks minus this node's clock",
   });
   return (status) => {
     ready.set(Number(mesh.readiness().ready));
@@ -58,7 +60,9 @@ function memberGauges(registry: Registry): Setter {
     labels: ["state"],
   });
   const linked = gauge(registry, "peers_linked", { help: "Members with an open link" });
-  const refusals = gauge(registry, "refusals_standing", { help: "Refusals not yet cleared up" });
+  const refusals = gauge(registry, "refusals_standing", {
+    help: "Unresolved refusals between this node and others",
+  });
   const unconfirmed = gauge(registry, "unconfirmed_changes_max", {
     help: "Changes made here that the slowest linked peer has not confirmed",
   });
@@ -66,7 +70,7 @@ function memberGauges(registry: Registry): Setter {
     help: "Age of the oldest change made here that a member lacks, connected or not",
   });
   const behind = gauge(registry, "peers_behind", {
-    help: "Linked members that have taken in nothing of what changed here for 5 seconds",
+    help: "Connected members that have accepted no change for 5 seconds",
   });
   return (status) => {
     const others = status.members.filter(({ isSelf }) => !isSelf);
@@ -87,8 +91,8 @@ function sessionGauges(registry: Registry): Setter {
     help: "Sessions held: hot ones as live documents, cold ones as bytes",
     labels: ["kind"],
   });
-  const tombstones = gauge(registry, "tombstones", { help: "Proofs that a session was destroyed" });
-  const bytes = gauge(registry, "sessions_bytes", { help: "Bytes of sessions held, about" });
+  const tombstones = gauge(registry, "tombstones", { help: "Records of destroyed sessions" });
+  const bytes = gauge(registry, "sessions_bytes", { help: "Approximate size of all sessions" });
   const unreadable = gauge(registry, "unreadable_sessions", {
     help: "Sessions of another version that are kept for nodes that can read them",
   });
@@ -105,7 +109,7 @@ function storageGauges(registry: Registry): Setter {
   const waiting = gauge(registry, "store_waiting_sessions", {
     help: "Sessions that changed since they were stored",
   });
-  const failing = gauge(registry, "store_failing", { help: "1 while the disk fails" });
+  const failing = gauge(registry, "store_failing", { help: "1 while writes to the disk fail" });
   return ({ storage }) => {
     waiting.set(storage.waiting);
     failing.set(Number(storage.isFailing));
@@ -114,7 +118,7 @@ function storageGauges(registry: Registry): Setter {
 
 function fillGauges(registry: Registry, limits: Limits): Setter {
   const fill = gauge(registry, "limit_fill_ratio", {
-    help: "How full a bound is, 1 at its brim; per peer: the fullest",
+    help: "Usage of a limit, from 0 to 1; for limits per peer, the highest",
     labels: ["limit"],
   });
   return (status) => {

@@ -2,7 +2,7 @@ package shop;
 
 import java.io.Serializable;
 
-/** What the second version gives to everybody who comes by; the first one lacks this class. */
+/** Version 2 gives every visitor a coupon. Version 1 lacks this class. */
 final class Coupon implements Serializable {
   private static final long serialVersionUID = 1;
   final String code;

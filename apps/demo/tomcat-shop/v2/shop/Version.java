@@ -21,7 +21,7 @@ final class Version {
     return session.getAttribute("couponGiven") != null && coupon(session) == null;
   }
 
-  /** A count that was put by this version, and is gone, shows as a thing that nobody put. */
+  /** A lost count shows as an unexpected item. */
   static String label(Item item, boolean isOfSecondVersion) {
     return isOfSecondVersion && item.count == 0 ? item.name + " (count lost)" : item.name;
   }
