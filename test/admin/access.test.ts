@@ -5,29 +5,23 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createMesh, type Mesh, MeshError } from "session-mesh";
+import { MeshError } from "session-mesh";
 import { type AdminOptions, createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { startNode, whenOver } from "../kit/index.js";
 import { ask, startAdmin, TOKEN } from "./reader.js";
-
-async function alone(): Promise<Mesh> {
-  const mesh = await createMesh();
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
-}
 
 async function statusWith(
   headers: Readonly<Record<string, string>>,
   options: AdminOptions = {},
 ): Promise<number> {
-  const { origin } = await startAdmin(await alone(), options);
+  const { origin } = await startAdmin(await startNode(), options);
   return (await ask(`${origin}/members`, { headers })).status;
 }
 
 /** An admin on a Unix socket, where no peer address shows that a reader is on this machine. */
 async function onSocket(options: AdminOptions): Promise<string> {
-  const admin = createAdmin(await alone(), options);
+  const admin = createAdmin(await startNode(), options);
   const folder = await mkdtemp(join(tmpdir(), "admin-"));
   const socketPath = join(folder, "s");
   const server = createServer(admin.handler);
@@ -41,11 +35,11 @@ async function onSocket(options: AdminOptions): Promise<string> {
   return socketPath;
 }
 
-describe("beyond loopback", () => {
+describe("the admin beyond loopback", () => {
   test.each(["0.0.0.0", "::", "10.0.0.5", "app.example.com"])(
-    "without a token it does not listen on %s",
+    "refuses to listen on %s without a token",
     async (host) => {
-      const admin = createAdmin(await alone());
+      const admin = createAdmin(await startNode());
       whenOver(() => admin.close());
       const listening = admin.listen({ port: 0, host });
       await expect(listening).rejects.toThrow(MeshError);
@@ -53,8 +47,8 @@ describe("beyond loopback", () => {
     },
   );
 
-  test("with a token it does", async () => {
-    const admin = createAdmin(await alone(), { token: TOKEN });
+  test("listens with a token, and answers only requests that carry it", async () => {
+    const admin = createAdmin(await startNode(), { token: TOKEN });
     whenOver(() => admin.close());
     const { port } = new URL(await admin.listen({ port: 0, host: "0.0.0.0" }));
     const url = `http://127.0.0.1:${port}/healthz`;
@@ -64,7 +58,7 @@ describe("beyond loopback", () => {
   });
 
   test("a connection that never asks anything is closed", async () => {
-    const { origin } = await startAdmin(await alone());
+    const { origin } = await startAdmin(await startNode());
     const socket = connect(Number(new URL(origin).port), "127.0.0.1");
     socket.resume();
     await once(socket, "close");
@@ -81,7 +75,7 @@ describe("beyond loopback", () => {
   });
 
   test.each(["forwarded", "x-forwarded-for", "x-real-ip", "via"])(
-    "a proxy that says so in %s does not make its readers local",
+    "refuses a request that a proxy marked with %s",
     async (header) => {
       expect(await statusWith({ [header]: "127.0.0.1" })).toBe(403);
       const authorization = `Bearer ${TOKEN}`;
@@ -99,7 +93,7 @@ describe("the token", () => {
     ["an empty", "Bearer "],
     ["another scheme's", `Basic ${TOKEN}`],
   ])("%s is refused, with the scheme to use", async (_name, authorization) => {
-    const { origin } = await startAdmin(await alone(), { token: TOKEN });
+    const { origin } = await startAdmin(await startNode(), { token: TOKEN });
     for (const path of ["/healthz", "/metrics", "/members", "/events", "/nothing"]) {
       const headers: Record<string, string> = authorization === undefined ? {} : { authorization };
       const answer = await ask(origin + path, { headers });
@@ -109,7 +103,7 @@ describe("the token", () => {
     }
   });
 
-  test("any of several is good, so that one can be replaced", async () => {
+  test("each of several tokens is accepted", async () => {
     const token = [TOKEN, `${TOKEN}-new`];
     for (const one of token) {
       expect(await statusWith({ authorization: `bearer ${one}` }, { token })).toBe(200);
@@ -117,7 +111,7 @@ describe("the token", () => {
   });
 });
 
-describe("the Host", () => {
+describe("the Host header", () => {
   test.each([
     "localhost",
     "LOCALHOST:8080",
@@ -125,7 +119,7 @@ describe("the Host", () => {
     "127.0.0.1:1",
     "[::1]:80",
     "10.0.0.5",
-  ])("%s is this machine, or an address that no name can lie about", async (host) => {
+  ])("%s is allowed, because DNS cannot redirect it", async (host) => {
     expect(await statusWith({ host })).toBe(200);
   });
 
@@ -152,20 +146,20 @@ describe("the Host", () => {
   });
 });
 
-describe("the Origin", () => {
-  test("of another site, or one that hides itself, is refused", async () => {
+describe("the Origin header", () => {
+  test("is refused when it is another site or opaque", async () => {
     for (const origin of ["https://evil.example", "http://localhost:1", "null", "nonsense"]) {
       expect(await statusWith({ host: "localhost:9464", origin })).toBe(403);
     }
   });
 
-  test("of the admin itself is allowed", async () => {
+  test("is allowed when it is the admin's own", async () => {
     expect(await statusWith({ host: "localhost:9464", origin: "http://localhost:9464" })).toBe(200);
   });
 
-  test("in `origins` is allowed, and told that it may read", async () => {
+  test("is allowed and gets CORS headers when it is listed in `origins`", async () => {
     const options = { origins: ["https://ops.example.com"] };
-    const { origin: url } = await startAdmin(await alone(), options);
+    const { origin: url } = await startAdmin(await startNode(), options);
     const allowed = await ask(`${url}/members`, { headers: { origin: "https://ops.example.com" } });
     expect(allowed.status).toBe(200);
     expect(allowed.headers["access-control-allow-origin"]).toBe("https://ops.example.com");
@@ -189,7 +183,7 @@ describe("options", () => {
       "token, hosts, origins, visualizer, rooms, reveal, streamBytesMax",
     ],
   ])("%s is refused with the remedy", async (_name, options, said) => {
-    const mesh = await alone();
+    const mesh = await startNode();
     expect(() => createAdmin(mesh, options)).toThrow(MeshError);
     expect(() => createAdmin(mesh, options)).toThrow(said);
   });

@@ -4,10 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createMesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
 import { missing } from "../interop/debian.js";
+import { startNode, whenOver } from "../kit/index.js";
 import { startAdmin } from "./reader.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -20,8 +19,7 @@ const { panels } = JSON.parse(read("docs/monitoring/dashboard.json")) as {
 const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr));
 
 test("rules and dashboard use only metrics that a node exports", async () => {
-  const mesh = await createMesh({});
-  whenOver(() => mesh.close({ drain: false }));
+  const mesh = await startNode({});
   const { origin } = await startAdmin(mesh);
   const exported = await (await fetch(`${origin}/metrics`)).text();
   const used = [read(RULES), ...queries].join().match(/session_mesh_\w+/g) ?? [];

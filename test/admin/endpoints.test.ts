@@ -3,21 +3,15 @@
  */
 import { createServer } from "node:http";
 import express from "express";
-import { createMesh, MeshError } from "session-mesh";
+import { MeshError } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { listen, startCluster, until, whenOver } from "../express/cluster.js";
+import { listen, startCluster, startNode, until, whenOver } from "../kit/index.js";
 import { ask, askJson, startAdmin } from "./reader.js";
-
-async function alone(): Promise<Awaited<ReturnType<typeof createMesh>>> {
-  const mesh = await createMesh();
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
-}
 
 describe("health", () => {
   test("a node alone is alive and ready", async () => {
-    const mesh = await alone();
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh);
     expect(await ask(`${origin}/healthz`)).toMatchObject({ status: 200 });
     expect(await askJson(`${origin}/healthz`)).toEqual({ node: mesh.node, alive: true });
@@ -25,8 +19,7 @@ describe("health", () => {
   });
 
   test("a node that looks for its seed is not ready, and says why", async () => {
-    const mesh = await createMesh({ seeds: ["127.0.0.1:1"], requirePeers: true });
-    whenOver(() => mesh.close({ drain: false }));
+    const mesh = await startNode({ seeds: ["127.0.0.1:1"], requirePeers: true });
     const { origin } = await startAdmin(mesh);
     const { status, text } = await ask(`${origin}/readyz`);
     expect(status).toBe(503);
@@ -39,16 +32,16 @@ describe("health", () => {
 
 describe("P7: /drained", () => {
   test("is 503 before, and 200 once every peer has confirmed; a later write counts too", async () => {
-    const [a, b] = await startCluster({ nodes: 2 });
-    const { origin } = await startAdmin(a!.mesh);
-    const session = a!.mesh.sessions.create();
+    const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+    const { origin } = await startAdmin(a);
+    const session = a.sessions.create();
     session.value.n = 1;
     await session.commit();
     expect(await ask(`${origin}/drained`)).toMatchObject({ status: 503 });
-    await a!.mesh.drain();
+    await a.drain();
     expect(await ask(`${origin}/drained`)).toMatchObject({ status: 200 });
     expect(await askJson(`${origin}/drained`)).toEqual({
-      node: a!.mesh.node,
+      node: a.node,
       drained: true,
       draining: true,
       peers: 1,
@@ -59,14 +52,14 @@ describe("P7: /drained", () => {
     await until("the write is confirmed", async () => {
       return (await ask(`${origin}/drained`)).status === 200;
     });
-    expect(b!.mesh.sessions.open(session.id)).toMatchObject({ status: "found" });
-    await a!.mesh.close();
+    expect(b.sessions.open(session.id)).toMatchObject({ status: "found" });
+    await a.close();
     expect(await ask(`${origin}/drained`)).toMatchObject({ status: 200 });
     expect(await ask(`${origin}/readyz`)).toMatchObject({ status: 503 });
   });
 
   test("is 503 where a session would be lost, and says how many", async () => {
-    const mesh = await alone();
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh);
     const session = mesh.sessions.create();
     session.value.n = 1;
@@ -78,7 +71,7 @@ describe("P7: /drained", () => {
   });
 
   test("is 200 for a node with no sessions and no peers", async () => {
-    const mesh = await alone();
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh);
     await mesh.drain();
     expect(await ask(`${origin}/drained`)).toMatchObject({ status: 200 });
@@ -86,25 +79,25 @@ describe("P7: /drained", () => {
 });
 
 test("/members is the node's status, without raw ids and values (P12)", async () => {
-  const [a, b] = await startCluster({ nodes: 2 });
-  const { origin } = await startAdmin(a!.mesh);
-  const session = a!.mesh.sessions.create();
+  const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+  const { origin } = await startAdmin(a);
+  const session = a.sessions.create();
   session.value.secretWord = "xyzzy";
   await session.commit();
   const { text } = await ask(`${origin}/members`);
-  const { members, ...rest } = a!.mesh.status();
+  const { members, ...rest } = a.status();
   expect(JSON.parse(text)).toMatchObject(JSON.parse(JSON.stringify(rest)));
   expect(JSON.parse(text).members.map(({ node }: { node: string }) => node)).toEqual(
     members.map(({ node }) => node),
   );
-  expect(text).toContain(b!.mesh.node);
+  expect(text).toContain(b.node);
   expect(text).not.toContain(session.id);
   expect(text).not.toContain("xyzzy");
 });
 
 describe("requests", () => {
   test("HEAD is GET without the body, on every endpoint", async () => {
-    const { origin } = await startAdmin(await alone());
+    const { origin } = await startAdmin(await startNode());
     for (const path of ["/healthz", "/readyz", "/metrics", "/members", "/events"]) {
       expect(await ask(origin + path, { method: "HEAD" })).toMatchObject({ status: 200, text: "" });
     }
@@ -112,22 +105,22 @@ describe("requests", () => {
   });
 
   test.each(["POST", "PUT", "DELETE", "OPTIONS"])("%s is refused", async (method) => {
-    const { origin } = await startAdmin(await alone());
+    const { origin } = await startAdmin(await startNode());
     const { status, headers } = await ask(`${origin}/healthz`, { method });
     expect(status).toBe(405);
     expect(headers.allow).toBe("GET, HEAD");
   });
 
   test("an unknown path lists the endpoints; a query string is ignored", async () => {
-    const { origin } = await startAdmin(await alone());
+    const { origin } = await startAdmin(await startNode());
     const { status, text } = await ask(`${origin}/nothing`);
     expect(status).toBe(404);
     expect(text).toContain("/healthz, /readyz, /drained, /metrics, /members, /events");
     expect(await ask(`${origin}/healthz?verbose`)).toMatchObject({ status: 200 });
   });
 
-  test("mounted in Express it answers its own paths and leaves the others alone", async () => {
-    const admin = createAdmin(await alone());
+  test("a handler mounted in Express answers its own paths and passes on the others", async () => {
+    const admin = createAdmin(await startNode());
     whenOver(() => admin.close());
     const app = express();
     app.use("/mesh", admin.handler);
@@ -141,8 +134,8 @@ describe("requests", () => {
 });
 
 describe("listening", () => {
-  test("a port that is taken, and listening twice, are clear errors", async () => {
-    const mesh = await alone();
+  test("fails with a clear error when the port is taken or the admin already listens", async () => {
+    const mesh = await startNode();
     const { admin, origin } = await startAdmin(mesh);
     const other = createAdmin(mesh);
     whenOver(() => other.close());
@@ -153,8 +146,8 @@ describe("listening", () => {
     expect(await other.listen({ port: 0 })).toMatch(/^http:\/\/127\.0\.0\.1:\d+$/);
   });
 
-  test("after closing it neither answers nor hears, and the mesh goes on", async () => {
-    const mesh = await alone();
+  test("ends when the admin closes, while the mesh keeps running", async () => {
+    const mesh = await startNode();
     const { admin, origin } = await startAdmin(mesh);
     await admin.close();
     await admin.close();

@@ -1,16 +1,10 @@
 /** The event stream of real meshes: in order, redacted, and never waiting for a reader. */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { createMesh, type Mesh } from "session-mesh";
+import type { Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
-import { startCluster, until, whenOver } from "../express/cluster.js";
+import { startCluster, startNode, until, whenOver } from "../kit/index.js";
 import { ask, follow, samples, startAdmin } from "./reader.js";
-
-async function alone(): Promise<Mesh> {
-  const mesh = await createMesh();
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
-}
 
 /** Each is one event, and work for nobody. */
 async function makeEvents(mesh: Mesh, count: number): Promise<void> {
@@ -36,8 +30,8 @@ async function readNothing(origin: string): Promise<{ isCutOff: () => boolean }>
   };
 }
 
-test("begins with the status, then every event in order, ids without a gap", async () => {
-  const mesh = await alone();
+test("the event stream begins with the status, then sends every event in order with consecutive ids", async () => {
+  const mesh = await startNode();
   const { origin } = await startAdmin(mesh);
   await makeEvents(mesh, 3);
   const events: string[] = [];
@@ -55,18 +49,18 @@ test("begins with the status, then every event in order, ids without a gap", asy
   expect(frames.map(({ id }) => id)).toEqual(frames.map((_, index) => index + 3));
 });
 
-test("P12: shows hashes, sizes, clocks and fingerprints, and neither raw ids nor values", async () => {
-  const [a, b] = await startCluster({ nodes: 2 });
+test("P12: the event stream shows hashes, sizes, clocks and fingerprints, but no raw ids or values", async () => {
+  const [a, b] = (await startCluster({ nodes: 2 })).nodes;
   const readers = await Promise.all(
-    [a!, b!].map(async ({ mesh }) => follow((await startAdmin(mesh)).origin)),
+    [a, b].map(async (mesh) => follow((await startAdmin(mesh)).origin)),
   );
-  const session = a!.mesh.sessions.create();
+  const session = a.sessions.create();
   session.value["plaintext-key"] = "plaintext-value";
   await session.commit();
   session.value["plaintext-key"] = "another plaintext-value";
   await session.commit();
-  await b!.mesh.sessions.load(`${session.id}x`);
-  await b!.mesh.sessions.destroy(session.id);
+  await b.sessions.load(`${session.id}x`);
+  await b.sessions.destroy(session.id);
   const ends = (frames: readonly { data: { type?: unknown } }[]): boolean =>
     frames.some(({ data }) => data.type === "session-destroyed");
   await until("both heard the end", () => readers.every(({ frames }) => ends(frames)));
@@ -80,7 +74,7 @@ test("P12: shows hashes, sizes, clocks and fingerprints, and neither raw ids nor
     type: "session-committed",
     session: expect.stringMatching(/^[\w-]{22}$/),
     digest: { a: expect.any(Number), b: expect.any(Number) },
-    stamp: { hlc: expect.any(Number), writer: a!.mesh.status().writer },
+    stamp: { hlc: expect.any(Number), writer: a.status().writer },
     rev: 1,
     operationCount: 1,
     deltaBytes: expect.any(Number),
@@ -90,7 +84,7 @@ test("P12: shows hashes, sizes, clocks and fingerprints, and neither raw ids nor
 
 describe("readers", () => {
   test("a stalled reader is dropped without delaying the node or other readers", async () => {
-    const mesh = await alone();
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh, { streamBytesMax: 256 * 1_024 });
     const slow = await readNothing(origin);
     const { frames } = await follow(origin);
@@ -113,7 +107,7 @@ describe("readers", () => {
   });
 
   test("a reader over the limit is told to retry, and is admitted once another leaves", async () => {
-    const { origin } = await startAdmin(await alone());
+    const { origin } = await startAdmin(await startNode());
     const readers = await Promise.all(Array.from({ length: 16 }, () => follow(origin)));
     await until("all are in", async () => {
       return (await samples(origin)).get("event_streams_fill_ratio") === 1;
@@ -128,8 +122,8 @@ describe("readers", () => {
     expect((await follow(origin)).answer.statusCode).toBe(200);
   });
 
-  test("all end when the admin closes", async () => {
-    const { admin, origin } = await startAdmin(await alone());
+  test("every stream ends when the admin closes", async () => {
+    const { admin, origin } = await startAdmin(await startNode());
     const { answer } = await follow(origin);
     const ended = once(answer, "close");
     await admin.close();

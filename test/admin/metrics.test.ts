@@ -1,31 +1,18 @@
 /** The metrics of real meshes, read over real HTTP: they agree with the status and with the events. */
 import { once } from "node:events";
-import {
-  createMemoryNetwork,
-  createMemoryStorage,
-  createMesh,
-  type Event,
-  type Mesh,
-} from "session-mesh";
+import { createMemoryNetwork, createMemoryStorage, type Event, type Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { startCluster, until, whenOver } from "../express/cluster.js";
+import { recordEvents, startCluster, startNode, until } from "../kit/index.js";
 import { ask, samples, startAdmin } from "./reader.js";
 
 type EventOf<Type extends Event["type"]> = Extract<Event, { type: Type }>;
 
 /** Every event from now on, as an admin that is created now hears them. */
 function heard(mesh: Mesh): <Type extends Event["type"]>(type: Type) => EventOf<Type>[] {
-  const events: Event[] = [];
-  mesh.on("event", (event) => events.push(event));
+  const events = recordEvents(mesh);
   return <Type extends Event["type"]>(type: Type) =>
     events.filter((event): event is EventOf<Type> => event.type === type);
-}
-
-async function alone(limits: object = {}): Promise<Mesh> {
-  const mesh = await createMesh({ limits });
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
 }
 
 async function write(mesh: Mesh, count: number): Promise<string[]> {
@@ -40,16 +27,16 @@ async function write(mesh: Mesh, count: number): Promise<string[]> {
 }
 
 describe("counters", () => {
-  test("agrees with the events, one by one and by type", async () => {
-    const [a, b] = await startCluster({ nodes: 2 });
-    const events = heard(b!.mesh);
-    const { origin } = await startAdmin(b!.mesh);
-    const [first, second] = await write(a!.mesh, 5);
+  test("agree with the events, in total and by type", async () => {
+    const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+    const events = heard(b);
+    const { origin } = await startAdmin(b);
+    const [first, second] = await write(a, 5);
     await until("b holds them", () => events("session-integrated").length >= 5);
-    await b!.mesh.sessions.destroy(first!);
-    await a!.mesh.sessions.destroy(second!);
-    await b!.mesh.sessions.load("an-id-that-nobody-has");
-    await write(b!.mesh, 3);
+    await b.sessions.destroy(first!);
+    await a.sessions.destroy(second!);
+    await b.sessions.load("an-id-that-nobody-has");
+    await write(b, 3);
     const shown = await samples(origin);
     const types = ["session-integrated", "session-destroyed", "acks-settled", "pull-finished"];
     for (const type of [...types, "session-created", "session-committed"] as const) {
@@ -65,14 +52,14 @@ describe("counters", () => {
     expect(shown.get('misses_total{outcome="found"}')).toBe(0);
   });
 
-  test("P1: acknowledgements and degradations, and how long they took", async () => {
-    const [a, b] = await startCluster({ nodes: 2 });
-    const events = heard(a!.mesh);
-    const { origin } = await startAdmin(a!.mesh);
-    await write(a!.mesh, 4);
-    await b!.mesh.close({ drain: false });
-    await until("it has gone", () => a!.mesh.status().members.every(({ isLinked }) => !isLinked));
-    await write(a!.mesh, 2);
+  test("P1: count acknowledged and degraded writes, and their durations", async () => {
+    const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+    const events = heard(a);
+    const { origin } = await startAdmin(a);
+    await write(a, 4);
+    await b.close({ drain: false });
+    await until("it has gone", () => a.status().members.every(({ isLinked }) => !isLinked));
+    await write(a, 2);
     const shown = await samples(origin);
     expect(shown.get('acks_settled_total{outcome="met"}')).toBe(4);
     expect(shown.get('acks_settled_total{outcome="degraded"}')).toBe(2);
@@ -82,11 +69,11 @@ describe("counters", () => {
     expect(shown.get('member_changes_total{to="left"}')).toBe(1);
   });
 
-  test("convergence lag, by the way a change came", async () => {
-    const [a, b] = await startCluster({ nodes: 2 });
-    const events = heard(b!.mesh);
-    const { origin } = await startAdmin(b!.mesh);
-    await write(a!.mesh, 10);
+  test("record the convergence lag by the route of a change", async () => {
+    const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+    const events = heard(b);
+    const { origin } = await startAdmin(b);
+    await write(a, 10);
     await until("b has them", () => events("session-integrated").length >= 10);
     const shown = await samples(origin);
     expect(shown.get('convergence_lag_seconds_count{path="push"}')).toBe(10);
@@ -95,14 +82,13 @@ describe("counters", () => {
     expect(shown.get('convergence_lag_seconds_sum{path="push"}')).toBeCloseTo(lagMs / 1_000, 9);
   });
 
-  test("P2: writes at the same time that a law decided", async () => {
-    const nodes = await startCluster({ nodes: 2 });
-    const [a, b] = nodes.map(({ mesh }) => mesh);
-    const events = heard(b!);
-    const { origin } = await startAdmin(b!);
-    const [id] = await write(a!, 1);
-    await until("b has it", () => b!.sessions.open(id!).status === "found");
-    const handles = [a!, b!].map((mesh) => {
+  test("P2: count concurrent writes that a merge rule decided", async () => {
+    const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+    const events = heard(b);
+    const { origin } = await startAdmin(b);
+    const [id] = await write(a, 1);
+    await until("b has it", () => b.sessions.open(id!).status === "found");
+    const handles = [a, b].map((mesh) => {
       const found = mesh.sessions.open(id!);
       if (found.status !== "found") throw new Error(found.status);
       found.session.value.n = mesh.node;
@@ -117,8 +103,8 @@ describe("counters", () => {
     }
   });
 
-  test("P14: counts operations refused at a limit", async () => {
-    const mesh = await alone({ sessionsMax: 2 });
+  test("P14: count operations refused at a limit", async () => {
+    const mesh = await startNode({ limits: { sessionsMax: 2 } });
     const { origin } = await startAdmin(mesh);
     await write(mesh, 2);
     const outcome = await mesh.sessions.create().commit();
@@ -128,8 +114,8 @@ describe("counters", () => {
     expect(shown.get('limit_fill_ratio{limit="sessionsMax"}')).toBe(1);
   });
 
-  test("P14: a session that would be too large", async () => {
-    const mesh = await alone({ sessionBytesMax: 1_000 });
+  test("P14: count sessions refused as too large", async () => {
+    const mesh = await startNode({ limits: { sessionBytesMax: 1_000 } });
     const { origin } = await startAdmin(mesh);
     const session = mesh.sessions.create();
     session.value.text = "x".repeat(1_001);
@@ -138,20 +124,19 @@ describe("counters", () => {
     expect(shown.get('limit_refusals_total{limit="sessionBytesMax"}')).toBe(1);
   });
 
-  test("P10: counts sessions restored from disk before listeners attach", async () => {
+  test("P10: count sessions restored from disk before listeners attach", async () => {
     const storage = createMemoryStorage();
-    const first = await createMesh({ storage });
+    const first = await startNode({ storage });
     await write(first, 3);
     await first.close({ drain: false });
-    const mesh = await createMesh({ storage });
-    whenOver(() => mesh.close({ drain: false }));
+    const mesh = await startNode({ storage });
     const shown = await samples((await startAdmin(mesh)).origin);
     expect(shown.get('restored_records_total{outcome="session"}')).toBe(3);
     expect(shown.get('events_total{type="started"}')).toBe(1);
   });
 
-  test("P12: frames that no peer sends", async () => {
-    const mesh = await alone();
+  test("P12: count malformed frames", async () => {
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh);
     const socket = new WebSocket(`${mesh.address}/session-mesh`);
     await once(socket, "open");
@@ -160,16 +145,14 @@ describe("counters", () => {
     expect((await samples(origin)).get("frames_rejected_total")).toBe(1);
   });
 
-  test("P12: counts refused peers", async () => {
-    const mesh = await createMesh({ secret: "one secret of the tests", log: () => {} });
-    whenOver(() => mesh.close({ drain: false }));
+  test("P12: count refused peers", async () => {
+    const mesh = await startNode({ secret: "one secret of the tests", log: () => {} });
     const { origin } = await startAdmin(mesh);
-    const stranger = await createMesh({
+    const stranger = await startNode({
       secret: "another secret of them",
       seeds: [mesh.address],
       log: () => {},
     });
-    whenOver(() => stranger.close({ drain: false }));
     const { origin: itsOrigin } = await startAdmin(stranger);
     await until("it is refused", async () => (await samples(origin)).has(REFUSED_BY_NODE));
     await until("it knows", async () => (await samples(itsOrigin)).get("refusals_standing") === 1);
@@ -181,15 +164,16 @@ describe("counters", () => {
 const REFUSED_BY_NODE = 'refusals_total{code="proof",by="node"}';
 
 describe("gauges", () => {
-  test("agrees with mesh.status()", async () => {
-    const [a, b, c] = await startCluster({ nodes: 3, mesh: { limits: { hotSessionsMax: 4 } } });
-    const { origin } = await startAdmin(b!.mesh);
-    const ids = await write(b!.mesh, 10);
-    await a!.mesh.sessions.destroy(ids[0]!);
-    await c!.mesh.close({ drain: false });
-    await until("it left", () => b!.mesh.status().members.some(({ state }) => state === "left"));
+  test("agree with mesh.status()", async () => {
+    const [a, b, c] = (await startCluster({ nodes: 3, mesh: { limits: { hotSessionsMax: 4 } } }))
+      .nodes;
+    const { origin } = await startAdmin(b);
+    const ids = await write(b, 10);
+    await a.sessions.destroy(ids[0]!);
+    await c.close({ drain: false });
+    await until("it left", () => b.status().members.some(({ state }) => state === "left"));
     const shown = await samples(origin);
-    const { sessions, members, logFill } = b!.mesh.status();
+    const { sessions, members, logFill } = b.status();
     expect(sessions).toMatchObject({ tombstones: 1 });
     expect(sessions.hot + sessions.cold).toBe(9);
     expect(shown.get('sessions{kind="hot"}')).toBe(sessions.hot);
@@ -201,7 +185,7 @@ describe("gauges", () => {
       const count = members.filter((member) => !member.isSelf && member.state === state).length;
       expect([state, shown.get(`members{state="${state}"}`)]).toEqual([state, count]);
     }
-    const { limits } = b!.mesh;
+    const { limits } = b;
     const fill = (limit: string): number | undefined =>
       shown.get(`limit_fill_ratio{limit="${limit}"}`);
     expect(fill("hotSessionsMax")).toBe(sessions.hot / 4);
@@ -217,44 +201,44 @@ describe("gauges", () => {
   });
 
   test("the push window fills while a peer has not confirmed", async () => {
-    const [a] = await startCluster({ nodes: 2 });
-    const session = a!.mesh.sessions.create();
+    const [a] = (await startCluster({ nodes: 2 })).nodes;
+    const session = a.sessions.create();
     session.value.text = "x".repeat(100_000);
     const committing = session.commit();
-    const peer = a!.mesh.status().members.find(({ isSelf }) => !isSelf);
+    const peer = a.status().members.find(({ isSelf }) => !isSelf);
     expect(peer?.inFlightBytes).toBeGreaterThan(100_000);
     await committing;
     await until("it is confirmed", () => {
-      return a!.mesh.status().members.every(({ inFlightBytes = 0 }) => inFlightBytes === 0);
+      return a.status().members.every(({ inFlightBytes = 0 }) => inFlightBytes === 0);
     });
   });
 
-  test("several nodes in one process do not meet in one registry", async () => {
-    const [a, b] = await startCluster({ nodes: 2 });
-    const [ofA, ofB] = await Promise.all([startAdmin(a!.mesh), startAdmin(b!.mesh)]);
-    const ids = await write(a!.mesh, 3);
-    await until("b has them", () => b!.mesh.sessions.open(ids[2]!).status === "found");
+  test("stay separate for several nodes in one process", async () => {
+    const [a, b] = (await startCluster({ nodes: 2 })).nodes;
+    const [ofA, ofB] = await Promise.all([startAdmin(a), startAdmin(b)]);
+    const ids = await write(a, 3);
+    await until("b has them", () => b.sessions.open(ids[2]!).status === "found");
     const shown = await Promise.all([samples(ofA.origin), samples(ofB.origin)]);
     expect(shown[0].get('events_total{type="session-committed"}')).toBe(3);
     expect(shown[1].get('events_total{type="session-committed"}')).toBeUndefined();
-    expect(shown[0].get(`info{node="${a!.mesh.node}"}`)).toBe(1);
-    expect(shown[1].get(`info{node="${b!.mesh.node}"}`)).toBe(1);
+    expect(shown[0].get(`info{node="${a.node}"}`)).toBe(1);
+    expect(shown[1].get(`info{node="${b.node}"}`)).toBe(1);
   });
 
   test("readiness, life, joining and draining are 0 or 1", async () => {
-    const [a] = await startCluster({ nodes: 2 });
-    const { origin } = await startAdmin(a!.mesh);
+    const [a] = (await startCluster({ nodes: 2 })).nodes;
+    const { origin } = await startAdmin(a);
     const before = await samples(origin);
     const flags = ["ready", "alive", "joined", "draining", "clock_safe"];
     expect(flags.map((name) => before.get(name))).toEqual([1, 1, 1, 0, 1]);
-    await a!.mesh.drain();
+    await a.drain();
     const after = await samples(origin);
     expect(flags.map((name) => after.get(name))).toEqual([0, 1, 1, 1, 1]);
   });
 });
 
-test("an event loop that stood still shows in its delay, until the next scrape", async () => {
-  const { origin } = await startAdmin(await alone());
+test("the event loop delay shows a blocked loop at the next scrape", async () => {
+  const { origin } = await startAdmin(await startNode());
   await samples(origin);
   await new Promise((resolve) => setTimeout(resolve, 30));
   const untilMs = performance.now() + 150;
@@ -264,8 +248,8 @@ test("an event loop that stood still shows in its delay, until the next scrape",
   expect((await samples(origin)).get(worst)).toBeGreaterThan(0.12);
 });
 
-test("the text is what Prometheus reads: every metric has a help and a type", async () => {
-  const { origin } = await startAdmin(await alone());
+test("every metric has a help text and a type", async () => {
+  const { origin } = await startAdmin(await startNode());
   const { text, headers } = await ask(`${origin}/metrics`);
   expect(headers["content-type"]).toBe("text/plain; version=0.0.4; charset=utf-8");
   const named = (kind: string): string[] =>
@@ -278,9 +262,8 @@ test("the replication lag grows while an unreachable peer lacks a write", async 
   const network = createMemoryNetwork();
   const shared = { secret: "a secret of this test that is long enough", log: () => {} };
   const transport = network.transport("b");
-  const a = await createMesh({ ...shared, node: "a", transport: network.transport("a") });
-  const b = await createMesh({ ...shared, node: "b", transport, seeds: ["memory://a"] });
-  for (const mesh of [a, b]) whenOver(() => mesh.close({ drain: false }));
+  const a = await startNode({ ...shared, node: "a", transport: network.transport("a") });
+  const b = await startNode({ ...shared, node: "b", transport, seeds: ["memory://a"] });
   await until("b is ready", () => b.readiness().ready);
   const { origin } = await startAdmin(a);
   const lag = async () => (await samples(origin)).get("replication_lag_seconds");

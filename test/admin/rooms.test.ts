@@ -1,18 +1,16 @@
 /** Where visitors of a room meet at a node: who may come, how many, and how much they may say. */
 import { once } from "node:events";
-import { createMesh } from "session-mesh";
 import type { AdminOptions } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { whenOver } from "../express/cluster.js";
+import { startNode, whenOver } from "../kit/index.js";
 import { startAdmin, TOKEN } from "./reader.js";
 
 const PLACE = "0123456789abcdef".repeat(2);
 const ELSEWHERE = "fedcba9876543210".repeat(2);
 
 async function startRelay(options: AdminOptions = { rooms: true }): Promise<string> {
-  const mesh = await createMesh();
-  whenOver(() => mesh.close({ drain: false }));
+  const mesh = await startNode();
   const { origin } = await startAdmin(mesh, options);
   return origin.replace("http:", "ws:");
 }
@@ -29,7 +27,7 @@ async function next(guest: WebSocket): Promise<string> {
   return text.toString();
 }
 
-describe("a node that lets visitors meet", () => {
+describe("a node that relays rooms", () => {
   test("relays a message to the other guests in the same room", async () => {
     const url = await startRelay();
     const [a, b, c] = await Promise.all([1, 2, 3].map(() => enter(`${url}/rooms/${PLACE}`)));
@@ -45,7 +43,7 @@ describe("a node that lets visitors meet", () => {
     expect(heardApart).toEqual([]);
   });
 
-  test("needs no token, since visitors have none, and shows them nothing else", async () => {
+  test("admits visitors without a token, and shows them nothing else", async () => {
     const url = await startRelay({ rooms: true, token: TOKEN });
     await enter(`${url}/rooms/${PLACE}`);
     await expect(enter(`${url}/events`)).rejects.toThrow("404");
@@ -71,13 +69,13 @@ describe("a node that lets visitors meet", () => {
     await expect(enter(`${url}${path}`, headers)).rejects.toThrow("Unexpected server response");
   });
 
-  test("lets in the pages of sites that it knows", async () => {
+  test("admits pages from the configured origins", async () => {
     const origin = "https://play.example";
     const url = await startRelay({ rooms: true, origins: [origin] });
     await enter(`${url}/rooms/${PLACE}`, { origin });
   });
 
-  test("has an end of places, and takes them back", async () => {
+  test("refuses guests when it is full, and admits them again after others leave", async () => {
     const url = await startRelay();
     const guests = await Promise.all(
       Array.from({ length: 12 }, () => enter(`${url}/rooms/${PLACE}`)),

@@ -4,17 +4,11 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import express from "express";
-import { createMesh, type Mesh, type MeshOptions, MeshError } from "session-mesh";
+import { createMesh, type Mesh, MeshError } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { listen, untilLinked, whenOver } from "../express/cluster.js";
+import { listen, startNode, untilJoined, whenOver } from "../kit/index.js";
 import { ask, startAdmin, TOKEN } from "./reader.js";
-
-async function startMesh(options: MeshOptions = {}): Promise<Mesh> {
-  const mesh = await createMesh(options);
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
-}
 
 /** A page as the builder leaves it, beside a file that is not its own. */
 async function builtPage(): Promise<string> {
@@ -30,8 +24,8 @@ async function builtPage(): Promise<string> {
 }
 
 describe("the page", () => {
-  test("is served with its types; what has a hash in its name is kept for good", async () => {
-    const { origin } = await startAdmin(await startMesh(), { visualizer: await builtPage() });
+  test("is served with content types, and its hashed files are cached for good", async () => {
+    const { origin } = await startAdmin(await startNode(), { visualizer: await builtPage() });
     const page = await ask(`${origin}/visualizer/?seed=7`);
     expect(page).toMatchObject({ status: 200, text: "<title>the page</title>" });
     expect(page.headers["content-type"]).toBe("text/html; charset=utf-8");
@@ -52,8 +46,8 @@ describe("the page", () => {
     "key.pem",
     "assets",
     "constructor",
-  ])("%s leads nowhere", async (path) => {
-    const mesh = await startMesh();
+  ])("serves no file for the path %s", async (path) => {
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh, { visualizer: await builtPage() });
     expect(await ask(origin, { path: "/visualizer/index.html" })).toMatchObject({ status: 200 });
     // Beside the URL, which would tidy the path up.
@@ -62,17 +56,17 @@ describe("the page", () => {
     expect(answer.text).not.toContain("a secret");
   });
 
-  test("needs no token, since a browser that opens it has none to send; its data does", async () => {
+  test("needs no token, but its data does", async () => {
     const options = { visualizer: await builtPage(), token: TOKEN };
-    const { origin } = await startAdmin(await startMesh(), options);
+    const { origin } = await startAdmin(await startNode(), options);
     expect((await ask(`${origin}/visualizer/`)).status).toBe(200);
     expect((await ask(`${origin}/events`)).status).toBe(401);
     const headers = { host: "evil.example" };
     expect((await ask(`${origin}/visualizer/`, { headers })).status).toBe(403);
   });
 
-  test("is found beneath wherever the handler is mounted", async () => {
-    const admin = createAdmin(await startMesh(), { visualizer: await builtPage() });
+  test("is served under the path where the handler is mounted", async () => {
+    const admin = createAdmin(await startNode(), { visualizer: await builtPage() });
     whenOver(() => admin.close());
     const origin = await listen(createServer(express().use("/mesh", admin.handler)));
     const moved = await ask(`${origin}/mesh/visualizer`);
@@ -81,8 +75,8 @@ describe("the page", () => {
     expect((await ask(place.href)).text).toContain("the page");
   });
 
-  test("that was never built is refused with the remedy", async () => {
-    const mesh = await startMesh();
+  test("is refused with the remedy when it was never built", async () => {
+    const mesh = await startNode();
     for (const visualizer of [tmpdir(), "/nowhere"]) {
       expect(() => createAdmin(mesh, { visualizer })).toThrow("Build the page");
     }
@@ -90,11 +84,11 @@ describe("the page", () => {
 });
 
 describe("the page of one node", () => {
-  test("reads another that knows it as a member, with the token; a stranger's does not", async () => {
+  test("may read another member's admin with the token, and a stranger's page may not", async () => {
     const secret = "a secret that both nodes share";
-    const a = await startMesh({ adminUrl: "http://ops.example:9464", secret });
-    const b = await startMesh({ seeds: [a.address], secret });
-    await untilLinked(b, 1);
+    const a = await startNode({ adminUrl: "http://ops.example:9464", secret });
+    const b = await startNode({ seeds: [a.address], secret });
+    await untilJoined(a, b);
     const { origin: url } = await startAdmin(b, { token: TOKEN });
     const members = (await askWithToken(`${url}/members`)) as { members: { adminUrl?: string }[] };
     expect(members.members.map(({ adminUrl }) => adminUrl)).toContain("http://ops.example:9464");
@@ -115,7 +109,7 @@ describe("the page of one node", () => {
   });
 
   test.each(["ops.example:9464", "ftp://ops.example", "http://token@ops.example", "http://a/#b"])(
-    "is not told to be at %s",
+    "cannot be announced at the invalid adminUrl %s",
     async (adminUrl) => {
       await expect(createMesh({ adminUrl })).rejects.toThrow("`adminUrl`");
     },
@@ -130,8 +124,8 @@ describe("values", () => {
     return mesh.records.nameOf(session.id);
   }
 
-  test("are shown only where `reveal` says so, and to this machine only", async () => {
-    const mesh = await startMesh();
+  test("are shown only when `reveal` is set, and only to this machine", async () => {
+    const mesh = await startNode();
     const path = `/sessions/${await sessionOn(mesh)}`;
     const closed = await startAdmin(mesh);
     expect((await ask(closed.origin + path)).status).toBe(404);
@@ -148,7 +142,7 @@ describe("values", () => {
   });
 
   test("are not revealed beyond loopback, whatever the token", async () => {
-    const admin = createAdmin(await startMesh(), { reveal: true, token: TOKEN });
+    const admin = createAdmin(await startNode(), { reveal: true, token: TOKEN });
     whenOver(() => admin.close());
     const listening = admin.listen({ port: 0, host: "0.0.0.0" });
     await expect(listening).rejects.toThrow(MeshError);

@@ -4,10 +4,11 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { createMemoryStorage, createMesh, type Mesh, type MeshOptions } from "session-mesh";
+import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ROOT } from "../tidy/sources.js";
+import { startNode, stored } from "../kit/index.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
 const SIDECAR = join(ROOT, "apps/sidecar/dist/main.js");
@@ -36,25 +37,8 @@ function run(line: string, input = "", bin = BIN): Promise<string> {
   });
 }
 
-async function start(node: string, options: MeshOptions = {}): Promise<Mesh> {
-  const mesh = await createMesh({
-    ...SHARED,
-    node,
-    userAttribute: "user",
-    joinGraceMs: 1,
-    log: () => {},
-    ...options,
-  });
-  onTestFinished(async () => void (await mesh.close({ drain: false })));
-  return mesh;
-}
-
-async function logIn(mesh: Mesh, user: string): Promise<string> {
-  const session = mesh.sessions.create();
-  session.value["user"] = user;
-  await session.commit();
-  return session.id;
-}
+const start = (node: string, options: MeshOptions = {}): Promise<Mesh> =>
+  startNode({ ...SHARED, node, userAttribute: "user", joinGraceMs: 1, ...options });
 
 function configFile(options: object): string {
   const file = join(folder, "mesh.json");
@@ -62,15 +46,15 @@ function configFile(options: object): string {
   return file;
 }
 
-test("finds and ends sessions, and drains any node but the last", async () => {
+test("the command finds and ends sessions, and drains any node but the last", async () => {
   const a = await start("a");
   const b = await start("b", { seeds: [a.address] });
   await expect
     .poll(() => run("status"), PATIENT)
     .toMatch(/^0 No problem found: 2 nodes.*\nb +up +\d/s);
-  const id = await logIn(a, "ada");
-  await logIn(a, "bob");
-  await logIn(a, "eve");
+  const id = await stored(a, { user: "ada" });
+  await stored(a, { user: "bob" });
+  await stored(a, { user: "eve" });
   const cookie = `Cookie: theme=dark; sid=s%3A${id}.signature\n`;
   expect(await run("sessions")).toMatch(/^0 a has 3 live sessions/);
   const found = await run("sessions --stdin", cookie);
@@ -86,7 +70,7 @@ test("finds and ends sessions, and drains any node but the last", async () => {
   expect([a.readiness().ready, b.readiness().ready]).toEqual([true, false]);
 }, 60_000);
 
-test("ends a sidecar's key, and reports its wrong clock and then its death", async () => {
+test("the command ends a sidecar's key, and reports its wrong clock and then its death", async () => {
   const a = await start("a");
   await start("b", { seeds: [a.address] });
   const file = configFile({ node: "c", seeds: [a.address], redis: { listen: "127.0.0.1:0" } });
@@ -106,7 +90,7 @@ test("ends a sidecar's key, and reports its wrong clock and then its death", asy
   client.destroy();
   child.kill("SIGKILL");
   await once(child, "exit");
-  expect(await run("logout", await logIn(a, "ada"))).toMatch(
+  expect(await run("logout", await stored(a, { user: "ada" }))).toMatch(
     /^2 Ended 1 session. Not confirmed by c/,
   );
   expect(await run("status")).toMatch(/^1 a has not reached c/);
@@ -116,7 +100,7 @@ test("ends a sidecar's key, and reports its wrong clock and then its death", asy
   expect(lagOf("b")).toBe(0);
 }, 60_000);
 
-test("reports a full disk and a near limit to an admin token, which cannot drain", async () => {
+test("an admin token lets the command report a full disk and a near limit, but not drain", async () => {
   const memory = createMemoryStorage();
   const write = (): Promise<void> => Promise.reject(new Error("ENOSPC"));
   const storage = {
@@ -127,7 +111,7 @@ test("reports a full disk and a near limit to an admin token, which cannot drain
   const admin = createAdmin(a, { token: SHARED.secret });
   onTestFinished(() => admin.close());
   const url = await admin.listen({ port: 0 });
-  for (let i = 0; i < 9; i++) logIn(a, "ada").catch(() => {});
+  for (let i = 0; i < 9; i++) stored(a, { user: "ada" }).catch(() => {});
   expect(await run(`status ${url}`)).toMatch(/^69 .*SESSION_MESH_ADMIN_TOKEN/);
   vi.stubEnv("SESSION_MESH_ADMIN_TOKEN", SHARED.secret);
   await expect
@@ -154,7 +138,7 @@ test("doctor tests both directions without joining, and status names a wrong idK
   await expect.poll(() => run("status"), PATIENT).toMatch(/^1 .*same `idKey`/);
 }, 60_000);
 
-test("the socket goes with its node, and a folder that others can enter gets none", async () => {
+test("the control socket is removed with its node, and is not created in a folder open to others", async () => {
   const a = await start("a");
   expect(statSync(control).mode & 0o777).toBe(0o700);
   expect(readdirSync(control)).toHaveLength(1);

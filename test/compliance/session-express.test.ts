@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import compression from "compression";
 import express from "express";
 import { meshSession } from "session-mesh/express";
-import { dataOf } from "../express/cluster.js";
+import { dataOf } from "../kit/index.js";
 import { describeSessions } from "./session.suite.js";
 
 describeSessions("Express", (mesh, options, routes) => {

@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import compress from "@fastify/compress";
 import fastify from "fastify";
 import { meshSession } from "session-mesh/fastify";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 import { describeSessions } from "./session.suite.js";
 
 describeSessions("Fastify", (mesh, options, routes) => {

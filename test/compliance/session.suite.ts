@@ -7,13 +7,14 @@ import type { Mesh } from "session-mesh";
 import type { MeshSessionOptions, Session, SessionFailure } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
 import {
+  type AppsOptions,
   Browser,
-  type ClusterOptions,
-  startCluster,
+  Gate,
+  startApps,
   type TestData,
   until,
   whenOver,
-} from "../express/cluster.js";
+} from "../kit/index.js";
 
 /** A request, as the routes see it. */
 export interface Visit {
@@ -43,23 +44,6 @@ const BIG = "a session that all nodes have. ".repeat(2_000);
 const HOSTILE = JSON.parse(
   '{ "__proto__": { "admin": true }, "constructor": "\\u0000\\ud83d\\ude00", "a.b": [[], {}, null] }',
 ) as unknown;
-
-/** Requests that wait in their handlers until the test lets them go on. */
-class Gate {
-  readonly #waiting: (() => void)[] = [];
-
-  get count(): number {
-    return this.#waiting.length;
-  }
-
-  wait(): Promise<void> {
-    return new Promise((go) => void this.#waiting.push(go));
-  }
-
-  open(): void {
-    for (const go of this.#waiting.splice(0)) go();
-  }
-}
 
 async function* pieces({ session }: Visit): AsyncGenerator<string> {
   yield "one, ";
@@ -118,11 +102,11 @@ function routesWith(gate: Gate): Routes {
 
 type Started = Awaited<ReturnType<typeof start>>;
 
-async function start(framework: Framework, options: ClusterOptions = {}) {
+async function start(framework: Framework, options: AppsOptions = {}) {
   const gate = new Gate();
   whenOver(() => gate.open());
   const routes = routesWith(gate);
-  const nodes = await startCluster({
+  const { apps: nodes } = await startApps({
     ...options,
     app: (mesh, session) => framework(mesh, session as SharedOptions, routes),
   });
@@ -133,7 +117,7 @@ async function start(framework: Framework, options: ClusterOptions = {}) {
 /** One case: what is done to two servers, and what must come of it. */
 interface Case {
   readonly title: string;
-  readonly options?: ClusterOptions;
+  readonly options?: AppsOptions;
   readonly check: (started: Started) => Promise<void>;
 }
 
@@ -204,8 +188,7 @@ const CASES: readonly Case[] = [
     title: "M13: regenerate gives a new id, and the old one is dead",
     check: async ({ a, b, browser }) => {
       await browser.get(`${a}/login`);
-      const old = new Browser();
-      for (const [name, value] of browser.cookies) old.cookies.set(name, value);
+      const old = browser.copy();
       const before = (await browser.get(`${a}/id`)).text;
       await browser.get(`${a}/regenerate`);
       expect((await browser.get(`${b}/id`)).text).not.toBe(before);

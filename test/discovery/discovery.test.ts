@@ -3,11 +3,11 @@
  * address each, and records that come and go.
  */
 import type { Mesh, MeshOptions } from "session-mesh";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Discovery } from "../../packages/session-mesh/src/discovery.js";
 import { createNameLookup } from "../../packages/session-mesh/src/discovery-lookup.js";
 import { createAuthority } from "../security/certificates.js";
-import { allLinked, closeNodes, linkedOf, SECRET, startNode } from "../security/nodes.js";
+import { freePort, peersOf, SECRET, startNode, untilLinked, whenOver } from "../kit/index.js";
 import { DnsServer } from "./dns-server.js";
 
 let dns: DnsServer;
@@ -16,10 +16,7 @@ let port: number;
 beforeEach(async () => {
   dns = await new DnsServer().start();
   port = 0;
-});
-afterEach(async () => {
-  await closeNodes();
-  await dns.stop();
+  whenOver(() => dns.stop());
 });
 
 /** A pod: of the loopback network each has an address of its own, and all the same port. */
@@ -36,10 +33,9 @@ async function startPod(host: string, options: MeshOptions = {}): Promise<Mesh> 
   return node;
 }
 
-/** Takes a port that all pods can have, and gives it back. */
+/** Chooses the port that all pods have. */
 async function choosePort(): Promise<void> {
-  await startPod("127.0.0.1");
-  await closeNodes();
+  port = await freePort();
 }
 
 describe("seeds by DNS name", () => {
@@ -48,20 +44,20 @@ describe("seeds by DNS name", () => {
     const hosts = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
     dns.set("mesh.test", ...hosts);
     const pods = await Promise.all(hosts.map((host) => startPod(host)));
-    await allLinked(...pods);
+    await untilLinked(...pods);
   });
 
-  test("a host name does as well as dns:, beside seeds that are addresses", async () => {
+  test("a plain host name works like dns:, also beside seeds that are addresses", async () => {
     await choosePort();
     dns.set("mesh.test", "127.0.0.2");
     const a = await startPod("127.0.0.1", { seeds: [] });
     const b = await startPod("127.0.0.2", { seeds: [] });
     const seeds = [a.address, `mesh.test:${port}`];
     const c = await startPod("127.0.0.3", { seeds });
-    await allLinked(a, b, c);
+    await untilLinked(a, b, c);
   });
 
-  test("an interval of two months is not one of a millisecond", async () => {
+  test("a lookup interval of two months does not overflow into constant lookups", async () => {
     const servers = [dns.address];
     dns.set("seldom.test", "127.0.0.9");
     dns.set("often.test", "127.0.0.9");
@@ -74,7 +70,7 @@ describe("seeds by DNS name", () => {
     expect(dns.questionsAbout("seldom.test")).toBe(2);
   });
 
-  test("the name is looked up again: a node that came later is found, one that went is left", async () => {
+  test("a repeated lookup finds a new node and drops one that left", async () => {
     await choosePort();
     const dialled = new Set<string>();
     const onEvent: MeshOptions["onEvent"] = (event) => {
@@ -85,9 +81,9 @@ describe("seeds by DNS name", () => {
     await vi.waitFor(() => expect(dns.questionsAbout("mesh.test")).toBeGreaterThan(4));
     // It knows no name: only who looks up again finds it.
     const b = await startPod("127.0.0.2", { seeds: [] });
-    expect(linkedOf(a)).toEqual([]);
+    expect(peersOf(a)).toEqual([]);
     dns.set("mesh.test", "127.0.0.1", "127.0.0.2");
-    await allLinked(a, b);
+    await untilLinked(a, b);
     expect([...dialled]).toEqual([b.address]);
   });
 
@@ -112,14 +108,14 @@ describe("seeds by DNS name", () => {
     expect(await createNameLookup(undefined).addressesOf("localhost")).toContain("127.0.0.1");
   });
 
-  test("keeps the last known addresses and warns once while DNS fails", async () => {
+  test("a node keeps the last known addresses and warns once while DNS fails", async () => {
     await choosePort();
     const lines: string[] = [];
     const log = (line: string): void => void lines.push(line);
     dns.set("mesh.test", "127.0.0.1", "127.0.0.2");
     const a = await startPod("127.0.0.1", { log });
     const b = await startPod("127.0.0.2");
-    await allLinked(a, b);
+    await untilLinked(a, b);
     dns.isFailing = true;
     const asked = dns.questionsAbout("mesh.test");
     await vi.waitFor(() => expect(lines).toHaveLength(1));
@@ -133,13 +129,13 @@ describe("seeds by DNS name", () => {
     // Without its seed the node would not look for a peer that it has forgotten.
     await b.close({ drain: false });
     const again = await startPod("127.0.0.2", { seeds: [] });
-    await allLinked(a, again);
+    await untilLinked(a, again);
     dns.isFailing = false;
     await vi.waitFor(() => expect(lines.at(-1)).toMatch(/mesh.test can be looked up again/), 5_000);
     expect(lines).toHaveLength(2);
   });
 
-  test("a name without records is tried again, and is a reason to wait with being ready", async () => {
+  test("a name without records is retried, and keeps the node unready", async () => {
     await choosePort();
     const a = await startPod("127.0.0.1", { joinGraceMs: 60_000 });
     await vi.waitFor(() => expect(dns.questionsAbout("mesh.test")).toBeGreaterThan(3));
@@ -148,7 +144,7 @@ describe("seeds by DNS name", () => {
     ]);
     const b = await startPod("127.0.0.2", { seeds: [] });
     dns.set("mesh.test", "127.0.0.2");
-    await allLinked(a, b);
+    await untilLinked(a, b);
     // A link opens before the list of members that comes over it.
     await vi.waitFor(
       () => expect(a.readiness()).toMatchObject({ ready: true, reasons: [] }),
@@ -161,7 +157,7 @@ describe("seeds by DNS name", () => {
     dns.set("mesh.test", "127.0.0.1");
     const a = await startPod("127.0.0.1", { joinGraceMs: 60_000 });
     await vi.waitFor(() => expect(a.readiness()).toMatchObject({ ready: true, reasons: [] }));
-    expect(linkedOf(a)).toEqual([]);
+    expect(peersOf(a)).toEqual([]);
   });
 
   test("a node that is advertised by name knows its own addresses, and its own name among the seeds", async () => {
@@ -188,8 +184,8 @@ describe("seeds by DNS name", () => {
     });
     dns.set("mesh.test", "127.0.0.1", "127.0.0.2");
     const b = await startPod("127.0.0.3", { listen: { host: "127.0.0.3", port, ...named } });
-    await allLinked(a, b);
-    expect(linkedOf(astray)).toEqual([]);
+    await untilLinked(a, b);
+    expect(peersOf(astray)).toEqual([]);
   });
 
   test("closing ends the lookups", async () => {

@@ -1,25 +1,20 @@
 /** What a MeshStore answers on a node that has reached nobody yet, as right after a power cut. */
-import { createMesh, type MeshOptions } from "session-mesh";
-import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
+import { MeshStore } from "session-mesh/express-session";
 import { expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
-
-async function startStore(mesh: MeshOptions, store: MeshStoreOptions = {}): Promise<MeshStore> {
-  const started = await createMesh(mesh);
-  whenOver(() => started.close({ drain: false }));
-  return new MeshStore(started, store);
-}
+import { freePort, startNode } from "../kit/index.js";
 
 test.each([false, true])(
-  "P9: with silent seeds no session is taken for absent (freshReads: %s)",
+  "P9: a node whose seeds are silent reports no session as absent (freshReads: %s)",
   async (freshReads) => {
-    // express-session gives a new id to whoever it hears `null` of: he would be logged out.
-    const store = await startStore({ seeds: ["127.0.0.1:9"] }, { freshReads });
+    // On `null`, express-session makes a new id, which would log the user out.
+    const store = new MeshStore(await startNode({ seeds: [`127.0.0.1:${await freePort()}`] }), {
+      freshReads,
+    });
     expect(await store.get("one")).toMatchObject({ cookie: {} });
   },
 );
 
 test("a node without seeds treats an unknown session as absent", async () => {
-  const store = await startStore({});
+  const store = new MeshStore(await startNode());
   expect(await store.get("one")).toBe(null);
 });

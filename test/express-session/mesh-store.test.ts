@@ -2,17 +2,22 @@
  * What a MeshStore does that other stores do not: requests that overlap keep one another's writes, a
  * logout stays one, and what is here is answered at once.
  */
-import { createServer, request } from "node:http";
+import { request } from "node:http";
 import session, { type SessionData } from "express-session";
-import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
+import type { Event, Mesh } from "session-mesh";
 import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
-import { expect, test } from "vitest";
-import { Browser, listen, startValve, until, untilLinked, whenOver } from "../express/cluster.js";
-import { SlowLink } from "../five/slow-link.js";
+import { expect, test, vi } from "vitest";
+import {
+  Browser,
+  PATIENT,
+  recordEvents,
+  startBehindLink,
+  startCluster,
+  startNode,
+  until,
+  untilJoined,
+} from "../kit/index.js";
 import { called, read, serve, sessionOf, sidOf, type TestSession } from "./store.suite.js";
-
-/** Acknowledgements are waited for, however long they take. */
-const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };
 
 interface Node {
   readonly mesh: Mesh;
@@ -20,34 +25,8 @@ interface Node {
   readonly events: Event[];
 }
 
-async function startNode(store: MeshStoreOptions = {}, mesh: MeshOptions = {}): Promise<Node> {
-  const events: Event[] = [];
-  const started = await createMesh({ onEvent: (event) => void events.push(event), ...mesh });
-  whenOver(() => started.close({ drain: false }));
-  return { mesh: started, store: new MeshStore(started, store), events };
-}
-
-async function startNodes(count: number, options: MeshStoreOptions = {}): Promise<Node[]> {
-  const nodes: Node[] = [];
-  for (let i = 0; i < count; i += 1) {
-    const seeds = nodes.map(({ mesh }) => mesh.address);
-    nodes.push(await startNode(options, { seeds }));
-  }
-  await Promise.all(nodes.map(({ mesh }) => untilLinked(mesh, count - 1)));
-  return nodes;
-}
-
-/** Two nodes whose only link passes a valve: the second's address is one where nobody listens. */
-async function startValved(options: MeshStoreOptions = {}, mesh: MeshOptions = {}) {
-  const first = await startNode(options);
-  const valve = await startValve(() => Number(new URL(first.mesh.address).port));
-  const blind = { advertise: "ws://127.0.0.1:9", seeds: [valve.address] };
-  const second = await startNode(options, { ...mesh, ...blind });
-  await Promise.all([untilLinked(first.mesh, 1), untilLinked(second.mesh, 1)]);
-  await until("the first confirms what the second writes", async () => {
-    return !(await second.mesh.sessions.create().commit({ acks: 1 })).degraded;
-  });
-  return { first, second, valve };
+function storeOn(mesh: Mesh, options: MeshStoreOptions = {}): Node {
+  return { mesh, store: new MeshStore(mesh, options), events: recordEvents(mesh) };
 }
 
 const plain = (attributes: object): SessionData =>
@@ -71,18 +50,14 @@ async function attributesAt(node: Node, sid: string): Promise<unknown> {
   return attributes;
 }
 
-/** Waits until every node shows the same; what passes an acknowledgement may take a moment. */
 async function untilEverywhere(nodes: readonly Node[], sid: string, value: unknown): Promise<void> {
   for (const node of nodes) {
-    await until("every node shows it", async () => {
-      return JSON.stringify(await attributesAt(node, sid)) === JSON.stringify(value);
-    }).catch(() => undefined);
-    expect(await attributesAt(node, sid)).toEqual(value);
+    await vi.waitFor(async () => expect(await attributesAt(node, sid)).toEqual(value));
   }
 }
 
-test("answers synchronously for local sessions and sessions known to be absent", async () => {
-  const node = await startNode();
+test("the store answers synchronously for local sessions and sessions known to be absent", async () => {
+  const node = storeOn(await startNode());
   await store(node, "one", { a: 1 });
   const answers: unknown[] = [];
   node.store.get("one", (_error, found) => answers.push(found?.cookie !== undefined));
@@ -94,7 +69,7 @@ test("answers synchronously for local sessions and sessions known to be absent",
 });
 
 test("every method answers with a promise when it is given no callback", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   await node.store.set("one", plain({ a: 1 }));
   expect(await node.store.get("one")).toMatchObject({ a: 1 });
   await node.store.touch("one", plain({}));
@@ -107,7 +82,8 @@ test("every method answers with a promise when it is given no callback", async (
 });
 
 test("M1: requests that create one object together both keep their part of it", async () => {
-  const nodes = await startNodes(2);
+  const cluster = await startCluster({ nodes: 2 });
+  const nodes = cluster.nodes.map((mesh) => storeOn(mesh));
   await store(nodes[0]!, "one", { user: "ada" });
   const [slow, fast] = await Promise.all(nodes.map((node) => load(node, "one")));
   slow!.files = { s: 1 };
@@ -119,7 +95,7 @@ test("M1: requests that create one object together both keep their part of it", 
 });
 
 test("a request that only read, saved by `resave`, undoes nothing", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   const browser = new Browser();
   const origin = await serve(
     node.store,
@@ -136,7 +112,8 @@ test("a request that only read, saved by `resave`, undoes nothing", async () => 
 });
 
 test("P3, M9: saving an in-flight request after a logout writes nothing and does not fail", async () => {
-  const nodes = await startNodes(2);
+  const cluster = await startCluster({ nodes: 2 });
+  const nodes = cluster.nodes.map((mesh) => storeOn(mesh));
   await store(nodes[0]!, "one", { user: "ada" });
   const late = await load(nodes[1]!, "one");
   await nodes[0]!.store.destroy("one");
@@ -146,8 +123,8 @@ test("P3, M9: saving an in-flight request after a logout writes nothing and does
   for (const node of nodes) expect(await attributesAt(node, "one")).toBe(null);
 });
 
-test("a destroyed id stays dead, and the error that says so names genid", async () => {
-  const node = await startNode();
+test("saving under a destroyed id fails with an error that names genid", async () => {
+  const node = storeOn(await startNode());
   await store(node, "one", {});
   await node.store.destroy("one");
   await expect(store(node, "one", { again: true })).rejects.toMatchObject({
@@ -166,7 +143,8 @@ test("a destroyed id stays dead, and the error that says so names genid", async 
 });
 
 test("a second save writes only new changes and preserves concurrent writes", async () => {
-  const nodes = await startNodes(2);
+  const cluster = await startCluster({ nodes: 2 });
+  const nodes = cluster.nodes.map((mesh) => storeOn(mesh));
   await store(nodes[0]!, "one", { list: ["a"], n: 1 });
   const [mine, other] = await Promise.all(nodes.map((node) => load(node, "one")));
   (mine!.list as string[]).push("mine");
@@ -196,7 +174,7 @@ test("a second save writes only new changes and preserves concurrent writes", as
 });
 
 test("saving leaves the session object as it is, so that it counts as saved", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   await store(node, "one", { deep: { a: 1 }, list: [{ x: 1 }] });
   const [mine, other] = await Promise.all([load(node, "one"), load(node, "one")]);
   Object.assign(other.deep as object, { b: 2 });
@@ -218,7 +196,7 @@ test("saving leaves the session object as it is, so that it counts as saved", as
 });
 
 test("a regenerated session, which express-session saves twice, keeps what others wrote between", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   const browser = new Browser();
   const origin = await serve(node.store, async (shown, req) => {
     if (req.url === "/other") return (shown.other = 1);
@@ -236,7 +214,8 @@ test("a regenerated session, which express-session saves twice, keeps what other
 });
 
 test("M8: declared counters add up; other attributes keep the later value", async () => {
-  const nodes = await startNodes(2, { counters: ["views", "stats.hits"] });
+  const cluster = await startCluster({ nodes: 2 });
+  const nodes = cluster.nodes.map((mesh) => storeOn(mesh, { counters: ["views", "stats.hits"] }));
   await store(nodes[0]!, "one", { n: 0 });
   const both = await Promise.all(nodes.map((node) => load(node, "one")));
   for (const shown of both) {
@@ -249,7 +228,7 @@ test("M8: declared counters add up; other attributes keep the later value", asyn
 });
 
 test("a cookie's attributes merge one by one, and a request that only read undoes none", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   await node.store.set("one", {
     cookie: { originalMaxAge: 60_000, path: "/", secure: false },
     a: 1,
@@ -279,8 +258,8 @@ test("a cookie's attributes merge one by one, and a request that only read undoe
   expect(JSON.stringify(found?.value)).not.toMatch(/expires/);
 });
 
-test("an age that express-session rounds down as it resets it is no change; a lower one is", async () => {
-  const node = await startNode();
+test("a maxAge that express-session rounded down is ignored, and a clearly lower one is stored", async () => {
+  const node = storeOn(await startNode());
   await node.store.set("one", { cookie: { originalMaxAge: 60_000 } } as unknown as SessionData);
   const shown = await load(node, "one");
   shown.cookie.originalMaxAge = 59_998;
@@ -291,8 +270,8 @@ test("an age that express-session rounds down as it resets it is no change; a lo
   expect((await node.store.get("one"))?.cookie.originalMaxAge).toBeLessThanOrEqual(50_000);
 });
 
-test("a stored name that a session cannot show is not taken for deleted", async () => {
-  const node = await startNode();
+test("a stored attribute with a reserved name survives a save", async () => {
+  const node = storeOn(await startNode());
   await store(node, "one", { touch: "text", n: 1 });
   const shown = await load(node, "one");
   expect(shown.touch).toBeTypeOf("function");
@@ -302,14 +281,14 @@ test("a stored name that a session cannot show is not taken for deleted", async 
 });
 
 test("without a maxAge a session idles for `ttl` seconds", async () => {
-  const node = await startNode({ ttl: 90 });
+  const node = storeOn(await startNode(), { ttl: 90 });
   await store(node, "one", {});
   const [found] = node.mesh.sessions.names().map((name) => node.mesh.sessions.peek(name));
   expect(found?.idleMs).toBe(90_000);
 });
 
-test("a touch is a write only when a quantum of the idle time has passed", async () => {
-  const node = await startNode();
+test("a hundred touches in quick succession cause at most one write", async () => {
+  const node = storeOn(await startNode());
   await store(node, "one", {});
   const before = node.mesh.status().seq;
   for (let i = 0; i < 100; i += 1) await node.store.touch("one", await load(node, "one"));
@@ -317,7 +296,8 @@ test("a touch is a write only when a quantum of the idle time has passed", async
 });
 
 test("fresh reads find what any peer has written, however its push is held up", async () => {
-  const nodes = await startNodes(3, { freshReads: true, acks: 0 });
+  const cluster = await startCluster({ nodes: 3 });
+  const nodes = cluster.nodes.map((mesh) => storeOn(mesh, { freshReads: true, acks: 0 }));
   await store(nodes[0]!, "one", { n: 0 });
   await untilEverywhere(nodes, "one", { n: 0 });
   for (let n = 1; n <= 50; n += 1) {
@@ -333,14 +313,12 @@ test("fresh reads find what any peer has written, however its push is held up", 
 test("fresh reads wait for every peer, not for the nearest one", async () => {
   const options = { freshReads: true, acks: 0 } as const;
   const patient = { limits: { pullDeadlineMs: 10_000 } };
-  const server = createServer();
-  const far = await SlowLink.open(Number(new URL(await listen(server)).port));
-  whenOver(() => far.close());
-  const writer = await startNode(options, { listen: { server }, advertise: far.address });
-  const reader = await startNode(options, { ...patient, seeds: [far.address] });
-  const near = await startNode(options, { seeds: [far.address, reader.mesh.address] });
+  const { mesh: behind, link: far } = await startBehindLink();
+  const writer = storeOn(behind, options);
+  const reader = storeOn(await startNode({ ...patient, seeds: [far.address] }), options);
+  const near = storeOn(await startNode({ seeds: [far.address, reader.mesh.address] }), options);
   const nodes = [writer, reader, near];
-  await Promise.all(nodes.map(({ mesh }) => untilLinked(mesh, 2)));
+  await untilJoined(...nodes.map(({ mesh }) => mesh));
   await store(writer, "one", { n: 0 });
   await untilEverywhere(nodes, "one", { n: 0 });
   far.delayMs = 100;
@@ -351,17 +329,19 @@ test("fresh reads wait for every peer, not for the nearest one", async () => {
 });
 
 test("fresh reads serve the local copy when a peer does not answer", async () => {
-  const { second, valve } = await startValved({ freshReads: true });
+  const cluster = await startCluster({ mesh: PATIENT });
+  const second = storeOn(cluster.nodes[1], { freshReads: true });
   await store(second, "one", { a: 1 });
-  valve.stall();
+  cluster.stall(second.mesh);
   expect(await attributesAt(second, "one")).toEqual({ a: 1 });
   const pulls = second.events.filter(({ type }) => type === "pull-finished");
   expect(pulls.at(-1)).toMatchObject({ outcome: "found", asked: 1 });
 });
 
 test("P9: a session that may be on an unreachable node keeps its id and merges later", async () => {
-  const { first, second, valve } = await startValved();
-  valve.stall();
+  const cluster = await startCluster();
+  const [first, second] = [storeOn(cluster.nodes[0]), storeOn(cluster.nodes[1])];
+  cluster.stall(second.mesh);
   await store(first, "one", { a: 1 });
   const shown = await load(second, "one");
   expect(await attributesAt(second, "one")).toEqual({});
@@ -369,12 +349,12 @@ test("P9: a session that may be on an unreachable node keeps its id and merges l
   expect(await second.store.length()).toBe(0);
   shown.b = 2;
   await save(shown);
-  valve.flow();
+  await cluster.heal();
   await untilEverywhere([first, second], "one", { a: 1, b: 2 });
 });
 
 test("P12: no raw id is stored in a session", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   const sid = "an-id-that-only-its-user-knows";
   await store(node, sid, { a: 1 });
   const held = node.mesh.sessions.names().map((name) => [name, node.mesh.sessions.peek(name)]);
@@ -383,7 +363,7 @@ test("P12: no raw id is stored in a session", async () => {
 });
 
 test("clear, all and length leave the sessions of others on the mesh alone", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   const other = new MeshStore(node.mesh, { prefix: "admin:" });
   const handle = node.mesh.sessions.create();
   await handle.commit();
@@ -396,7 +376,7 @@ test("clear, all and length leave the sessions of others on the mesh alone", asy
 });
 
 test("P14: at a limit a new session is refused with an error that names it, old ones are not", async () => {
-  const node = await startNode({}, { limits: { sessionsMax: 1 } });
+  const node = storeOn(await startNode({ limits: { sessionsMax: 1 } }));
   await store(node, "one", {});
   await expect(store(node, "two", {})).rejects.toMatchObject({
     code: "full",
@@ -405,8 +385,8 @@ test("P14: at a limit a new session is refused with an error that names it, old 
   await store(node, "one", { a: 1 });
 });
 
-test("an id that cannot be one is a miss to read and an error to store", async () => {
-  const node = await startNode();
+test("an invalid id reads as missing and cannot be stored", async () => {
+  const node = storeOn(await startNode());
   for (const sid of ["", "x".repeat(200)]) {
     expect(await node.store.get(sid)).toBe(null);
     await expect(store(node, sid, {})).rejects.toMatchObject({ code: "id" });
@@ -415,7 +395,7 @@ test("an id that cannot be one is a miss to read and an error to store", async (
 });
 
 test("an unsupported value fails with an error that names it, and is not stored", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   await store(node, "one", { a: 1 });
   const shown = await load(node, "one");
   Object.assign(shown, { a: 2, bad: { map: new Map() }, method: () => 1 });
@@ -427,7 +407,7 @@ test("an unsupported value fails with an error that names it, and is not stored"
 });
 
 test("a stored value keeps its data and loses its methods, as in JSON", async () => {
-  const node = await startNode();
+  const node = storeOn(await startNode());
   await store(node, "one", { kept: { a: 1 } });
   const shown = await load(node, "one");
   class Profile {
@@ -447,8 +427,9 @@ test("a stored value keeps its data and loses its methods, as in JSON", async ()
   expect(expected.profile).toEqual({ name: "Ann", tags: ["x", null] });
 });
 
-test("losing every peer is no disconnect: requests keep their sessions", async () => {
-  const [first, second] = await startNodes(2);
+test("the store keeps serving and emits no disconnect when it loses every peer", async () => {
+  const cluster = await startCluster({ nodes: 2 });
+  const [first, second] = cluster.nodes.map((mesh) => storeOn(mesh));
   const said: string[] = [];
   for (const name of ["disconnect", "error"]) second!.store.on(name, () => said.push(name));
   const browser = new Browser();
@@ -459,8 +440,8 @@ test("losing every peer is no disconnect: requests keep their sessions", async (
   expect(said).toEqual([]);
 });
 
-test("a closed mesh is an error of the request, not a logout", async () => {
-  const node = await startNode();
+test("a request fails with 500 when the mesh is closed", async () => {
+  const node = storeOn(await startNode());
   const browser = new Browser();
   const origin = await serve(node.store, () => "served");
   await browser.get(origin);
@@ -470,9 +451,10 @@ test("a closed mesh is an error of the request, not a logout", async () => {
 });
 
 test("P1: the end of a response waits for the acknowledgement, its headers do not", async () => {
-  const { second, valve } = await startValved({}, PATIENT);
+  const cluster = await startCluster({ mesh: PATIENT });
+  const second = storeOn(cluster.nodes[1]);
   const origin = await serve(second.store, (shown) => ((shown.a = 1), "a body"));
-  valve.stall();
+  cluster.stall(second.mesh);
   let body = "";
   let hasEnded = false;
   const head = new Promise<number | undefined>((resolve) => {
@@ -484,7 +466,7 @@ test("P1: the end of a response waits for the acknowledgement, its headers do no
   expect(await head).toBe(200);
   await until("all but the last byte is there", () => body === "a bod");
   expect(hasEnded).toBe(false);
-  valve.flow();
+  await cluster.heal();
   await until("the response ends", () => hasEnded);
   expect(body).toBe("a body");
 });
@@ -498,7 +480,7 @@ test.each([
   [{ ttl: 0 }, /`ttl`.*seconds/],
   [{ prefix: 1 }, /`prefix`/],
 ])("a wrong option is refused by name: %j", async (options, problem) => {
-  const { mesh } = await startNode();
+  const mesh = await startNode();
   expect(() => new MeshStore(mesh, options as MeshStoreOptions)).toThrow(problem);
 });
 
@@ -513,7 +495,7 @@ test("a store without a mesh, or with null for options, names the remedy", () =>
 });
 
 test("a store works with another copy of express-session than it was made with", async () => {
-  const { store: made } = await startNode();
+  const { store: made } = storeOn(await startNode());
   expect(made).toBeInstanceOf(session.Store);
   const own = Object.getOwnPropertyDescriptor(MeshStore.prototype, "get");
   expect(own?.writable).toBe(true);

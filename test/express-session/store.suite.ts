@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import express from "express";
 import session, { type SessionData, type Store } from "express-session";
 import { describe, expect, test } from "vitest";
-import { Browser, listen } from "../express/cluster.js";
+import { Browser, listen } from "../kit/index.js";
 
 /** What a request's session holds in these tests, and the session itself. */
 export type TestSession = session.Session & SessionData & Record<string, unknown>;
@@ -126,7 +126,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect(attributes).toEqual({ a: 1 });
     });
 
-    test("a touch by hand moves the end to where its cookie says", async () => {
+    test("a direct touch moves the expiry to that of the cookie", async () => {
       const store = await start();
       const ending = (inMs: number): SessionData => {
         const expires = new Date(Date.now() + inMs);
@@ -173,7 +173,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       for (const n of ["1", "2", "3"]) expect((await browser.get(origin)).text).toBe(n);
     });
 
-    test("an id that is not stored any more gives way to a new one", async () => {
+    test("a request with an id that is no longer stored gets a new id", async () => {
       const store = await start();
       const origin = await serve(store, (shown) => shown.id);
       const browser = new Browser();
@@ -225,7 +225,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect((await browser.get(`${origin}/reload`)).text).toBe("/other undefined");
     });
 
-    test("reload of a session that is gone says so", async () => {
+    test("reloading a session that is gone fails", async () => {
       const store = await start();
       const origin = await serve(store, async (shown) => {
         await called((done) => store.clear(done));
@@ -283,7 +283,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect([status, text === before]).toEqual([200, false]);
     });
 
-    test("stored names that a session cannot show stay stored", async () => {
+    test("stored attributes with reserved names stay stored", async () => {
       const store = await start();
       const origin = await serve(store, (shown) => (shown.n = Number(shown.n ?? 0) + 1));
       const browser = new Browser();
@@ -347,7 +347,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect(Math.abs(kept - 100 * MINUTE_MS)).toBeLessThan(1_000);
     });
 
-    test("an expiry that is cleared makes a cookie for as long as the browser is open", async () => {
+    test("clearing the expiry makes a cookie that lasts until the browser closes", async () => {
       const origin = await serve(await start(), (shown) => {
         shown.cookie.expires = null;
         return (shown.n = Number(shown.n ?? 0) + 1);
@@ -401,7 +401,7 @@ export function storeContract(name: string, start: () => Promise<FullStore>): vo
       expect(await read(store, sidOf(browser))).toMatchObject({ a: 1, b: 2 });
     });
 
-    test("a store that says it is disconnected is passed by, until it is connected again", async () => {
+    test("a store is bypassed from its disconnect event until its connect event", async () => {
       const store = await start();
       const origin = await serve(store, (shown) => String(shown === undefined));
       const browser = new Browser();

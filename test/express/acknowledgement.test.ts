@@ -1,7 +1,4 @@
-/**
- * What a response waits for, and what it says when that does not come. A valve in the mesh's only
- * link stops the acknowledgements without closing anything.
- */
+/** What a response waits for, and what it says when that does not come. */
 import { connect } from "node:net";
 import express, { type Express } from "express";
 import type { Event, Mesh } from "session-mesh";
@@ -9,18 +6,15 @@ import { meshSession, type MeshSessionOptions, sessionOf } from "session-mesh/ex
 import type { SessionFailure } from "session-mesh/express";
 import { expect, test } from "vitest";
 import {
+  type App,
   Browser,
   dataOf,
-  type ClusterOptions,
-  type Node,
+  PATIENT,
   SECRET,
-  startCluster,
-  startNode,
-  startValve,
+  startApps,
   until,
-  untilLinked,
   whenOver,
-} from "./cluster.js";
+} from "../kit/index.js";
 
 function routes(app: Express): void {
   app.get("/plain", (_, res) => void res.send("plain"));
@@ -43,25 +37,6 @@ function routes(app: Express): void {
   app.get("/shared", (_, res) => void res.set("Cache-Control", "public").send("for everyone"));
 }
 
-// Nothing times out by itself: only the valve decides.
-const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };
-
-/** Two nodes whose only link passes a valve. */
-async function startValved(options: ClusterOptions) {
-  const b = await startNode({ mesh: PATIENT, ...options });
-  const valve = await startValve(() => Number(new URL(b.mesh.address).port));
-  // An address where nobody listens: b cannot dial around the valve.
-  const blind = { advertise: "ws://127.0.0.1:9" };
-  const a = await startNode({ ...options, mesh: { ...PATIENT, ...options.mesh, ...blind } }, [
-    valve.address,
-  ]);
-  await untilLinked(a.mesh, 1);
-  await until("b confirms what a writes", async () => {
-    return !(await a.mesh.sessions.create().commit({ acks: 1 })).degraded;
-  });
-  return { a, b, valve };
-}
-
 /** Sends a request and shows what has come back so far, to the byte. */
 function rawGet(origin: string, path: string, cookie = "") {
   const { port } = new URL(origin);
@@ -79,48 +54,48 @@ async function settle(origin: string): Promise<void> {
 }
 
 test("P1: not one byte of a response leaves before its write is acknowledged", async () => {
-  const { a, b, valve } = await startValved({ routes });
-  const count = ({ events }: Node, type: Event["type"]): number =>
+  const { a, b, cluster } = await startApps({ routes, mesh: PATIENT });
+  const count = ({ events }: App, type: Event["type"]): number =>
     events.filter((event) => event.type === type).length;
   const [committed, integrated] = [count(a, "session-committed"), count(b, "session-integrated")];
-  valve.stall();
+  cluster.stall(a.mesh);
   const client = rawGet(a.origin, "/write");
   await until("a has committed", () => count(a, "session-committed") > committed);
   await settle(a.origin);
   expect(client.text()).toBe("");
   expect(count(b, "session-integrated")).toBe(integrated);
-  valve.flow();
+  await cluster.heal();
   await until("the response is there", () => client.text().endsWith("written"));
   expect(count(b, "session-integrated")).toBe(integrated + 1);
 });
 
 test("P1: save() and the headers of a logout wait as well", async () => {
-  const { a, b, valve } = await startValved({ routes });
+  const { a, b, cluster } = await startApps({ routes, mesh: PATIENT });
   const browser = new Browser();
   await browser.get(`${a.origin}/write`);
-  valve.stall();
+  cluster.stall(a.mesh);
   const cookie = `sm.sid=${browser.cookies.get("sm.sid")!}`;
   const saving = rawGet(a.origin, "/save", cookie);
   const leaving = rawGet(a.origin, "/logout", cookie);
   await until("a has destroyed", () => a.events.some(({ type }) => type === "session-destroyed"));
   await settle(a.origin);
   expect([saving.text(), leaving.text()]).toEqual(["", ""]);
-  valve.flow();
+  await cluster.heal();
   await until("both are there", () => /302/.test(leaving.text()) && /200 OK/.test(saving.text()));
   expect(leaving.text()).toContain("Max-Age=0");
   expect((await browser.get(`${b.origin}/read`)).text).toBe("{}");
 });
 
 test("a response that changed nothing, or asks for no acknowledgement, does not wait", async () => {
-  const { a, valve } = await startValved({ routes, session: { acks: 0 } });
+  const { a, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
   const browser = new Browser();
-  valve.stall();
+  cluster.stall(a.mesh);
   expect((await browser.get(`${a.origin}/write`)).text).toBe("written");
   expect((await browser.get(`${a.origin}/read`)).text).toBe('{"n":1}');
 });
 
-test("acks: all waits for every peer, a number for as many", async () => {
-  const nodes = await startCluster({ nodes: 3, routes, session: { acks: "all" } });
+test('with acks: "all", every peer has the write when the response arrives', async () => {
+  const { apps: nodes } = await startApps({ nodes: 3, routes, session: { acks: "all" } });
   for (const [index, node] of nodes.entries()) {
     const browser = new Browser();
     await browser.get(`${node.origin}/write?n=${index}`);
@@ -132,35 +107,35 @@ test("acks: all waits for every peer, a number for as many", async () => {
   }
 });
 
-test("with too few peers a response is served, and an event counts it", async () => {
-  const [alone] = await startCluster({ nodes: 1, routes });
-  const answer = await new Browser().get(`${alone!.origin}/write`);
+test("a write with too few peers is answered and reported as degraded", async () => {
+  const { a: alone } = await startApps({ nodes: 1, routes });
+  const answer = await new Browser().get(`${alone.origin}/write`);
   expect([answer.status, answer.setCookies.length]).toEqual([200, 1]);
-  const settled = alone!.events.filter(({ type }) => type === "acks-settled");
+  const settled = alone.events.filter(({ type }) => type === "acks-settled");
   expect(settled).toMatchObject([{ wanted: 1, got: 0, degraded: true }]);
 });
 
 test('onDegraded: "fail" answers 503 with nothing of the response, and save() fails', async () => {
   const failures: SessionFailure[] = [];
   const onFailure = (failure: SessionFailure): void => void failures.push(failure);
-  const [alone] = await startCluster({
+  const { a: alone } = await startApps({
     nodes: 1,
     routes,
     session: { onDegraded: "fail", onFailure },
   });
   const browser = new Browser();
-  const answer = await browser.get(`${alone!.origin}/write`);
+  const answer = await browser.get(`${alone.origin}/write`);
   expect([answer.status, answer.text]).toEqual([503, "Service Unavailable\n"]);
   expect(answer.setCookies).toEqual([]);
   expect(answer.headers.get("etag")).toBe(null);
   expect(failures).toMatchObject([{ code: "degraded", status: 503, isTooLate: false }]);
-  expect((await browser.get(`${alone!.origin}/save`)).status).toBe(503);
-  expect((await browser.get(`${alone!.origin}/read`)).status).toBe(200);
+  expect((await browser.get(`${alone.origin}/save`)).status).toBe(503);
+  expect((await browser.get(`${alone.origin}/read`)).status).toBe(200);
 });
 
-test('onDegraded: "fail" lets save() and destroy() say it to the handler first', async () => {
+test('with onDegraded: "fail", save() rejects before the headers are sent', async () => {
   const seen: unknown[] = [];
-  const [alone] = await startCluster({
+  const { a: alone } = await startApps({
     nodes: 1,
     session: { onDegraded: "fail" },
     routes: (app) =>
@@ -173,25 +148,25 @@ test('onDegraded: "fail" lets save() and destroy() say it to the handler first',
         res.send("never sent");
       }),
   });
-  expect((await new Browser().get(alone!.origin)).status).toBe(503);
+  expect((await new Browser().get(alone.origin)).status).toBe(503);
   expect(seen).toEqual(["degraded", false]);
 });
 
 test("an unstorable value gives a generic 500, is logged and changes nothing", async () => {
   const failures: SessionFailure[] = [];
   const onFailure = (failure: SessionFailure): void => void failures.push(failure);
-  const [a] = await startCluster({ routes, session: { onFailure } });
+  const { a } = await startApps({ routes, session: { onFailure } });
   const browser = new Browser();
-  await browser.get(`${a!.origin}/write`);
-  const answer = await browser.get(`${a!.origin}/bad`);
+  await browser.get(`${a.origin}/write`);
+  const answer = await browser.get(`${a.origin}/bad`);
   expect([answer.status, answer.text]).toEqual([500, "Internal Server Error\n"]);
   expect(failures).toMatchObject([{ code: "unsupported-value", status: 500 }]);
   expect(failures[0]!.error.message).toContain("session.cart.items[0]");
-  expect((await browser.get(`${a!.origin}/read`)).text).toBe('{"n":1}');
+  expect((await browser.get(`${a.origin}/read`)).text).toBe('{"n":1}');
 });
 
-test("onFailure may give the answer itself", async () => {
-  const [a] = await startCluster({
+test("a response that onFailure returns replaces the default error response", async () => {
+  const { a } = await startApps({
     nodes: 1,
     routes,
     session: {
@@ -202,7 +177,7 @@ test("onFailure may give the answer itself", async () => {
       }),
     },
   });
-  const answer = await new Browser().get(`${a!.origin}/bad`);
+  const answer = await new Browser().get(`${a.origin}/bad`);
   expect(answer.status).toBe(500);
   expect(answer.headers.get("content-type")).toBe("application/json");
   expect(answer.text).toBe('{"code":"unsupported-value"}');
@@ -211,20 +186,20 @@ test("onFailure may give the answer itself", async () => {
 test("P14: at the limit a new session is refused with the remedy, and live ones stay", async () => {
   const failures: SessionFailure[] = [];
   const onFailure = (failure: SessionFailure): void => void failures.push(failure);
-  const [a] = await startCluster({
+  const { a } = await startApps({
     nodes: 1,
     routes,
     session: { onFailure },
     mesh: { limits: { sessionsMax: 1 } },
   });
   const first = new Browser();
-  await first.get(`${a!.origin}/write`);
-  const refused = await new Browser().get(`${a!.origin}/write`);
+  await first.get(`${a.origin}/write`);
+  const refused = await new Browser().get(`${a.origin}/write`);
   expect([refused.status, refused.setCookies]).toEqual([500, []]);
   expect(failures).toMatchObject([{ code: "full" }]);
   expect(failures[0]!.error.message).toMatch(/reached `sessionsMax`\. Raise `limits\.sessionsMax`/);
-  expect((await new Browser().get(`${a!.origin}/save`)).status).toBe(500);
-  expect((await first.get(`${a!.origin}/write?n=2`)).text).toBe("written");
+  expect((await new Browser().get(`${a.origin}/save`)).status).toBe(500);
+  expect((await first.get(`${a.origin}/write?n=2`)).text).toBe("written");
 });
 
 test("a session replaced by another object is a 500 that names the remedy", async () => {
@@ -238,15 +213,15 @@ test("a session replaced by another object is a 500 that names the remedy", asyn
     });
   };
   const onFailure = (failure: SessionFailure): void => void failures.push(failure);
-  const [a] = await startCluster({ nodes: 1, app, session: { onFailure } });
-  expect((await new Browser().get(a!.origin)).status).toBe(500);
+  const { a } = await startApps({ nodes: 1, app, session: { onFailure } });
+  expect((await new Browser().get(a.origin)).status).toBe(500);
   expect(failures[0]!.error.message).toContain("Assign its properties instead");
 });
 
 test("P5, P9: a session across a partition keeps its cookie and merges; a write sets a token", async () => {
-  const { a, b, valve } = await startValved({ routes, session: { acks: 0 } });
+  const { a, b, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
   const browser = new Browser();
-  valve.stall();
+  cluster.stall(a.mesh);
   const [cookie] = (await browser.get(`${b.origin}/write?n=b`)).setCookies;
   expect(cookie).toBeDefined();
   const crossed = await browser.get(`${a.origin}/read`);
@@ -255,31 +230,27 @@ test("P5, P9: a session across a partition keeps its cookie and merges; a write 
   expect([written.text, written.setCookies]).toEqual(["1", [expect.stringMatching(/^sm\.sid-\d/)]]);
   const back = await browser.get(`${b.origin}/read`);
   expect(back.headers.get("session-mesh-stale")).toBe("1");
-  valve.flow();
+  await cluster.heal();
   for (const { origin } of [a, b]) {
-    await until("both sides' writes are there", async () => {
-      return (await browser.get(`${origin}/read`)).text.length > 10;
-    });
     expect(await browser.json(`${origin}/read`)).toEqual({ n: "b", views: 1 });
   }
 });
 
 test("P3: a logout across a cut ends the session on the other side too", async () => {
-  const { a, b, valve } = await startValved({ routes, session: { acks: 0 } });
+  const { a, b, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
   const browser = new Browser();
-  valve.stall();
+  cluster.stall(a.mesh);
   await browser.get(`${b.origin}/write?n=b`);
-  const thief = new Browser();
-  for (const [name, value] of browser.cookies) thief.cookies.set(name, value);
+  const thief = browser.copy();
   const leaving = browser.get(`${a.origin}/logout`);
   await until("a has destroyed", () => a.events.some(({ type }) => type === "session-destroyed"));
-  valve.flow();
+  await cluster.heal();
   expect((await leaving).setCookies).toEqual([expect.stringContaining("Max-Age=0")]);
   expect((await thief.get(`${b.origin}/read`)).text).toBe("{}");
 });
 
-test("a value that no cookie can have is an error where it is assigned, and nothing is written", async () => {
-  const [a] = await startCluster({
+test("an invalid cookie attribute throws where it is assigned, and nothing is stored", async () => {
+  const { a } = await startApps({
     nodes: 1,
     routes: (app) =>
       app.get("/", (req, res) => {
@@ -288,13 +259,13 @@ test("a value that no cookie can have is an error where it is assigned, and noth
         res.send("never sent");
       }),
   });
-  const { status, setCookies } = await new Browser().get(a!.origin);
+  const { status, setCookies } = await new Browser().get(a.origin);
   expect([status, setCookies]).toEqual([500, []]);
-  expect(a!.mesh.status().sessions).toMatchObject({ hot: 0, cold: 0 });
+  expect(a.mesh.status().sessions).toMatchObject({ hot: 0, cold: 0 });
 });
 
 test("an answer of onFailure that cannot be sent ends the connection", async () => {
-  const [a] = await startCluster({
+  const { a } = await startApps({
     nodes: 1,
     routes,
     session: {
@@ -302,11 +273,11 @@ test("an answer of onFailure that cannot be sent ends the connection", async () 
       onFailure: ({ status }) => ({ status, headers: { "bad name": "" }, body: "" }),
     },
   });
-  await expect(new Browser().get(`${a!.origin}/write`)).rejects.toThrow();
+  await expect(new Browser().get(`${a.origin}/write`)).rejects.toThrow();
 });
 
-test("a mesh that was closed is an error for `next`", async () => {
-  const [a] = await startCluster({
+test("the middleware passes an error to `next` when the mesh is closed", async () => {
+  const { a } = await startApps({
     nodes: 1,
     app: (mesh, options) => {
       const withSession = meshSession(mesh, options);
@@ -314,13 +285,13 @@ test("a mesh that was closed is an error for `next`", async () => {
         withSession(req, res, (error) => void res.end((error as { code: string }).code));
     },
   });
-  await a!.mesh.close();
-  expect((await new Browser().get(a!.origin)).text).toBe("closed");
+  await a.mesh.close();
+  expect((await new Browser().get(a.origin)).text).toBe("closed");
 });
 
 test("a response that shared caches may store carries no version cookie", async () => {
-  const { a, valve } = await startValved({ routes, session: { acks: 0 } });
-  valve.stall();
+  const { a, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
+  cluster.stall(a.mesh);
   const browser = new Browser();
   await browser.get(`${a.origin}/write`);
   const [session] = browser.cookies;
@@ -331,5 +302,4 @@ test("a response that shared caches may store carries no version cookie", async 
   const own = await browser.get(`${a.origin}/read`);
   expect(own.setCookies).toEqual([expect.stringMatching(/^sm\.sid-/)]);
   expect(own.headers.get("cache-control")).toBe("private");
-  valve.flow();
 });

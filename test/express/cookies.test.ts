@@ -5,14 +5,14 @@ import type { Express } from "express";
 import { sessionOf, type MeshSessionOptions } from "session-mesh/express";
 import { expect, test } from "vitest";
 import {
+  type App,
   Browser,
   dataOf,
-  type Node,
   SECRET,
-  startCluster,
-  startNode,
-  untilLinked,
-} from "./cluster.js";
+  serveApp,
+  startApps,
+  type TestCluster,
+} from "../kit/index.js";
 
 const DAY_MS = 86_400_000;
 
@@ -38,7 +38,7 @@ function routes(app: Express): void {
 }
 
 async function start(session: Partial<MeshSessionOptions> = {}, trustProxy = false) {
-  const [node] = await startCluster({
+  const { a: node, cluster } = await startApps({
     session,
     routes: (app) => {
       app.set("trust proxy", trustProxy);
@@ -47,17 +47,17 @@ async function start(session: Partial<MeshSessionOptions> = {}, trustProxy = fal
   });
   const browser = new Browser();
   const get = (path: string, headers: Record<string, string> = {}) =>
-    browser.get(node!.origin + path, { headers });
-  return { node: node!, browser, get };
+    browser.get(node.origin + path, { headers });
+  return { node, cluster, browser, get };
 }
 
-async function join(session: Partial<MeshSessionOptions>, { mesh }: Node): Promise<Node> {
-  const joined = await startNode({ session, routes }, [mesh.address]);
-  await untilLinked(joined.mesh, 1);
+async function join(session: Partial<MeshSessionOptions>, cluster: TestCluster): Promise<App> {
+  const joined = await serveApp(await cluster.add(), { session, routes });
+  await cluster.settle();
   return joined;
 }
 
-test("by default: sm.sid, signed, httpOnly, lax, whole site, until the browser closes", async () => {
+test("the default cookie is sm.sid: signed, HttpOnly, SameSite=Lax, Path=/ and without expiry", async () => {
   const { get } = await start();
   const { setCookies } = await get("/write");
   expect(setCookies).toEqual([
@@ -65,14 +65,14 @@ test("by default: sm.sid, signed, httpOnly, lax, whole site, until the browser c
   ]);
 });
 
-test("a session that nothing was put into is not stored and sets no cookie", async () => {
+test("an empty session is not stored and sets no cookie", async () => {
   const { get, node } = await start();
   expect((await get("/read")).setCookies).toEqual([]);
   expect((await get("/remember")).setCookies).toEqual([]);
   expect(node.events.filter((event) => event.type === "session-created")).toEqual([]);
 });
 
-test("saveUninitialized stores it and sets its cookie", async () => {
+test("an empty session is stored and gets a cookie when saveUninitialized is set", async () => {
   const { get, node } = await start({ saveUninitialized: true });
   expect((await get("/read")).setCookies).toHaveLength(1);
   expect(node.events.filter((event) => event.type === "session-created")).toHaveLength(1);
@@ -96,7 +96,7 @@ test("a session cookie is set once; with maxAge on every write; with rolling on 
   expect((await rolling.get("/read")).setCookies).toHaveLength(1);
 });
 
-test("maxAge is the idle time of the session, and 'remember me' changes both for good", async () => {
+test("maxAge sets the session's idle time, and a changed maxAge persists", async () => {
   const { get, node, browser } = await start({ cookie: { maxAge: DAY_MS } });
   await get("/write");
   const idleMs = (): number => {
@@ -118,7 +118,7 @@ test("maxAge is the idle time of the session, and 'remember me' changes both for
   expect(forgotten).not.toMatch(/Max-Age|Expires/);
 });
 
-test("touch and resetMaxAge are there, return the session, and write nothing", async () => {
+test("touch and resetMaxAge return the session and write nothing", async () => {
   const { get, node } = await start();
   await get("/write");
   const committed = (): number =>
@@ -129,21 +129,20 @@ test("touch and resetMaxAge are there, return the session, and write nothing", a
 });
 
 test("secrets rotate: the first signs, any verifies, and an old signature is replaced", async () => {
-  const { node, browser, get } = await start({ secret: "old" });
+  const { cluster, browser, get } = await start({ secret: "old" });
   await get("/write");
-  const rotated = await join({ secret: ["new", "old"] }, node);
+  const rotated = await join({ secret: ["new", "old"] }, cluster);
   const answer = await browser.get(`${rotated.origin}/read`);
   expect(answer.text).toBe('{"n":1}');
   expect(answer.setCookies.filter((line) => line.startsWith("sm.sid="))).toHaveLength(1);
   expect((await browser.get(`${rotated.origin}/read`)).setCookies).toEqual([]);
-  const retired = await join({ secret: "new" }, node);
+  const retired = await join({ secret: "new" }, cluster);
   expect((await browser.get(`${retired.origin}/read`)).text).toBe('{"n":1}');
   expect((await get("/read")).text).toBe("{}");
 });
 
-test("of two cookies of one name, the one whose session lives counts, on every node", async () => {
-  const nodes = await startCluster({ routes });
-  const [first, second] = nodes as [Node, Node];
+test("every node picks the live session when a request has two cookies of one name", async () => {
+  const { a: first, b: second, cluster } = await startApps({ routes });
   const cookieAfter = async (...paths: string[]): Promise<string> => {
     const browser = new Browser();
     let cookie = "";
@@ -155,7 +154,7 @@ test("of two cookies of one name, the one whose session lives counts, on every n
   };
   const ended = await cookieAfter("/write", "/logout");
   const alive = await cookieAfter("/write", "/write");
-  const late = await join({}, first);
+  const late = await join({}, cluster);
   for (const cookie of [`${ended}; ${alive}`, `${alive}; ${ended}`, `sm.sid=x; ${alive}`]) {
     for (const { origin } of [first, second, late]) {
       const { text, setCookies } = await new Browser().get(`${origin}/read`, {
@@ -209,7 +208,7 @@ test("a signed id that no node knows gets a new session under a new id", async (
   expect(node.events.some((event) => event.type === "pull-finished")).toBe(true);
 });
 
-test("logout clears the cookie, and regenerate without a word too", async () => {
+test("the cookie is cleared by a logout, and by a regenerate that stores nothing", async () => {
   for (const path of ["/logout", "/renew"]) {
     const { get, browser } = await start({ cookie: { path: "/", sameSite: "strict" } });
     await get("/write");
@@ -221,7 +220,7 @@ test("logout clears the cookie, and regenerate without a word too", async () => 
   }
 });
 
-test("secure is automatic: set where Express or the proxy says that the client came by TLS", async () => {
+test("the cookie is Secure when Express or the proxy reports TLS", async () => {
   const forwarded = { "x-forwarded-proto": "https" };
   const trusting = await start({}, true);
   expect((await trusting.get("/write", forwarded)).setCookies[0]).toContain("; Secure");
@@ -239,21 +238,24 @@ test.each<Partial<MeshSessionOptions>>([
   { cookie: { partitioned: true } },
   { name: "__Host-sid" },
   { name: "__Secure-sid" },
-])("%o: the cookie is withheld for want of `trust proxy`, with one warning", async (options) => {
-  const warnings: (Error & { code?: string })[] = [];
-  const listen = (warning: Error): void => void warnings.push(warning);
-  process.on("warning", listen);
-  const { get } = await start(options);
-  const forwarded = { "x-forwarded-proto": "https" };
-  expect((await get("/write", forwarded)).setCookies).toEqual([]);
-  expect((await get("/write", forwarded)).setCookies).toEqual([]);
-  process.off("warning", listen);
-  const ours = warnings.filter(({ code }) => code === "SESSION_MESH_SECURE_COOKIE");
-  expect(ours).toHaveLength(1);
-  expect(ours[0]!.message).toContain('app.set("trust proxy", 1)');
-  const trusting = await start(options, true);
-  expect((await trusting.get("/write", forwarded)).setCookies[0]).toContain("; Secure");
-});
+])(
+  "a cookie with %o is withheld, with one warning, when `trust proxy` is missing",
+  async (options) => {
+    const warnings: (Error & { code?: string })[] = [];
+    const listen = (warning: Error): void => void warnings.push(warning);
+    process.on("warning", listen);
+    const { get } = await start(options);
+    const forwarded = { "x-forwarded-proto": "https" };
+    expect((await get("/write", forwarded)).setCookies).toEqual([]);
+    expect((await get("/write", forwarded)).setCookies).toEqual([]);
+    process.off("warning", listen);
+    const ours = warnings.filter(({ code }) => code === "SESSION_MESH_SECURE_COOKIE");
+    expect(ours).toHaveLength(1);
+    expect(ours[0]!.message).toContain('app.set("trust proxy", 1)');
+    const trusting = await start(options, true);
+    expect((await trusting.get("/write", forwarded)).setCookies[0]).toContain("; Secure");
+  },
+);
 
 test("name, path, domain, sameSite, partitioned and priority go into the cookie", async () => {
   const { get } = await start({
@@ -286,16 +288,16 @@ test("name, path, domain, sameSite, partitioned and priority go into the cookie"
   expect(answer.status).toBe(500);
 });
 
-test("a secret that can be guessed is warned of, unless it only verifies", async () => {
+test("a short secret causes a warning, unless it only verifies", async () => {
   const { meshSession } = await import("session-mesh/express");
-  const [node] = await startCluster({ nodes: 1 });
+  const { a: node } = await startApps({ nodes: 1 });
   const warnings: string[] = [];
   const listen = (warning: Error & { code?: string }): void => {
     if (warning.code === "SESSION_MESH_SHORT_SECRET") warnings.push(warning.message);
   };
   process.on("warning", listen);
-  meshSession(node!.mesh, { secret: ["sixteen letters or more", "old"] });
-  meshSession(node!.mesh, { secret: "s" });
+  meshSession(node.mesh, { secret: ["sixteen letters or more", "old"] });
+  meshSession(node.mesh, { secret: "s" });
   await new Promise((turn) => setImmediate(turn));
   process.off("warning", listen);
   expect(warnings).toEqual([
@@ -305,10 +307,10 @@ test("a secret that can be guessed is warned of, unless it only verifies", async
 
 test("wrong options are refused with the remedy", async () => {
   const { meshSession } = await import("session-mesh/express");
-  const [node] = await startCluster({ nodes: 1 });
+  const { a: node } = await startApps({ nodes: 1 });
   const refuse = (options: object, message: RegExp): void => {
     const all = { secret: SECRET, ...options } as MeshSessionOptions;
-    expect(() => meshSession(node!.mesh, all)).toThrow(message);
+    expect(() => meshSession(node.mesh, all)).toThrow(message);
   };
   refuse({ secret: undefined }, /`secret` must be/);
   refuse({ secret: [] }, /`secret` must be/);
@@ -328,10 +330,10 @@ test("wrong options are refused with the remedy", async () => {
   refuse({ onFailure: "log" }, /`onFailure` must be a function/);
   refuse({ onDegarded: "fail" }, /Unknown option `onDegarded` .*: secret, .*onDegraded/);
   refuse({ cookie: { maxage: 5 } }, /Unknown option `maxage` of `cookie`\. Valid options: maxAge/);
-  expect(() => meshSession(node!.mesh, undefined as never)).toThrow(
+  expect(() => meshSession(node.mesh, undefined as never)).toThrow(
     /options of meshSession must be an object/,
   );
-  for (const mesh of [undefined, {}, Promise.resolve(node!.mesh)]) {
+  for (const mesh of [undefined, {}, Promise.resolve(node.mesh)]) {
     expect(() => meshSession(mesh as never, { secret: SECRET })).toThrow(/await createMesh/);
   }
 });
@@ -344,7 +346,7 @@ test("a domain with a port means its host, and a logout clears the cookie there"
 });
 
 test.each([0, -1])("maxAge %i logs out on every node, and clears the cookie", async (maxAge) => {
-  const nodes = await startCluster({
+  const { apps: nodes } = await startApps({
     routes: (app) => {
       routes(app);
       app.get("/end", (req, res) => {
@@ -355,15 +357,14 @@ test.each([0, -1])("maxAge %i logs out on every node, and clears the cookie", as
   });
   const browser = new Browser();
   await browser.get(`${nodes[0]!.origin}/write`);
-  const thief = new Browser();
-  for (const [name, value] of browser.cookies) thief.cookies.set(name, value);
+  const thief = browser.copy();
   expect((await browser.get(`${nodes[0]!.origin}/end`)).setCookies[0]).toContain("Max-Age=0");
   for (const { origin } of nodes) expect((await thief.get(`${origin}/read`)).text).toBe("{}");
   expect(nodes[1]!.mesh.status().sessions).toMatchObject({ hot: 0, cold: 0, tombstones: 1 });
 });
 
-test("maxAge Infinity is a very long life, and every peer takes the session", async () => {
-  const nodes = await startCluster({
+test("a session with maxAge Infinity gets a very long life and reaches every peer", async () => {
+  const { apps: nodes } = await startApps({
     routes: (app) => {
       routes(app);
       app.get("/always", (req, res) => {

@@ -12,7 +12,7 @@ import { meshSession, type MeshSessionOptions, type Session } from "session-mesh
 import { MeshStore } from "session-mesh/express-session";
 import { meshSession as fetchSession } from "session-mesh/fetch";
 import { expect, test } from "vitest";
-import { type Node, SECRET, startCluster } from "./cluster.js";
+import { type App, SECRET, startApps } from "../kit/index.js";
 
 type Data = Session & Record<string, unknown> & { cart?: { sku: string; qty: number }[] };
 type Step = (session: () => Data) => unknown;
@@ -160,7 +160,7 @@ test.each([
   { name: "store", app: APPS.store, nodes: 2, session: {} },
 ])("$name answers as recorded", async ({ name, app, nodes: count, session }) => {
   const lines: string[] = [];
-  const nodes = await startCluster({
+  const { apps: nodes } = await startApps({
     nodes: count,
     app,
     mesh: { acks: "all", ackDeadlineMs: 10_000 },
@@ -174,7 +174,7 @@ test.each([
     // express-session itself throws on a BigInt, and takes `__proto__` for a prototype.
     if (name === "store" && /bigint|proto/.test(request)) continue;
     const [, old, index, path] = /^(!?)(\d)(.*)/.exec(request) ?? [];
-    const { origin, mesh, events } = nodes[Number(index)] as Node;
+    const { origin, mesh, events } = nodes[Number(index)] as App;
     events.length = 0;
     lines.push(request);
     const answer = await client.ask(origin + path, old === "!");

@@ -2,15 +2,14 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { connect, createServer, type IncomingHttpHeaders } from "node:http2";
-import type { AddressInfo } from "node:net";
 import { meshSession, type MeshSessionOptions } from "session-mesh/express";
 import { expect, test } from "vitest";
-import { dataOf, SECRET, startCluster, whenOver } from "./cluster.js";
+import { dataOf, listenOnLoopback, SECRET, startCluster, whenOver } from "../kit/index.js";
 
 async function start(options: Partial<MeshSessionOptions> = {}) {
-  const nodes = await startCluster({});
+  const { nodes } = await startCluster();
   const origins: string[] = [];
-  for (const { mesh } of nodes) {
+  for (const mesh of nodes) {
     const middleware = meshSession(mesh, { secret: SECRET, acks: "all", ...options });
     const server = createServer((req, res) => {
       middleware(req as never, res as never, () => {
@@ -20,10 +19,9 @@ async function start(options: Partial<MeshSessionOptions> = {}) {
         if (req.url === "/parts") res.writeHead(201, { "x-part": "1" }).write("in parts, ");
         res.end(`views ${session.views}`);
       });
-    }).listen(0, "127.0.0.1");
-    await once(server, "listening");
+    });
     whenOver(() => server.close());
-    origins.push(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    origins.push(`http://127.0.0.1:${await listenOnLoopback(server)}`);
   }
   let cookie = "";
   const get = async (node: number, path: string): Promise<string> => {

@@ -2,19 +2,16 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
 import { join } from "node:path";
 import { connect } from "socket.io-client";
 import { expect, test, vi } from "vitest";
 import WebSocket from "ws";
 import { ROOT } from "../tidy/sources.js";
-import { Browser, listen, whenOver } from "./cluster.js";
+import { Browser, freePort, stopChild, whenOver } from "../kit/index.js";
 
 /** Runs the page's code in one language in a process of its own, and returns its origin. */
 async function startPage(language: "js" | "ts"): Promise<string> {
-  const probe = createServer();
-  const origin = await listen(probe);
-  probe.close();
+  const origin = `http://127.0.0.1:${await freePort()}`;
   const page = readFileSync(join(ROOT, "docs/EXPRESS-LIBRARIES.md"), "utf8");
   const blocks = [...page.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, "g"))].map(
     ([, code = ""]) => code,
@@ -32,11 +29,7 @@ async function startPage(language: "js" | "ts"): Promise<string> {
   const args = ["--conditions=session-mesh-source", "--import", "tsx", path];
   const env = { ...process.env, TSX_TSCONFIG_PATH: config };
   const child: ChildProcess = spawn(process.execPath, args, { stdio: "inherit", env });
-  whenOver(async () => {
-    if (child.exitCode !== null) return;
-    child.kill("SIGKILL");
-    await once(child, "exit");
-  });
+  whenOver(() => stopChild(child));
   await vi.waitFor(() => fetch(origin), { timeout: 30_000, interval: 100 });
   return origin;
 }

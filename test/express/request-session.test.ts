@@ -1,9 +1,9 @@
 /** What a request's session writes, and what it must not write. */
 import { expect, test } from "vitest";
-import { Browser, dataOf, startNode } from "./cluster.js";
+import { Browser, dataOf, serveApp, startNode } from "../kit/index.js";
 
 test("the session object from before regenerate cannot write or end the new session", async () => {
-  const { origin } = await startNode({
+  const { origin } = await serveApp(await startNode(), {
     routes(app) {
       app.get("/read", (req, res) => res.json(dataOf(req)));
       app.get("/login", async (req, res) => {
@@ -26,7 +26,7 @@ test("the session object from before regenerate cannot write or end the new sess
 });
 
 test("a request that only reads keeps an idle time that differs from the cookie's", async () => {
-  const { origin, mesh } = await startNode({
+  const { origin, mesh } = await serveApp(await startNode(), {
     session: { cookie: { maxAge: 60_000 }, saveUninitialized: true },
     routes: (app) => app.get("/", (req, res) => res.send(dataOf(req).id)),
   });

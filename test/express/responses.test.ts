@@ -10,15 +10,15 @@ import { pipeline } from "node:stream/promises";
 import compression from "compression";
 import express, { type Express, type Request } from "express";
 import { meshSession, sessionOf } from "session-mesh/express";
-import { expect, test } from "vitest";
-import { Browser, dataOf, startCluster, until, whenOver } from "./cluster.js";
+import { expect, test, vi } from "vitest";
+import { Browser, dataOf, startApps, until, whenOver } from "../kit/index.js";
 
 const bump = (req: Request): void => {
   if (req.query.write !== undefined) dataOf(req).n = Number(dataOf(req).n ?? 0) + 1;
 };
 
 async function start(routes: (app: Express) => void) {
-  const nodes = await startCluster({
+  const { apps: nodes } = await startApps({
     session: { acks: "all" },
     routes: (app) => {
       app.get("/read", (req, res) => void res.json({ ...sessionOf(req) }));
@@ -57,7 +57,7 @@ test("HEAD and 304 carry the cookie and no body", async () => {
   expect(await read()).toEqual({ n: 1 });
 });
 
-test("204 and an empty end", async () => {
+test("a 204 and an empty response both store the session", async () => {
   const { a, browser, read } = await start((app) => {
     app.get("/none", (req, res) => (bump(req), void res.sendStatus(204)));
     app.get("/end", (req, res) => (bump(req), void res.end()));
@@ -68,7 +68,7 @@ test("204 and an empty end", async () => {
   expect(await read()).toEqual({ n: 2 });
 });
 
-test("sendFile, with ranges", async () => {
+test("sendFile delivers whole files and ranges when the session changes", async () => {
   const folder = await mkdtemp(join(tmpdir(), "session-mesh-"));
   whenOver(() => rm(folder, { recursive: true }));
   const body = "0123456789".repeat(50_000);
@@ -84,7 +84,7 @@ test("sendFile, with ranges", async () => {
   expect(await read()).toEqual({ n: 2 });
 });
 
-test("a large stream, piped or by pipeline", async () => {
+test("a large stream arrives whole through pipe() and pipeline()", async () => {
   const { a, browser, read } = await start((app) => {
     const chunks = (): Readable => Readable.from(Array(500).fill(Buffer.alloc(10_000, "x")));
     app.get("/pipe", (req, res) => (bump(req), void chunks().pipe(res)));
@@ -143,53 +143,56 @@ test("server-sent events flow, and what changes after the headers is written at 
   expect(value).toEqual({ opened: true, late: true, closed: true });
 });
 
-test.each(["before", "after"])("compression %s the session", async (place) => {
-  const body = "compress me ".repeat(20_000);
-  const nodes = await startCluster({
-    session: { acks: "all" },
-    app: (mesh, options) => {
-      const app = express();
-      if (place === "before") app.use(compression({ threshold: 0 }));
-      app.use(meshSession(mesh, options));
-      if (place === "after") app.use(compression({ threshold: 0 }));
-      app.get("/send", (req, res) => (bump(req), void res.type("text").send(body)));
-      app.get("/write", (req, res) => {
-        bump(req);
-        res.type("text");
-        for (let at = 0; at < body.length; at += 1_000) res.write(body.slice(at, at + 1_000));
-        res.end();
-      });
-      app.get("/pipe", (req, res) => {
-        bump(req);
-        res.type("text");
-        Readable.from(body.match(/[^]{1,5000}/g)!).pipe(res);
-      });
-      app.get("/flush", (req, res) => {
-        bump(req);
-        res.type("text");
-        res.flushHeaders();
-        res.write(body);
-        res.end();
-      });
-      app.get("/tiny", (req, res) => (bump(req), void res.type("png").send(Buffer.from("x"))));
-      return app.get("/read", (req, res) => void res.json({ ...sessionOf(req) }));
-    },
-  });
-  const browser = new Browser();
-  for (const query of ["?write", ""]) {
-    for (const path of ["/send", "/write", "/pipe", "/flush"]) {
-      const answer = await browser.get(nodes[0]!.origin + path + query, {
-        headers: { "accept-encoding": "gzip" },
-      });
-      expect(answer.headers.get("content-encoding")).toBe("gzip");
-      expect(answer.text).toBe(body);
+test.each(["before", "after"])(
+  "a response is compressed and its session stored when compression is mounted %s the session",
+  async (place) => {
+    const body = "compress me ".repeat(20_000);
+    const { apps: nodes } = await startApps({
+      session: { acks: "all" },
+      app: (mesh, options) => {
+        const app = express();
+        if (place === "before") app.use(compression({ threshold: 0 }));
+        app.use(meshSession(mesh, options));
+        if (place === "after") app.use(compression({ threshold: 0 }));
+        app.get("/send", (req, res) => (bump(req), void res.type("text").send(body)));
+        app.get("/write", (req, res) => {
+          bump(req);
+          res.type("text");
+          for (let at = 0; at < body.length; at += 1_000) res.write(body.slice(at, at + 1_000));
+          res.end();
+        });
+        app.get("/pipe", (req, res) => {
+          bump(req);
+          res.type("text");
+          Readable.from(body.match(/[^]{1,5000}/g)!).pipe(res);
+        });
+        app.get("/flush", (req, res) => {
+          bump(req);
+          res.type("text");
+          res.flushHeaders();
+          res.write(body);
+          res.end();
+        });
+        app.get("/tiny", (req, res) => (bump(req), void res.type("png").send(Buffer.from("x"))));
+        return app.get("/read", (req, res) => void res.json({ ...sessionOf(req) }));
+      },
+    });
+    const browser = new Browser();
+    for (const query of ["?write", ""]) {
+      for (const path of ["/send", "/write", "/pipe", "/flush"]) {
+        const answer = await browser.get(nodes[0]!.origin + path + query, {
+          headers: { "accept-encoding": "gzip" },
+        });
+        expect(answer.headers.get("content-encoding")).toBe("gzip");
+        expect(answer.text).toBe(body);
+      }
+      expect((await browser.get(`${nodes[0]!.origin}/tiny${query}`)).text).toBe("x");
     }
-    expect((await browser.get(`${nodes[0]!.origin}/tiny${query}`)).text).toBe("x");
-  }
-  expect(await browser.json(`${nodes[1]!.origin}/read`)).toEqual({ n: 5 });
-});
+    expect(await browser.json(`${nodes[1]!.origin}/read`)).toEqual({ n: 5 });
+  },
+);
 
-test("a client that goes away before the answer has its write kept", async () => {
+test("a write is kept when the client disconnects before the response", async () => {
   const waiting: (() => void)[] = [];
   const { a, browser, read } = await start((app) => {
     app.get("/login", (req, res) => (bump(req), void res.send("in")));
@@ -210,7 +213,7 @@ test("a client that goes away before the answer has its write kept", async () =>
       a.events.some((event) => event.type === "acks-settled" && event.got === 1) &&
       a.events.filter(({ type }) => type === "session-committed").length === 2,
   );
-  expect(await read()).toEqual({ n: 1, slow: 1 });
+  await vi.waitFor(async () => expect(await read()).toEqual({ n: 1, slow: 1 }));
 });
 
 test("an error in a handler is answered by Express, and the session written", async () => {

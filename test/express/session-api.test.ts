@@ -8,7 +8,7 @@ import express5 from "express";
 import type { Mesh } from "session-mesh";
 import { meshSession, type MeshSessionOptions, sessionOf } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
-import { Browser, dataOf, SECRET, startCluster } from "./cluster.js";
+import { Browser, dataOf, SECRET, startApps } from "../kit/index.js";
 
 const express4 = createRequire(import.meta.url)("express4") as typeof express5;
 
@@ -104,12 +104,12 @@ describe.each([
   ["node:http", bareApp],
 ])("%s", (_, app) => {
   async function start() {
-    const [a, b] = await startCluster({ app, session: { acks: "all" } });
+    const { a, b } = await startApps({ app, session: { acks: "all" } });
     const browser = new Browser();
     return {
       browser,
-      onA: (path: string) => browser.json(a!.origin + path),
-      onB: (path: string) => browser.json(b!.origin + path),
+      onA: (path: string) => browser.json(a.origin + path),
+      onB: (path: string) => browser.json(b.origin + path),
     };
   }
 
@@ -123,7 +123,7 @@ describe.each([
     expect(await onA("/read")).toEqual({ cart: { items: ["book", "book"] } });
   });
 
-  test("id is sessionID, and stays from request to request", async () => {
+  test("session.id equals req.sessionID and stays the same between requests", async () => {
     const { onA, onB } = await start();
     await onA("/login");
     const [id, sessionID] = (await onA("/id")) as string[];
@@ -132,7 +132,7 @@ describe.each([
     expect(await onB("/id")).toEqual([id, id]);
   });
 
-  test("save answers a promise, or a callback and itself", async () => {
+  test("save returns a promise, or the session when it is given a callback", async () => {
     const { onA, onB } = await start();
     expect(await onA("/save")).toBe("committed");
     expect(await onB("/save")).toBe("unchanged");
@@ -161,18 +161,21 @@ describe.each([
     expect(await onB("/read")).toEqual({ user: "eve" });
   });
 
-  test.each(["/destroy", "/destroy-callback"])("P3: %s ends it on both nodes", async (path) => {
-    const { onA, onB, browser } = await start();
-    await onA("/login");
-    const cookies = new Map(browser.cookies);
-    expect(await onB(path)).toEqual({ session: true });
-    expect(browser.cookies.size).toBe(0);
-    for (const [name, value] of cookies) browser.cookies.set(name, value);
-    expect(await onA("/read")).toEqual({});
-    expect(await onB("/read")).toEqual({});
-  });
+  test.each(["/destroy", "/destroy-callback"])(
+    "P3: %s ends the session on both nodes",
+    async (path) => {
+      const { onA, onB, browser } = await start();
+      await onA("/login");
+      const cookies = new Map(browser.cookies);
+      expect(await onB(path)).toEqual({ session: true });
+      expect(browser.cookies.size).toBe(0);
+      for (const [name, value] of cookies) browser.cookies.set(name, value);
+      expect(await onA("/read")).toEqual({});
+      expect(await onB("/read")).toEqual({});
+    },
+  );
 
-  test("a counter counts on, and shows as a number", async () => {
+  test("a counter keeps counting across requests and reads as a number", async () => {
     const { onA, onB } = await start();
     expect(await onA("/count")).toBe(1);
     expect(await onB("/count-twice")).toEqual([4, 4]);
@@ -188,7 +191,7 @@ describe.each([
 });
 
 test("the session shows its attributes only, whatever their names", async () => {
-  const [a] = await startCluster({
+  const { a } = await startApps({
     nodes: 1,
     app: (mesh, options) => {
       const withSession = meshSession(mesh, options);
@@ -207,8 +210,8 @@ test("the session shows its attributes only, whatever their names", async () => 
     },
   });
   const browser = new Browser();
-  await browser.get(a!.origin);
-  const seen = (await browser.json(a!.origin)) as { json: string; keys: string[] };
+  await browser.get(a.origin);
+  const seen = (await browser.json(a.origin)) as { json: string; keys: string[] };
   expect(seen.keys.toSorted()).toEqual(["", "__proto__", "a/b"]);
   expect(JSON.parse(seen.json)).toEqual(
     JSON.parse('{"__proto__":{"polluted":true},"":1,"a/b":{"c.d":"é"}}'),
@@ -216,8 +219,8 @@ test("the session shows its attributes only, whatever their names", async () => 
   expect(seen).not.toHaveProperty("isPolluted");
 });
 
-test("an attribute named like a part of every session is refused where it is assigned", async () => {
-  const [a] = await startCluster({
+test("assigning an attribute with a reserved name throws", async () => {
+  const { a } = await startApps({
     nodes: 1,
     app: (mesh, options) => {
       const withSession = meshSession(mesh, options);
@@ -241,7 +244,7 @@ test("an attribute named like a part of every session is refused where it is ass
         });
     },
   });
-  const seen = (await new Browser().json(a!.origin)) as { refused: string[] };
+  const seen = (await new Browser().json(a.origin)) as { refused: string[] };
   expect(seen.refused.map((message) => /`session\.\w+`/.exec(message)?.[0])).toEqual([
     "`session.id`",
     "`session.cookie`",
@@ -251,8 +254,8 @@ test("an attribute named like a part of every session is refused where it is ass
   expect(seen).toMatchObject({ calls: 1, keys: [] });
 });
 
-test("attributes named like a method, written by other means, are kept and out of sight", async () => {
-  const [a] = await startCluster({
+test("stored attributes with the name of a method are kept but hidden", async () => {
+  const { a } = await startApps({
     nodes: 1,
     app: (mesh, options) => {
       const withSession = meshSession(mesh, options);
@@ -276,8 +279,8 @@ test("attributes named like a method, written by other means, are kept and out o
     },
   });
   const browser = new Browser();
-  await browser.get(`${a!.origin}/first`);
-  expect(await browser.json(`${a!.origin}/second`)).toEqual([
+  await browser.get(`${a.origin}/first`);
+  expect(await browser.json(`${a.origin}/second`)).toEqual([
     "function",
     { views: 2 },
     { views: 2, save: "a string" },
@@ -286,7 +289,7 @@ test("attributes named like a method, written by other means, are kept and out o
 
 test("regenerate after the first byte of the response fails, and the session lives on", async () => {
   const failures: string[] = [];
-  const [a] = await startCluster({
+  const { a } = await startApps({
     nodes: 1,
     session: { onFailure: ({ error }) => void failures.push(error.message) },
     app: (mesh, options) => {
@@ -307,23 +310,23 @@ test("regenerate after the first byte of the response fails, and the session liv
     },
   });
   const browser = new Browser();
-  await browser.get(`${a!.origin}/login`);
-  const { text } = await browser.get(`${a!.origin}/late`);
+  await browser.get(`${a.origin}/login`);
+  const { text } = await browser.get(`${a.origin}/late`);
   expect(text).toMatch(/^begun, .*Cannot regenerate the session: the response has started.* true$/);
   expect(failures).toEqual([expect.stringContaining("Cannot regenerate")]);
-  expect(await browser.json(`${a!.origin}/read`)).toEqual({ user: "ada" });
+  expect(await browser.json(`${a.origin}/read`)).toEqual({ user: "ada" });
 });
 
 test("an upgrade request, which has no response, has a session to read and to save", async () => {
-  const [a] = await startCluster({
+  const { a } = await startApps({
     nodes: 1,
     app: (mesh, options) => {
       const withSession = meshSession(mesh, options);
       return (req, res) => withSession(req, res, () => ((dataOf(req).user = "ada"), res.end()));
     },
   });
-  const withSession = meshSession(a!.mesh, { secret: SECRET });
-  a!.server.on("upgrade", (req, socket) => {
+  const withSession = meshSession(a.mesh, { secret: SECRET });
+  a.server.on("upgrade", (req, socket) => {
     withSession(req, {} as ServerResponse, async () => {
       const { user } = dataOf(req);
       dataOf(req).late = true;
@@ -333,11 +336,11 @@ test("an upgrade request, which has no response, has a session to read and to sa
     });
   });
   const browser = new Browser();
-  await browser.get(a!.origin);
+  await browser.get(a.origin);
   const cookie = `sm.sid=${browser.cookies.get("sm.sid")!}`;
   const headers = { cookie, connection: "Upgrade", upgrade: "test" };
   const seen = await new Promise((done) => {
-    get(a!.origin, { headers }).on("upgrade", (answer, socket) => {
+    get(a.origin, { headers }).on("upgrade", (answer, socket) => {
       socket.destroy();
       done(answer.headers["x-seen"]);
     });

@@ -2,7 +2,7 @@
 import type { Express } from "express";
 import { type MeshSessionOptions, sessionOf } from "session-mesh/express";
 import { expect, test } from "vitest";
-import { Browser, dataOf, SECRET, startCluster, startNode, untilLinked } from "./cluster.js";
+import { Browser, dataOf, SECRET, serveApp, startApps } from "../kit/index.js";
 
 function routes(app: Express): void {
   app.use((req, res, next) => {
@@ -17,9 +17,9 @@ function routes(app: Express): void {
 }
 
 async function start(session: Partial<MeshSessionOptions> = {}) {
-  const [node] = await startCluster({ nodes: 1, session, routes });
+  const { a: node, cluster } = await startApps({ nodes: 1, session, routes });
   const browser = new Browser();
-  const get = async (path: string, query: Record<string, string> = {}, origin = node!.origin) => {
+  const get = async (path: string, query: Record<string, string> = {}, origin = node.origin) => {
     const answer = await browser.get(`${origin}${path}?${String(new URLSearchParams(query))}`);
     const cache = answer.headers.get("cache-control");
     return {
@@ -28,7 +28,7 @@ async function start(session: Partial<MeshSessionOptions> = {}) {
       cdn: answer.headers.get("cdn-cache-control"),
     };
   };
-  return { node: node!, get, browser };
+  return { cluster, get, browser };
 }
 
 test.each([
@@ -56,11 +56,11 @@ test.each([
 });
 
 test("a rotated secret signs the cookie anew with the first response that is not shared", async () => {
-  const { node, get, browser } = await start();
+  const { cluster, get, browser } = await start();
   await get("/login");
   const session = { secret: ["the secret that comes next", SECRET] };
-  const rotated = await startNode({ session, routes }, [node.mesh.address]);
-  await untilLinked(rotated.mesh, 1);
+  const rotated = await serveApp(await cluster.add(), { session, routes });
+  await cluster.settle();
   const before = browser.cookies.get("sm.sid");
   const shared = await get("/page", { cache: "public" }, rotated.origin);
   expect(shared).toMatchObject({ cookies: 0, cache: "public" });

@@ -1,16 +1,11 @@
-/**
- * Sessions that may live where nobody can be asked (P9): their users get ordinary ones, whichever of
- * the two middlewares an app has.
- */
-import { setTimeout as sleep } from "node:timers/promises";
+/** P9: sessions that may live on an unreachable node, with meshSession and with MeshStore. */
 import express, { type Request, type Response } from "express";
 import session from "express-session";
-import type { Limits, Mesh } from "session-mesh";
+import type { Mesh } from "session-mesh";
 import { meshSession, type MeshSessionOptions } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
-import { type AppNodes, QUICK, startAppNodes, untilDown, untilUp } from "../token/app-nodes.js";
-import { type Answer, Browser, until } from "./cluster.js";
+import { type Answer, type App, Browser, Gate, startApps, until } from "../kit/index.js";
 
 interface Shown extends Record<string, unknown> {
   files?: Record<string, number>;
@@ -24,13 +19,16 @@ const shownOf = (req: Request): Shown => (req as unknown as { session: Shown }).
 
 type Handler = (req: Request, res: Response) => unknown;
 
-const REMEMBER_MS = 20_000;
+const HOUR_MS = 3_600_000;
+const REMEMBER_MS = 20 * HOUR_MS;
+
+const gate = new Gate();
 
 const routes: Readonly<Record<string, Handler>> = {
   "/read": (req, res) => res.json({ ...shownOf(req), cookie: undefined }),
   "/set/:key": async (req, res) => {
     const shown = shownOf(req);
-    if (req.query["ms"] !== undefined) await sleep(Number(req.query["ms"]));
+    if (req.query["gate"] !== undefined) await gate.wait();
     shown.files = { ...shown.files, [String(req.params["key"])]: 1 };
     res.end();
   },
@@ -76,12 +74,11 @@ const storeWith = (
   });
 };
 
-const withSession: Middleware = (mesh, options) => meshSession(mesh, { ...options, proxy: true });
+const withSession: Middleware = (mesh, options) =>
+  meshSession(mesh, { ...options, acks: 0, proxy: true });
 const withStore: Middleware = (mesh, options) => storeWith(mesh, options, {});
 const withOwnIds: Middleware = (mesh, options) =>
   storeWith(mesh, options, { genid: () => mesh.sessions.createId() });
-
-const isStale = ({ headers }: Answer): boolean => headers.get("session-mesh-stale") === "1";
 
 const sidOf = (browser: Browser): string | undefined => browser.cookies.get("sm.sid");
 
@@ -95,192 +92,171 @@ const attributesOf = ({ setCookies }: Answer): string[] =>
     .split("; ")
     .slice(1);
 
-/** The same cookies in another browser, as a thief or another tab has them. */
-function copyOf(browser: Browser): Browser {
-  const copy = new Browser();
-  for (const [name, value] of browser.cookies) copy.cookies.set(name, value);
-  return copy;
-}
-
-async function keysAt(browser: Browser, origin: string): Promise<string[]> {
-  const { files = {} } = (await browser.json(`${origin}/read`)) as { files?: object };
+async function keysAt(browser: Browser, { origin }: App): Promise<string[]> {
+  const { files = {} } = await browser.json<{ files?: object }>(`${origin}/read`);
   return Object.keys(files).sort();
 }
 
-async function untilShown(browser: Browser, origins: readonly string[], keys: string) {
-  for (const origin of origins) {
-    await until(`${keys} shows`, async () => (await keysAt(browser, origin)).join() === keys);
-  }
+async function expectShown(browser: Browser, apps: readonly App[], keys: string): Promise<void> {
+  for (const app of apps) expect((await keysAt(browser, app)).join()).toBe(keys);
 }
 
-interface StartOptions {
-  readonly count?: number;
-  readonly session?: Partial<MeshSessionOptions>;
-  readonly limits?: Partial<Limits>;
-}
-
-async function startWith(
-  middleware: Middleware,
-  { limits, ...options }: StartOptions,
-): Promise<{ app: AppNodes; browser: Browser; a: string; b: string }> {
-  const app = await startAppNodes({
-    ...options,
-    mesh: { limits: { ...QUICK, ...limits } },
-    app: (mesh, settings) => {
-      const made = express().set("env", "test").use(middleware(mesh, settings));
-      for (const [path, handler] of Object.entries(routes)) made.get(path, handler);
-      return made;
-    },
-  });
-  const [a, b] = app.origins as [string, string];
-  return { app, browser: new Browser(), a, b };
-}
+const appWith = (middleware: Middleware) => (mesh: Mesh, options: MeshSessionOptions) => {
+  const app = express().set("env", "test").use(middleware(mesh, options));
+  for (const [path, handler] of Object.entries(routes)) app.get(path, handler);
+  return app;
+};
 
 describe.each([
   ["meshSession", withSession],
   ["MeshStore", withStore],
 ])("%s", (name, middleware) => {
   const isMarking = name === "meshSession";
-  const start = (options: StartOptions) => startWith(middleware, options);
+  const app = appWith(middleware);
 
   test("a session active on one side of a partition keeps its id where it has expired", async () => {
-    const { app, browser, a, b } = await start({ session: { cookie: { maxAge: 1_000 } } });
-    await browser.get(`${a}/set/before`);
-    await untilShown(browser, [a, b], "before");
+    const { cluster, a, b } = await startApps({ app, session: { cookie: { maxAge: 5 * 60_000 } } });
+    const browser = new Browser();
+    await browser.get(`${a.origin}/set/before`);
+    await expectShown(browser, [a, b], "before");
     const sid = sidOf(browser);
-    app.cut();
-    const [there] = app.nodes[1]!.mesh.sessions.names();
-    await until("it has expired there", async () => {
-      await browser.get(`${a}/set/here`);
-      return app.nodes[1]!.mesh.sessions.peek(there!) === undefined;
-    });
-    const first = await browser.get(`${b}/set/there`);
-    const second = await browser.get(`${b}/read`);
+    await cluster.cut(b.mesh);
+    const [there] = b.mesh.sessions.names();
+    for (let visit = 0; visit < 3; visit += 1) {
+      await cluster.clock.advance(2 * 60_000);
+      await browser.get(`${a.origin}/set/here`);
+    }
+    expect(b.mesh.sessions.peek(there!)).toBeUndefined();
+    const first = await browser.get(`${b.origin}/set/there`);
+    const second = await browser.get(`${b.origin}/read`);
     expect(JSON.parse(second.text)).toEqual({ files: { there: 1 } });
-    expect([isStale(first), isStale(second)]).toEqual([isMarking, isMarking]);
-    app.heal();
-    // Until the links are back the user stays active, or it would end on his side as well.
-    await untilShown(browser, [a, b], "before,here,there");
+    expect([first.isStale, second.isStale]).toEqual([isMarking, isMarking]);
+    await cluster.heal();
+    await expectShown(browser, [a, b], "before,here,there");
     expect(sidOf(browser)).toBe(sid);
-    expect(isStale(await browser.get(`${b}/read`))).toBe(false);
+    expect((await browser.get(`${b.origin}/read`)).isStale).toBe(false);
   });
 
   test.each(["/logout", "/login-anew"])(
-    "P3: %s behind a cut ends a session that lives on the other side, at the heal",
+    "P3: %s behind a cut ends the session on the other side once the cut heals",
     async (path) => {
-      const { app, browser, a, b } = await start({});
-      app.cut();
-      await untilDown(app.nodes);
-      await browser.get(`${a}/set/here`);
-      const old = copyOf(browser);
-      expect((await browser.get(b + path)).status).toBe(200);
+      const { cluster, a, b } = await startApps({ app });
+      const browser = new Browser();
+      await cluster.cut(b.mesh);
+      await browser.get(`${a.origin}/set/here`);
+      const old = browser.copy();
+      expect((await browser.get(b.origin + path)).status).toBe(200);
       expect(await keysAt(old, a)).toEqual(["here"]);
-      app.heal();
-      await untilUp(app.nodes);
-      await untilShown(old, [a, b], "");
+      await cluster.heal();
+      await expectShown(old, [a, b], "");
     },
   );
 
   test.each(["/logout", "/login-anew"])(
-    "P3: %s ends the session of the cookie although it was taken for absent",
+    "P3: %s ends the cookie's session even when the node regards it as absent",
     async (path) => {
-      const { app, browser, a, b } = await start({ limits: { goneAfterMs: 500 } });
-      app.cut();
-      await browser.get(`${a}/set/here`);
-      const old = copyOf(browser);
-      const { mesh } = app.nodes[1]!;
-      await until("it is given up", () => mesh.status().members.some((m) => m.state === "gone"));
-      await browser.get(b + path);
-      app.heal();
-      await untilUp(app.nodes);
-      await untilShown(old, [a, b], "");
+      const { cluster, a, b } = await startApps({ app, mesh: { limits: { goneAfterMs: 60_000 } } });
+      const browser = new Browser();
+      await cluster.cut(b.mesh);
+      await browser.get(`${a.origin}/set/here`);
+      const old = browser.copy();
+      await cluster.clock.advance(61_000);
+      expect(b.mesh.status().members.map(({ state }) => state)).toContain("gone");
+      await browser.get(b.origin + path);
+      await cluster.heal();
+      await expectShown(old, [a, b], "");
     },
   );
 
-  test("a user with an old cookie has a cart and a login that last while a node is dead", async () => {
-    const { app, browser, a, b } = await start({
-      count: 3,
-      session: { cookie: { maxAge: 500 } },
-      limits: { collectIntervalMs: 60_000 },
+  test("a user with an expired session keeps a new cart and login while a node is down", async () => {
+    const { cluster, a, b, c } = await startApps({
+      app,
+      nodes: 3,
+      session: { cookie: { maxAge: 5 * 60_000 } },
+      mesh: { limits: { collectIntervalMs: HOUR_MS } },
     });
-    const c = app.origins[2]!;
-    await browser.get(`${a}/set/old`);
-    await untilShown(browser, [a, b, c], "old");
-    await app.crash(0);
-    await untilDown(app.nodes.slice(1));
-    await sleep(600);
+    const browser = new Browser();
+    await browser.get(`${a.origin}/set/old`);
+    await expectShown(browser, [a, b, c], "old");
+    await cluster.crash(a.mesh);
+    await cluster.clock.advance(6 * 60_000);
     const sid = sidOf(browser);
     const visits = ["/set/one", "/set/two", "/login", "/set/three"];
     for (const [index, path] of visits.entries()) {
-      const answer = await browser.get([b, c][index % 2]! + path);
-      expect([answer.status, isStale(answer)]).toEqual([200, isMarking]);
-      await untilShown(browser, [b, c], ["one", "one,two", "one,two", "one,three,two"][index]!);
+      const answer = await browser.get([b, c][index % 2]!.origin + path);
+      expect([answer.status, answer.isStale]).toEqual([200, isMarking]);
+      await cluster.settle();
+      await expectShown(browser, [b, c], ["one", "one,two", "one,two", "one,three,two"][index]!);
     }
-    expect(await browser.json(`${b}/read`)).toMatchObject({ user: "ada" });
+    expect(await browser.json(`${b.origin}/read`)).toMatchObject({ user: "ada" });
     expect(sidOf(browser)).toBe(sid);
   });
 
-  test("the cookie has the attributes and the life that the app gives every session", async () => {
+  test("an unknown session gets the app's usual cookie attributes and lifetime", async () => {
     const cookie = { maxAge: REMEMBER_MS, secure: true, sameSite: "strict", path: "/" } as const;
-    const { app, browser, a, b } = await start({ session: { cookie, rolling: true } });
-    app.cut();
-    await untilDown(app.nodes);
-    const ordinary = await browser.get(`${a}/set/one`, HTTPS);
+    const { cluster, a, b } = await startApps({ app, session: { cookie, rolling: true } });
+    const browser = new Browser();
+    await cluster.cut(b.mesh);
+    const ordinary = await browser.get(`${a.origin}/set/one`, HTTPS);
     expect(attributesOf(ordinary)).toEqual(
       expect.arrayContaining(["Secure", "SameSite=Strict", "Expires"]),
     );
     for (const path of ["/read", "/set/two", "/read", "/set/three"]) {
-      const answer = await browser.get(b + path, HTTPS);
+      const answer = await browser.get(b.origin + path, HTTPS);
       expect(attributesOf(answer)).toEqual(attributesOf(ordinary));
     }
-    const { mesh } = app.nodes[1]!;
+    const { mesh } = b;
     expect(mesh.sessions.peek(mesh.sessions.names()[0]!)?.idleMs).toBe(REMEMBER_MS);
   });
 
   test("a long-lived session keeps its lifetime after a partition heals", async () => {
-    const { app, browser, a, b } = await start({ session: { cookie: { maxAge: 1_500 } } });
-    app.cut();
-    await untilDown(app.nodes);
-    await browser.get(`${a}/remember`);
-    await browser.get(`${b}/set/there`);
-    app.heal();
-    await untilUp(app.nodes);
-    await untilShown(browser, [a, b], "there");
-    await sleep(3_000);
-    for (const origin of [a, b]) {
+    const { cluster, a, b } = await startApps({ app, session: { cookie: { maxAge: HOUR_MS } } });
+    const browser = new Browser();
+    await cluster.cut(b.mesh);
+    await browser.get(`${a.origin}/remember`);
+    await browser.get(`${b.origin}/set/there`);
+    await cluster.heal();
+    await expectShown(browser, [a, b], "there");
+    await cluster.clock.advance(2 * HOUR_MS);
+    for (const { origin } of [a, b]) {
       expect(await browser.json(`${origin}/read`)).toEqual({ files: { there: 1 }, user: "ada" });
     }
   });
 
-  test("overlapping requests both keep their writes", async () => {
-    const { app, browser, a, b } = await start({});
-    app.cut();
-    await untilDown(app.nodes);
-    await browser.get(`${a}/login`);
-    const both = ["one?ms=50", "two?ms=100"].map((key) => browser.get(`${b}/set/${key}`));
+  test("overlapping requests to an unknown session both keep their writes", async () => {
+    const { cluster, a, b } = await startApps({ app });
+    const browser = new Browser();
+    await cluster.cut(b.mesh);
+    await browser.get(`${a.origin}/login`);
+    const both = ["one?gate", "two?gate"].map((key) => browser.get(`${b.origin}/set/${key}`));
+    await until("both have read the session", () => gate.count === 2);
+    gate.openLast();
+    await Promise.race(both);
+    gate.open();
     await Promise.all(both);
     expect(await keysAt(browser, b)).toEqual(["one", "two"]);
   });
 
-  test("reload drops what was not saved, and is no error", async () => {
-    const { app, browser, a, b } = await start({});
-    app.cut();
-    await untilDown(app.nodes);
-    await browser.get(`${a}/login`);
+  test("reloading an unknown session drops unsaved changes and does not fail", async () => {
+    const { cluster, a, b } = await startApps({ app });
+    const browser = new Browser();
+    await cluster.cut(b.mesh);
+    await browser.get(`${a.origin}/login`);
     const expected = isMarking ? [] : ["cookie"];
-    expect(await browser.json(`${b}/reload`)).toEqual(expected);
-    expect(await browser.json(`${b}/read`)).toEqual({});
+    expect(await browser.json(`${b.origin}/reload`)).toEqual(expected);
+    expect(await browser.json(`${b.origin}/read`)).toEqual({});
   });
 
-  test("a tombstone is left for each cookie that ended, not for each logout or login", async () => {
-    const { app, browser, a } = await start({ count: 1 });
-    const { events } = app.nodes[0]!;
+  test("repeated logouts and logins with one cookie destroy only one session", async () => {
+    const { a } = await startApps({ app, nodes: 1 });
+    const browser = new Browser();
+    const { events } = a;
     const endings = (): number => events.filter(({ type }) => type === "session-destroyed").length;
-    await browser.get(`${a}/login-anew`);
+    await browser.get(`${a.origin}/login-anew`);
     expect(endings()).toBe(0);
-    const old = copyOf(browser);
-    await browser.get(`${a}/logout`);
-    for (const path of ["/logout", "/login-anew", "/logout"]) await copyOf(old).get(a + path);
+    const old = browser.copy();
+    await browser.get(`${a.origin}/logout`);
+    for (const path of ["/logout", "/login-anew", "/logout"]) await old.copy().get(a.origin + path);
     expect(endings()).toBe(1);
   });
 });
@@ -294,13 +270,13 @@ test.each([
 ] as const)("MeshStore keeps cookie attributes that are %s", async (_, cookie) => {
   const own = { cookie: cookie as session.CookieOptions, rolling: true };
   const middleware: Middleware = (mesh, options) => storeWith(mesh, options, own);
-  const { app, browser, a, b } = await startWith(middleware, {});
-  app.cut();
-  await untilDown(app.nodes);
-  const ordinary = attributesOf(await browser.get(`${a}/set/one`, HTTPS));
+  const { cluster, a, b } = await startApps({ app: appWith(middleware) });
+  const browser = new Browser();
+  await cluster.cut(b.mesh);
+  const ordinary = attributesOf(await browser.get(`${a.origin}/set/one`, HTTPS));
   expect(ordinary.length).toBeGreaterThan(3);
   for (const path of ["/read", "/set/two", "/read", "/remember", "/read"]) {
-    expect(attributesOf(await browser.get(b + path, HTTPS))).toEqual(ordinary);
+    expect(attributesOf(await browser.get(b.origin + path, HTTPS))).toEqual(ordinary);
   }
 });
 
@@ -309,25 +285,16 @@ test.each([
   ["MeshStore with ids of createId() gives a new id", withOwnIds, true],
   ["MeshStore with ids of express-session keeps the id", withStore, false],
 ])("%s when a session ended long before a node died", async (_, middleware, isNew) => {
-  const limits = {
-    clockMarginMs: 50,
-    collectIntervalMs: 50,
-    auditIntervalMs: 100,
-    auditGraceMs: 20,
-    // A comparison proves something of ids that are older than it by this and the clocks' margin.
-    auditDeadlineMs: 500,
-  };
-  const cookie = { maxAge: 200 };
-  const { app, browser, a, b } = await startWith(middleware, { session: { cookie }, limits });
-  await browser.get(`${a}/login`);
+  const cookie = { maxAge: HOUR_MS };
+  const { cluster, a, b } = await startApps({ app: appWith(middleware), session: { cookie } });
+  const browser = new Browser();
+  await browser.get(`${a.origin}/login`);
   const sid = sidOf(browser);
-  const { mesh } = app.nodes[1]!;
-  await until("it came", () => mesh.sessions.names().length === 1);
-  await until("it is forgotten", () => mesh.sessions.names().length === 0);
-  // Ids say when they were made to the second.
-  await sleep(1_500);
-  await app.crash(0);
-  await untilDown([app.nodes[1]!]);
-  await browser.get(`${b}/login`);
+  await cluster.settle();
+  expect(b.mesh.sessions.names()).toHaveLength(1);
+  await cluster.clock.advance(2 * HOUR_MS);
+  expect(b.mesh.sessions.names()).toEqual([]);
+  await cluster.crash(a.mesh);
+  await browser.get(`${b.origin}/login`);
   expect(sidOf(browser) !== sid).toBe(isNew);
 });

@@ -1,6 +1,5 @@
 /** Sessions of a Request or of a cookie jar, where fetch's ways differ from those of Node's servers. */
 import { RequestCookies, ResponseCookies } from "@edge-runtime/cookies";
-import { createMesh, type Mesh } from "session-mesh";
 import {
   type CookieJar,
   meshSession,
@@ -9,7 +8,7 @@ import {
   SessionWriteError,
 } from "session-mesh/fetch";
 import { expect, test } from "vitest";
-import { SECRET, untilLinked, whenOver } from "../express/cluster.js";
+import { SECRET, startCluster, startNode } from "../kit/index.js";
 
 declare module "session-mesh/fetch" {
   interface SessionData {
@@ -18,14 +17,8 @@ declare module "session-mesh/fetch" {
   }
 }
 
-async function startMesh(seeds: readonly string[] = []): Promise<Mesh> {
-  const mesh = await createMesh({ seeds: [...seeds] });
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
-}
-
 async function start(options: Partial<MeshSessionOptions> = {}) {
-  return meshSession(await startMesh(), { secret: SECRET, ...options });
+  return meshSession(await startNode(), { secret: SECRET, ...options });
 }
 
 /** A request with the cookies that `response` set. */
@@ -183,7 +176,7 @@ test("a page that may set no cookie reads the session, and cannot begin one", as
   await expect(beginning).rejects.toThrow("Cookies can only be modified");
 });
 
-test("an action whose session could not be written fails", async () => {
+test("a server action fails when its session cannot be stored", async () => {
   const failures: SessionFailure[] = [];
   const onFailure = (failure: SessionFailure): void => void failures.push(failure);
   const withSession = await start({ onDegraded: "fail", acks: 1, onFailure });
@@ -201,9 +194,7 @@ test.each([
     (jar: ResponseCookies): CookieJar => ({ get: jar.get.bind(jar), set: jar.set.bind(jar) }),
   ],
 ])("P5: an action reads at one node what was written at another: a jar %s", async (_, jarOf) => {
-  const a = await startMesh();
-  const b = await startMesh([a.address]);
-  await Promise.all([untilLinked(a, 1), untilLinked(b, 1)]);
+  const [a, b] = (await startCluster()).nodes;
   const [atA, atB] = [a, b].map((mesh) => meshSession(mesh, { secret: SECRET, acks: 0 }));
   const jar = nextCookies();
   for (let turn = 0; turn < 20; turn += 1) {

@@ -2,12 +2,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import {
-  type createContext,
-  createStaticHandler,
-  redirect,
-  RouterContextProvider,
-} from "react-router";
+import { createStaticHandler, redirect, RouterContextProvider } from "react-router";
 import type { Mesh } from "session-mesh";
 import type { CookieJar, RequestSession, WithSession } from "session-mesh/fetch";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -49,7 +44,7 @@ function requestAfter(response?: Response, init: RequestInit = {}): Request {
   return new Request("http://app.example/", { ...init, headers: { cookie: cookie.join("; ") } });
 }
 
-test("Next: a route handler", async () => {
+test("the guide's Next route handler keeps a session", async () => {
   const { POST } = await load<{ POST: (request: Request) => Promise<Response> }>(
     "app/cart/route.js",
   );
@@ -59,7 +54,7 @@ test("Next: a route handler", async () => {
   expect(await second.json()).toEqual(["apple", "pear"]);
 });
 
-test("Next: a server action", async () => {
+test("the guide's Next server action keeps a session", async () => {
   const { login } = await load<{ login: (form: FormData) => Promise<void> }>("app/actions.js");
   const { withSession } = await load<{ withSession: WithSession }>("session.js");
   const values = new Map<string, string>();
@@ -74,7 +69,7 @@ test("Next: a server action", async () => {
   expect(await withSession(jar, (session) => ({ ...session }))).toEqual({ user: "ada" });
 });
 
-test("SvelteKit: the hook", async () => {
+test("the guide's SvelteKit hook keeps a session", async () => {
   type Event = { request: Request; locals: { session?: RequestSession } };
   type Handle = (input: { event: Event; resolve: (event: Event) => Response }) => Promise<Response>;
   const { handle } = await load<{ handle: Handle }>("src/hooks.server.js");
@@ -87,9 +82,8 @@ test("SvelteKit: the hook", async () => {
   expect(await second.json()).toEqual({ views: 2 });
 });
 
-test("React Router: the middleware", async () => {
+test("the guide's React Router middleware keeps a session", async () => {
   type Loaded = { context: RouterContextProvider };
-  type Middleware = { sessionContext: unknown; sessionMiddleware: unknown };
   const { sessionContext, sessionMiddleware } = await load<Record<string, never>>(
     "app/session-middleware.js",
   );
@@ -113,7 +107,7 @@ test("React Router: the middleware", async () => {
   expect(await (await serve(requestAfter(first))).json()).toEqual({ user: "ada" });
 });
 
-test("h3: the server", async () => {
+test("the guide's h3 server keeps a session", async () => {
   type Server = { fetch: (request: Request) => Promise<Response> };
   const { fetch } = await load<Server>("server.js");
   const { withSession } = await load<{ withSession: WithSession }>("session.js");

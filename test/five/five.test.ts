@@ -4,7 +4,8 @@
  * redirect.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { AppServers, inParallel, until, User } from "./app-servers.js";
+import { until } from "../kit/index.js";
+import { AppServers, inParallel, User } from "./app-servers.js";
 
 const BUSY_MACHINE_MS = 60_000;
 const LINK_DELAY_MS = 2;
@@ -30,7 +31,10 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
     const user = new User();
     await user.get(`${at(0)}/${kind}/login`);
     for (const origin of servers.origins) {
-      await until(async () => (await user.read(`${origin}/${kind}/read`)).user === "ada");
+      await until(
+        "the login shows",
+        async () => (await user.read(`${origin}/${kind}/read`)).user === "ada",
+      );
     }
     return user;
   }
@@ -42,7 +46,9 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
   ): Promise<Record<string, unknown>[]> {
     const read = async (): Promise<Record<string, unknown>[]> =>
       Promise.all(servers.origins.map((origin) => user.read(`${origin}/${kind}/read`)));
-    await until(async () => (await read()).every(isSo)).catch(() => undefined);
+    await until("both show it", async () => (await read()).every(isSo), 15_000).catch(
+      () => undefined,
+    );
     return read();
   }
 

@@ -1,9 +1,14 @@
 /** Nodes in the test's own process. They close when the test is over. */
+import { createServer } from "node:http";
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { createTestCluster } from "session-mesh/testing";
 import { whenOver } from "./cleanup.js";
 import { untilJoined } from "./links.js";
+import { listenOnLoopback } from "./ports.js";
 import { TcpLink } from "./tcp-link.js";
+
+/** A stalled node is not suspected, and a write waits for its acknowledgement, as long as a test lasts. */
+export const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };
 
 /** Starts nodes in memory, with a network to cut and a clock to move. */
 export const startCluster: typeof createTestCluster = async (options) => {
@@ -38,6 +43,19 @@ export async function openLink(portBehind?: number): Promise<TcpLink> {
   const link = await TcpLink.open(portBehind);
   whenOver(() => link.close());
   return link;
+}
+
+/** Starts a node that others dial only through a TCP link. */
+export async function startBehindLink(
+  options: MeshOptions = {},
+): Promise<{ mesh: Mesh; link: TcpLink }> {
+  const server = createServer();
+  const link = await openLink(await listenOnLoopback(server));
+  whenOver(() => server.close());
+  return {
+    link,
+    mesh: await startNode({ ...options, listen: { server }, advertise: link.address }),
+  };
 }
 
 /** A list that fills with the events of a node from now on. */

@@ -1,11 +1,10 @@
 /**
  * App servers as processes, for tests that stop, kill and cut them.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
+import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { MeshOptions } from "session-mesh";
+import { exitCodeOf, nextMessage, startChild, stopChild, until, whenOver } from "../kit/index.js";
 
 /** What `/read` shows of a session. */
 export interface Shown {
@@ -35,7 +34,6 @@ interface Listening {
 
 /** The program. */
 export const APP_NODE = fileURLToPath(new URL("app-node.js", import.meta.url));
-const running = new Set<AppNode>();
 
 /** A running app server. */
 export class AppNode {
@@ -44,11 +42,9 @@ export class AppNode {
   /** Its name in the mesh. */
   readonly name: string;
   readonly #child: ChildProcess;
-  readonly #exited: Promise<unknown>;
 
   constructor(child: ChildProcess, { port, meshAddress, name }: Listening) {
     this.#child = child;
-    this.#exited = once(child, "exit");
     this.origin = `http://127.0.0.1:${port}`;
     this.meshAddress = meshAddress;
     this.name = name;
@@ -59,9 +55,8 @@ export class AppNode {
   }
 
   /** Resolves to its exit code when it has ended; null when a signal ended it. */
-  async exitCode(): Promise<number | null> {
-    await this.#exited;
-    return this.#child.exitCode;
+  exitCode(): Promise<number | null> {
+    return exitCodeOf(this.#child);
   }
 
   /** Writes to the session of `user`, or to a new one whose cookie `user` takes. */
@@ -115,31 +110,20 @@ export async function startAppNode(
   options: AppNodeOptions = {},
   env: NodeJS.ProcessEnv = {},
 ): Promise<AppNode> {
-  // Without the options of the test runner's process: what is tested is what was built.
-  const child = fork(APP_NODE, [JSON.stringify(options)], {
-    execArgv: [],
-    stdio: ["ignore", 2, 2, "ipc"],
-    env: { ...process.env, ...env },
-  });
-  const node = await listening(child);
-  if ((options.mesh?.seeds ?? []).length > 0) await until(() => node.isReady());
+  const node = await listening(startChild(APP_NODE, options, { env }));
+  if ((options.mesh?.seeds ?? []).length > 0)
+    await until(`${node.name} is ready`, () => node.isReady());
   return node;
 }
 
 /** Resolves when a process that runs {@link APP_NODE} listens. */
 export async function listening(child: ChildProcess): Promise<AppNode> {
-  const exited = once(child, "exit").then(([code]) => {
-    throw new Error(`the process ended with ${code} before it listened`);
-  });
-  const [message] = (await Promise.race([once(child, "message"), exited])) as [Listening];
-  exited.catch(() => {});
-  const node = new AppNode(child, message);
-  running.add(node);
-  return node;
+  whenOver(() => stopChild(child));
+  return new AppNode(child, await nextMessage<Listening>(child));
 }
 
 /** Starts `count` processes that know one another. */
-export async function startCluster(
+export async function startAppNodes(
   count: number,
   options: AppNodeOptions = {},
 ): Promise<AppNode[]> {
@@ -155,25 +139,4 @@ export function joinedTo(
 ): Promise<AppNode> {
   const seeds = nodes.map(({ meshAddress }) => meshAddress);
   return startAppNode({ ...options, mesh: { ...options.mesh, seeds } });
-}
-
-/** Kills every process of the test that ends, stopped ones too. */
-export async function killAll(): Promise<void> {
-  const all = [...running];
-  running.clear();
-  for (const node of all) node.signal("SIGKILL");
-  await Promise.all(all.map((node) => node.exitCode()));
-}
-
-/** Resolves when `isSo`; rejects when it is not so in time. */
-export async function until(
-  isSo: () => boolean | Promise<boolean>,
-  deadlineMs = 10_000,
-): Promise<void> {
-  const startedAtMs = performance.now();
-  while (!(await isSo())) {
-    const waitedMs = performance.now() - startedAtMs;
-    if (waitedMs > deadlineMs) throw new Error(`not so after ${deadlineMs} ms: ${String(isSo)}`);
-    await sleep(20);
-  }
 }

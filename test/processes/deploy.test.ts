@@ -3,26 +3,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import { Balancer } from "../../apps/demo/src/balancer.js";
 import type { Upstream } from "../../apps/demo/src/upstream.js";
-import {
-  type AppNode,
-  joinedTo,
-  killAll,
-  newUser,
-  sessionCookie,
-  startCluster,
-  until,
-} from "./app-nodes.js";
+import { until } from "../kit/index.js";
+import { type AppNode, joinedTo, newUser, sessionCookie, startAppNodes } from "./app-nodes.js";
 
 const OPTIONS = { mesh: { ackDeadlineMs: 5_000 }, readinessDelayMs: 1_000 };
 const USERS = 12;
 const THINK_MS = 50;
-const SLOW_MACHINE_MS = 60_000;
+const SLOW_MACHINE_MS = 180_000;
 
 let balancer: Balancer | undefined;
 
-afterEach(async () => {
+afterEach(() => {
   balancer?.close();
-  await killAll();
 });
 
 test(
@@ -33,8 +25,8 @@ test(
     const front = balancer;
     const behind = new Map<AppNode, Upstream>();
     const add = (node: AppNode): void => void behind.set(node, front.add("node", node.origin));
-    for (const node of await startCluster(3, OPTIONS)) add(node);
-    await until(() => front.upstreams.every(({ isReady }) => isReady));
+    for (const node of await startAppNodes(3, OPTIONS)) add(node);
+    await until("all nodes are ready", () => front.upstreams.every(({ isReady }) => isReady));
 
     const load = startLoad(front.url);
     const old = [...behind.keys()];
@@ -44,7 +36,7 @@ test(
       front.remove(behind.get(node) as Upstream);
       behind.delete(node);
       add(await joinedTo([...behind.keys()], OPTIONS));
-      await until(() => front.upstreams.every(({ isReady }) => isReady));
+      await until("all nodes are ready", () => front.upstreams.every(({ isReady }) => isReady));
     }
     const users = await load.stop();
 
@@ -52,7 +44,10 @@ test(
     for (const { user, acknowledged } of users) {
       expect(acknowledged.length).toBeGreaterThan(20);
       for (const node of behind.keys()) {
-        await until(async () => (await node.read(user)).list.length >= acknowledged.length);
+        await until(
+          "the node has every write",
+          async () => (await node.read(user)).list.length >= acknowledged.length,
+        );
         expect((await node.read(user)).list).toEqual(acknowledged);
       }
     }

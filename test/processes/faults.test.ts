@@ -1,25 +1,22 @@
 /** What real processes keep of the promises when they are killed, stopped and cut off. */
 import { afterEach, expect, test } from "vitest";
+import { freePort, TcpLink, until } from "../kit/index.js";
 import {
   type AppNode,
   joinedTo,
-  killAll,
   newUser,
   startAppNode,
-  startCluster,
-  until,
+  startAppNodes,
   type User,
 } from "./app-nodes.js";
-import { freePort, TcpLink } from "./tcp-link.js";
 
 /** Short, so that what only an audit repairs is repaired while a test lasts. */
 const MESH = { ackDeadlineMs: 2_000, limits: { auditIntervalMs: 500, redialDelayMsMax: 500 } };
-const SLOW_MACHINE_MS = 60_000;
+const SLOW_MACHINE_MS = 180_000;
 
 const links: TcpLink[] = [];
 
-afterEach(async () => {
-  await killAll();
+afterEach(() => {
   for (const link of links.splice(0)) link.close();
 });
 
@@ -32,7 +29,7 @@ async function areEqual(nodes: readonly AppNode[], users: readonly User[]): Prom
 test(
   "P1: a write whose response came before kill -9 is on the survivors, 20 of 20",
   async () => {
-    const survivors = await startCluster(2, { mesh: MESH });
+    const survivors = await startAppNodes(2, { mesh: MESH });
     const user = newUser();
     await survivors[0]?.write(user, { set: { begun: true } });
     for (let round = 0; round < 20; round += 5) {
@@ -42,7 +39,7 @@ test(
         const key = `round-${round + index}`;
         await victim.write(user, { set: { [key]: round }, count: 1 });
         victim.signal("SIGKILL");
-        await until(async () => {
+        await until("the survivors have the write", async () => {
           const shown = await Promise.all(survivors.map((node) => node.read(user)));
           return shown.every(({ keys }) => keys[key] === round);
         });
@@ -55,14 +52,17 @@ test(
 );
 
 test(
-  "P8: while a node is stopped the others go on, and when it runs again all are equal",
+  "P8: the other nodes keep serving while one is paused, and all are equal after it resumes",
   async () => {
-    const [a, b, stopped] = await startCluster(3, { mesh: MESH });
+    const [a, b, stopped] = await startAppNodes(3, { mesh: MESH });
     if (!a || !b || !stopped) throw new Error("three nodes were asked for");
     const [user, leaver] = [newUser(), newUser()];
     await a.write(user, { set: { before: true } });
     await a.write(leaver, { set: { before: true } });
-    await until(async () => (await stopped.read(leaver)).keys.before === true);
+    await until(
+      "the third node has the session",
+      async () => (await stopped.read(leaver)).keys.before === true,
+    );
 
     stopped.signal("SIGSTOP");
     const startedAtMs = performance.now();
@@ -79,7 +79,7 @@ test(
     expect(slowestMs).toBeLessThan(MESH.ackDeadlineMs + 1_500);
 
     stopped.signal("SIGCONT");
-    await until(() => areEqual([a, b, stopped], [user, leaver]));
+    await until("all nodes are equal", () => areEqual([a, b, stopped], [user, leaver]));
     expect((await stopped.read(leaver)).keys).toEqual({});
     expect((await stopped.read(user)).list.length).toBeGreaterThan(5);
   },
@@ -87,13 +87,13 @@ test(
 );
 
 test(
-  "P8, M1, M5, M8, M9: written on both sides of a cut, equal on both after the heal",
+  "P8, M1, M5, M8, M9: writes on both sides of a cut merge after the heal",
   async () => {
     const [a, b] = await startCutPair();
     const [user, leaver] = [newUser(), newUser()];
     await a.write(user, { set: { before: true }, count: 1 });
     await a.write(leaver, { set: { before: true } });
-    await until(() => areEqual([a, b], [user, leaver]));
+    await until("all nodes are equal", () => areEqual([a, b], [user, leaver]));
 
     for (const link of links) link.cut();
     await a.write(user, { set: { left: 1 }, push: "left", count: 10 });
@@ -104,7 +104,7 @@ test(
     expect((await b.read(user)).keys).toEqual({ before: true, right: 2 });
 
     for (const link of links) link.heal();
-    await until(() => areEqual([a, b], [user, leaver]));
+    await until("all nodes are equal", () => areEqual([a, b], [user, leaver]));
     const shown = await a.read(user);
     expect(shown.keys).toEqual({ before: true, left: 1, right: 2 });
     expect([...shown.list].toSorted()).toEqual(["left", "right"]);

@@ -11,7 +11,7 @@ import {
   Oversight,
   type WorkloadOptions,
 } from "@session-mesh/sim";
-import { until } from "./app-nodes.js";
+import { until } from "../kit/until.js";
 import { NamespaceNetwork } from "./namespaces.js";
 import { ProcessCluster } from "./process-cluster.js";
 
@@ -145,7 +145,7 @@ export class JudgedRun {
       await sleep(COMPARING_INTERVAL_MS);
       return false;
     };
-    await until(areEqual, EQUAL_WITHIN_MS).catch((error: unknown) => {
+    await until("all nodes are equal", areEqual, EQUAL_WITHIN_MS).catch((error: unknown) => {
       throw new Error(`P8: ${differing}`, { cause: error });
     });
   }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPrng } from "@session-mesh/core";
 import { difference } from "@session-mesh/sim";
-import { until } from "./app-nodes.js";
+import { until } from "../kit/until.js";
 import { MachineNodes, type MachineNode, MESH_PORT, type NodeSettings } from "./machine-nodes.js";
 import { NamespaceNetwork } from "./namespaces.js";
 import { RoamingUsers } from "./roaming-users.js";
@@ -95,7 +95,11 @@ export class Lab {
       await fault(users);
       await this.network.heal();
       const { counts } = users;
-      await until(() => counts.acked > ACKED_MIN && counts.looks > ACKED_MIN, EQUAL_WITHIN_MS);
+      await until(
+        "the users have written and read enough",
+        () => counts.acked > ACKED_MIN && counts.looks > ACKED_MIN,
+        EQUAL_WITHIN_MS,
+      );
     } finally {
       await users.stop();
       await this.network.heal();
@@ -113,18 +117,22 @@ export class Lab {
       differing = difference(pictures, users?.sessions ?? []);
       return differing === undefined;
     };
-    await until(areEqual, EQUAL_WITHIN_MS).catch((error: unknown) => {
+    await until("all nodes are equal", areEqual, EQUAL_WITHIN_MS).catch((error: unknown) => {
       throw new Error(`P8: ${differing ?? "nothing was compared"}`, { cause: error });
     });
   }
 
   /** Resolves when somebody has given somebody up. */
   async untilSomeoneIsDown(): Promise<void> {
-    await until(async () => {
-      const pictures = await Promise.all(this.nodes.map((node) => node.picture()));
-      const members = pictures.flatMap(({ replica }) => replica.status().members);
-      return members.some(({ state }) => state === "down");
-    }, EQUAL_WITHIN_MS);
+    await until(
+      "a node is regarded as down",
+      async () => {
+        const pictures = await Promise.all(this.nodes.map((node) => node.picture()));
+        const members = pictures.flatMap(({ replica }) => replica.status().members);
+        return members.some(({ state }) => state === "down");
+      },
+      EQUAL_WITHIN_MS,
+    );
   }
 
   /** Ends all processes and removes the network. */

@@ -2,7 +2,7 @@
  * App servers on the machines of a network of namespaces: processes of their own, reached by their
  * users over a socket in a directory, whatever becomes of the network between them.
  */
-import { type ChildProcess, fork } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { request } from "node:http";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -11,6 +11,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
 import type { MeshOptions, ReplicaStatus } from "session-mesh";
+import { startChild } from "../kit/children.js";
 import type { Machine } from "./namespaces.js";
 
 /** What a node answered. */
@@ -73,10 +74,9 @@ export class MachineNodes {
   /** Runs a script on a machine; resolves when it says that it is up. */
   async run({ namespace }: Machine, script: string, options: object): Promise<ChildProcess> {
     const path = fileURLToPath(new URL(script, import.meta.url));
-    const child = fork(path, [JSON.stringify(options)], {
+    const child = startChild(path, options, {
       execPath: "ip",
       execArgv: ["netns", "exec", namespace, process.execPath],
-      stdio: ["ignore", 2, 2, "ipc"],
     });
     this.#children.add(child);
     const isUp = await Promise.race([

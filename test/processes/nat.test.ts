@@ -144,7 +144,7 @@ describe.skipIf(!hasAll)("nodes behind routers that hide their ports", () => {
     await homes?.close();
   }, SLOW_MACHINE_MS);
 
-  test("reach each other by a TURN server", { timeout: SLOW_MACHINE_MS }, async () => {
+  test("nodes reach each other through a TURN server", { timeout: SLOW_MACHINE_MS }, async () => {
     const urls = `turn:${homes.public.address}:3479?transport=udp`;
     await homes.start({ isSymmetric: true }, [{ urls, ...turn }]);
     await homes.areLinked();

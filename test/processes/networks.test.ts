@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { until } from "./app-nodes.js";
+import { until } from "../kit/index.js";
 import { Lab } from "./lab.js";
 import { whyNoNamespaces } from "./namespaces.js";
 
@@ -122,7 +122,7 @@ describe.skipIf(reason !== undefined)("three processes on three machines", () =>
   afterEach(() => lab?.close(), SLOW_MACHINE_MS);
 
   test(
-    "P1, P3, P5, P8, P9: nothing is lost 50 ms away",
+    "P1, P3, P5, P8, P9: nothing is lost over links with 50 ms of delay",
     async () => {
       lab = await Lab.open({ machines: 3, delayMs: 50 });
       const [node] = lab.nodes;
@@ -135,7 +135,7 @@ describe.skipIf(reason !== undefined)("three processes on three machines", () =>
   );
 
   test(
-    "detects a process that claims acknowledgements it never received",
+    "the checker detects a process that claims acknowledgements it never received",
     async () => {
       const settingsOf = (index: number): object =>
         index === 2 ? { acks: 0, claimedAcks: 1 } : {};
@@ -147,7 +147,7 @@ describe.skipIf(reason !== undefined)("three processes on three machines", () =>
           // Else its kernel delivers after the heal what the process wrote before it died.
           await canary.untilSomeoneIsDown();
           const before = users.counts.acked;
-          await until(() => users.counts.acked > before + 30);
+          await until("30 more writes are acknowledged", () => users.counts.acked > before + 30);
           await users.kill(canary.nodes[2]!);
           await canary.network.heal();
           await canary.start(2);

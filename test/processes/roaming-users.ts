@@ -8,6 +8,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng, SessionId } from "@session-mesh/core";
 import { breachOf, type ComparedNode, type FilledValue, type Trace } from "@session-mesh/sim";
+import { Browser } from "session-mesh/testing";
 import type { Answer, MachineNode } from "./machine-nodes.js";
 
 /** An acknowledged write. */
@@ -51,24 +52,8 @@ const LOOK_RATE = 0.35;
 const DEADLINE_MS = 4_000;
 
 /** A user's cookies, and the session they are of. */
-class Jar {
-  readonly #cookies = new Map<string, string>();
+class Jar extends Browser {
   session: SessionId | undefined;
-
-  take({ setCookies }: Answer<unknown>): void {
-    for (const header of setCookies) {
-      const [pair = ""] = header.split(";", 1);
-      const at = pair.indexOf("=");
-      const isClearing =
-        pair.length === at + 1 || /max-age=0(;|$)|expires=\w+, 01 jan 1970/i.test(header);
-      if (isClearing) this.#cookies.delete(pair.slice(0, at));
-      else this.#cookies.set(pair.slice(0, at), pair.slice(at + 1));
-    }
-  }
-
-  get header(): string {
-    return [...this.#cookies].map(([name, value]) => `${name}=${value}`).join("; ");
-  }
 }
 
 /** The users of one test. */
@@ -183,7 +168,7 @@ export class RoamingUsers {
     // Before it is asked for: it may be done though no answer comes.
     if (known) known.incrementsTried += tried;
     const body = { ...bodyOf(traces), overwrite: name.padEnd(bulkBytes, "x") };
-    const question = { path: "/act", cookie: jar.header, body, deadlineMs: DEADLINE_MS };
+    const question = { path: "/act", cookie: jar.cookieHeader, body, deadlineMs: DEADLINE_MS };
     const answer = await node.ask<Committed>(question);
     const { session, status, acks } = answer.body;
     this.#entered(node, { jar, session, answer });
@@ -196,7 +181,7 @@ export class RoamingUsers {
   }
 
   async #look(node: MachineNode, jar: Jar): Promise<void> {
-    const question = { path: "/look", cookie: jar.header, deadlineMs: DEADLINE_MS };
+    const question = { path: "/look", cookie: jar.cookieHeader, deadlineMs: DEADLINE_MS };
     const answer = await node.ask<{ session: SessionId; value: FilledValue }>(question);
     const { session, value } = answer.body;
     this.counts.looks += 1;
@@ -210,7 +195,7 @@ export class RoamingUsers {
   async #end(node: MachineNode, jar: Jar): Promise<void> {
     const record = this.#recordOf(jar.session);
     if (record) record.isEndTried = true;
-    const question = { path: "/end", cookie: jar.header, body: {}, deadlineMs: DEADLINE_MS };
+    const question = { path: "/end", cookie: jar.cookieHeader, body: {}, deadlineMs: DEADLINE_MS };
     const { body } = await node.ask<Committed>(question);
     if (!record || body.session !== jar.session) return;
     this.counts.ended += 1;
@@ -222,9 +207,9 @@ export class RoamingUsers {
   async #returnLate(node: MachineNode, jar: Jar): Promise<void> {
     const { random, nodes } = this.#options;
     const elsewhere = random.pick(nodes().filter(({ isAlive }) => isAlive));
-    const late = { path: "/act", cookie: jar.header, body: { mark: "late" } };
+    const late = { path: "/act", cookie: jar.cookieHeader, body: { mark: "late" } };
     await elsewhere.ask({ ...late, deadlineMs: DEADLINE_MS });
-    const question = { path: "/look", cookie: jar.header, deadlineMs: DEADLINE_MS };
+    const question = { path: "/look", cookie: jar.cookieHeader, deadlineMs: DEADLINE_MS };
     const { body } = await node.ask<{ session: SessionId; value: FilledValue }>(question);
     if (body.session !== jar.session) return;
     this.#fail(node, `shows ${body.session}, which it destroyed (P3)`);
@@ -235,7 +220,7 @@ export class RoamingUsers {
     node: MachineNode,
     { jar, session, answer }: { jar: Jar; session: SessionId; answer: Answer<unknown> },
   ): boolean {
-    jar.take(answer);
+    jar.keep(answer.setCookies);
     if (answer.isStale) this.counts.stale += 1;
     const before = jar.session;
     jar.session = session;

@@ -83,7 +83,7 @@ describe.skipIf(reason !== undefined)("the simulator's users on four real machin
   }
 
   test(
-    "P1, P3, P5, P8, P9, P13, M1-M13: halves, kill -9 of one process in each, loss and one way",
+    "P1, P3, P5, P8, P9, P13, M1-M13: the promises hold through a split, kill -9, packet loss and a one-way cut",
     async () => {
       const judged = await open(LASTING);
       const { network, cluster, oversight } = judged;
@@ -121,7 +121,7 @@ describe.skipIf(reason !== undefined)("the simulator's users on four real machin
   );
 
   test(
-    "P3, P4, P8, P13: sessions end when they should, on halves and beside a process that stood still",
+    "P3, P4, P8, P13: sessions end on time through a split and a paused process",
     async () => {
       const judged = await open(SHORT_LIVED);
       const { network, cluster, oversight } = judged;

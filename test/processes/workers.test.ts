@@ -2,17 +2,9 @@
 import cluster from "node:cluster";
 import { createServer, type Server } from "node:http";
 import { once } from "node:events";
-import { createMesh } from "session-mesh";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import {
-  APP_NODE,
-  type AppNode,
-  killAll,
-  listening,
-  newUser,
-  startAppNode,
-  until,
-} from "./app-nodes.js";
+import { startNode, until } from "../kit/index.js";
+import { APP_NODE, type AppNode, listening, newUser, startAppNode } from "./app-nodes.js";
 
 const PORTS = 16;
 const HOST = "127.0.0.1";
@@ -25,8 +17,7 @@ beforeEach(() => {
   first += PORTS;
 });
 
-afterEach(async () => {
-  await killAll();
+afterEach(() => {
   for (const server of others.splice(0)) server.close();
 });
 
@@ -66,7 +57,7 @@ test("workers of node:cluster share sessions, and one that is killed and forked 
 test("workers that start together find one another, whichever port each takes", async () => {
   const workers = await Promise.all([1, 2, 3, 4].map(startWorker));
   expect(new Set(workers.map(({ name }) => name)).size).toBe(4);
-  await until(async () =>
+  await until("all workers are ready", async () =>
     (await Promise.all(workers.map((each) => each.isReady()))).every(Boolean),
   );
   const user = newUser();
@@ -85,18 +76,14 @@ test("workers of PM2's fork mode share sessions, and not with another app beside
 });
 
 test("the primary of node:cluster may be a node too, and its workers find it", async () => {
-  const mesh = await createMesh(options().mesh);
-  try {
-    const worker = await startWorker();
-    expect(worker.meshAddress).toBe(address(1));
-    await worker.write(newUser(), { set: { user: "ada" } });
-    await until(() => mesh.sessions.names().length === 1);
-  } finally {
-    await mesh.close({ drain: false });
-  }
+  const mesh = await startNode(options().mesh);
+  const worker = await startWorker();
+  expect(worker.meshAddress).toBe(address(1));
+  await worker.write(newUser(), { set: { user: "ada" } });
+  await until("the primary has the session", () => mesh.sessions.names().length === 1);
 });
 
-test("a worker moves on where another program holds a port, and a lone process does not", async () => {
+test("a worker takes the next port when its own is in use, and a lone process fails", async () => {
   const program = createServer((_req, res) => res.end("hello")).listen(first, HOST);
   others.push(program);
   await once(program, "listening");

@@ -7,33 +7,25 @@ import type { Mesh } from "session-mesh";
 import { deriveNamingKeys } from "../../packages/session-mesh/src/naming-keys.js";
 import { hashRawId } from "../../packages/session-mesh/src/session-ids.js";
 import { nodeCrypto } from "../../packages/session-mesh/src/transports/node-crypto.js";
-import { freePort } from "../processes/tcp-link.js";
-import { allLinked, closeNodes, SECRET, startNode } from "./nodes.js";
+import { SECRET, startBehindLink, untilLinked } from "../kit/index.js";
 import { WireTap } from "./wire-tap.js";
 
 const CLUSTER = "a cluster to capture";
 
 const taps: WireTap[] = [];
 
-afterEach(async () => {
-  await closeNodes();
-  for (const tap of taps.splice(0)) tap.close();
-});
+afterEach(() => void taps.splice(0));
 
 /** A node that others reach through a tap alone. */
 async function startTapped(name: string, secret: string | undefined): Promise<Mesh> {
-  const port = await freePort();
-  const tap = await WireTap.open(port);
-  const seeds = taps.map((other) => `127.0.0.1:${other.port}`);
-  taps.push(tap);
-  return startNode({
+  const { mesh, link } = await startBehindLink({
     node: name,
     cluster: CLUSTER,
-    listen: { port },
-    advertise: `127.0.0.1:${tap.port}`,
-    seeds,
+    seeds: taps.map(({ address }) => address),
     ...(secret === undefined ? {} : { secret }),
   });
+  taps.push(new WireTap(link));
+  return mesh;
 }
 
 /** Has sessions live a life in which every kind of message travels; returns what must stay hidden. */
@@ -41,7 +33,7 @@ async function liveAndTell(secret: string | undefined): Promise<Record<string, s
   const hidden: Record<string, string[]> = { ids: [], hashes: [], values: [], attributes: [] };
   const a = await startTapped("a", secret);
   const b = await startTapped("b", secret);
-  await allLinked(a, b);
+  await untilLinked(a, b);
   const { idKey } = deriveNamingKeys(CLUSTER, undefined, nodeCrypto);
   for (let i = 0; i < 20; i++) {
     const session = a.sessions.create();
@@ -60,7 +52,7 @@ async function liveAndTell(secret: string | undefined): Promise<Record<string, s
   hidden["attributes"]?.push("attributeName");
   // A third node comes late: what it lacks travels whole.
   const c = await startTapped("c", secret);
-  await allLinked(a, b, c);
+  await untilLinked(a, b, c);
   await vi.waitFor(() => expect(c.status().fingerprint).toBe(a.status().fingerprint), 10_000);
   return hidden;
 }
@@ -75,7 +67,7 @@ function seen(traffic: Buffer, hidden: readonly string[]): number {
 }
 
 describe("P12: a capture of the traffic between nodes", () => {
-  test("shows with a secret neither ids, their hashes, values, names of attributes nor the secret", async () => {
+  test("shows no ids, hashes, values, attribute names or secret when a secret is set", async () => {
     const hidden = await liveAndTell(SECRET);
     for (const traffic of [Buffer.concat(taps.map((tap) => tap.raw())), payloads()]) {
       expect(traffic.length).toBeGreaterThan(10_000);
@@ -87,7 +79,7 @@ describe("P12: a capture of the traffic between nodes", () => {
     }
   });
 
-  test("shows without one, on loopback, everything but raw ids: the search above does find things", async () => {
+  test("shows everything but raw ids when no secret is set", async () => {
     const hidden = await liveAndTell(undefined);
     const found = Object.entries(hidden).map(([kind, texts]) => [kind, seen(payloads(), texts)]);
     expect(Object.fromEntries(found)).toEqual({ ids: 0, hashes: 20, values: 20, attributes: 1 });

@@ -1,13 +1,13 @@
 /** P12, P14: what a member may send is bounded before it is sealed, so that limits mean what they say. */
 import type { LinkId } from "@session-mesh/core";
 import type { Event } from "session-mesh";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { createCredentials } from "../../packages/session-mesh/src/transports/handshake.js";
 import { nodeCrypto } from "../../packages/session-mesh/src/transports/node-crypto.js";
 import { Links } from "../../packages/session-mesh/src/transports/links.js";
 import { createWebSocketTransport } from "../../packages/session-mesh/src/transports/ws.js";
 import { pack } from "../fuzz/message-pack.js";
-import { closeNodes, SECRET, startNode } from "./nodes.js";
+import { SECRET, startNode } from "../kit/index.js";
 
 const FRAME_BYTES_MAX = 1_048_576;
 
@@ -16,8 +16,6 @@ function messageOf(length: number): Uint8Array {
   const overhead = pack([200, new Uint8Array()]).length;
   return pack([200, new Uint8Array(length - overhead)]);
 }
-
-afterEach(closeNodes);
 
 test("a sealed frame of the largest size is taken, one byte more ends the link", async () => {
   const events: Event[] = [];

@@ -1,13 +1,10 @@
 /** P12: the secret changes while nodes serve, by rolling restarts, and nobody is logged out. */
 import type { Mesh, MeshOptions } from "session-mesh";
-import { afterEach, describe, expect, test, vi } from "vitest";
-import { freePort } from "../processes/tcp-link.js";
-import { allLinked, closeNodes, linkedOf, startNode } from "./nodes.js";
+import { describe, expect, test, vi } from "vitest";
+import { freePort, peersOf, startNode, untilLinked } from "../kit/index.js";
 
 const OLD = "the secret of last year";
 const NEW = "the secret of this year";
-
-afterEach(closeNodes);
 
 /** Users who keep clicking on whichever node is up, each in a session of his own. */
 class Users {
@@ -81,7 +78,7 @@ describe("P12: a secret that rotates", () => {
     const start = (i: number, secret: string | string[]): Promise<Mesh> =>
       startNode({ node: `n${i}`, listen: { port: ports[i] as number }, seeds, secret });
     const nodes = await Promise.all([0, 1, 2].map((i) => start(i, OLD)));
-    await allLinked(...nodes);
+    await untilLinked(...nodes);
     const users = await Users.start(nodes, 10);
     for (const secret of [[OLD, NEW], [NEW, OLD], NEW]) {
       for (const i of [0, 1, 2]) {
@@ -89,7 +86,7 @@ describe("P12: a secret that rotates", () => {
         await users.areGoneFrom(leaving);
         expect(await leaving.close()).toMatchObject({ confirmed: true });
         const back = await start(i, secret);
-        await allLinked(back, ...nodes);
+        await untilLinked(back, ...nodes);
         nodes.push(back);
       }
     }
@@ -98,7 +95,7 @@ describe("P12: a secret that rotates", () => {
     await users.expectAllEverywhere();
     const late = await startNode({ node: "late", seeds, secret: OLD });
     await vi.waitFor(() => expect(late.status().refusals.length).toBeGreaterThan(0));
-    expect(linkedOf(late)).toEqual([]);
+    expect(peersOf(late)).toEqual([]);
   }, 60_000);
 
   test.each<[string, Partial<MeshOptions>, Partial<MeshOptions>, boolean]>([
@@ -130,7 +127,7 @@ describe("P12: a secret that rotates", () => {
         await vi.waitFor(() => expect(reasons()).toMatch(/id-key/), { timeout: 10_000 });
         return;
       }
-      await allLinked(a, b);
+      await untilLinked(a, b);
       const found = await b.sessions.load(session.id);
       expect(found.status).toBe("found");
     },

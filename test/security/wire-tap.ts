@@ -1,34 +1,13 @@
-/**
- * A TCP proxy before a mesh port that keeps everything that passes, as whoever captures packets
- * would have it, and takes off what only hides plain text from a search: WebSocket masks.
- */
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+/** What a capture of packets shows of a link, also with the WebSocket masks taken off. */
+import { TcpLink } from "../kit/index.js";
 
-/** Records what passes to and from one port. */
 export class WireTap {
-  readonly #server: Server;
-  readonly #sockets = new Set<Socket>();
-  readonly #streams: Buffer[][] = [];
+  readonly address: string;
+  readonly #streams: readonly (readonly Buffer[])[];
 
-  private constructor(portBehind: number) {
-    this.#server = createServer((near) => {
-      const far = connect(portBehind, "127.0.0.1");
-      this.#record(near, far);
-      this.#record(far, near);
-    });
-  }
-
-  /** Opens a way to `portBehind`, where nobody needs to listen yet. */
-  static async open(portBehind: number): Promise<WireTap> {
-    const tap = new WireTap(portBehind);
-    tap.#server.listen(0, "127.0.0.1");
-    await once(tap.#server, "listening");
-    return tap;
-  }
-
-  get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+  constructor(link: TcpLink) {
+    this.address = link.address;
+    this.#streams = link.record();
   }
 
   /** Every byte that passed, one direction of one connection after the other. */
@@ -39,24 +18,6 @@ export class WireTap {
   /** The payloads of all WebSocket frames that passed, masks taken off. */
   payloads(): Buffer {
     return Buffer.concat(this.#streams.flatMap((chunks) => framesOf(Buffer.concat(chunks))));
-  }
-
-  close(): void {
-    this.#server.close();
-    for (const socket of this.#sockets) socket.destroy();
-  }
-
-  #record(from: Socket, to: Socket): void {
-    const chunks: Buffer[] = [];
-    this.#streams.push(chunks);
-    this.#sockets.add(from);
-    from.on("data", (chunk) => chunks.push(chunk));
-    from.on("error", () => from.destroy());
-    from.on("close", () => {
-      this.#sockets.delete(from);
-      to.destroy();
-    });
-    from.pipe(to);
   }
 }
 

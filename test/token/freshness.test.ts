@@ -49,7 +49,7 @@ describe("a read when the writer or a replica is reachable", () => {
     expect(waited.tookMs).toBeLessThanOrEqual(6);
   });
 
-  test("P5: a copy that lacks the write does not end the wait, the next one does", () => {
+  test("P5: keeps waiting after a copy without the write, until one has it", () => {
     const mesh = start({ nodes: 4 });
     mesh.partition(["n1"], ["n2", "n3"]);
     const wanted = writeOn(mesh, "n1");
@@ -57,7 +57,7 @@ describe("a read when the writer or a replica is reachable", () => {
     expect(waitFor(mesh, "n2", wanted)).toMatchObject({ status: "fresh" });
   });
 
-  test("P5: a hundred readers of one session ask once", () => {
+  test("P5: asks peers once for a hundred readers of one session", () => {
     const mesh = start({ network: { latencyMs: 5, jitterMs: 0 } });
     const wanted = writeOn(mesh, "n1");
     const answers = Array.from({ length: 100 }, () => ask(mesh, "n2", wanted));
@@ -103,7 +103,7 @@ describe("a read when no reachable node has the write", () => {
     expect(waitFor(mesh, "n2", wanted)).toMatchObject({ status: "fresh", missing: [] });
   });
 
-  test("P5: a write that died with its writer costs one wait; then it is known to be lost", () => {
+  test("P5: waits once for a write that died with its writer, then knows it is lost", () => {
     const mesh = start();
     mesh.partition(["n1"], ["n2", "n3"]);
     const wanted = writeOn(mesh, "n1");
@@ -122,7 +122,7 @@ describe("a read when no reachable node has the write", () => {
     expect(mesh.status("n2").pullCount).toBe(0);
   });
 
-  test("P5: a writer that fell a moment ago may be back: waited for once, not with each request", () => {
+  test("P5: waits only once for a writer that has just gone down", () => {
     const mesh = start();
     mesh.partition(["n1"], ["n2", "n3"]);
     const wanted = writeOn(mesh, "n1");
@@ -133,7 +133,7 @@ describe("a read when no reachable node has the write", () => {
     expect(again.tookMs).toBeLessThanOrEqual(6);
   });
 
-  test("P5: a writer that comes back during the wait is asked", () => {
+  test("P5: asks a writer that comes back during the wait", () => {
     const mesh = start();
     mesh.partition(["n1"], ["n2", "n3"]);
     const wanted = writeOn(mesh, "n1");

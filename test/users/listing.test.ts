@@ -2,33 +2,26 @@
  * The list of a user's sessions, and what log out everywhere needs, costs and refuses.
  */
 import { createMesh, DEFAULT_LIMITS, type UserSession } from "session-mesh";
-import { expect, test } from "vitest";
-import {
-  areLinked,
-  at,
-  eventually,
-  found,
-  login,
-  node,
-  opened,
-  stored,
-  threeNodes,
-  UNAWARE,
-} from "./switchboard.js";
+import { beforeEach, expect, test } from "vitest";
+import { opened, startCluster, startNode, statusesOf, stored } from "../kit/index.js";
+import { login, stopDate, UNAWARE, WITH_USERS } from "./logins.js";
+
+beforeEach(stopDate);
 
 const DAY_MS = 86_400_000;
 
 const namesOf = (sessions: readonly UserSession[]): string[] => sessions.map(({ name }) => name);
 
-test("a user's sessions are listed on every node, the latest login first, nothing hydrated", async () => {
-  const nodes = await threeNodes();
+test("every node lists a user's sessions, latest login first, without unpacking them", async () => {
+  const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
+  const { nodes } = cluster;
   const [a, b, c] = nodes;
-  const startedAtMs = Date.now();
+  const startedAtMs = cluster.clock.now();
   const cart = await stored(b, { cart: [] });
-  at(10);
+  await cluster.clock.advance(10);
   const first = await login(a, "ada");
   await login(a, "bob");
-  at(20);
+  await cluster.clock.advance(10);
   opened(b, cart).value.cart = ["tea"];
   const late = opened(b, cart);
   late.value.user = { id: "ada" };
@@ -39,8 +32,7 @@ test("a user's sessions are listed on every node, the latest login first, nothin
   const expected = [a.sessions.nameOf(cart), a.sessions.nameOf(first)];
   expect(lists.map(namesOf)).toEqual([expected, expected, expected]);
   expect(lists[2]?.[0]).toMatchObject({
-    // The cluster's time goes on with the monotonic clock, which does not stand still here.
-    createdAtMs: expect.closeTo(startedAtMs, -3) as number,
+    createdAtMs: startedAtMs,
     loggedInAtMs: startedAtMs + 20,
     expiresAtMs: opened(a, cart).expiresAtMs,
   });
@@ -49,18 +41,20 @@ test("a user's sessions are listed on every node, the latest login first, nothin
 });
 
 test("destroying one listed session takes effect on every node", async () => {
-  const nodes = await threeNodes();
+  const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
+  const { nodes } = cluster;
   const [a, , c] = nodes;
   const [one, two] = [await login(a, 7), await login(a, 7)];
   const listed = c.sessions.ofUser(7).find(({ name }) => name === c.sessions.nameOf(one));
   expect(await listed?.destroy({ deadlineMs: 5_000 })).toEqual({ acks: 2, degraded: false });
-  expect(found(nodes, one)).toEqual(["destroyed", "destroyed", "destroyed"]);
+  expect(statusesOf(nodes, one)).toEqual(["destroyed", "destroyed", "destroyed"]);
   const left = nodes.map(({ sessions }) => namesOf(sessions.ofUser("7")));
   expect(left).toEqual(nodes.map(() => [a.sessions.nameOf(two)]));
 });
 
 test("the list omits sessions after logout, account change, destruction or expiry", async () => {
-  const a = await node("a", { idleMs: 60_000 });
+  const cluster = await startCluster({ nodes: 1, mesh: { ...WITH_USERS, idleMs: 60_000 } });
+  const [a] = cluster.nodes;
   const [out, other, destroyed] = [
     await login(a, "ada"),
     await login(a, "ada"),
@@ -75,15 +69,16 @@ test("the list omits sessions after logout, account change, destruction or expir
   await a.sessions.destroy(destroyed);
   expect(a.sessions.ofUser("ada")).toEqual([]);
   expect(a.sessions.ofUser("bob")).toHaveLength(1);
-  at(70_000);
+  await cluster.clock.advance(70_000);
   expect(a.sessions.ofUser("bob")).toEqual([]);
 });
 
-test("a revoke leaves one session a user and day behind, which no list of sessions shows", async () => {
-  const [a, b, c] = await threeNodes();
+test("revokes leave one hidden record for each user and day", async () => {
+  const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
+  const [a, b, c] = cluster.nodes;
   const kept = await stored(a, { cart: [] });
   for (let ms = 1; ms <= 10; ms += 1) {
-    at(ms);
+    await cluster.clock.advance(1);
     await login(a, "ada");
     await a.sessions.revoke({ user: "ada", deadlineMs: 5_000 });
   }
@@ -92,57 +87,68 @@ test("a revoke leaves one session a user and day behind, which no list of sessio
     expect({ held: hot + cold, tombstones }).toEqual({ held: 2, tombstones: 10 });
     expect(mesh.sessions.names()).toEqual([mesh.sessions.nameOf(kept)]);
   }
-  at(DAY_MS);
+  await cluster.clock.advance(DAY_MS);
   await a.sessions.revoke({ user: "ada", deadlineMs: 5_000 });
   expect(b.status().sessions).toMatchObject({ hot: 0, cold: 3 });
 });
 
 test("a cutoff is dropped once every session it could end has expired", async () => {
-  const a = await node("a", { limits: { collectIntervalMs: 5 } });
+  const cluster = await startCluster({
+    nodes: 1,
+    mesh: { ...WITH_USERS, limits: { collectIntervalMs: 5 } },
+  });
+  const [a] = cluster.nodes;
   const { absoluteMs, clockMarginMs } = DEFAULT_LIMITS;
   await a.sessions.revoke({ user: "ada" });
   await login(a, "bob");
   const heldCount = (): number => a.status().sessions.hot + a.status().sessions.cold;
-  at(absoluteMs + 2 * clockMarginMs - 1);
-  await eventually(() => expect(heldCount()).toBe(1));
+  await cluster.clock.advance(absoluteMs + 2 * clockMarginMs - 1);
+  expect(heldCount()).toBe(1);
   expect(a.sessions.names()).toEqual([]);
-  at(absoluteMs + DAY_MS + 4 * clockMarginMs);
-  await eventually(() => expect(heldCount()).toBe(0));
+  await cluster.clock.advance(DAY_MS + 2 * clockMarginMs + 1);
+  expect(heldCount()).toBe(0);
 });
 
 test("a revoke is not refused when the mesh is full", async () => {
-  const a = await node("a", { limits: { sessionsMax: 1 } });
+  const cluster = await startCluster({
+    nodes: 1,
+    mesh: { ...WITH_USERS, limits: { sessionsMax: 1 } },
+  });
+  const [a] = cluster.nodes;
   await login(a, "bob");
   expect(await a.sessions.create().commit()).toMatchObject({ status: "full" });
   await expect(a.sessions.revoke({ user: "ada" })).resolves.toMatchObject({ destroyedCount: 0 });
 });
 
-test("sessions from before the option was set are as old as they are", async () => {
-  const [old, a] = [await node("old", UNAWARE), await node("a")];
-  await areLinked(old, a);
+test("a revoke also ends sessions from before `userAttribute` was set", async () => {
+  const cluster = await startCluster({ nodes: 1, mesh: WITH_USERS });
+  const [a] = cluster.nodes;
+  const old = await cluster.add(UNAWARE);
+  await cluster.settle();
   const [ended, marked] = [await login(old, "ada"), await login(old, "bob")];
   const handle = opened(a, marked);
   handle.value.note = "a node that knows of users writes it";
   await handle.commit();
   expect(a.sessions.ofUser("bob")).toHaveLength(1);
-  at(10);
+  await cluster.clock.advance(10);
   await a.sessions.revoke({ user: "ada" });
-  expect(found([a, old], ended)).toEqual(["destroyed", "found"]);
-  await eventually(() => expect(found([old], ended)).toEqual(["destroyed"]));
+  expect(statusesOf([a, old], ended)).toEqual(["destroyed", "found"]);
+  await cluster.settle();
+  expect(statusesOf([old], ended)).toEqual(["destroyed"]);
 });
 
 test("user operations fail with a remedy when `userAttribute` is not set", async () => {
-  const mesh = await createMesh({ log: () => {} });
+  const mesh = await startNode();
   const remedy = { code: "option", message: expect.stringContaining("userAttribute") as string };
   await expect(mesh.sessions.revoke({ user: "ada" })).rejects.toMatchObject(remedy);
   expect(() => mesh.sessions.ofUser("ada")).toThrow(expect.objectContaining(remedy));
-  await mesh.close({ drain: false });
 });
 
 test.each(["", null, undefined, Number.NaN, true, {}, ["ada"]])(
   "revoking the invalid user %j fails and changes nothing",
   async (user) => {
-    const a = await node("a");
+    const cluster = await startCluster({ nodes: 1, mesh: WITH_USERS });
+    const [a] = cluster.nodes;
     const revoking = a.sessions.revoke({ user: user as string });
     await expect(revoking).rejects.toMatchObject({ code: "option" });
     expect(a.status().sessions).toMatchObject({ hot: 0, cold: 0 });
@@ -150,7 +156,7 @@ test.each(["", null, undefined, Number.NaN, true, {}, ["ada"]])(
 );
 
 test.each(["", "user..id", ".", [], [""], [7], 7, {}])(
-  "rejects %j as `userAttribute`",
+  "createMesh rejects %j as `userAttribute`",
   async (userAttribute) => {
     const creating = createMesh({ userAttribute: userAttribute as string });
     await expect(creating).rejects.toMatchObject({
@@ -160,10 +166,13 @@ test.each(["", "user..id", ".", [], [""], [7], 7, {}])(
   },
 );
 
-test("no session may outlive the cutoffs of its user", async () => {
-  const a = await node("a", { absoluteMs: DAY_MS * 2 });
+test("creating a session fails when it would outlive its user's cutoffs", async () => {
+  const cluster = await startCluster({ nodes: 1, mesh: { ...WITH_USERS, absoluteMs: DAY_MS * 2 } });
+  const [a] = cluster.nodes;
   expect(() => a.sessions.create({ absoluteMs: DAY_MS * 2 + 1 })).toThrow(
     /`absoluteMs` of createMesh/,
   );
-  expect(a.sessions.create({ absoluteMs: DAY_MS }).absoluteExpiresAtMs).toBe(Date.now() + DAY_MS);
+  expect(a.sessions.create({ absoluteMs: DAY_MS }).absoluteExpiresAtMs).toBe(
+    cluster.clock.now() + DAY_MS,
+  );
 });

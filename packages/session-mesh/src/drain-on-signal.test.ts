@@ -4,7 +4,7 @@ import { Agent, createServer, get, type IncomingMessage, type Server } from "nod
 import { connect as connectHttp2, createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { createMesh } from "./create-mesh.js";
+import { listenOnLoopback, startNode, untilLinked } from "../../../test/kit/index.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
 import { liveness, readiness } from "./http-probes.js";
 import type { Mesh } from "./mesh.js";
@@ -16,26 +16,22 @@ import { createMemoryNetwork, type MemoryNetwork } from "./transports/memory.js"
 const SIGNAL = "SIGUSR2";
 
 let network: MemoryNetwork;
-let meshes: Mesh[];
 let undo: (() => void)[];
 let agents: Agent[];
 
 beforeEach(() => {
   network = createMemoryNetwork();
-  [meshes, undo, agents] = [[], [], []];
+  [undo, agents] = [[], []];
 });
-afterEach(async () => {
+afterEach(() => {
   for (const step of undo) step();
   for (const agent of agents) agent.destroy();
-  await Promise.all(meshes.map((mesh) => mesh.close({ drain: false })));
 });
 
 async function node(name: string, seeds: string[] = [], options: MeshOptions = {}): Promise<Mesh> {
   const transport = network.transport(name);
   const own = { node: name, transport, seeds, ...options };
-  const mesh = await createMesh({ acks: 0, log: () => {}, ...own });
-  meshes.push(mesh);
-  return mesh;
+  return startNode({ acks: 0, ...own });
 }
 
 interface Leaving {
@@ -57,7 +53,7 @@ async function app(mesh: Mesh, options: DrainOnSignalOptions = {}): Promise<Leav
     else if (request.url === "/slow") slow.push(() => response.end("slow"));
     else response.end("quick");
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  await listenOnLoopback(server);
   const lines: string[] = [];
   const exits: number[] = [];
   const exited = new Promise<number>((resolve) => {
@@ -204,7 +200,7 @@ describe("draining on a signal with a peer", () => {
     const server = createHttp2Server((_, response) => {
       waiting.push(() => response.end("slow"));
     });
-    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    await listenOnLoopback(server);
     const exited = new Promise<number>((exit) => {
       const timing = { readinessDelayMs: 50, deadlineMs: 20_000 };
       undo.push(drainOnSignal(a, server, { ...timing, signals: [SIGNAL], exit, log: () => {} }));
@@ -237,11 +233,10 @@ describe("draining on a signal with a peer", () => {
     silent.destroy();
   });
 
-  test("a peer that does not confirm in time: exit 1, and the sessions at stake are counted", async () => {
+  test("the node exits 1 and counts the sessions at risk when a peer does not confirm in time", async () => {
     const a = await node("a");
     const ear = new Ear(network.transport("b"));
-    const b = await createMesh({ node: "b", transport: ear, seeds: ["memory://a"], log: () => {} });
-    meshes.push(b);
+    const b = await startNode({ node: "b", transport: ear, seeds: ["memory://a"], log: () => {} });
     await vi.waitFor(() => expect(a.status().members[1]?.isLinked).toBe(true));
     ear.isDeaf = true;
     for (let i = 0; i < 3; i++) await a.sessions.create().commit();
@@ -261,8 +256,7 @@ test("P7: nodes with storage that are told to stop at once all exit 0", async ()
     await node("c", ["memory://a"], storage()),
   ];
   const all = [a, ...others];
-  const linked = ({ members }: ReturnType<Mesh["status"]>) => members.filter((m) => m.isLinked);
-  await vi.waitFor(() => all.forEach((mesh) => expect(linked(mesh.status())).toHaveLength(2)));
+  await untilLinked(...all);
   for (const mesh of all) await mesh.sessions.create().commit();
   const apps = await Promise.all(all.map((mesh) => app(mesh)));
   send();
@@ -333,7 +327,7 @@ test("liveness does not ask the peers, and answers HEAD-like probes without a bo
   const a = await node("a", ["memory://nobody"]);
   const alive = liveness(a);
   const server = createServer((request, response) => alive(request, response));
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  await listenOnLoopback(server);
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await fetchFrom(url)).toMatchObject({ status: 200, text: '{"node":"a","alive":true}' });
   expect(a.readiness().ready).toBe(false);

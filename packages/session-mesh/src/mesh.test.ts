@@ -1,39 +1,38 @@
 /** Nodes end to end, in one process: real sockets on loopback, nothing replaced. */
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { DEFAULT_LIMITS, type Event } from "@session-mesh/core";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
-import { createMesh } from "./create-mesh.js";
+import {
+  freePort,
+  opened,
+  peersOf,
+  recordEvents,
+  SECRET,
+  startNode,
+  untilLinked,
+} from "../../../test/kit/index.js";
 import type { Mesh } from "./mesh.js";
 import type { MeshOptions } from "./options.js";
-import type { SessionHandle } from "./sessions.js";
 import { createCredentials, Handshake } from "./transports/handshake.js";
 import { nodeCrypto } from "./transports/node-crypto.js";
 import type { Transport } from "./transports/transport.js";
 import { createWebSocketTransport } from "./transports/ws.js";
 
-const SECRET = "a secret for the tests";
-
 /** Quick to notice, so that tests need not wait. */
 const LIMITS = { suspicionMs: 300, redialDelayMsMax: 300 } as const;
 
-let meshes: Mesh[];
 let lines: string[];
 const cables = new WeakMap<Mesh, Cable>();
 
 beforeEach(() => {
-  meshes = [];
   lines = [];
-});
-afterEach(async () => {
-  await Promise.all(meshes.map((mesh) => mesh.close({ drain: false })));
 });
 
 async function node(name: string, options: MeshOptions = {}): Promise<Mesh> {
   const log = (line: string): void => void lines.push(line);
   const cable = options.transport ?? (options.listen === undefined ? new Cable(0) : undefined);
-  const mesh = await createMesh({
+  const mesh = await startNode({
     node: name,
     secret: SECRET,
     log,
@@ -41,38 +40,16 @@ async function node(name: string, options: MeshOptions = {}): Promise<Mesh> {
     ...(cable ? { transport: cable } : {}),
     ...options,
   });
-  meshes.push(mesh);
   if (cable instanceof Cable) cables.set(mesh, cable);
   return mesh;
-}
-
-const linkCount = (mesh: Mesh): number =>
-  mesh.status().members.filter(({ isLinked }) => isLinked).length;
-
-async function areLinked(...nodes: readonly Mesh[]): Promise<void> {
-  await vi.waitFor(() => expect(nodes.map(linkCount)).toEqual(nodes.map(() => nodes.length - 1)), {
-    timeout: 8_000,
-  });
 }
 
 async function threeNodes(options: MeshOptions = {}): Promise<[Mesh, Mesh, Mesh]> {
   const a = await node("a", options);
   const b = await node("b", { seeds: [a.address], ...options });
   const c = await node("c", { seeds: [a.address], ...options });
-  await areLinked(a, b, c);
+  await untilLinked(a, b, c);
   return [a, b, c];
-}
-
-function opened(mesh: Mesh, id: string): SessionHandle {
-  const result = mesh.sessions.open(id);
-  if (result.status !== "found") throw new Error(`${mesh.node}: ${result.status}`);
-  return result.session;
-}
-
-function heard(mesh: Mesh): Event[] {
-  const events: Event[] = [];
-  mesh.on("event", (event) => events.push(event));
-  return events;
 }
 
 test("a session's value can be typed when it is created, opened and loaded", async () => {
@@ -182,7 +159,7 @@ describe("three nodes", () => {
     session.value.user = "ada";
     await session.commit({ acks: 0 });
     const b = await node("b", { seeds: [a.address] });
-    await areLinked(a, b);
+    await untilLinked(a, b);
     const result = await b.sessions.load(session.id);
     expect(result.status).toBe("found");
     if (result.status === "found") expect(result.session.value).toEqual({ user: "ada" });
@@ -194,11 +171,11 @@ describe("three nodes", () => {
     expect(a.sessions.open("never-made")).toEqual({ status: "unknown" });
     expect(await a.sessions.load("never-made")).toEqual({ status: "absent" });
     await crash(c);
-    await vi.waitFor(() => expect(linkCount(a)).toBe(1));
+    await vi.waitFor(() => expect(peersOf(a).length).toBe(1));
     expect(await a.sessions.load("never-made")).toEqual({ status: "unknown" });
     const under = a.sessions.createUnder("never-made");
     expect(under.value).toEqual({});
-    expect(linkCount(b)).toBeGreaterThan(0);
+    expect(peersOf(b).length).toBeGreaterThan(0);
   });
 
   test("two nodes that dial each other at once keep one link", async () => {
@@ -208,7 +185,7 @@ describe("three nodes", () => {
       node("a", { listen: { port: ports[0] }, seeds }),
       node("b", { listen: { port: ports[1] }, seeds }),
     ]);
-    await areLinked(a, b);
+    await untilLinked(a, b);
     const session = a.sessions.create();
     session.value.x = 1;
     expect(await session.commit({ acks: 1, deadlineMs: 2_000 })).toMatchObject({ acks: 1 });
@@ -225,14 +202,14 @@ describe("three nodes", () => {
     const port = await freePort();
     const a = await node("a");
     const b = await node("b", { seeds: [a.address], transport: new Cable(port) });
-    await areLinked(a, b);
+    await untilLinked(a, b);
     await crash(b);
-    await vi.waitFor(() => expect(linkCount(a)).toBe(0));
+    await vi.waitFor(() => expect(peersOf(a).length).toBe(0));
     const session = a.sessions.create();
     session.value.madeMeanwhile = true;
     expect(await session.commit()).toMatchObject({ acks: 0, degraded: true });
     const again = await node("b", { seeds: [a.address], listen: { port } });
-    await areLinked(a, again);
+    await untilLinked(a, again);
     await vi.waitFor(() => {
       expect(opened(again, session.id).value).toEqual({ madeMeanwhile: true });
     });
@@ -283,7 +260,7 @@ describe("P7: leaving", () => {
 describe("P12: connections from outside the cluster", () => {
   test("a wrong secret makes the node unready, and both sides log the reason", async () => {
     const a = await node("a");
-    const events = heard(a);
+    const events = recordEvents(a);
     const b = await node("b", {
       seeds: [a.address],
       secret: "quite another secret",
@@ -292,7 +269,7 @@ describe("P12: connections from outside the cluster", () => {
     await vi.waitFor(() => expect(b.readiness().reasons[0]).toMatch(/^seed .* refuses .*proof/));
     expect(b.readiness().ready).toBe(false);
     expect(a.readiness().ready).toBe(true);
-    expect(linkCount(a)).toBe(0);
+    expect(peersOf(a).length).toBe(0);
     expect(events).toContainEqual(
       expect.objectContaining({ type: "peer-refused", code: "proof", byPeer: false }),
     );
@@ -307,7 +284,7 @@ describe("P12: connections from outside the cluster", () => {
     const idKey = '\uFEFF"0123456789ABCDEF0123456789abcdef" ';
     const b = await node("b", { seeds: [a.address], idKey });
     await vi.waitFor(() => expect(b.readiness().reasons[0]).toMatch(/id-key/));
-    expect(linkCount(a)).toBe(0);
+    expect(peersOf(a).length).toBe(0);
     expect(lines.join()).toMatch(/differs from ours in blanks, quotes or letter case only/);
     expect(lines.join()).toMatch(/Set exactly the same `idKey`/);
   });
@@ -316,7 +293,7 @@ describe("P12: connections from outside the cluster", () => {
     const [a, b] = [await node("a"), await node("b")];
     a.noteCookieSecrets(["the first secret", "the second one"]);
     const c = await node("c", { seeds: [a.address, b.address] });
-    await areLinked(a, b, c);
+    await untilLinked(a, b, c);
     c.noteCookieSecrets(["the second one"]);
     b.noteCookieSecrets(["quite another secret"]);
     const pairs = () =>
@@ -360,7 +337,7 @@ describe("P12: connections from outside the cluster", () => {
 
   test("a malformed or oversized frame before authentication is reported and closes the link", async () => {
     const a = await node("a");
-    const events = heard(a);
+    const events = recordEvents(a);
     const attacks = [
       Buffer.alloc(0),
       Buffer.from("hello"),
@@ -386,7 +363,7 @@ describe("P12: connections from outside the cluster", () => {
     async (_name, attack) => {
       const limits = { ...LIMITS, frameBytesMax: 2_097_152, sessionBytesMax: 1_048_576 };
       const a = await node("a", { limits, listen: { port: 0 } });
-      const events = heard(a);
+      const events = recordEvents(a);
       await sendAndWaitForClose(a.address, [attack], { secret: SECRET });
       await vi.waitFor(() => expect(events.map(({ type }) => type)).toContain("frame-rejected"));
       expect(a.isAlive).toBe(true);
@@ -405,7 +382,7 @@ describe("readiness", () => {
     });
   });
 
-  test("takes less than two seconds where a node is its own seed, and others may know it", async () => {
+  test("a node that is its own seed is ready in less than two seconds", async () => {
     const port = await freePort();
     const b = await node("b", { listen: { port }, seeds: [`127.0.0.1:${port}`] });
     expect(b.readiness().ready).toBe(false);
@@ -416,10 +393,10 @@ describe("readiness", () => {
     const a = await node("a");
     const b = await node("b", { seeds: [a.address] });
     expect(b.readiness().reasons[0]).toMatch(/no other node was reached yet; ready alone in 10 s/);
-    await areLinked(a, b);
+    await untilLinked(a, b);
     await vi.waitFor(() => expect(b.readiness().ready).toBe(true), 5_000);
     await crash(a);
-    await vi.waitFor(() => expect(linkCount(b)).toBe(0), 5_000);
+    await vi.waitFor(() => expect(peersOf(b).length).toBe(0), 5_000);
     expect(b.readiness().ready).toBe(true);
   });
 
@@ -474,7 +451,7 @@ describe("on a server shared with an app", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const a = await node("a", { listen: { server } });
     const b = await node("b", { seeds: [a.address] });
-    await areLinked(a, b);
+    await untilLinked(a, b);
     await a.close();
     server.close();
     server.closeAllConnections();
@@ -513,14 +490,6 @@ class Cable implements Transport {
   close(): Promise<void> {
     return this.#transport.close();
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 /** Sends frames with or without knowing the secret; resolves when the connection closes. */

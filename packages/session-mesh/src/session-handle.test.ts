@@ -3,7 +3,7 @@
  */
 import { UnsupportedValueError } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { createMesh } from "./create-mesh.js";
+import { opened, startCluster, startNode } from "../../../test/kit/index.js";
 import type { Mesh } from "./mesh.js";
 import type { SessionHandle } from "./sessions.js";
 import { createMemoryNetwork } from "./transports/memory.js";
@@ -12,12 +12,9 @@ let mesh: Mesh;
 
 beforeEach(async () => {
   const limits = { sessionsMax: 3, sessionBytesMax: 10_000 };
-  mesh = await createMesh({ transport: createMemoryNetwork().transport("a"), limits, acks: 0 });
+  [mesh] = (await startCluster({ nodes: 1, mesh: { limits, acks: 0 } })).nodes;
 });
-afterEach(async () => {
-  vi.useRealTimers();
-  await mesh.close({ drain: false });
-});
+afterEach(() => void vi.useRealTimers());
 
 async function stored(value: Record<string, unknown> = {}): Promise<SessionHandle> {
   const session = mesh.sessions.create();
@@ -26,11 +23,7 @@ async function stored(value: Record<string, unknown> = {}): Promise<SessionHandl
   return session;
 }
 
-function again({ id }: SessionHandle): SessionHandle {
-  const result = mesh.sessions.open(id);
-  if (result.status !== "found") throw new Error(result.status);
-  return result.session;
-}
+const again = ({ id }: SessionHandle): SessionHandle => opened(mesh, id);
 
 const valueOf = (session: SessionHandle): unknown => again(session).value;
 
@@ -135,7 +128,7 @@ describe("committing", () => {
     const transport = createMemoryNetwork().transport("full");
     // Bytes are counted when a session turns cold, here as soon as another one is used.
     const limits = { sessionsBytesMax: 2_000, hotSessionsMax: 1 };
-    await using full = await createMesh({ transport, acks: 0, limits });
+    const full = await startNode({ transport, acks: 0, limits });
     const session = full.sessions.create();
     session.value = { big: "x".repeat(3_000), keep: 1 };
     await session.commit();

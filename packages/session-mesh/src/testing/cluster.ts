@@ -170,6 +170,8 @@ export class TestCluster {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const server of this.#servers.splice(0)) server.close().closeAllConnections();
+    // A request that still waited for an answer would log that the mesh is closed.
+    await this.#network.delivered();
     await Promise.all(this.#nodes.map((node) => node.close({ drain: false })));
   }
 
