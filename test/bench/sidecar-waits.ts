@@ -13,6 +13,7 @@ const FIRST_KEYS_MS_MAX = 1_000;
 const WAIT_MS_MAX = 50;
 /** The default bounds. */
 const KEYS = 100_000;
+const TRANSACTION = 20_000;
 const FIELDS = 2_048;
 const HASH_FIELDS = 65_536;
 const VALUE_BYTES = 8_000_000;
@@ -74,7 +75,7 @@ function* manyKeys(): Requests {
   yield ["MGET of 100,000 keys", encodeCommand(["MGET", ...keys])];
   yield ["KEYS of 100,000 keys", encodeCommand(["KEYS", "*"])];
   const sets = keys.map((key) => ["SET", key, "2"]);
-  yield ["EXEC of 100,000 keys", pipeline([["MULTI"], ...sets, ["EXEC"]])];
+  yield ["EXEC of 20,000 SETs", pipeline([["MULTI"], ...sets.slice(0, TRANSACTION), ["EXEC"]])];
   yield ["DEL of 100,000 keys", encodeCommand(["DEL", ...keys])];
   yield ["a pipeline of 100,000 SETs", pipeline(sets)];
   yield ["FLUSHALL of 100,000 keys", encodeCommand(["FLUSHALL"])];

@@ -6,11 +6,13 @@ import { type Sidecar, startSidecars } from "./sidecars.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 
-const KEYS_MAX = 3_000;
+const COMMANDS_MAX = 3_000;
 
 let sidecars: Sidecar[] = [];
 beforeAll(async () => {
-  sidecars = await startSidecars(2, { redis: { listen: "127.0.0.1:0", keysMax: KEYS_MAX } });
+  sidecars = await startSidecars(2, {
+    redis: { listen: "127.0.0.1:0", transactionMax: COMMANDS_MAX },
+  });
 }, 60_000);
 afterAll(() => Promise.all(sidecars.map(({ stop }) => stop())));
 
@@ -50,17 +52,57 @@ test.each([
 
 test("long transactions on one key do not interleave", async () => {
   const clients = [await client(), await client()];
-  const lines = Array<string>(KEYS_MAX).fill("INCR count");
+  const lines = Array<string>(COMMANDS_MAX).fill("INCR count");
   for (const send of clients) await send("MULTI", ...lines);
   for (const counts of (await Promise.all(clients.map((send) => send("EXEC")))) as number[][]) {
-    expect(Math.max(...counts) - Math.min(...counts)).toBe(KEYS_MAX - 1);
+    expect(Math.max(...counts) - Math.min(...counts)).toBe(COMMANDS_MAX - 1);
   }
 });
 
-test("a transaction above keysMax is refused and writes nothing", async () => {
+test.each([
+  { machine: 1, read: "GET seen", write: "SET seen #" },
+  { machine: 1, read: "MGET seen other", write: "MSET seen # other #" },
+  { machine: 0, read: "HGET saved n", write: "MESH.SAVE saved 0 create SET 1 n #" },
+])("$write on machine $machine does not come between", async ({ machine, read, write }) => {
+  const [reader, writer] = [await client(), await client(machine)];
+  const done = new AbortController();
+  const writing = (async () => {
+    for (let n = 0; !done.signal.aborted; n++) await writer(write.replaceAll("#", `${n}`));
+  })();
+  const lines = Array.from({ length: COMMANDS_MAX }, (_, at) => (at % 2 ? read : "INCR work"));
+  const replies = (await reader("MULTI", ...lines, "EXEC")) as unknown[];
+  done.abort();
+  await writing;
+  expect(new Set(replies.filter((_, at) => at % 2).map(String)).size).toBe(1);
+});
+
+test("FLUSHDB does not come between the commands of a long transaction", async () => {
+  const [counter, flusher] = [await client(), await client()];
+  await counter("MULTI", ...Array<string>(COMMANDS_MAX).fill("INCR flushed"));
+  const [counts] = await Promise.all([counter("EXEC"), flusher("FLUSHDB", "FLUSHDB")]);
+  expect((counts as number[]).at(-1)).toBe(COMMANDS_MAX);
+});
+
+test("a key does not expire within a transaction", async () => {
   const send = await client();
-  const lines = Array<string>(KEYS_MAX + 1).fill("INCR refused");
-  await expect(send("MULTI", ...lines)).rejects.toThrow("redis.keysMax");
+  const lines = Array<string>(COMMANDS_MAX - 1).fill("INCR brief");
+  const counts = (await send("MULTI", "SET brief 1 PX 1", ...lines, "EXEC")) as number[];
+  expect(counts.at(-1)).toBe(COMMANDS_MAX);
+});
+
+test("long commands and long replies within a transaction keep their order", async () => {
+  const send = await client();
+  const keys = Array.from({ length: 500 }, (_, at) => `${at}`.padStart(400, "k"));
+  const pairs = keys.map((key) => `${key} ${key}`).join(" ");
+  const lines = [`MSET ${pairs}`, `MGET ${keys.join(" ")}`, "DBSIZE", "FLUSHDB", "DBSIZE"];
+  const replies = await send("SELECT 5", "MULTI", ...lines, "EXEC");
+  expect(replies).toEqual(["OK", keys, keys.length, "OK", 0]);
+});
+
+test("a transaction above transactionMax is refused and writes nothing", async () => {
+  const send = await client();
+  const lines = Array<string>(COMMANDS_MAX + 1).fill("INCR refused");
+  await expect(send("MULTI", ...lines)).rejects.toThrow("redis.transactionMax");
   await expect(send("EXEC")).rejects.toThrow("EXECABORT");
   expect(await send("GET refused")).toBeNull();
 });

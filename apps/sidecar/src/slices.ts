@@ -14,7 +14,37 @@ export type Steps<T> = Generator<Promise<unknown> | undefined, T>;
 /** Does work at once where it is short, else a slice now and the rest in the turns to come. */
 export function inSlices<T>(steps: Steps<T>): T | Promise<T> {
   const step = doSlice(steps);
-  return step.done ? step.value : finish(steps, step.value);
+  if (step.done) return step.value;
+  const job = { steps, awaited: step.value, isTakenOver: false };
+  const result = finish(job);
+  jobs.set(result, job);
+  return result;
+}
+
+interface Job<T> {
+  readonly steps: Steps<T>;
+  /** What its first slice ended with. */
+  readonly awaited: Promise<unknown> | undefined;
+  isTakenOver: boolean;
+}
+
+const jobs = new WeakMap<Promise<unknown>, Job<unknown>>();
+
+/**
+ * Waits for a result. If `inSlices` has just returned it, the remaining steps become the caller's,
+ * and the promise never settles.
+ */
+export function* takeOver<T>(result: T | Promise<T>): Steps<T> {
+  if (!(result instanceof Promise)) return result;
+  const job = jobs.get(result) as Job<T> | undefined;
+  if (job) {
+    job.isTakenOver = true;
+    yield job.awaited;
+    return yield* job.steps;
+  }
+  let value: T | undefined;
+  yield result.then((settled: T) => (value = settled));
+  return value as T;
 }
 
 /** When the slice that begins now is over, in `performance.now()`. */
@@ -37,8 +67,12 @@ function giveTurn(): void {
   if (waiting.length > 0) setImmediate(giveTurn);
 }
 
-async function finish<T>(steps: Steps<T>, awaited: Promise<unknown> | undefined): Promise<T> {
-  for (let next = awaited; ;) {
+async function finish<T>(job: Job<T>): Promise<T> {
+  const { steps } = job;
+  // The caller gets its chance to take the job over.
+  await Promise.resolve();
+  if (job.isTakenOver) return new Promise(() => {});
+  for (let next = job.awaited; ;) {
     try {
       await (next ?? nextTurn());
     } catch (failure) {

@@ -313,7 +313,7 @@ export class Mesh {
       opened: (link, address) => runtime.feed((replica) => replica.linkOpened(link, { address })),
       received: (link, frame) => {
         if (isCheckFrame(frame)) dialBack.answer(frame, (answer) => this.#links.send(link, answer));
-        else runtime.feed((replica) => replica.receive(link, frame));
+        else this.records.receive(link, frame);
       },
       closed: (link, reason) => runtime.feed((replica) => replica.linkClosed(link, reason)),
       dialFailed: (address, failure) => {

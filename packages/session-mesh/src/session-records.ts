@@ -9,18 +9,22 @@ import type {
   CommitResult,
   EventBody,
   FreshnessOutcome,
+  Item,
+  LinkId,
   LocalCommit,
   LocalDestroy,
   LookResult,
   Millis,
   PullOutcome,
   ReadResult,
+  Replica,
   SessionDescription,
   SessionId,
   Unshared,
   VersionVector,
   WantedAcks,
 } from "@session-mesh/core";
+import { beyond, decodeFrame } from "@session-mesh/core";
 import { isAlone } from "./others.js";
 import { type RawIds, SESSION_ID_LENGTH } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
@@ -39,6 +43,8 @@ export class SessionRecords {
   readonly changes: SessionChanges = new SessionChanges();
   /** Makes ids that say when they were made, and recognizes them. */
   readonly ids: RawIds;
+  /** Called before a peer's change to a session is merged. While it is set, frames cost more. */
+  beforeMerge: ((session: SessionId) => void) | undefined;
   readonly #runtime: SystemRuntime;
   readonly #idKey: Uint8Array;
   readonly #emit: SessionRecordsParts["emit"];
@@ -155,10 +161,35 @@ export class SessionRecords {
     });
   }
 
+  /** Passes a peer's frame to the replica. */
+  receive(link: LinkId, frame: Uint8Array): void {
+    if (this.beforeMerge) {
+      let news: Item[] = [];
+      this.#runtime.feed((replica) => {
+        news = itemsIn(frame).filter((item) => mayChange(item, replica));
+      });
+      for (const { session } of news) this.beforeMerge?.(session);
+    }
+    this.#runtime.feed((replica) => replica.receive(link, frame));
+  }
+
   /** The sessions held here in one of `PARTITION_COUNT` partitions, expired ones included. */
   held(partition: number): SessionId[] {
     return this.#runtime.run((replica) => replica.held(partition));
   }
+}
+
+function itemsIn(frame: Uint8Array): readonly Item[] {
+  const message = decodeFrame(frame);
+  if ("items" in message) return message.items;
+  return message.type === "pulled" && message.item ? [message.item] : [];
+}
+
+/** False for the outdated copies that a peer sends in an audit while it is behind. */
+function mayChange(item: Item, replica: Replica): boolean {
+  const held = replica.describe(item.session);
+  if (!held) return replica.look(item.session).status !== "destroyed";
+  return item.kind !== "state" || beyond(item.envelope.revisions, held.revisions).length > 0;
 }
 
 /** As many as 16 bits tell apart: 256 KiB, whatever the number of sessions. */

@@ -162,6 +162,9 @@ const redis = object({
   fieldsMax: count(1)
     .default(bounds.fieldsMax)
     .meta(notes("fields of a command such as HSET or HDEL; with more it fails")),
+  transactionMax: count(1)
+    .default(bounds.transactionMax)
+    .meta(notes("commands of a transaction, and its keys; with more it fails")),
   replyBacklogBytesMax: count(1_024)
     .default(bounds.replyBacklogBytesMax)
     .meta(

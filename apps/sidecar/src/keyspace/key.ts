@@ -15,6 +15,8 @@ import type { SessionRecords } from "session-mesh/records";
 /** What a key holds. */
 export type KeyType = "none" | "string" | "hash";
 
+export type Field = [name: string, value: Uint8Array];
+
 /** When a key ends: as before, never, or at a time. */
 export type Expiry = "keep" | "never" | End;
 
@@ -47,8 +49,8 @@ export interface Key {
   readonly fieldCount: number;
   /** The value of a field. */
   field(name: string): Uint8Array | undefined;
-  /** All fields, in the order of their names. */
-  fields(): [name: string, value: Uint8Array][];
+  /** All fields as they are now, in the order of their names. Later writes do not show in it. */
+  fields(): Iterable<Field>;
   /** Records that the client receives the value, on which its next write may build. */
   noteRead(): void;
   /** Makes it a string, whatever it was. With a tag, an equal value is written too. */

@@ -14,6 +14,7 @@ import type { BlobRule } from "./blobs/blob.js";
 import { dbOf, type Key, type KeyId, keyIdOf, MEMCACHED_DB, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
 import { MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
+import { Reservations } from "./reservations.js";
 import { Sessions } from "./sessions.js";
 import { Watches } from "./watches.js";
 
@@ -24,8 +25,11 @@ const LOCAL_KEYS_MAX = 100_000;
 /** How many keys of one command are fetched from the peers at a time. */
 const ASKED_MAX = 1_024;
 
-/** With more keys than this, a scan also lists hashes whose fields were all deleted. */
-const INSPECTED_MAX = 5_000;
+/**
+ * With more keys than this, a scan pauses even within a transaction, and also lists hashes whose
+ * fields were all deleted.
+ */
+const FEW_KEYS_MAX = 5_000;
 
 /** The steps of a scan: one for each partition, and one for the local keys. */
 export const SCAN_STEPS: number = PARTITION_COUNT + 1;
@@ -125,8 +129,8 @@ export class Keyspace {
     return this.#keys.key(id, nowMs, clientId) ?? this.#local.key(id, nowMs);
   }
 
-  /** Runs a command on one key. */
-  one(client: Client, name: Buffer, run: (key: Key) => Reply): Outcome {
+  /** Runs a command on one key. A read may build its reply in slices. */
+  one(client: Client, name: Buffer, run: (key: Key) => Reply | Promise<Reply>): Outcome {
     const { clientId, db } = client;
     const id = keyIdOf(db, name);
     const released = this.#reservations.released([id], clientId);
@@ -206,7 +210,16 @@ export class Keyspace {
     return inSlices(this.#exclusively(clientId, ids, work));
   }
 
-  *#exclusively<T>(clientId: number, ids: readonly KeyId[], work: Steps<T>): Steps<T> {
+  /** Like `exclusively`, and neither a peer's change nor an expiry comes between the steps. */
+  atomically<T>({ clientId }: Client, ids: Iterable<KeyId>, work: Steps<T>): T | Promise<T> {
+    return inSlices(this.#exclusively(clientId, ids, this.#isolated(work)));
+  }
+
+  *#isolated<T>(work: Steps<T>): Steps<T> {
+    return yield* this.#keys.isolation.run(work, this.nowMs());
+  }
+
+  *#exclusively<T>(clientId: number, ids: Iterable<KeyId>, work: Steps<T>): Steps<T> {
     const { release } = yield* this.#reserve(clientId, ids);
     try {
       return yield* work;
@@ -216,10 +229,11 @@ export class Keyspace {
   }
 
   *#reserve(clientId: number, wanted: Iterable<KeyId>): Steps<{ ids: KeyId[]; release(): void }> {
-    const { ids, settled } = yield* this.#pullMissing(wanted);
+    const { ids, distinct, settled } = yield* this.#pullMissing(wanted);
     for (;;) {
-      const released = this.#reservations.released(ids, clientId);
-      if (!released) return { ids, release: this.#reservations.reserve(ids, clientId, settled) };
+      const released = this.#reservations.released(distinct, clientId);
+      if (!released)
+        return { ids, release: this.#reservations.reserve(distinct, clientId, settled) };
       yield released;
     }
   }
@@ -231,12 +245,16 @@ export class Keyspace {
   }
 
   /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */
-  *#pullMissing(wanted: Iterable<KeyId>): Steps<{ ids: KeyId[]; settled: Set<KeyId> }> {
+  *#pullMissing(
+    wanted: Iterable<KeyId>,
+  ): Steps<{ ids: KeyId[]; distinct: Set<KeyId>; settled: Set<KeyId> }> {
     const ids: KeyId[] = [];
+    const distinct = new Set<KeyId>();
     const settled = new Set<KeyId>();
     let asking = new Map<KeyId, Promise<unknown>>();
     for (const id of wanted) {
       ids.push(id);
+      distinct.add(id);
       const pulling = asking.has(id) ? undefined : this.#pullIfMissing(id, this.key(id));
       if (pulling) {
         const asked = pulling.then((isSettled) => isSettled && settled.add(id));
@@ -251,57 +269,63 @@ export class Keyspace {
       }
     }
     if (asking.size > 0) yield Promise.all(asking.values());
-    return { ids, settled };
+    return { ids, distinct, settled };
   }
 
   /** Removes every key of a database, or of all of Redis', that is held here. */
-  async flush(db: number | undefined): Promise<Reply | Deferred> {
-    const before = this.#keys.seq;
-    await this.walk(db, (ids) => {
-      const nowMs = this.nowMs();
-      for (const id of ids) this.key(id, nowMs).remove();
-    });
-    return this.#keys.seq === before ? OK : this.#acknowledged(OK);
+  flush(db: number | undefined): Outcome {
+    return inSlices(this.#runSteps(this.#flush(db)));
   }
 
-  /** The keys of one step of a scan. A key stays in its partition, so a scan misses none. */
-  idsIn(db: number | undefined, step: number): KeyId[] {
-    if (step === PARTITION_COUNT) {
-      return [...this.#local.ids(this.nowMs())].filter((id) =>
-        db === undefined ? dbOf(id) !== MEMCACHED_DB : dbOf(id) === db,
-      );
-    }
-    const sessions = this.mesh.records.held(step);
-    const ids = [...this.#keys.keysIn(sessions, db)];
-    if (sessions.length * PARTITION_COUNT > INSPECTED_MAX) return ids;
-    return ids.filter((id) => this.key(id).type !== "none");
+  *#flush(db: number | undefined): Steps<Reply> {
+    yield* this.walk(db, (id) => this.key(id).remove());
+    return OK;
   }
 
-  /** Visits the keys of a database, or of all, in slices. */
-  async walk(db: number | undefined, visit: (ids: readonly KeyId[]) => void): Promise<void> {
-    await inSlices(this.#walk(db, visit));
+  /** Visits the keys of a database, or of all of Redis', and returns their number. */
+  *walk(db: number | undefined, visit?: (id: KeyId) => void): Steps<number> {
+    let count = 0;
+    for (let step = 0; step < SCAN_STEPS; step++) count += yield* this.scan(db, step, visit);
+    return count;
   }
 
-  *#walk(db: number | undefined, visit: (ids: readonly KeyId[]) => void): Steps<void> {
-    for (let step = 0; step < SCAN_STEPS; step++) {
-      visit(this.idsIn(db, step));
+  /** One step of a walk. A key stays in its partition, so a walk misses none. */
+  *scan(db: number | undefined, step: number, visit?: (id: KeyId) => void): Steps<number> {
+    const { isolation } = this.#keys;
+    const isShort = this.#hasFewKeys;
+    yield* isolation.beforeScan(isShort);
+    let count = 0;
+    for (const id of this.#candidates(db, step)) {
+      if (id !== undefined && (!isShort || this.key(id).type !== "none")) {
+        visit?.(id);
+        count++;
+      }
       yield;
+      yield* isolation.beforeScan(isShort);
     }
+    return count;
   }
 
-  randomId(db: number): KeyId | undefined {
-    const first = Math.floor(Math.random() * SCAN_STEPS);
-    for (let i = 0; i < SCAN_STEPS; i++) {
-      const ids = this.idsIn(db, (first + i) % SCAN_STEPS);
-      if (ids.length > 0) return ids[Math.floor(Math.random() * ids.length)];
+  /** Estimated from one partition, which is a random sample. */
+  get #hasFewKeys(): boolean {
+    return this.mesh.records.held(0).length * PARTITION_COUNT + this.#local.size <= FEW_KEYS_MAX;
+  }
+
+  /** Yields undefined for what it passes over, so that the caller can pause there too. */
+  *#candidates(db: number | undefined, step: number): Iterable<KeyId | undefined> {
+    if (step < PARTITION_COUNT) {
+      for (const session of this.mesh.records.held(step)) yield this.#keys.keyIn(session, db);
+      return;
     }
-    return undefined;
+    for (const id of [...this.#local.ids(this.nowMs())]) {
+      yield (db === undefined ? dbOf(id) !== MEMCACHED_DB : dbOf(id) === db) ? id : undefined;
+    }
   }
 
   /** Runs a command as soon as none of its keys is reserved. */
   #whenFree(
     ids: readonly KeyId[],
-    run: (keys: readonly Key[]) => Reply,
+    run: (keys: readonly Key[]) => Reply | Promise<Reply>,
     clientId?: number,
   ): Outcome {
     const released = this.#reservations.released(ids, clientId);
@@ -314,15 +338,17 @@ export class Keyspace {
     );
   }
 
-  #run<T>(run: (on: T) => Reply, on: T): Reply | Deferred {
+  #run<T>(run: (on: T) => Reply | Promise<Reply>, on: T): Outcome {
     const before = this.#keys.seq;
-    let reply: Reply;
+    let reply: Reply | Promise<Reply>;
     try {
       reply = run(on);
     } catch (thrown) {
       reply = refusalOf(thrown);
     }
-    return this.#keys.seq === before ? reply : this.#acknowledged(reply);
+    return this.#keys.seq === before || reply instanceof Promise
+      ? reply
+      : this.#acknowledged(reply);
   }
 
   /** Like `#run`, but other commands may write between the steps. */
@@ -369,43 +395,4 @@ function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
 function refusalOf(thrown: unknown): Reply {
   if (thrown instanceof RefusedWrite) return error(thrown.reply);
   throw thrown;
-}
-
-interface Reservation {
-  readonly clientId: number;
-  /** The missing keys about which the peers' answers were conclusive. */
-  readonly settled: ReadonlySet<KeyId>;
-  readonly released: Promise<void>;
-}
-
-/** Keys of work that runs in slices. Other clients wait for them, so the work appears atomic. */
-class Reservations {
-  readonly #byKey = new Map<KeyId, Reservation>();
-
-  of(id: KeyId): Reservation | undefined {
-    return this.#byKey.size === 0 ? undefined : this.#byKey.get(id);
-  }
-
-  /** Resolves when the first key that another client has reserved is released, if there is one. */
-  released(ids: readonly KeyId[], clientId: number | undefined): Promise<void> | undefined {
-    if (this.#byKey.size === 0) return undefined;
-    for (const id of ids) {
-      const reservation = this.#byKey.get(id);
-      if (reservation && reservation.clientId !== clientId) return reservation.released;
-    }
-    return undefined;
-  }
-
-  /** Reserves the keys that are free, and returns the function that releases them. */
-  reserve(ids: readonly KeyId[], clientId: number, settled: ReadonlySet<KeyId>): () => void {
-    let resolve = (): void => {};
-    const released = new Promise<void>((settle) => (resolve = settle));
-    const reservation = { clientId, settled, released };
-    const free = ids.filter((id) => !this.of(id));
-    for (const id of free) this.#byKey.set(id, reservation);
-    return () => {
-      for (const id of free) this.#byKey.delete(id);
-      resolve();
-    };
-  }
 }

@@ -21,6 +21,7 @@ import {
   encodeOrder,
   joinBlob,
 } from "./blobs/blob.js";
+import type { Field } from "./key.js";
 
 /** The length of the longest 64-bit integer. */
 const BASE_BYTES_MAX = 20;
@@ -141,14 +142,18 @@ export class RecordContent {
 
   get fieldCount(): number {
     if (this.type === "string") return 0;
-    const sums = this.#root.fields.get("i");
-    return sums ? this.fields().length : (this.#hash?.fields.size ?? 0);
+    const registers = this.#hash?.fields ?? NO_FIELDS;
+    let count = registers.size;
+    for (const [name, sums] of this.#root.fields.get("i")?.fields ?? NO_FIELDS) {
+      if (!registers.has(name) && cellOf(undefined, sums)) count++;
+    }
+    return count;
   }
 
   get #isHash(): boolean {
     const { fields } = this.#root;
     if (!fields.has("h") && !fields.has("i")) return false;
-    return fields.has("i") ? this.fields().length > 0 : (this.#hash?.fields.size ?? 0) > 0;
+    return fields.has("i") ? !this.fields().next().done : (this.#hash?.fields.size ?? 0) > 0;
   }
 
   field(name: string): Uint8Array | undefined {
@@ -157,21 +162,19 @@ export class RecordContent {
     return cell && bytesOfCell(cell);
   }
 
-  fields(): [name: string, value: Uint8Array][] {
-    if (this.type === "string") return [];
-    const fields: [string, Uint8Array][] = [];
+  *fields(): Generator<Field> {
+    if (this.type === "string") return;
     const sums = this.#root.fields.get("i")?.fields ?? NO_FIELDS;
-    for (const [name, register] of this.#hash?.fields ?? NO_FIELDS) {
-      const cell = cellOf(register, sums.get(name));
+    const { names = [], views = [] } = this.#hash?.fields ?? {};
+    for (const [at, name] of names.entries()) {
+      const cell = cellOf(views[at], sums.get(name));
       const bytes = cell && bytesOfCell(cell);
-      if (bytes) fields.push([name, bytes]);
+      if (bytes) yield [name, bytes];
     }
-    for (const [name, sum] of sums) {
-      const cell = this.#hash?.fields.has(name) ? undefined : cellOf(undefined, sum);
-      const bytes = cell && bytesOfCell(cell);
-      if (bytes) fields.push([name, bytes]);
+    for (const name of sums.keys()) {
+      const bytes = this.#hash?.fields.has(name) ? undefined : this.field(name);
+      if (bytes) yield [name, bytes];
     }
-    return fields;
   }
 
   get #hash(): View | undefined {

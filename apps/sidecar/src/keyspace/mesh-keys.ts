@@ -17,6 +17,7 @@
 import type { Mesh, Millis, SessionId } from "session-mesh";
 import {
   type LocalCommit,
+  type LookResult,
   type Operation,
   RecentMap,
   type SessionRecords,
@@ -25,9 +26,11 @@ import {
 import { type BlobFormat, type BlobRule, BlobRules, splitBlob } from "./blobs/blob.js";
 import { type Reader, Readings } from "./blobs/readings.js";
 import { type Copy, endChange, endOf, isLive } from "./expiry.js";
+import { Isolation } from "./isolation.js";
 import {
   dbOf,
   type Expiry,
+  type Field,
   type Key,
   type KeyId,
   type KeyType,
@@ -99,6 +102,7 @@ export class MeshKeys {
   readonly mesh: Mesh;
   readonly records: SessionRecords;
   readonly names: SealedNames;
+  readonly isolation: Isolation;
   readonly onWrite: (id: KeyId) => void;
   readonly readings: Readings = new Readings();
   /** The length of a window. */
@@ -123,6 +127,7 @@ export class MeshKeys {
     this.mesh = mesh;
     this.records = mesh.records;
     this.names = new SealedNames(mesh.records);
+    this.isolation = new Isolation(mesh.records);
     this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
     this.#isLocal = isLocal;
@@ -137,7 +142,7 @@ export class MeshKeys {
       this.isAlone = this.records.isAlone;
       this.isAnyoneMissing = this.records.isAnyoneMissing;
     }
-    return wallMs + this.#offsetMs;
+    return this.isolation.nowMs ?? wallMs + this.#offsetMs;
   }
 
   /** Reads a key for a Redis command. Undefined for a key that never leaves this node. */
@@ -149,7 +154,7 @@ export class MeshKeys {
   /** Reads a key that holds an app server's session. Such a key is never local. */
   sessionKey(id: KeyId): MeshKey {
     const key = new MeshKey(this, this.#entry(id), undefined);
-    key.prefersExpired = true;
+    key.isSession = true;
     return key.read(this.nowMs());
   }
 
@@ -158,18 +163,23 @@ export class MeshKeys {
     this.#entry(id).absentUntilMs = performance.now() + ABSENT_MS;
   }
 
-  /** The live keys that these sessions hold, in one database or in all. */
-  *keysIn(sessions: readonly SessionId[], db: number | undefined): Iterable<KeyId> {
+  /** Within a transaction, a copy lives if it did when the transaction began. */
+  isLive(copy: Omit<Copy, "root" | "status">, nowMs: Millis): boolean {
+    if (this.isolation.nowMs === undefined || copy.lifetime === "over") return isLive(copy, nowMs);
+    return nowMs < Math.min(endOf(copy) ?? Infinity, copy.expiresAtMs);
+  }
+
+  /** The live key that a session holds, if it is in that database. Undefined means all of Redis'. */
+  keyIn(session: SessionId, db: number | undefined): KeyId | undefined {
     const nowMs = this.nowMs();
-    for (const session of sessions) {
-      const copy = this.records.describe(session);
-      if (!copy || !isLive(copy, nowMs)) continue;
-      const opened = this.names.open(copy.fields.get(NAME_FIELD)?.value);
-      // A sealed name has only the low byte of its database. The session decides the rest.
-      if (opened === undefined || (db !== undefined && dbOf(opened) !== db % 256)) continue;
-      const id = db === undefined ? opened : String.fromCharCode(db) + opened.slice(1);
-      if (this.sessionKey(id).session === session) yield id;
-    }
+    const copy = this.records.describe(session);
+    if (!copy || !this.isLive(copy, nowMs)) return undefined;
+    const opened = this.names.open(copy.fields.get(NAME_FIELD)?.value);
+    // A sealed name has only the low byte of its database. The session decides the rest.
+    if (opened === undefined || (db !== undefined && dbOf(opened) !== db % 256)) return undefined;
+    const id = db === undefined ? opened : String.fromCharCode(db) + opened.slice(1);
+    const key = new MeshKey(this, this.#entry(id), undefined);
+    return key.liveSessionAt(nowMs) === session ? id : undefined;
   }
 
   windowOf(atMs: Millis): number {
@@ -211,8 +221,8 @@ export class MeshKey implements Key {
   nowMs: Millis = 0;
   /** The sequence number of the last change made through this object; 0 for none. */
   writtenSeq = 0;
-  /** Whether `read` always takes an expired copy of another window rather than none. */
-  prefersExpired = false;
+  /** For MESH.*, which takes an expired copy rather than none, and waits for no reservation. */
+  isSession = false;
   readonly #keys: MeshKeys;
   readonly #entry: CacheEntry;
   readonly #clientId: number | undefined;
@@ -243,9 +253,22 @@ export class MeshKey implements Key {
     }
     this.#select(this.#keys.windowOf(nowMs));
     // A copy that expired here may be live elsewhere, and a write has to merge with it.
-    const takesExpired = this.prefersExpired || (!this.#lastCopy && !this.#isSettled);
+    const takesExpired = this.isSession || (!this.#lastCopy && !this.#isSettled);
     if (expiredIn !== undefined && takesExpired) this.#select(expiredIn);
     return this;
+  }
+
+  /** The session that `read` would find live. Its document stays packed. */
+  liveSessionAt(nowMs: Millis): SessionId | undefined {
+    for (const window of this.#keys.windowsAt(nowMs)) {
+      let instance = this.#cachedInstance(window);
+      if (this.#isDestroyed(instance.session)) {
+        instance = this.#cacheInstance(window, this.#firstAfter(instance));
+      }
+      const copy = this.#keys.records.describe(instance.session);
+      if (copy && this.#keys.isLive(copy, nowMs)) return instance.session;
+    }
+    return undefined;
   }
 
   /** Treats an expired copy as live: a request that read it in time continues with it. */
@@ -322,7 +345,7 @@ export class MeshKey implements Key {
   #take(copy: Copy | undefined): void {
     this.#isOutdated = false;
     this.#lastCopy = copy;
-    this.#wasLive = copy !== undefined && (this.#isRevived || isLive(copy, this.nowMs));
+    this.#wasLive = copy !== undefined && (this.#isRevived || this.#keys.isLive(copy, this.nowMs));
     this.#lastContent = this.#wasLive ? RecordContent.of(copy?.root) : undefined;
   }
 
@@ -336,19 +359,30 @@ export class MeshKey implements Key {
 
   /** Advances to the first instance of a window that is not destroyed, and returns its copy. */
   #copyIn(window: number): Copy | undefined {
-    const { records } = this.#keys;
     const cached = this.#cachedInstance(window);
-    let look = records.look(cached.session);
-    if (look.status === "destroyed") {
-      look = records.look(this.#cacheInstance(window, this.#firstAfter(cached)).session);
+    let look = this.#look(cached.session);
+    while (look.status === "destroyed") {
+      look = this.#look(this.#cacheInstance(window, this.#firstAfter(cached)).session);
     }
     return look.status === "held" ? look : undefined;
+  }
+
+  #look(session: SessionId): LookResult {
+    const { isolation, records } = this.#keys;
+    if (this.isSession) isolation.finishUsersOf(session);
+    isolation.noteUse(session);
+    return records.look(session);
+  }
+
+  #isDestroyed(session: SessionId): boolean {
+    const { records } = this.#keys;
+    return !records.describe(session) && records.look(session).status === "destroyed";
   }
 
   /** An exponential search: destroyed instances have no gaps. */
   #firstAfter(destroyed: Instance): number {
     const isDestroyed = (n: number): boolean =>
-      this.#keys.records.look(this.#sessionOf(destroyed.window, n)).status === "destroyed";
+      this.#isDestroyed(this.#sessionOf(destroyed.window, n));
     let low = destroyed.n;
     let step = 1;
     while (isDestroyed(low + step)) {
@@ -477,7 +511,7 @@ export class MeshKey implements Key {
     return this.#content?.field(name);
   }
 
-  fields(): [name: string, value: Uint8Array][] {
+  fields(): Iterable<Field> {
     return this.#content?.fields() ?? [];
   }
 

@@ -120,7 +120,7 @@ export class Sessions {
     const ttlMs = key.expiresAtMs === undefined ? 0 : copy.idleMs;
     const leftMs = key.remainingMs ?? 0;
     const before = versionOf(copy);
-    const fields = before === version ? undefined : key.fields();
+    const fields = before === version ? undefined : [...key.fields()];
     const isUnshared = this.#records.unshared(key.session, copy.revisions).revisions.length > 0;
     const isStale = isStandIn(copy) && this.#records.isAnyoneMissing;
     if (isTouch) key.expire(expiryOf(key, ttlMs));

@@ -7,7 +7,7 @@ import { RecentMap } from "session-mesh/records";
 import { type DoorBounds, SocketDoor } from "../door.js";
 import { MEMCACHED_DB } from "../keyspace/key.js";
 import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/reply.js";
-import { nextTurn, sliceEndMs } from "../slices.js";
+import { inSlices, nextTurn, sliceEndMs } from "../slices.js";
 import { binaryRequests, REQUEST_MAGIC } from "./binary.js";
 import { Input } from "./input.js";
 import { Item, msUntil, type Usage } from "./item.js";
@@ -53,8 +53,8 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
     clearTimeout(this.#delayedFlush);
     if (delayMs <= 0) return this.keyspace.flush(MEMCACHED_DB);
     this.#delayedFlush = setTimeout(() => {
-      this.keyspace
-        .flush(MEMCACHED_DB)
+      Promise.resolve()
+        .then(() => this.keyspace.flush(MEMCACHED_DB))
         .then((outcome) => (outcome.kind === "deferred" ? outcome.reply : outcome))
         .catch((failure: unknown) => this.onFailure(failure, "flush_all"));
     }, delayMs).unref();
@@ -99,9 +99,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
   }
 
   async #countItems(): Promise<number> {
-    let count = 0;
-    await this.keyspace.walk(MEMCACHED_DB, (ids) => void (count += ids.length));
-    return count;
+    return inSlices(this.keyspace.walk(MEMCACHED_DB));
   }
 }
 
@@ -207,7 +205,11 @@ class MemcachedConnection {
       case "item":
         return this.#startOnItem(request);
       case "flush":
-        return this.#take(server.flush(request.exptime), this.#add(request.answer), request.refuse);
+        return this.#take(
+          Promise.resolve().then(() => server.flush(request.exptime)),
+          this.#add(request.answer),
+          request.refuse,
+        );
       case "stats":
         return this.#blockUntil(
           server.statistics(request.group).then((rows) => this.#add(request.run(rows), true)),

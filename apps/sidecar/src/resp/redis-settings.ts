@@ -18,6 +18,8 @@ export interface RedisSettings {
   readonly keysMax: number;
   /** The most fields of one command (HSET, HDEL); beyond, it is refused. @default 2_048 */
   readonly fieldsMax: number;
+  /** The most commands, and the most keys, of one transaction. @default 20_000 */
+  readonly transactionMax: number;
   /** Replies that a client has not read; beyond, nothing more of it is read. @default 1 MiB */
   readonly replyBacklogBytesMax: number;
   /** Commands of one connection whose replies wait; beyond, no further one starts. @default 1_024 */
@@ -41,6 +43,7 @@ export const DEFAULT_REDIS_SETTINGS: RedisSettings = {
   argumentsMax: 1_048_576,
   keysMax: 100_000,
   fieldsMax: 2_048,
+  transactionMax: 20_000,
   replyBacklogBytesMax: MEBIBYTE,
   repliesWaitingMax: 1_024,
   clientsBytesMax: 256 * MEBIBYTE,

@@ -14,6 +14,9 @@ const SHORT_TEXT_MAX = 32;
 const ASCII = /^[ -~]*$/;
 const CR = 13;
 const LF = 10;
+const LIST_TYPES = { array: 42, map: 37, set: 126, push: 62 };
+
+type List = Extract<Reply, { items: unknown }>;
 
 /**
  * Gathers encoded replies. `take` empties it; what it gave out is never written to again, so a socket
@@ -42,14 +45,32 @@ export class ReplyEncoder {
         return this.#header(58, reply.value);
       case "bulk":
         return this.#bulk(reply.value);
+      case "name":
+        return this.#text(reply.text);
       case "null":
         return this.#raw(protocol === 2 ? "$-1\r\n" : "_\r\n");
       case "null-array":
         return this.#raw(protocol === 2 ? "*-1\r\n" : "_\r\n");
       case "array":
-        return this.#items(42, reply.items.length, reply.items, protocol);
+      case "map":
+      case "set":
+      case "push":
+        this.#listHeader(reply, protocol);
+        for (const item of reply.items) this.write(item, protocol);
+        return;
       default:
         return this.#writeNewer(reply, protocol);
+    }
+  }
+
+  /** Appends a reply, and yields whenever `bytesMax` are pending. */
+  *writeInParts(reply: Reply, protocol: Protocol, bytesMax: number): Generator<void, void> {
+    if (!("items" in reply)) return this.write(reply, protocol);
+    this.#listHeader(reply, protocol);
+    for (const item of reply.items) {
+      if (this.pendingBytes >= bytesMax) yield;
+      if ("items" in item) yield* this.writeInParts(item, protocol, bytesMax);
+      else this.write(item, protocol);
     }
   }
 
@@ -80,14 +101,6 @@ export class ReplyEncoder {
   #writeNewer(reply: Reply, protocol: Protocol): void {
     const isOld = protocol === 2;
     switch (reply.kind) {
-      case "map":
-        return isOld
-          ? this.#items(42, reply.items.length, reply.items, protocol)
-          : this.#items(37, reply.items.length / 2, reply.items, protocol);
-      case "set":
-        return this.#items(isOld ? 42 : 126, reply.items.length, reply.items, protocol);
-      case "push":
-        return this.#items(isOld ? 42 : 62, reply.items.length, reply.items, protocol);
       case "double":
         return isOld
           ? this.#bulk(doubleText(reply.value))
@@ -101,17 +114,19 @@ export class ReplyEncoder {
     }
   }
 
-  #items(type: number, count: number, items: readonly Reply[], protocol: Protocol): void {
-    this.#header(type, count);
-    for (const item of items) this.write(item, protocol);
+  #listHeader({ kind, items }: List, protocol: Protocol): void {
+    if (protocol === 2) this.#header(LIST_TYPES.array, items.length);
+    else this.#header(LIST_TYPES[kind], kind === "map" ? items.length / 2 : items.length);
+  }
+
+  #text(text: string): void {
+    this.#header(36, text.length);
+    this.#raw(text);
+    this.#raw("\r\n");
   }
 
   #bulk(value: Uint8Array | string): void {
-    if (typeof value === "string" && ASCII.test(value)) {
-      this.#header(36, value.length);
-      this.#raw(value);
-      return this.#raw("\r\n");
-    }
+    if (typeof value === "string" && ASCII.test(value)) return this.#text(value);
     const bytes = typeof value === "string" ? Buffer.from(value) : value;
     const length = bytes.length;
     this.#header(36, length);

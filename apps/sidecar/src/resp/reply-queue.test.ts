@@ -109,7 +109,7 @@ test("the queue counts ready replies until they are sent", async () => {
   const first = promised();
   queue.take(deferred(first), 2, "a");
   queue.add({ kind: "array", items: [{ kind: "bulk", value: Buffer.alloc(1_000) }] }, 2);
-  expect(queue.heldBytes).toBe(1_000);
+  expect(queue.heldBytes).toBe(1_004);
   first.resolve(integer(1));
   await settled();
   queue.release();

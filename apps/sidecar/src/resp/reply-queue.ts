@@ -1,6 +1,12 @@
 /** The replies of one connection, in the order of its commands, whichever is ready first. */
+import { nextTurn } from "../slices.js";
 import type { ReplyEncoder } from "./reply-encoder.js";
 import type { Deferred, Outcome, Protocol, Reply } from "./reply.js";
+
+/** A longer list is encoded over several turns. */
+const PART_BYTES = 64 * 1024;
+/** The least that an item of a list takes when it is encoded. */
+const ITEM_BYTES = 4;
 
 interface Place {
   reply: Reply | undefined;
@@ -27,6 +33,9 @@ export class ReplyQueue {
   #places: Place[] = [];
   #first = 0;
   #bytes = 0;
+  /** The rest of the first reply, if a part of it is encoded. */
+  #rest: Generator<void, void> | undefined;
+  #isTurnAwaited = false;
 
   constructor(options: ReplyQueueOptions) {
     this.#options = options;
@@ -59,10 +68,13 @@ export class ReplyQueue {
 
   /** A reply that is ready. */
   add(reply: Reply, protocol: Protocol): void {
-    if (this.length === 0) {
+    if (this.length === 0 && !("items" in reply && bytesOf(reply) > PART_BYTES)) {
       if (reply.kind === "error") this.#options.onError();
       this.#options.encoder.write(reply, protocol);
-    } else this.#settle(reply, this.#reserve(protocol, ""));
+    } else {
+      this.#settle(reply, this.#reserve(protocol, ""));
+      if (this.length === 1) this.release();
+    }
   }
 
   /** Gives the encoder what is ready and waits for nothing before it. */
@@ -70,7 +82,8 @@ export class ReplyQueue {
     for (;;) {
       const place = this.#places[this.#first];
       if (place?.reply === undefined) break;
-      this.#options.encoder.write(place.reply, place.protocol);
+      if (place.bytes <= PART_BYTES) this.#options.encoder.write(place.reply, place.protocol);
+      else if (!this.#writePart(place.reply, place.protocol)) break;
       this.#bytes -= place.bytes;
       this.#first++;
     }
@@ -81,6 +94,22 @@ export class ReplyQueue {
       this.#places = this.#places.slice(this.#first);
       this.#first = 0;
     }
+  }
+
+  /** Returns whether that was the last part. */
+  #writePart(reply: Reply, protocol: Protocol): boolean {
+    if (this.#isTurnAwaited) return false;
+    this.#rest ??= this.#options.encoder.writeInParts(reply, protocol, PART_BYTES);
+    if (this.#rest.next().done) {
+      this.#rest = undefined;
+      return true;
+    }
+    this.#isTurnAwaited = true;
+    void nextTurn().then(() => {
+      this.#isTurnAwaited = false;
+      this.#options.onReady();
+    });
+    return false;
   }
 
   #reserve(protocol: Protocol, commandName: string): Place {
@@ -113,6 +142,7 @@ export class ReplyQueue {
 
 function bytesOf(reply: Reply): number {
   if (reply.kind === "bulk") return reply.value.length;
+  if (reply.kind === "name") return reply.text.length;
   if (!("items" in reply)) return 0;
-  return reply.items.reduce((sum, item) => sum + bytesOf(item), 0);
+  return reply.items.reduce((sum, item) => sum + ITEM_BYTES + bytesOf(item), 0);
 }

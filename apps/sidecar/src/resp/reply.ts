@@ -10,6 +10,8 @@ export type Reply =
   | { readonly kind: "integer"; readonly value: number | bigint }
   /** A string of bytes; text is written as UTF-8. */
   | { readonly kind: "bulk"; readonly value: Uint8Array | string }
+  /** A string of bytes with one character for each, as names are kept. */
+  | { readonly kind: "name"; readonly text: string }
   /** No value: RESP2 `$-1`. */
   | { readonly kind: "null" }
   /** No list: RESP2 `*-1`, RESP3 the same as `null`. */
@@ -80,6 +82,11 @@ export function integer(value: number | bigint): Reply {
 /** A string of bytes, not copied. */
 export function bulk(value: Uint8Array | string): Reply {
   return { kind: "bulk", value };
+}
+
+/** The name of a key or a field. */
+export function bulkName(text: string): Reply {
+  return { kind: "name", text };
 }
 
 /** A string of bytes, or no value. */

@@ -30,6 +30,9 @@ const FLUSH_BYTES = 256 * 1024;
 /** How much is read from a client while one of its commands waits for the peers. */
 const READ_AHEAD_BYTES_MAX = 256 * 1024;
 
+/** The most that one read of a socket returns. */
+const READ_BYTES = 64 * 1024;
+
 const NOT_AUTHENTICATED = error("NOAUTH Authentication required.");
 const BROKEN = error("ERR internal error, see the log of session-mesh");
 
@@ -197,6 +200,8 @@ export class Connection {
     this.#decoder.push(chunk);
     if (this.#isBlocked && this.receivedBytes > READ_AHEAD_BYTES_MAX) this.#socket.pause();
     this.#run();
+    // Node would go on to read 2 MB in this turn, which can be 200,000 arguments.
+    if (chunk.length >= READ_BYTES) this.#letOthersGo();
   }
 
   /** Starts every command that is complete and may start, and sends what is ready. */

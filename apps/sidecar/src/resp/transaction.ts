@@ -1,12 +1,11 @@
 /**
  * The transaction of one connection: the keys it watches, and the commands queued since MULTI.
  *
- * EXEC fetches and reserves all their keys, and then runs the commands in slices. Other clients of
- * this node wait only if they need one of those keys.
+ * EXEC fetches and reserves all their keys, and then runs the commands in isolation.
  */
 import { type KeyId, keyIdOf } from "../keyspace/key.js";
 import { Watch } from "../keyspace/watches.js";
-import type { Steps } from "../slices.js";
+import { type Steps, takeOver } from "../slices.js";
 import { type Command, type CommandContext, refusalOfName } from "./command.js";
 import { parseInteger } from "./commands/numbers.js";
 import type { RedisSettings } from "./redis-settings.js";
@@ -111,7 +110,7 @@ export class Transaction {
   execute(): Outcome {
     const connection = this.#connection;
     if (!this.#isAborted) {
-      return connection.keyspace.exclusively(connection, [...this.#ids], this.#run());
+      return connection.keyspace.atomically(connection, this.#ids, this.#run());
     }
     this.end();
     return ABORTED;
@@ -137,9 +136,7 @@ export class Transaction {
       results.push(roomBytes < 0 && result.kind !== "deferred" ? REPLY_DROPPED : result);
     };
     for (const { run, args } of this.queued) {
-      const outcome = run(args);
-      if (outcome instanceof Promise) yield outcome.then(keep);
-      else keep(outcome);
+      keep(yield* takeOver(run(args)));
       yield;
     }
     if (results.every((result) => result.kind !== "deferred")) return array(results);
@@ -158,10 +155,12 @@ export class Transaction {
 
   /** Accounts for more keys and bytes, or returns the error for the bound that they exceed. */
   #admit(ids: readonly KeyId[], bytes: number): Reply | undefined {
-    const { keysMax, clientsBytesMax } = this.#connection.door.settings;
+    const { transactionMax, clientsBytesMax } = this.#connection.door.settings;
     const added = new Set(ids.filter((id) => !this.#ids.has(id)));
-    if (this.queued.length >= keysMax) return tooLarge("commands", "keysMax", keysMax);
-    if (this.#ids.size + added.size > keysMax) return tooLarge("keys", "keysMax", keysMax);
+    if (this.queued.length >= transactionMax)
+      return tooLarge("commands", "transactionMax", transactionMax);
+    if (this.#ids.size + added.size > transactionMax)
+      return tooLarge("keys", "transactionMax", transactionMax);
     if (this.heldBytes + bytes > clientsBytesMax) {
       return tooLarge("bytes", "clientsBytesMax", clientsBytesMax);
     }

@@ -120,6 +120,7 @@ function plain(reply: Reply): unknown {
   switch (reply.kind) {
     case "error":
       return new ErrorReply(reply.text);
+    case "name":
     case "simple":
     case "verbatim":
       return reply.text;

@@ -1,5 +1,6 @@
 /** Commands about hashes, field by field. */
-import type { Key } from "../../keyspace/key.js";
+import type { Field, Key } from "../../keyspace/key.js";
+import { inSlices, type Steps } from "../../slices.js";
 import {
   type Command,
   command,
@@ -10,6 +11,7 @@ import {
 import {
   array,
   bulk,
+  bulkName,
   bulkOrNull,
   error,
   integer,
@@ -23,6 +25,8 @@ import {
 } from "../reply.js";
 
 type Args = readonly Buffer[];
+
+const FIELDS_PER_STEP = 64;
 
 /** The most fields of a hash: every write to it takes time for all of them. */
 const HASH_FIELDS_MAX = 65_536;
@@ -44,9 +48,27 @@ export function fieldNameOf(argument: Buffer | undefined): string {
   return argument?.toString("latin1") ?? "";
 }
 
-/** The bytes of a field's name. */
-export function fieldNameBytes(name: string): Buffer {
-  return Buffer.from(name, "latin1");
+/** Lists what `pick` makes of each field, in slices if there are many. */
+export function listFields(
+  key: Key,
+  pick: (field: Field) => Reply[],
+  wrap: (items: Reply[]) => Reply = array,
+): Reply | Promise<Reply> {
+  return inSlices(listed(key.fields(), pick, wrap));
+}
+
+function* listed(
+  fields: Iterable<Field>,
+  pick: (field: Field) => Reply[],
+  wrap: (items: Reply[]) => Reply,
+): Steps<Reply> {
+  const items: Reply[] = [];
+  let count = 0;
+  for (const field of fields) {
+    items.push(...pick(field));
+    if (++count % FIELDS_PER_STEP === 0) yield;
+  }
+  return wrap(items);
 }
 
 function hash(
@@ -55,7 +77,7 @@ function hash(
   {
     flags = ["readonly", "fast"],
     run,
-  }: { flags?: readonly CommandFlag[]; run: (key: Key, args: Args) => Reply },
+  }: { flags?: readonly CommandFlag[]; run: (key: Key, args: Args) => Reply | Promise<Reply> },
 ): Command {
   return command(name, arity, {
     flags,
@@ -107,19 +129,15 @@ export const hashCommands: readonly Command[] = [
   }),
   hash("hgetall", 2, {
     flags: ["readonly"],
-    run: (key) => {
-      const items: Reply[] = [];
-      for (const [name, value] of key.fields()) items.push(bulk(fieldNameBytes(name)), bulk(value));
-      return map(items);
-    },
+    run: (key) => listFields(key, ([name, value]) => [bulkName(name), bulk(value)], map),
   }),
   hash("hkeys", 2, {
     flags: ["readonly"],
-    run: (key) => array(key.fields().map(([name]) => bulk(fieldNameBytes(name)))),
+    run: (key) => listFields(key, ([name]) => [bulkName(name)]),
   }),
   hash("hvals", 2, {
     flags: ["readonly"],
-    run: (key) => array(key.fields().map(([, value]) => bulk(value))),
+    run: (key) => listFields(key, ([, value]) => [bulk(value)]),
   }),
   hash("hlen", 2, { run: (key) => integer(key.fieldCount) }),
   hash("hexists", 3, {

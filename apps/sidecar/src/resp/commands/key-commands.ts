@@ -132,10 +132,10 @@ function copy(args: Args, context: CommandContext): Outcome {
 /** How Redis would keep it, by what it is. */
 function encodingOf(key: Key): string {
   if (key.type === "hash") {
-    const isSmall = key
-      .fields()
-      .every(([name, value]) => Math.max(name.length, value.length) <= 64);
-    return isSmall && key.fieldCount <= 512 ? "listpack" : "hashtable";
+    const isSmall =
+      key.fieldCount <= 512 &&
+      [...key.fields()].every(([name, value]) => Math.max(name.length, value.length) <= 64);
+    return isSmall ? "listpack" : "hashtable";
   }
   if (parseInteger(key.bytes) !== undefined) return "int";
   return (key.bytes?.length ?? 0) <= 44 ? "embstr" : "raw";

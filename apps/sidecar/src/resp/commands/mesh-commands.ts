@@ -24,6 +24,7 @@ import { type Command, command, type CommandContext } from "../command.js";
 import {
   array,
   bulk,
+  bulkName,
   type Deferred,
   error,
   integer,
@@ -131,10 +132,7 @@ function load(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply 
 }
 
 function loadedReply(loaded: Loaded, { lease }: Sections): Reply {
-  const pairs = loaded.fields?.flatMap(([name, value]) => [
-    bulk(Buffer.from(name, "latin1")),
-    bulk(value),
-  ]);
+  const pairs = loaded.fields?.flatMap(([name, value]) => [bulkName(name), bulk(value)]);
   return array([
     bulk(loaded.status),
     integer(loaded.ttlMs),

@@ -12,7 +12,7 @@ import { matchesGlob } from "../glob.js";
 import {
   array,
   bulk,
-  bulkOrNull,
+  bulkName,
   EMPTY_ARRAY,
   error,
   integer,
@@ -23,7 +23,7 @@ import {
   SYNTAX_ERROR,
   WRONG_TYPE,
 } from "../reply.js";
-import { fieldNameBytes } from "./hash-commands.js";
+import { listFields } from "./hash-commands.js";
 import { parseInteger } from "./numbers.js";
 
 type Args = readonly Buffer[];
@@ -81,42 +81,46 @@ function* scanned(
   { count, pattern, type }: ScanOptions,
 ): Steps<Reply> {
   let seen = 0;
-  const found: KeyId[] = [];
+  const found: Reply[] = [];
   let step = Math.min(cursor, SCAN_STEPS);
   for (; step < SCAN_STEPS && seen < count; step++) {
-    const ids = keyspace.idsIn(db, step);
-    seen += ids.length;
-    for (const id of ids) {
-      if (pattern && !matchesGlob(pattern, nameOf(id))) continue;
-      if (type === undefined || keyspace.key(id).type === type) found.push(id);
-    }
-    yield;
+    seen += yield* keyspace.scan(db, step, (id) => {
+      if (pattern && !matchesGlob(pattern, nameOf(id))) return;
+      if (type === undefined || keyspace.key(id).type === type) found.push(keyName(id));
+    });
   }
   const next = step >= SCAN_STEPS ? 0 : step;
-  return array([bulk(String(next)), array(found.map((id) => bulk(nameOf(id))))]);
+  return array([bulk(String(next)), array(found)]);
 }
 
-async function keys(args: Args, { db, keyspace }: CommandContext): Promise<Reply> {
+function* keys(args: Args, { db, keyspace }: CommandContext): Steps<Reply> {
   const pattern = args[1] as Buffer;
   const found: Reply[] = [];
-  await keyspace.walk(db, (ids) => {
-    for (const id of ids) {
-      const name = nameOf(id);
-      if (matchesGlob(pattern, name)) found.push(bulk(name));
-    }
+  yield* keyspace.walk(db, (id) => {
+    if (matchesGlob(pattern, nameOf(id))) found.push(keyName(id));
   });
   return array(found);
 }
 
-async function dbSize(_args: Args, { db, keyspace }: CommandContext): Promise<Reply> {
-  let count = 0;
-  await keyspace.walk(db, (ids) => void (count += ids.length));
-  return integer(count);
+function* dbSize(_args: Args, { db, keyspace }: CommandContext): Steps<Reply> {
+  return integer(yield* keyspace.walk(db));
 }
 
-function randomKey(_args: Args, { db, keyspace }: CommandContext): Reply {
-  const id = keyspace.randomId(db);
-  return bulkOrNull(id === undefined ? undefined : nameOf(id));
+function* randomKey(_args: Args, { db, keyspace }: CommandContext): Steps<Reply> {
+  const first = Math.floor(Math.random() * SCAN_STEPS);
+  const ids: KeyId[] = [];
+  for (let i = 0; i < SCAN_STEPS && ids.length === 0; i++) {
+    yield* keyspace.scan(db, (first + i) % SCAN_STEPS, (id) => ids.push(id));
+  }
+  return ids.length === 0 ? NULL : keyName(pick(ids));
+}
+
+function keyName(id: KeyId): Reply {
+  return bulkName(id.slice(1));
+}
+
+function sliced(work: (args: Args, context: CommandContext) => Steps<Reply>): Command["run"] {
+  return (args, context) => inSlices(work(args, context));
 }
 
 function flush(isAll: boolean): (args: Args, context: CommandContext) => Outcome {
@@ -137,12 +141,13 @@ function hashScan(args: Args, context: CommandContext): Outcome {
     const options = parseOptions(args, 3, false);
     if ("kind" in options) return options;
     const { pattern } = options;
-    const items = key
-      .fields()
-      .map(([name, value]) => [fieldNameBytes(name), value] as const)
-      .filter(([name]) => !pattern || matchesGlob(pattern, name))
-      .flatMap(([name, value]) => [bulk(name), bulk(value)]);
-    return array([bulk("0"), array(items)]);
+    const isWanted = (name: string): boolean =>
+      !pattern || matchesGlob(pattern, Buffer.from(name, "latin1"));
+    return listFields(
+      key,
+      ([name, value]) => (isWanted(name) ? [bulkName(name), bulk(value)] : []),
+      (items) => array([bulk("0"), array(items)]),
+    );
   });
 }
 
@@ -156,7 +161,7 @@ const DRAWN_MAX = 20_000n;
 
 /** As many distinct fields as `count` says at random, or, where it is negative, with repetitions. */
 function draw(key: Key, count: bigint): (readonly [string, Uint8Array])[] {
-  const fields = key.fields();
+  const fields = [...key.fields()];
   if (fields.length === 0) return [];
   if (count < 0n) {
     return Array.from({ length: Number(-count) }, () => pick(fields));
@@ -184,7 +189,7 @@ function randomField(args: Args, context: CommandContext): Outcome {
     return context.keyspace.one(context, name, (key) => {
       if (key.type === "string") return WRONG_TYPE;
       if (key.type === "none") return NULL;
-      return bulk(fieldNameBytes(pick(key.fields())[0]));
+      return bulkName(pick([...key.fields()])[0]);
     });
   }
   const count = parseInteger(args[2]);
@@ -196,7 +201,7 @@ function randomField(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, name, (key) => {
     if (key.type === "string") return WRONG_TYPE;
     const drawn = key.type === "none" ? [] : draw(key, count);
-    const names = drawn.map(([field]) => bulk(fieldNameBytes(field)));
+    const names = drawn.map(([field]) => bulkName(field));
     if (!isWithValues) return array(names);
     const values = drawn.map(([, value]) => bulk(value));
     const pairs = names.map((field, i) => [field, values[i] as Reply]);
@@ -206,9 +211,9 @@ function randomField(args: Args, context: CommandContext): Outcome {
 
 export const scanCommands: readonly Command[] = [
   command("scan", -2, { flags: ["readonly"], run: scan }),
-  command("keys", 2, { flags: ["readonly"], run: keys }),
-  command("dbsize", 1, { flags: ["readonly", "fast"], run: dbSize }),
-  command("randomkey", 1, { flags: ["readonly"], run: randomKey }),
+  command("keys", 2, { flags: ["readonly"], run: sliced(keys) }),
+  command("dbsize", 1, { flags: ["readonly", "fast"], run: sliced(dbSize) }),
+  command("randomkey", 1, { flags: ["readonly"], run: sliced(randomKey) }),
   command("flushdb", -1, { flags: ["write"], run: flush(false) }),
   command("flushall", -1, { flags: ["write"], run: flush(true) }),
   command("hscan", -3, { flags: ["readonly"], keys: [1, 1, 1], run: hashScan }),

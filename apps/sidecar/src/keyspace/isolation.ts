@@ -1,0 +1,107 @@
+/**
+ * Lets a long transaction pause for other clients, although nothing may come between its commands.
+ *
+ * Commands on its keys wait, because the keys are reserved. A peer's change cannot wait. If it is
+ * for a session that the transaction has used, the rest of the transaction runs first, without a
+ * pause. Everything else that happens in a pause could as well have happened before the transaction.
+ */
+import type { Millis, SessionId } from "session-mesh";
+import type { SessionRecords } from "session-mesh/records";
+import type { Steps } from "../slices.js";
+
+interface Run<T = unknown> {
+  readonly work: Steps<T>;
+  /** Time stands still, so that no key expires between two commands. */
+  readonly nowMs: Millis;
+  /** The sessions that it has used. */
+  readonly sessions: Set<SessionId>;
+  readonly ended: Promise<void>;
+  mayPause: boolean;
+  isRunning?: boolean;
+  awaited?: Promise<unknown> | undefined;
+  /** Returns or throws what the work did, once it is done. */
+  result?: () => T;
+}
+
+export class Isolation {
+  readonly #records: SessionRecords;
+  /** At most one for each connection. */
+  readonly #runs = new Set<Run>();
+  #current: Run | undefined;
+
+  constructor(records: SessionRecords) {
+    this.#records = records;
+  }
+
+  /** The time of the transaction whose command is running, if there is one. */
+  get nowMs(): Millis | undefined {
+    return this.#current?.nowMs;
+  }
+
+  *run<T>(work: Steps<T>, nowMs: Millis): Steps<T> {
+    let end = (): void => {};
+    const ended = new Promise<void>((resolve) => (end = resolve));
+    const run: Run<T> = { work, nowMs, sessions: new Set(), ended, mayPause: true };
+    this.#runs.add(run);
+    try {
+      for (this.#advance(run); !run.result; this.#advance(run)) {
+        this.#records.beforeMerge ??= (session) => this.finishUsersOf(session);
+        const { awaited } = run;
+        yield awaited;
+        if (awaited) run.awaited = undefined;
+      }
+      return run.result();
+    } finally {
+      this.#runs.delete(run);
+      if (this.#runs.size === 0) this.#records.beforeMerge = undefined;
+      end();
+    }
+  }
+
+  noteUse(session: SessionId): void {
+    this.#current?.sessions.add(session);
+  }
+
+  /** Finishes the paused transactions that have used a session. */
+  finishUsersOf(session: SessionId): void {
+    for (const run of this.#runs) if (run.sessions.has(session)) this.#finish(run);
+  }
+
+  /**
+   * Waits until no transaction is half done. A scan within a transaction cannot wait, and finishes
+   * the others instead. If it `isShort`, its own transaction no longer pauses.
+   */
+  *beforeScan(isShort: boolean): Steps<void> {
+    if (this.#current && isShort) this.#current.mayPause = false;
+    for (const run of this.#runs) {
+      if (this.#current) this.#finish(run);
+      else yield run.ended;
+    }
+  }
+
+  #finish(run: Run): void {
+    if (run.isRunning) return;
+    run.mayPause = false;
+    this.#advance(run);
+  }
+
+  #advance<T>(run: Run<T>): void {
+    const outer = this.#current;
+    this.#current = run;
+    run.isRunning = true;
+    try {
+      while (!run.result && !run.awaited) {
+        const step = run.work.next();
+        if (step.done) run.result = () => step.value;
+        else run.awaited = step.value;
+        if (run.mayPause) break;
+      }
+    } catch (failure) {
+      run.result = () => {
+        throw failure;
+      };
+    }
+    run.isRunning = false;
+    this.#current = outer;
+  }
+}
