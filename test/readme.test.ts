@@ -22,6 +22,7 @@ afterAll(async () => {
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
   ["README.md", "Use it"],
+  ["docs/CLUSTER.md", "Write the app"],
   ["docs/EXPRESS.md", "Without Express"],
   ["docs/FASTIFY.md", "Sessions in Fastify"],
   ["docs/KOA.md", "Sessions in Koa"],
@@ -53,6 +54,7 @@ async function start(
   ports: { web: number; mesh: number; seed: number },
 ): Promise<ChildProcess> {
   const code = block
+    .replace("9464", "0")
     .replaceAll("7946", String(ports.mesh))
     .replaceAll("7947", String(ports.seed))
     .replace("3000", String(ports.web));
@@ -61,6 +63,15 @@ async function start(
   written.push(path);
   const conditions = "--conditions=session-mesh-source";
   const child = spawn(process.execPath, [conditions, "--import", "tsx", path], {
+    env: {
+      ...process.env,
+      NAME: `app-${ports.web}`,
+      HOST: "127.0.0.1",
+      SEEDS: `127.0.0.1:${ports.seed}`,
+      MESH_SECRET: "a-mesh-secret-for-tests",
+      COOKIE_SECRET: "a-cookie-secret-for-tests",
+      ADMIN_TOKEN: "an-admin-token-for-tests",
+    },
     stdio: ["ignore", "ignore", "inherit"],
   });
   started.push(child);

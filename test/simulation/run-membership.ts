@@ -43,10 +43,10 @@ function* cellsOf(scale: MembershipScale, nodes: number): Iterable<Cell> {
   yield ["a node joins", spreadCell(scale.join())];
   yield ["a node writes", spreadCell(scale.write())];
   yield ["a node leaves", spreadCell(scale.leave())];
-  yield ["a process crashes, its kernel tells", spreadCell(scale.crash())];
+  yield ["a process crashes, and its sockets close", spreadCell(scale.crash())];
   const { suspected, downMs } = scale.powerLoss();
   const lost = `${spreadCell(suspected)}; given up after ${time(downMs)}`;
-  yield ["a machine loses its power, and nobody is told", lost];
+  yield ["a machine loses power", lost];
 }
 
 /** What was measured, and the CPU time that it took. */

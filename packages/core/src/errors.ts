@@ -555,6 +555,10 @@ export const ERRORS = {
     problem: "Too many clients are reading the event stream.",
     remedy: "Close one, or try again later.",
   },
+  SM_HTTP_INTERNAL: {
+    problem: "The admin server could not answer ({reason}).",
+    remedy: "Check the node's log, and report this error if the node is running.",
+  },
   SM_HTTP_OFFER: {
     problem: "The body is not an observer's offer.",
     remedy: "Send { node, offer } as JSON.",

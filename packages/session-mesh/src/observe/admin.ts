@@ -143,8 +143,10 @@ export class Admin {
     const answering = (async () => endpoint(request, response))();
     answering.catch((error: unknown) => {
       if (next) next(error);
-      else if (!response.headersSent) answer(response, 500, { error: String(error) });
-      else response.destroy();
+      else if (!response.headersSent) {
+        const reason = String(error);
+        answer(response, 500, { error: errorMessage("SM_HTTP_INTERNAL", { reason }) });
+      } else response.destroy();
     });
   };
 
