@@ -61,6 +61,19 @@ describe("outgoing version tokens", () => {
     expect(saidBy(kept.cookies)).toEqual([[OWN, 6]]);
   });
 
+  test("do not carry over revisions from a token of another session", () => {
+    let nowMs = 0;
+    const from = new TokenSlots(NAME, { nowMs: () => nowMs });
+    const [own] = tokensOf(undefined, from).issue(ID, showing([OWN, 5])).cookies;
+    const [foreign] = tokensOf(undefined, from).issue("another id", showing([OTHER, 3])).cookies;
+    // The node has forgotten which value it gave out under that name.
+    nowMs += 3_600_000;
+    const request = tokensOf(`${own?.name}=${foreign?.value}`, from);
+    const { cookies } = request.issue(ID, showing([OWN, 6]));
+    expect(cookies[0]?.name).toBe(own?.name);
+    expect(saidBy(cookies)).toEqual([[OWN, 6]]);
+  });
+
   test("P5: are split over cookies when too large for one, the node's own first", () => {
     const from = slots();
     const { cookies, isWhole } = tokensOf(undefined, from).issue(

@@ -1,0 +1,37 @@
+/** Writes that the keyspace answers with an error. */
+import { expect, test } from "vitest";
+import { createRig } from "./model/rig.suite.js";
+
+test.each([
+  { onDegraded: "ok", outcome: "OK", reply: "OK" },
+  {
+    onDegraded: "fail",
+    outcome: "NOREPLICAS",
+    reply: { text: expect.stringMatching(/^NOREPLICAS /) },
+  },
+] as const)(
+  "P1: an unacknowledged write gets $outcome when onDegraded is $onDegraded",
+  async ({ onDegraded, reply }) => {
+    const rig = await createRig(2, { acks: 1, onDegraded });
+    await rig.cut();
+    expect(await rig.client()("SET", "key", "value")).toEqual(reply);
+    expect(rig.keyspaces[0]?.counts.degradedCount).toBe(1);
+  },
+);
+
+test.each([
+  { write: ["SET", "key"], read: ["GET", "key"] },
+  { write: ["APPEND", "key"], read: ["GET", "key"] },
+  { write: ["HSET", "key", "field"], read: ["HGET", "key", "field"] },
+])(
+  "P14: $write.0 above sessionBytesMax is refused, and the old value stays",
+  async ({ write, read }) => {
+    const rig = await createRig(1, { mesh: { limits: { sessionBytesMax: 2_000 } } });
+    const client = rig.client();
+    await client(...write, "old");
+    expect(await client(...write, "x".repeat(2_001))).toEqual({
+      text: expect.stringMatching(/^TOOLARGE .*sessionBytesMax/),
+    });
+    expect(await client(...read)).toBe("old");
+  },
+);
