@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { TABLE } from "../scenarios/table.js";
 import { SCENARIOS } from "./scenarios/list.js";
 
 const GUIDE = fileURLToPath(new URL("../../docs/GUARANTEES.md", import.meta.url));
@@ -12,8 +13,9 @@ function scenarios(): Map<string, string[]> {
   for (const { name } of Object.values(SCENARIOS).flat()) {
     const [, promises, words] = /^((?:[PM]\d+(?:, )?)+): (.+)$/.exec(name) ?? [];
     expect(words, `"${name}" begins with the promises it holds`).toBeDefined();
+    const item = TABLE.some((row) => row.name === name) ? `**${words}**` : `${words}`;
     for (const promise of promises?.split(", ") ?? []) {
-      byPromise.set(promise, [...(byPromise.get(promise) ?? []), words ?? ""]);
+      byPromise.set(promise, [...(byPromise.get(promise) ?? []), item]);
     }
   }
   return byPromise;

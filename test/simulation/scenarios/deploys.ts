@@ -4,20 +4,6 @@ import type { Script } from "./script.js";
 /** Crashes and deploys. */
 export const DEPLOYS: readonly Script[] = [
   {
-    name: "P7: server 1 goes down for a deploy, its users continue on server 2, and return",
-    play: (begin) => {
-      const mesh = begin({ nodes: 2 }).write("n1", "ada", { cart: ["tea"] });
-      mesh.that("n2 has what ada wrote", mesh.acks("n1", 1).acks === 1);
-      mesh.cluster.deploy("n1", { downMs: 5_000 });
-      mesh.run("2s").that("n1 is down", !mesh.cluster.runOn("n1"));
-      mesh.expect("n2", "ada", { cart: ["tea"] }).write("n2", "ada", { paid: true });
-      mesh.run("5s").that("n1 is back", mesh.cluster.runOn("n1") !== undefined);
-      mesh.settle().expect("n1", "ada", { cart: ["tea"], paid: true });
-      mesh.write("n1", "ada", { cart: ["tea", "milk"] }).settle();
-      mesh.expectEverywhere("ada", { cart: ["tea", "milk"], paid: true });
-    },
-  },
-  {
     name: "P1: a node crashes right after an acknowledgement, and nothing is lost",
     play: (begin) => {
       const mesh = begin({ nodes: 3 });

@@ -4,18 +4,6 @@ import type { Script } from "./script.js";
 /** Disks. */
 export const DISKS: readonly Script[] = [
   {
-    name: "P10: the power of all machines fails at once, and users continue where they were",
-    play: (begin) => {
-      const mesh = begin({ nodes: 3, disks: {} });
-      mesh.write("n1", "ada", { cart: ["book"] });
-      const { acks } = mesh.acks("n1", 1);
-      mesh.that("another disk has it", acks >= 1);
-      for (const node of ["n1", "n2", "n3"]) mesh.crash(node, { silent: true });
-      mesh.run("10s").restart("n1").restart("n2").restart("n3").settle();
-      mesh.expectEverywhere("ada", { cart: ["book"] });
-    },
-  },
-  {
     name: "P10, P9: the first nodes back after a power failure do not call a session absent that a later one has",
     play: (begin) => {
       // No seed names n3.
@@ -29,17 +17,6 @@ export const DISKS: readonly Script[] = [
         .settle()
         .expectEverywhere("ada", { cart: ["book"] });
       mesh.that("n1 knows that bob never was", mesh.pull("n1", "bob") === "absent");
-    },
-  },
-  {
-    name: "P10, P3: a node restarts with an old disk, and no logout is undone",
-    play: (begin) => {
-      const mesh = begin({ nodes: 3, disks: {} }).write("n1", "ada", {}).run("1s");
-      const disk = mesh.cluster.diskOf("n1");
-      const yesterday = disk?.image() ?? new Map();
-      mesh.destroy("n2", "ada").run("1s").crash("n1");
-      disk?.replace(yesterday);
-      mesh.restart("n1").settle().expectEverywhere("ada", "destroyed");
     },
   },
   {

@@ -1,4 +1,6 @@
-/** All scenarios, by what goes wrong in them. */
+/** The shared table, and the scenarios that need the simulator's faults or a look inside a node. */
+import { scriptOf } from "../../scenarios/drivers/simulator.js";
+import { TABLE } from "../../scenarios/table.js";
 import { CLOCKS } from "./clocks.js";
 import { DEPLOYS } from "./deploys.js";
 import { DISKS } from "./disks.js";
@@ -7,10 +9,10 @@ import { PARTITIONS } from "./partitions.js";
 import { QUEUES } from "./queues.js";
 import type { Script } from "./script.js";
 import { VISITORS } from "./visitors.js";
-import { WRITES } from "./writes.js";
 
 /** The scenarios by chapter. */
 export const SCENARIOS: Readonly<Record<string, readonly Script[]>> = {
+  "The shared table": TABLE.map(scriptOf),
   Partitions: PARTITIONS,
   "Crashes and deploys": DEPLOYS,
   "Users and their cookies": VISITORS,
@@ -18,5 +20,4 @@ export const SCENARIOS: Readonly<Record<string, readonly Script[]>> = {
   Disks: DISKS,
   Clocks: CLOCKS,
   Lifetimes: LIFETIMES,
-  "Writes at the same time": WRITES,
 };

@@ -16,22 +16,6 @@ export const PARTITIONS: readonly Script[] = [
     },
   },
   {
-    name: "P2, P8: a cart is filled on both sides of a network cut, and keeps both halves",
-    play: (begin) => {
-      const mesh = begin({ nodes: 3 }).write("n1", "ada", { cart: [], colour: "red" }).settle();
-      mesh.partition(["n1"], ["n2", "n3"]).run("20s");
-      mesh.change("n1", "ada", (session: { cart?: string[] }) => session.cart?.push("tea"));
-      mesh.change("n2", "ada", (session: { cart?: string[] }) => session.cart?.push("milk"));
-      mesh.run("10s").write("n3", "ada", { colour: "blue" });
-      mesh.heal().settle({ within: "15s" });
-      const read = mesh.read("n3", "ada");
-      const { cart, colour } = read.status === "found" ? read.value : {};
-      const bought = [...(cart as string[])].sort().join(" and ");
-      mesh.that("both halves are in the cart", bought === "milk and tea");
-      mesh.that("the colour is the one chosen last", colour === "blue");
-    },
-  },
-  {
     name: "P8: a network cut of more than an hour heals by itself",
     play: (begin) => {
       const mesh = begin({ nodes: 4 }).write("n1", "ada", { user: "ada" }).settle();

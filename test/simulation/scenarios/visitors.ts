@@ -44,28 +44,6 @@ export const VISITORS: readonly Script[] = [
     },
   },
   {
-    name: "P9, P4: a session in use on the other side of a cut is not treated as expired",
-    play: (begin) => {
-      const mesh = begin({ nodes: 3 }).write("n1", "ada", { user: "ada" }, "60s").settle();
-      mesh.partition(["n1", "n2"], ["n3"]);
-      for (let i = 0; i < 6; i++) mesh.run("30s").touch("n1", "ada");
-      mesh.that("n3 cannot know", mesh.visit("n3", "ada", { cart: "tea" }) === "unknown");
-      mesh.expect("n3", "ada", { cart: "tea" }).heal().settle({ within: "15s" });
-      mesh.expectEverywhere("ada", { user: "ada", cart: "tea" });
-    },
-  },
-  {
-    name: "P3, P9: a logout where the session looks expired also ends it on the other side of the cut",
-    play: (begin) => {
-      const mesh = begin({ nodes: 3 }).write("n1", "ada", { user: "ada" }, "60s").settle();
-      mesh.partition(["n1", "n2"], ["n3"]);
-      for (let i = 0; i < 6; i++) mesh.run("30s").touch("n1", "ada");
-      mesh.that("she keeps her id", mesh.visit("n3", "ada", {}) === "unknown");
-      mesh.destroy("n3", "ada").touch("n1", "ada").heal().settle({ within: "15s" });
-      mesh.expectEverywhere("ada", "destroyed");
-    },
-  },
-  {
     name: "P9: an old cookie is recognized as expired while a machine is down",
     play: (begin) => {
       const mesh = begin({ nodes: 3 });
