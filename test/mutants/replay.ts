@@ -1,0 +1,26 @@
+/** `npm run mutants [-- WORDS...]`: replays the saved defects whose name or file has one of the words. */
+import { ADAPTERS_MUTANTS } from "./adapters.js";
+import { CORE_MUTANTS } from "./core.js";
+import { MutantRunner, whyOutdated } from "./runner.js";
+import { SIDECAR_MUTANTS } from "./sidecar.js";
+
+const words = process.argv.slice(2);
+const mutants = [...CORE_MUTANTS, ...ADAPTERS_MUTANTS, ...SIDECAR_MUTANTS].filter(
+  ({ name, file }) => words.length === 0 || words.some((word) => `${name} ${file}`.includes(word)),
+);
+if (mutants.length === 0) {
+  console.error(`No mutant matches "${words.join(" ")}". Give part of a name or of a source path.`);
+  process.exit(2);
+}
+
+const runner = new MutantRunner();
+let killed = 0;
+// Outdated mutants come first, because they are known without running a test.
+for (const mutant of new Set([...mutants.filter(whyOutdated), ...mutants])) {
+  const { status, detail } = await runner.judge(mutant);
+  if (status === "killed") killed += 1;
+  console.info(`${status.padEnd(8)}  ${mutant.name}\n          ${detail}`);
+}
+await runner.close();
+console.info(`${killed} of ${mutants.length} mutants killed`);
+process.exitCode = killed === mutants.length ? 0 : 1;
