@@ -63,7 +63,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
     file: "packages/session-mesh/src/adapters/request-session.ts",
     find: "this.#incoming && !this.#isIncomingDestroyed",
     replace: "false",
-    tests: ["test/express/acknowledgement.test.ts"],
+    tests: ["test/scenarios/express.test.ts"],
   },
   {
     name: "X-Forwarded-Proto is trusted without the option proxy",
