@@ -165,15 +165,15 @@ describe.each(["fresh-store", "mesh-session"])("%s", (kind) => {
 });
 
 test(
-  "without fresh reads a redirect may be ahead of the write; a figure for the record",
+  "some redirects miss the write when MeshStore has no fresh reads",
   async () => {
     const figures: string[] = [];
     for (const linkDelayMs of DELAYS_MS) {
       const seen = await redirectsSeen("mesh-store", linkDelayMs);
       figures.push(`${linkDelayMs} ms: ${seen}`);
+      if (linkDelayMs === 10) expect(seen).toBeLessThan(500);
     }
     process.stdout.write(`MeshStore by default, redirects seen of 500: ${figures.join(", ")}\n`);
-    expect(figures).toHaveLength(DELAYS_MS.length);
   },
   BUSY_MACHINE_MS,
 );
