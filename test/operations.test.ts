@@ -4,8 +4,8 @@ import { createMesh, DEFAULT_LIMITS, type Limits } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
 import { LOG_LINES } from "../packages/session-mesh/src/log-lines.js";
+import { startNode } from "./kit/index.js";
 import { startAdmin, ask } from "./admin/reader.js";
-import { whenOver } from "./express/cluster.js";
 import { sources } from "./tidy/sources.js";
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
@@ -120,8 +120,7 @@ describe("options", () => {
 
 describe("metrics and events", () => {
   test("the documentation lists exactly the metrics of a node", async () => {
-    const mesh = await createMesh();
-    whenOver(() => mesh.close({ drain: false }));
+    const mesh = await startNode();
     const { origin } = await startAdmin(mesh);
     const { text } = await ask(`${origin}/metrics`);
     const shown = [...text.matchAll(/^# TYPE session_mesh_(\S+)/gm)].map((match) => match[1]!);

@@ -2,9 +2,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { freePort, until } from "./kit/index.js";
 import { ROOT } from "./tidy/sources.js";
 
 const started: ChildProcess[] = [];
@@ -29,16 +29,6 @@ const PAGES = [
   ["docs/FETCH.md", "Sessions in Hono"],
   ["docs/ADAPTER.md", "Sessions in any other"],
 ] as const;
-
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const address = probe.address();
-  probe.close();
-  await once(probe, "close");
-  if (address === null || typeof address === "string") throw new Error("no port");
-  return address.port;
-}
 
 /** The first code under a heading. */
 function codeOf(page: string, heading: string): string {
@@ -75,17 +65,11 @@ async function start(
     stdio: ["ignore", "ignore", "inherit"],
   });
   started.push(child);
-  await eventually(async () => (await fetch(`http://127.0.0.1:${ports.web}/readyz`)).ok);
+  await until(
+    "the app is ready",
+    async () => (await fetch(`http://127.0.0.1:${ports.web}/readyz`).catch(() => undefined))?.ok,
+  );
   return child;
-}
-
-async function eventually(isSo: () => Promise<boolean>): Promise<void> {
-  const endAtMs = Date.now() + 30_000;
-  while (Date.now() < endAtMs) {
-    if (await isSo().catch(() => false)) return;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-  throw new Error("it did not come about within 30 s");
 }
 
 test.each(PAGES)(

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { kitCopies } from "./tidy/kit-copies.js";
 import * as rules from "./tidy/rules.js";
 import { ROOT, sources } from "./tidy/sources.js";
 
@@ -61,6 +62,9 @@ describe("architecture", () => {
 });
 
 describe("style", () => {
+  test("tests use the kit and keep no copies of it", () => {
+    expect(kitCopies(code)).toEqual([]);
+  });
   test("files, functions and lines keep their budgets", () => {
     expect(rules.budgets(code)).toEqual([]);
   });
@@ -120,6 +124,18 @@ describe("documents", () => {
 describe("the repository's rules", () => {
   const at = (path: string, text: string): { path: string; text: string } => ({ path, text });
 
+  test.each([
+    ["until", "async function eventually(check) {}"],
+    ["until", "while (!isReady()) await sleep(20);"],
+    ["freePort", 'createServer().listen(0, "127.0.0.1");'],
+    ["startNode", "const mesh = await createMesh();"],
+    ["startChild", "fork(APP, [JSON.stringify(options)]);"],
+    ["Browser", "readonly #cookies = new Map<string, string>();"],
+    ["TcpLink", "createServer((near) => { const far = connect(port); });"],
+  ])("a private copy of %s is reported outside the kit: %s", (name, text) => {
+    expect(kitCopies([at("test/bad.test.ts", text)])).toEqual([expect.stringContaining(name)]);
+    expect(kitCopies([at("test/kit/good.ts", text)])).toEqual([]);
+  });
   test("report a clock in core", () => {
     const bad = at("packages/core/src/bad.ts", "const now = Date.now();\n");
     expect(rules.pureCore([bad])).toHaveLength(1);

@@ -9,7 +9,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import autocannon from "autocannon";
-import { freePort } from "./redis.js";
+import { freePort } from "../kit/ports.js";
 import { atLeast, informative, median, type Result } from "./result.js";
 
 const CONNECTIONS = 10;

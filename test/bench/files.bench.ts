@@ -5,8 +5,8 @@
 import { once } from "node:events";
 import type { Profiler } from "node:inspector";
 import { setTimeout as sleep } from "node:timers/promises";
+import { freePort } from "../kit/ports.js";
 import { nameAndPair, startApp, stopApps } from "./express.bench.js";
-import { freePort } from "./redis.js";
 import { atMost, type Result } from "./result.js";
 
 const FILES_MAX = 45;

@@ -6,7 +6,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { freePort } from "./redis.js";
+import { freePort } from "../kit/ports.js";
 import { atMost, type Result } from "./result.js";
 
 const SESSIONS = 100_000;

@@ -11,7 +11,8 @@ import { fileURLToPath } from "node:url";
 import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
-import { freePort, type RedisServer } from "./redis.js";
+import { freePort } from "../kit/ports.js";
+import type { RedisServer } from "./redis.js";
 import { atMost, type Result } from "./result.js";
 import { sampleSession } from "./workload.js";
 

@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { createMesh, type Mesh } from "session-mesh";
-import { freePort } from "./redis.js";
+import { freePort } from "../kit/ports.js";
 
 /** A mesh in this process and its peers in others. */
 export interface Nodes {

@@ -4,7 +4,7 @@
  * From the Debian package `redis-server`; where there is none, benchmarks that need it are left out.
  */
 import { spawn, spawnSync } from "node:child_process";
-import { createServer } from "node:net";
+import { freePort } from "../kit/ports.js";
 
 /** A running server. */
 export interface RedisServer {
@@ -34,14 +34,4 @@ export async function startRedis(): Promise<RedisServer | undefined> {
       return ended;
     },
   };
-}
-
-/** A port of loopback that nobody listens on now. */
-export async function freePort(): Promise<number> {
-  const probe = createServer();
-  await new Promise<void>((resolve) => probe.listen(0, "127.0.0.1", resolve));
-  const address = probe.address();
-  await new Promise((resolve) => probe.close(resolve));
-  if (address === null || typeof address === "string") throw new Error("no port");
-  return address.port;
 }

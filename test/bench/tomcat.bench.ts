@@ -12,8 +12,9 @@ import { spawnSync } from "node:child_process";
 import { BUILT, startSidecars } from "../interop/sidecars.js";
 import { portOf } from "../tomcat/cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
+import { freePort } from "../kit/ports.js";
 import { startBareStore } from "./bare-store-process.js";
-import { freePort, startRedis } from "./redis.js";
+import { startRedis } from "./redis.js";
 import { compareLoads, type Load, type Result } from "./result.js";
 import { TomcatLoad } from "./tomcat-load.js";
 

@@ -1,5 +1,6 @@
 /** A browser that keeps cookies as browsers do, and asks any server that it is led to. */
 import { type IncomingHttpHeaders, request } from "node:http";
+import { Browser as CookieJar } from "session-mesh/testing";
 
 /** What a server answered. */
 export interface Reply {
@@ -21,53 +22,43 @@ const SESSION_COOKIES = ["sm.sid", "connect.sid"];
 /** No promise allows an answer to take longer than this. */
 const PATIENCE_MS = 10_000;
 
-type Cookies = Map<string, { value: string; endsAtMs: number }>;
-
 export class Browser {
   /** Those of the session's cookie when it was last set, as `["HttpOnly", "SameSite=Lax"]`. */
   attributes: readonly string[] = [];
-  readonly #cookies: Cookies;
+  readonly #jar: CookieJar;
 
-  constructor(cookies: Cookies = new Map()) {
-    this.#cookies = cookies;
+  constructor(jar = new CookieJar({ clock: Date })) {
+    this.#jar = jar;
   }
 
   /** Another browser with the cookies of this one as they are now. */
   copy(): Browser {
-    return new Browser(new Map(this.#cookies));
+    return new Browser(this.#jar.copy());
   }
 
   /** Whether it would come with the session of this id. */
   isIn(id: string): boolean {
-    const value = SESSION_COOKIES.map((name) => this.#cookies.get(name)?.value).find(Boolean);
+    const value = SESSION_COOKIES.map((name) => this.#jar.cookies.get(name)).find(Boolean);
     return value !== undefined && decodeURIComponent(value).includes(id);
   }
 
   /** Rejects if no whole answer came: the server may have done what it was asked, or not. */
   async ask(port: number, path: string, form?: object): Promise<Reply> {
-    const { status, headers, body } = await ask(port, path, { cookie: this.#header(), form });
+    const { status, headers, body } = await ask(port, path, {
+      cookie: this.#jar.cookieHeader,
+      form,
+    });
     this.#keep(headers["set-cookie"] ?? []);
     const page = status === 200 ? (JSON.parse(body) as Page) : { id: "", items: [] };
     return { status, isStale: headers["session-mesh-stale"] === "1", page };
   }
 
-  #header(): string {
-    const nowMs = Date.now();
-    const live = [...this.#cookies].filter(([, { endsAtMs }]) => endsAtMs > nowMs);
-    return live.map(([name, { value }]) => `${name}=${value}`).join("; ");
-  }
-
   #keep(lines: readonly string[]): void {
-    for (const line of lines) {
-      const [, name = "", value = ""] = /^([^=]+)=([^;]*)/.exec(line) ?? [];
-      const maxAge = /max-age=(-?\d+)/i.exec(line)?.[1];
-      const expires = /expires=([^;]+)/i.exec(line)?.[1];
-      if (SESSION_COOKIES.includes(name)) this.attributes = line.split("; ").slice(1);
-      let endsAtMs = expires === undefined ? Number.POSITIVE_INFINITY : Date.parse(expires);
-      if (maxAge !== undefined) endsAtMs = Date.now() + Number(maxAge) * 1_000;
-      if (endsAtMs <= Date.now()) this.#cookies.delete(name);
-      else this.#cookies.set(name, { value, endsAtMs });
-    }
+    this.#jar.keep(lines);
+    const own = lines.findLast((line) =>
+      SESSION_COOKIES.some((name) => line.startsWith(`${name}=`)),
+    );
+    if (own) this.attributes = own.split("; ").slice(1);
   }
 }
 

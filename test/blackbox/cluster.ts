@@ -2,13 +2,14 @@
  * App servers as people deploy them: a process each, at ports that stay, all with the same first node
  * as their only seed. They are started, stopped and killed here, and asked for their readiness.
  */
-import { type ChildProcess, fork } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { startChild } from "../kit/children.js";
 import { ask } from "./browser.js";
 import { type CutKind, Network } from "./network.js";
 import { PortBlock } from "./port-block.js";
@@ -259,10 +260,7 @@ export class Cluster {
   }
 
   #fork(options: object): ChildProcess {
-    return fork(APP, [JSON.stringify(options)], {
-      execArgv: [],
-      stdio: ["ignore", "pipe", "pipe", "ipc"],
-    });
+    return startChild(APP, options, { stdio: ["ignore", "pipe", "pipe", "ipc"] });
   }
 
   #hear(server: AppServer, child: ChildProcess): void {

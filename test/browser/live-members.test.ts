@@ -1,9 +1,9 @@
 /** Members, alarms and the search of the live page, on a cluster with a node of the last release. */
-import { createMesh, type Mesh } from "session-mesh";
+import type { Mesh } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
 import { buildRelease } from "../versions/build-release.js";
+import { startNode, whenOver } from "../kit/index.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
 
@@ -21,7 +21,7 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
     whenOver(() => Promise.all([admin.close(), mesh.close({ drain: false })]));
     return admin.listen({ port: 0 });
   };
-  const mesh = await createMesh({
+  const mesh = await startNode({
     ...common,
     node: "new",
     userAttribute: "user",

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 import { hasChromium, launchChromium } from "./chromium.js";
 
 const DEMO = fileURLToPath(new URL("../../apps/demo/dist/main.js", import.meta.url));

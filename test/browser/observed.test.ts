@@ -2,11 +2,11 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import wrtc from "@roamhq/wrtc";
-import { createMesh, type MeshOptions } from "session-mesh";
+import type { MeshOptions } from "session-mesh";
 import { createObservers } from "session-mesh/observers";
 import { webRtc } from "session-mesh/webrtc";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { listenOnLoopback, startNode, whenOver } from "../kit/index.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
 
@@ -16,23 +16,19 @@ const TOKEN = "an-observers-own-token";
 describe.skipIf(!hasChromium)("the live page", { timeout: TIMEOUT_MS }, () => {
   test("shows indirectly reachable nodes and their writes", async () => {
     const start = async (options: MeshOptions) => {
-      const mesh = await createMesh({
+      const mesh = await startNode({
         secret: "a secret that all share",
-        log: () => {},
         ...options,
       });
       const observers = await createObservers(mesh, { tokens: [TOKEN], wrtc });
-      whenOver(async () => {
-        await observers.close();
-        await mesh.close({ drain: false });
-      });
+      whenOver(() => observers.close());
       return { mesh, observers };
     };
     const hub = await start({ node: "hub" });
     const seeds = [hub.mesh.address];
     const hidden = await start({ node: "hidden", seeds, webRtc: webRtc({ wrtc }) });
     const server = createServer(hub.observers.handler);
-    await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
+    await listenOnLoopback(server);
     whenOver(() => server.close());
 
     const { browser, url } = await startVisit();

@@ -1,11 +1,10 @@
 /** A room of several browsers and a Node process, who meet at a node of somebody's cluster. */
 import { sessionIdOf } from "@session-mesh/sim";
 import type { Page } from "playwright-core";
-import { createMesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { startAdmin } from "../admin/reader.js";
-import { whenOver } from "../express/cluster.js";
 import { enterRoom } from "../webrtc/room-visitor.js";
+import { startNode } from "../kit/index.js";
 import { hasChromium } from "./chromium.js";
 import { DRAWN_SELDOM } from "./room-tab.js";
 import { startVisit } from "./visit.js";
@@ -18,8 +17,7 @@ const SESSION = sessionIdOf("ada");
 describe.skipIf(!hasChromium)("a room of several browsers", { timeout: TIMEOUT_MS }, () => {
   test("browsers and a Node process converge after a partition without exposing their data", async () => {
     const { browser, url } = await startVisit();
-    const mesh = await createMesh();
-    whenOver(() => mesh.close({ drain: false }));
+    const mesh = await startNode();
     const { origin: via } = await startAdmin(mesh, {
       ...{ rooms: true, origins: [new URL(url).origin] },
     });

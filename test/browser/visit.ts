@@ -1,6 +1,6 @@
 /** A browser beside the built page, for as long as the test runs that asks; and what pages complain of. */
 import type { Browser, Page } from "playwright-core";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/cleanup.js";
 import { serveBuiltPage } from "./built-page.js";
 import { launchChromium } from "./chromium.js";
 

@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { build } from "esbuild";
 import type { Browser } from "playwright-core";
 import { type WebSocket, WebSocketServer } from "ws";
+import { listenOnLoopback } from "../kit/ports.js";
 
 const SCRIPT = "/script.js";
 const PAGE = `<!doctype html><title>A transport</title><script src="${SCRIPT}"></script>`;
@@ -39,7 +40,7 @@ export class Pages {
       conditions: ["session-mesh-source"],
     });
     const pages = new Pages(browser, bundle.outputFiles[0]?.text ?? "");
-    await new Promise<void>((resolve) => void pages.#server.listen(0, "127.0.0.1", resolve));
+    await listenOnLoopback(pages.#server);
     return pages;
   }
 

@@ -9,7 +9,7 @@ import {
   FileStorage,
   readFileContent,
 } from "../../packages/session-mesh/src/storage/file-storage.js";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 import { describeStorage } from "./storage.suite.js";
 
 const makeFolder = (): Promise<string> => mkdtemp(join(tmpdir(), "session-mesh-"));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 import { describeStorage } from "./storage.suite.js";
 
 async function makeDirectory(): Promise<string> {

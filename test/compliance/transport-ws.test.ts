@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import type { Transport } from "session-mesh";
 import { createWebSocketTransport } from "../../packages/session-mesh/src/transports/ws.js";
 import { createAuthority } from "../security/certificates.js";
+import { listenOnLoopback } from "../kit/index.js";
 import { transportSuite } from "./transport.suite.js";
 
 /** Port 9 is "discard": nothing listens there. */
@@ -45,7 +46,7 @@ class OnServer implements Transport {
   }
 
   async listen(accepted: Parameters<Transport["listen"]>[0]): Promise<string> {
-    await new Promise<void>((resolve) => this.#server.listen(0, "127.0.0.1", resolve));
+    await listenOnLoopback(this.#server);
     await this.#transport.listen(accepted);
     return `ws://127.0.0.1:${(this.#server.address() as AddressInfo).port}/mesh`;
   }

@@ -11,6 +11,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until } from "../kit/index.js";
 
 const MAIN = fileURLToPath(new URL("../../apps/demo/dist/tomcat/main.js", import.meta.url));
 const SLOW_MACHINE_MS = 600_000;
@@ -130,9 +131,9 @@ describe.skipIf(missing.length > 0)(
         expect(processesOf(temp).length).toBeGreaterThan(4);
         demo.kill(signal);
         await once(demo, "exit");
-        while (processesOf(temp).length > 0) await sleep(50);
-        while (namespacesOf(demo).length > 0) await sleep(50);
-        while ((await readdir(temp)).length > 0) await sleep(50);
+        await until("no process is left", () => processesOf(temp).length === 0, 120_000);
+        await until("no namespace is left", () => namespacesOf(demo).length === 0, 120_000);
+        await until("no file is left", async () => (await readdir(temp)).length === 0, 120_000);
         expect(demo.exitCode).toBe(signal === "SIGKILL" ? null : 130);
       },
       SLOW_MACHINE_MS,

@@ -7,8 +7,8 @@ import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { until } from "../kit/index.js";
 import { run, SHORT, SLOW_MACHINE_MS, start, textOf } from "./command.js";
 
 let folder = "";
@@ -28,7 +28,7 @@ function hasProcesses(demo: ChildProcess): boolean {
 }
 
 async function untilGone(demo: ChildProcess): Promise<void> {
-  while (hasProcesses(demo)) await sleep(20);
+  await until("the demo has no process left", () => !hasProcesses(demo), 120_000);
 }
 
 // At the same time, so that each finds the ports of another taken.
@@ -65,7 +65,7 @@ describe.concurrent("the demo", () => {
     async (signal) => {
       const demo = start(["--headless", "--users", "5"]);
       const printed = textOf(demo);
-      while (!printed().includes("warm-up")) await sleep(50);
+      await until("the demo has started", () => printed().includes("warm-up"), 120_000);
       demo.kill(signal);
       await once(demo, "exit");
       await untilGone(demo);

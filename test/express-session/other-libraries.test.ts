@@ -5,10 +5,10 @@ import fastifySession from "@fastify/session";
 import fastify from "fastify";
 import Koa from "koa";
 import koaSession from "koa-session";
-import { createMesh, type Mesh } from "session-mesh";
+import type { Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { expect, test } from "vitest";
-import { Browser, listen, until, untilLinked, whenOver } from "../express/cluster.js";
+import { Browser, listen, startNode, until, untilJoined, whenOver } from "../kit/index.js";
 
 const SECRET = "a secret that has at least 32 characters";
 const DAY_MS = 86_400_000;
@@ -59,13 +59,12 @@ async function start(serve: Serve) {
   const hold = (): Promise<void> =>
     isHolding ? new Promise((go) => void waiting.push(go)) : Promise.resolve();
   for (let i = 0; i < 2; i += 1) {
-    const mesh = await createMesh({ seeds: meshes.map(({ address }) => address) });
-    whenOver(() => mesh.close({ drain: false }));
+    const mesh = await startNode({ seeds: meshes.map(({ address }) => address) });
     meshes.push(mesh);
     const server = await serve(new MeshStore(mesh), hold);
     origins.push(await listen(server));
   }
-  await Promise.all(meshes.map((mesh) => untilLinked(mesh, 1)));
+  await untilJoined(...meshes);
   /** Resolves when all requests have read their session, and returns what lets them write it. */
   const underWay = async (requests: () => Promise<unknown>[]): Promise<() => Promise<unknown>> => {
     isHolding = true;

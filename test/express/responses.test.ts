@@ -126,11 +126,7 @@ test("server-sent events flow, and what changes after the headers is written at 
 
   const abort = new AbortController();
   const other = new Browser();
-  const headers = { cookie: "" };
-  const open = await fetch(`${a.origin}/events`, { signal: abort.signal, headers });
-  for (const line of open.headers.getSetCookie()) {
-    other.cookies.set("sm.sid", /=([^;]*)/.exec(line)![1]!);
-  }
+  const open = await other.fetch(`${a.origin}/events`, { signal: abort.signal });
   const reader = open.body!.getReader();
   for (let text = ""; !text.includes("data: 2");) {
     text += Buffer.from((await reader.read()).value!).toString();

@@ -9,7 +9,7 @@ import { runInNewContext } from "node:vm";
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { allLinked, closeNodes, SECRET, startNode } from "../security/nodes.js";
+import { SECRET, startNode, untilLinked } from "../kit/index.js";
 import { Saboteur } from "./saboteurs.js";
 import { fuzzSeeds } from "./seeds.js";
 import { sendAsStrangers } from "./strangers.js";
@@ -37,9 +37,8 @@ function usage(): { heapBytes: number; handles: number } {
   };
 }
 
-afterEach(async () => {
+afterEach(() => {
   process.off("unhandledRejection", onRejection);
-  await closeNodes();
 });
 
 describe.each(fuzzSeeds())("P12: malformed frames at the mesh port, seed %i:", (seed) => {
@@ -51,7 +50,7 @@ describe.each(fuzzSeeds())("P12: malformed frames at the mesh port, seed %i:", (
     const options = { secret: SECRET, log: (line: string) => void log.push(line) };
     const node = await startNode({ node: "node", ...options });
     const peer = await startNode({ node: "peer", ...options, seeds: [node.address] });
-    await allLinked(node, peer);
+    await untilLinked(node, peer);
     const ids = [await write(node, 0), await write(peer, 1)];
     const port = Number(new URL(node.address).port);
 

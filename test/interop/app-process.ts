@@ -7,7 +7,8 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "../bench/redis.js";
+import { freePort } from "../kit/ports.js";
+import { until } from "../kit/until.js";
 
 /** How an application is started. */
 export interface AppCommand {
@@ -51,15 +52,13 @@ export async function startApp(command: AppCommand): Promise<AppProcess> {
 async function answering(child: ChildProcess, url: string): Promise<void> {
   let failure: Error | undefined;
   child.once("error", (error) => (failure = error));
-  const deadlineMs = performance.now() + START_DEADLINE_MS;
-  while (performance.now() < deadlineMs) {
+  const answers = async (): Promise<boolean> => {
     if (failure) throw failure;
     if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}`);
     const answer = await fetch(url).catch(() => undefined);
-    if (answer) return void (await answer.text());
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-  throw new Error(`it does not answer within ${START_DEADLINE_MS} ms`);
+    return (await answer?.text()) !== undefined;
+  };
+  await until("it answers", answers, START_DEADLINE_MS);
 }
 
 async function stopGroup(child: ChildProcess): Promise<void> {

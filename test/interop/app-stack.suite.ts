@@ -9,7 +9,7 @@
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser } from "../express/cluster.js";
+import { Browser } from "../kit/index.js";
 import type { AppProcess } from "./app-process.js";
 import { startGate } from "./gate.js";
 import { type Machines, type Target, TARGETS } from "./machines.js";
@@ -90,8 +90,7 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
       const cookies = new Map(browser.cookies);
       expect((await browser.get(`${at(1)}/logout`)).text).toBe("bye");
       for (const index of [0, 1]) {
-        const thief = new Browser();
-        for (const [name, value] of cookies) thief.cookies.set(name, value);
+        const thief = new Browser({ cookies });
         expect(await show(thief, index)).toEqual({});
         expect(await show(browser, index)).toEqual({});
       }

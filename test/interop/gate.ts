@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import { listenOnLoopback } from "../kit/ports.js";
 
 /** A closed gate. */
 export interface Gate {
@@ -28,8 +28,7 @@ export async function startGate(): Promise<Gate> {
     standing.push(response);
     tell();
   });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
+  const port = await listenOnLoopback(server);
   const arrived = (count: number): Promise<void> =>
     new Promise((resolve, reject) => {
       const late = (): void =>
@@ -43,7 +42,7 @@ export async function startGate(): Promise<Gate> {
       tell();
     });
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    url: `http://127.0.0.1:${port}/`,
     arrived,
     open: () => {
       isOpen = true;

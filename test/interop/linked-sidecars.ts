@@ -2,7 +2,8 @@
  * Sidecars that reach one another by ways that can be cut.
  */
 import { vi } from "vitest";
-import { freePort, TcpLink } from "../processes/tcp-link.js";
+import { freePort } from "../kit/ports.js";
+import { TcpLink } from "../kit/tcp-link.js";
 import { RespConnection } from "./resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "./sidecars.js";
 

@@ -1,6 +1,6 @@
 /** Unmodified memcached session clients over two sidecars, set up by the code of their recipes. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { Browser } from "../express/cluster.js";
+import { Browser } from "../kit/index.js";
 import type { AppProcess } from "./app-process.js";
 import { askMemcached, type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress, startPhp, startPython, startRails } from "./apps.js";

@@ -5,7 +5,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { Browser } from "../express/cluster.js";
+import { Browser } from "../kit/index.js";
 import { scratchDirectory, startApp } from "./app-process.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";

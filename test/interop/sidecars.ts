@@ -1,13 +1,14 @@
 /**
  * Two sidecars in a mesh, each a process, `session-mesh serve` from source.
  */
-import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
-import { once } from "node:events";
+import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { ROOT } from "../tidy/sources.js";
+import { stopChild } from "../kit/children.js";
+import { until } from "../kit/until.js";
 import { type Address, RespConnection } from "./resp-connection.js";
 
 /** A sidecar that is ready. */
@@ -69,7 +70,7 @@ async function startSidecar(config: SidecarConfig, program: readonly string[]): 
     stdio: ["ignore", "pipe", "pipe"],
   });
   const stop = async (): Promise<void> => {
-    await end(child);
+    await stopChild(child);
     rmSync(directory, { recursive: true, force: true });
   };
   try {
@@ -112,12 +113,11 @@ function placesOf(child: ChildProcessByStdio<null, Readable, Readable>): Promise
 }
 
 async function linked(address: Address, peers: number, password?: string): Promise<void> {
-  const deadlineMs = performance.now() + START_DEADLINE_MS;
-  while (performance.now() < deadlineMs) {
-    if ((await peersOf(address, password)) >= peers) return;
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
-  throw new Error(`a sidecar is not linked to ${peers} peers within ${START_DEADLINE_MS} ms`);
+  await until(
+    `a sidecar has ${peers} peers`,
+    async () => (await peersOf(address, password)) >= peers,
+    START_DEADLINE_MS,
+  );
 }
 
 async function peersOf(address: Address, password?: string): Promise<number> {
@@ -129,10 +129,4 @@ async function peersOf(address: Address, password?: string): Promise<number> {
   } finally {
     connection.close();
   }
-}
-
-async function end(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  child.kill("SIGKILL");
-  await once(child, "exit");
 }

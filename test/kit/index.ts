@@ -3,6 +3,7 @@
  * sessions, tcp-link and until directly.
  */
 export { type Answer, Browser, type TestCluster } from "session-mesh/testing";
+export { CuttableNetwork } from "../../packages/session-mesh/src/testing/cuttable-network.js";
 export * from "./apps.js";
 export * from "./children.js";
 export * from "./cleanup.js";

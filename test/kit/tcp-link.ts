@@ -10,6 +10,8 @@ export class TcpLink {
   portBehind: number | undefined;
   /** How late everything arrives, each way. The order is kept. */
   delayMs = 0;
+  /** Changes each chunk on its way to the port behind. */
+  rewrite = (chunk: Buffer): Buffer => chunk;
   /** How many chunks have passed. */
   chunkCount = 0;
   readonly #server = createServer({ noDelay: true }, (near) => this.#accept(near));
@@ -69,7 +71,7 @@ export class TcpLink {
     if (this.portBehind === undefined) return void near.destroy();
     const far = connect({ port: this.portBehind, host: "127.0.0.1", noDelay: true });
     this.#watch(far);
-    this.#forward(near, far);
+    this.#forward(near, far, this.rewrite);
     this.#forward(far, near);
   }
 
@@ -79,7 +81,7 @@ export class TcpLink {
     socket.on("close", () => this.#sockets.delete(socket));
   }
 
-  #forward(from: Socket, to: Socket): void {
+  #forward(from: Socket, to: Socket, rewrite = (chunk: Buffer) => chunk): void {
     const chunks: Buffer[] = [];
     this.#recorded?.push(chunks);
     let queue = Promise.resolve();
@@ -92,7 +94,7 @@ export class TcpLink {
     from.on("data", (chunk) => {
       this.chunkCount += 1;
       if (this.#recorded) chunks.push(chunk);
-      inOrder(() => to.write(chunk));
+      inOrder(() => to.write(rewrite(chunk)));
     });
     from.on("close", () => inOrder(() => to.destroySoon()));
     if (this.#state === "stalled") from.pause();

@@ -249,7 +249,7 @@ test(
 test(
   "works under Jest and esbuild, and satisfies arethetypeswrong",
   async () => {
-    const tools = ["jest@30", "esbuild@0.28", "@arethetypeswrong/cli@0.18"];
+    const tools = ["jest@30", "express@5", "esbuild@0.28", "@arethetypeswrong/cli@0.18"];
     const cwd = await installed("tools", ["npm", "install", file, ...tools]);
     const job = `async () => {
     const mesh = await require("session-mesh").createMesh();
@@ -264,7 +264,12 @@ test(
       join(cwd, "job.test.cjs"),
       `test("job", () => expect((${job})()).resolves.toBe("tea"));`,
     );
-    await run("npx", ["jest"], { cwd });
+    const guide = readFileSync(join(ROOT, "docs/TESTING.md"), "utf8");
+    const example = (/```js\n(.*?)```/s.exec(guide)?.[1] ?? "")
+      .replace(/.*"node:test";/, "")
+      .replace(/^import (.*) from (".*");/gm, "const $1 = require($2);");
+    writeFileSync(join(cwd, "guide.test.cjs"), example);
+    await run("npx", ["jest", "--testTimeout=60000"], { cwd });
     writeFileSync(join(cwd, "job.cjs"), `(${job})().then(console.log);`);
     await run("npx", ["esbuild", "job.cjs", "--bundle", "--platform=node", "--outfile=out.cjs"], {
       cwd,

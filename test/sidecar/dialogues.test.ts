@@ -3,16 +3,16 @@
  * keys are stored in. The clock moves only when a dialogue waits. After an intended change, record them
  * again with `vitest --update` and read the difference.
  */
-import { createMesh, type Mesh } from "session-mesh";
+import type { Mesh } from "session-mesh";
 import { PARTITION_COUNT } from "session-mesh/records";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createCuttableNetwork } from "../../apps/sidecar/src/keyspace/model/cuttable-network.suite.js";
 import { createPrng, type Prng } from "../../packages/core/src/context.js";
 import { streamOf } from "../interop/differential/streams.js";
 import { RespConnection } from "../interop/resp-connection.js";
 import { encodeFrame, type Frame } from "../interop/resp-frame.js";
 import { type CommandStep, encodeStep, printStep, quoted } from "../interop/transcript.js";
 import type { Step } from "../interop/transcript.js";
+import { CuttableNetwork, startNode } from "../kit/index.js";
 import { openDoorOf } from "./front-door.js";
 
 const START_MS = Date.UTC(2030, 0, 1);
@@ -38,11 +38,11 @@ async function play(turns: readonly Turn[], lifetimeMs: number): Promise<string>
     toFake: ["Date", "performance", "setTimeout", "clearTimeout"],
   });
   onTestFinished(() => void vi.useRealTimers());
-  const network = createCuttableNetwork();
+  const network = new CuttableNetwork();
   const meshes: Mesh[] = [];
   const clients = new Map<string, RespConnection>();
   for (const node of ["a", "b"]) {
-    const mesh = await createMesh({
+    const mesh = await startNode({
       node,
       transport: network.transport(node),
       seeds: meshes.map(({ address }) => address),
@@ -63,7 +63,7 @@ async function play(turns: readonly Turn[], lifetimeMs: number): Promise<string>
   for (let at = 0; at < turns.length; at++) {
     const turn = turns[at] as Turn;
     if (typeof turn === "string") {
-      network[turn]();
+      network[turn](["memory://a"]);
       await pass(turn === "cut" ? TICK_MS : 3_000);
       lines.push(turn);
     } else if ("waitMs" in turn) {

@@ -1,6 +1,5 @@
 /** A Redis server over a node of its own, in this process. */
 import { createMemoryNetwork, createMesh, type Mesh, type Transport } from "session-mesh";
-import { vi } from "vitest";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
 import { type Command, CommandTable } from "../../apps/sidecar/src/resp/command.js";
 import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
@@ -9,6 +8,7 @@ import {
   type RedisSettings,
 } from "../../apps/sidecar/src/resp/redis-settings.js";
 import { type Connection, RedisServer } from "../../apps/sidecar/src/resp/server.js";
+import { untilLinked } from "../kit/links.js";
 
 /** An open front door. */
 export interface FrontDoor {
@@ -40,9 +40,7 @@ export async function openTwoDoors(
   };
   const first = await open("a", []);
   const second = await open("b", [first.mesh.address]);
-  const isLinked = ({ mesh }: FrontDoor): boolean =>
-    mesh.status().members.some((member) => member.isLinked);
-  await vi.waitUntil(() => isLinked(first) && isLinked(second), { timeout: 10_000 });
+  await untilLinked(first.mesh, second.mesh);
   return [first, second];
 }
 

@@ -2,13 +2,13 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { createCuttableNetwork } from "../../apps/sidecar/src/keyspace/model/cuttable-network.suite.js";
 import { RespConnection } from "../interop/resp-connection.js";
+import { CuttableNetwork } from "../kit/index.js";
 import { openTwoDoors } from "./front-door.js";
 
 /** Two nodes with the session `s`, and a watcher at the near one. */
 async function start(ttlMs = 1_800_000) {
-  const network = createCuttableNetwork();
+  const network = new CuttableNetwork();
   const [near, far] = await openTwoDoors(network);
   const clients = [await RespConnection.open(near), await RespConnection.open(far)] as const;
   const socket = connect(near.port, "127.0.0.1");
@@ -87,7 +87,7 @@ describe.runIf(process.platform === "linux")("a lease", () => {
   test("P5: ends when a member is lost, and is refused for what that member lacks", async () => {
     const { network, near, here, lease, watch } = await start();
     await lease();
-    network.cut();
+    network.cut(["memory://a"]);
     await vi.waitUntil(() => near.mesh.records.isAnyoneMissing, 10_000);
     expect(await watch()).toBe("+CHANGED\r\n*1\r\n:7\r\n");
     await here("HSET s a 2");

@@ -1,19 +1,19 @@
 /** The memcached port: how its items merge, its bounds, and its place in the daemon. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { createCuttableNetwork } from "../../apps/sidecar/src/keyspace/model/cuttable-network.suite.js";
 import type {
   MemcachedServer,
   MemcachedSettings,
 } from "../../apps/sidecar/src/memcached/server.js";
 import { scratchDirectory } from "../interop/app-process.js";
 import { packet } from "../interop/memcached/commands.js";
+import { CuttableNetwork } from "../kit/index.js";
 import { type FrontDoor, openTwoDoors } from "./front-door.js";
 import { exchange, openMemcached } from "./memcached-door.js";
 import { RawClient } from "./raw-client.js";
 import { ask, placeOf, Serving } from "./serving.js";
 
 const WAIT = { timeout: 20_000 };
-const network = createCuttableNetwork();
+const network = new CuttableNetwork();
 let doors: [FrontDoor, FrontDoor];
 let a: MemcachedServer;
 let b: MemcachedServer;
@@ -142,7 +142,7 @@ describe("bounds", () => {
 
 test("after a partition, counters add up, flags stay with their value, and a delete wins", async () => {
   await say(a, ...["up", "down", "value", "gone"].flatMap((key) => [`ms ${key} 1 F1`, "5"]));
-  network.cut();
+  network.cut(["memory://a"]);
   const first = say(a, "incr up 1", "decr down 4", "md gone", "ms value 1 F2", "a");
   await expect.poll(() => say(a, "mg value f"), WAIT).toBe("HD f2");
   const second = say(b, "incr up 2", "decr down 4", "ms gone 1", "b", "ms value 1 F1", "b");

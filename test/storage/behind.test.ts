@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 
 const scriptOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const run = promisify(execFile);

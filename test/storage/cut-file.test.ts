@@ -6,7 +6,7 @@ import { open } from "lmdb";
 import { createMesh } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { beforeAll, expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 
 const SESSIONS = 500;
 

@@ -15,11 +15,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { createMemoryStorage, createMesh, type Mesh, type MeshOptions } from "session-mesh";
+import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { checkOptions } from "../../packages/session-mesh/src/options.js";
 import { openDevelopmentStorage } from "../../packages/session-mesh/src/storage/development-storage.js";
-import { whenOver } from "../express/cluster.js";
+import { startNode, whenOver } from "../kit/index.js";
 
 const REPOSITORY = fileURLToPath(new URL("../..", import.meta.url));
 const CACHE = "node_modules/.cache/session-mesh";
@@ -117,9 +117,7 @@ describe("a node", () => {
   async function start(options: MeshOptions = {}): Promise<Mesh> {
     process.chdir(folder);
     vi.stubEnv("NODE_ENV", "development");
-    const mesh = await createMesh({ log: (line) => void lines.push(line), ...options });
-    whenOver(() => mesh.close({ drain: false }));
-    return mesh;
+    return startNode({ log: (line) => void lines.push(line), ...options });
   }
 
   async function write(mesh: Mesh): Promise<string> {

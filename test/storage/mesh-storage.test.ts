@@ -7,18 +7,11 @@ import {
   createMesh,
   type Event,
   type Mesh,
-  type MeshOptions,
   type SessionStorage,
 } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../express/cluster.js";
-
-async function start(options: MeshOptions): Promise<Mesh> {
-  const mesh = await createMesh({ log: () => {}, ...options });
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
-}
+import { startNode, whenOver } from "../kit/index.js";
 
 async function temporary(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "session-mesh-"));
@@ -63,33 +56,37 @@ function fragile(): { storage: SessionStorage; problem: string | undefined } {
 describe("P10: a mesh with storage", () => {
   test("a standalone node has its commits immediately after a restart", async () => {
     const storage = createMemoryStorage();
-    const first = await start({ storage });
+    const first = await startNode({ storage });
     const { id } = await write(first, { user: "ada" });
     await first.close({ drain: false });
-    expect(valueOf(await start({ storage }), id)).toEqual({ user: "ada" });
+    expect(valueOf(await startNode({ storage }), id)).toEqual({ user: "ada" });
   });
 
   test("durability `memory` stores everything by the time the mesh is closed", async () => {
     const storage = createMemoryStorage();
-    const first = await start({ storage, durability: "memory", limits: { persistDelayMs: 5_000 } });
+    const first = await startNode({
+      storage,
+      durability: "memory",
+      limits: { persistDelayMs: 5_000 },
+    });
     const { id } = await write(first, { user: "ada" });
     await first.close({ drain: false });
-    expect(valueOf(await start({ storage }), id)).toEqual({ user: "ada" });
+    expect(valueOf(await startNode({ storage }), id)).toEqual({ user: "ada" });
   });
 
   test("P3, P13: logouts and revocations apply to sessions restored from disk", async () => {
     const storage = createMemoryStorage();
     const options = { storage, userAttribute: "user" };
-    const first = await start(options);
+    const first = await startNode(options);
     const [gone, here] = [await write(first, { user: "ada" }), await write(first, { user: "bob" })];
     await first.sessions.destroy(gone.id);
     await first.close({ drain: false });
-    const second = await start(options);
+    const second = await startNode(options);
     expect(valueOf(second, gone.id)).toBe("destroyed");
     expect(second.sessions.ofUser("bob").length).toBe(1);
     expect(await second.sessions.revoke({ user: "bob" })).toMatchObject({ destroyedCount: 1 });
     await second.close({ drain: false });
-    expect(valueOf(await start(options), here.id)).toBe("destroyed");
+    expect(valueOf(await startNode(options), here.id)).toBe("destroyed");
   });
 });
 
@@ -98,7 +95,7 @@ describe("a disk that fails", () => {
     const place = fragile();
     const lines: string[] = [];
     const limits = { persistRetryMs: 50, ackDeadlineMs: 1_000 };
-    const mesh = await start({
+    const mesh = await startNode({
       ...{ storage: place.storage, log: (line) => lines.push(line), limits },
       ...{ acks: 0 },
     });
@@ -123,10 +120,10 @@ describe("a disk that fails", () => {
     const place = fragile();
     const events: Event[] = [];
     const onEvent = (event: Event): void => void events.push(event);
-    const first = await start({ storage: place.storage, onEvent });
+    const first = await startNode({ storage: place.storage, onEvent });
     await write(first, { n: 1 });
     await first.close({ drain: false });
-    await start({ storage: place.storage, onEvent });
+    await startNode({ storage: place.storage, onEvent });
     const of = (type: Event["type"]): Event[] => events.filter((event) => event.type === type);
     expect(of("persisted").length).toBeGreaterThan(0);
     expect(of("restored")).toEqual([
@@ -141,11 +138,11 @@ describe("storage that is not for this node is refused, and left as it is", () =
     [{ idKey: "another key of ids" }, /was written with another `idKey`/],
   ])("when it was written with %j", async (options, remedy) => {
     const storage = createMemoryStorage();
-    const first = await start({ storage });
+    const first = await startNode({ storage });
     const { id } = await write(first, { n: 1 });
     await first.close({ drain: false });
     await expect(createMesh({ storage, ...options })).rejects.toThrow(remedy);
-    expect(valueOf(await start({ storage }), id)).toEqual({ n: 1 });
+    expect(valueOf(await startNode({ storage }), id)).toEqual({ n: 1 });
   });
 
   test("when it has a later format or belongs to another program", async () => {
@@ -162,7 +159,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
 
   test("when another node of the process has it open", async () => {
     const dataDir = await temporary();
-    await start({ storage: createLmdbStorage({ dataDir }) });
+    await startNode({ storage: createLmdbStorage({ dataDir }) });
     await expect(createMesh({ storage: createLmdbStorage({ dataDir }) })).rejects.toMatchObject({
       code: "storage",
       message: expect.stringContaining("is in use by another node"),
@@ -172,14 +169,14 @@ describe("storage that is not for this node is refused, and left as it is", () =
 
 test("a node that fails to start releases its storage", async () => {
   const storage = createMemoryStorage();
-  const port = Number(new URL((await start({})).address).port);
+  const port = Number(new URL((await startNode({})).address).port);
   await expect(createMesh({ storage, listen: { port } })).rejects.toMatchObject({ code: "listen" });
-  await start({ storage });
+  await startNode({ storage });
 });
 
 test("P12: no raw id reaches the disk", async () => {
   const dataDir = await temporary();
-  const mesh = await start({ storage: createLmdbStorage({ dataDir }) });
+  const mesh = await startNode({ storage: createLmdbStorage({ dataDir }) });
   const { id } = await write(mesh, { user: "ada" });
   await mesh.close({ drain: false });
   const stored = await readFile(join(dataDir, "sessions.mdb"), "latin1");

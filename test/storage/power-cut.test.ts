@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/index.js";
 import { type StoredNode, startStoredNode } from "./stored-nodes.js";
 
 const NAMES = ["a", "b", "c"];

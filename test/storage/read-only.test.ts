@@ -3,17 +3,15 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createMemoryStorage, createMesh, type Mesh, type MeshOptions } from "session-mesh";
+import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test, vi } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { startNode, whenOver } from "../kit/index.js";
 
 async function start(options: MeshOptions, lines: string[] = []): Promise<Mesh> {
   const limits = { persistRetryMs: 50 };
   const log = (line: string): void => void lines.push(line);
-  const mesh = await createMesh({ node: "a", limits, log, ...options });
-  whenOver(() => mesh.close({ drain: false }));
-  return mesh;
+  return startNode({ node: "a", limits, log, ...options });
 }
 
 async function write(mesh: Mesh, user: string): Promise<string> {

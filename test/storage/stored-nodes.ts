@@ -1,9 +1,9 @@
 /**
  * Nodes with data directories as processes, for tests that cut their power.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
+import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { nextMessage, startChild, stopChild } from "../kit/children.js";
 
 const STORED_NODE = fileURLToPath(new URL("stored-node.js", import.meta.url));
 
@@ -52,10 +52,7 @@ export class StoredNode {
 
   /** As a power cut ends it, as far as one can for a process. */
   async kill(): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
-    const exited = once(this.#child, "exit");
-    this.#child.kill("SIGKILL");
-    await exited;
+    await stopChild(this.#child);
   }
 
   #ask(question: object): Promise<unknown> {
@@ -70,9 +67,7 @@ export class StoredNode {
 
 /** Starts a node; says why where it refuses to start. */
 export async function startStoredNode(options: StoredNodeOptions): Promise<StoredNode | string> {
-  const child = fork(STORED_NODE, [JSON.stringify(options)], { stdio: "inherit", execArgv: [] });
-  const [{ address, refused }] = (await once(child, "message")) as [
-    { address?: string; refused?: string },
-  ];
+  const child = startChild(STORED_NODE, options);
+  const { address, refused } = await nextMessage<{ address?: string; refused?: string }>(child);
   return address === undefined ? String(refused) : new StoredNode(child, address);
 }

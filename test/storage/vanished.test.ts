@@ -2,17 +2,16 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createMesh } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test, vi } from "vitest";
-import { whenOver } from "../express/cluster.js";
+import { startNode, whenOver } from "../kit/index.js";
 
 test("P10: a write to a deleted directory is logged, does not count as stored, and a restart works", async () => {
   const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-"));
   whenOver(() => rmSync(dataDir, { recursive: true, force: true }));
   const lines: string[] = [];
   const start = () =>
-    createMesh({ storage: createLmdbStorage({ dataDir }), log: (line) => void lines.push(line) });
+    startNode({ storage: createLmdbStorage({ dataDir }), log: (line) => void lines.push(line) });
   const mesh = await start();
   await mesh.sessions.create().commit();
   await vi.waitFor(() => expect(mesh.status().storage.waiting).toBe(0));

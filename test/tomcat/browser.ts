@@ -1,7 +1,5 @@
-/**
- * A user's browser, as far as sessions are concerned: it keeps cookies, those that carry tokens too, and
- * sends them to whichever Tomcat it is led to. It follows no redirect by itself.
- */
+/** The kit's browser, with the paths and the session cookie of the Tomcat test app. */
+import { Browser as AnyBrowser } from "session-mesh/testing";
 import type { Tomcat } from "./tomcats.js";
 
 /** What came back. */
@@ -12,7 +10,13 @@ export interface Page {
 }
 
 export class Browser {
-  readonly cookies = new Map<string, string>();
+  readonly cookies: Map<string, string>;
+  readonly #browser: AnyBrowser;
+
+  constructor(browser = new AnyBrowser()) {
+    this.#browser = browser;
+    this.cookies = browser.cookies;
+  }
 
   /** Asks for `/do/<path>`, or for a path that begins with a slash. */
   async get(tomcat: Tomcat, path: string, form?: Readonly<Record<string, string>>): Promise<Page> {
@@ -27,31 +31,12 @@ export class Browser {
     form?: Readonly<Record<string, string>>,
   ): Promise<Response> {
     const url = tomcat.url + (path.startsWith("/") ? path : `/do/${path}`);
-    const cookie = [...this.cookies].map(([name, value]) => `${name}=${value}`).join("; ");
-    const response = await fetch(url, {
-      redirect: "manual",
-      headers: cookie === "" ? {} : { cookie },
-      ...(form ? { method: "POST", body: new URLSearchParams(form) } : {}),
-    });
-    this.keep(response);
-    return response;
-  }
-
-  /** Takes over the cookies of a response. */
-  keep(response: Response): void {
-    for (const line of response.headers.getSetCookie()) {
-      const [, name, value] = /^([^=]+)=([^;]*)/.exec(line) ?? [];
-      if (name === undefined || value === undefined) continue;
-      if (line.includes("Max-Age=0")) this.cookies.delete(name);
-      else this.cookies.set(name, value);
-    }
+    return this.#browser.fetch(url, form && { method: "POST", body: new URLSearchParams(form) });
   }
 
   /** The same user in another tab that has not seen anything since. */
   copy(): Browser {
-    const other = new Browser();
-    for (const [name, value] of this.cookies) other.cookies.set(name, value);
-    return other;
+    return new Browser(this.#browser.copy());
   }
 
   /** The id of the session. */

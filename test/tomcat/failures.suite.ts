@@ -3,14 +3,13 @@
  *
  * The last suite of a cluster: it breaks it.
  */
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { RespConnection } from "../interop/resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "../interop/sidecars.js";
+import { freePort } from "../kit/index.js";
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
 
@@ -229,13 +228,4 @@ export function failures(cluster: () => Cluster): void {
       }
     });
   });
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as { readonly port: number };
-  server.close();
-  await once(server, "close");
-  return port;
 }

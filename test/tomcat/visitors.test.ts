@@ -1,12 +1,11 @@
 /** Users whose session may be on a machine that cannot be asked: beyond a cut, or dead. */
-import { once } from "node:events";
-import { connect, createServer } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { TOMCATS } from "@session-mesh/tomcat";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { RawIds } from "../../packages/session-mesh/src/session-ids.js";
 import { ask, COMPARED_MS, LinkedSidecars } from "../interop/linked-sidecars.js";
 import type { Sidecar } from "../interop/sidecars.js";
+import { TcpLink } from "../kit/index.js";
 import { Browser } from "./browser.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
@@ -18,19 +17,11 @@ const FORM = { j_username: "ada", j_password: "lovelace" };
 const machines = new LinkedSidecars();
 
 /** A way to a sidecar on which it does not know the command for ids, as releases before it. */
-async function startOlder(portBehind: number): Promise<{ port: number; close(): void }> {
-  const server = createServer((near) => {
-    const far = connect(portBehind, "127.0.0.1");
-    near.on("data", (chunk) => {
-      far.write(chunk.toString("latin1").replace("MESH.IDKEY", "MESH.OLDER"), "latin1");
-    });
-    far.pipe(near);
-    near.on("error", () => far.destroy()).on("close", () => far.destroy());
-    far.on("error", () => near.destroy());
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as { readonly port: number };
-  return { port, close: () => void server.close() };
+async function startOlder(portBehind: number): Promise<TcpLink> {
+  const link = await TcpLink.open(portBehind);
+  link.rewrite = (chunk) =>
+    Buffer.from(chunk.toString("latin1").replace("MESH.IDKEY", "MESH.OLDER"), "latin1");
+  return link;
 }
 
 const missing = TOMCATS.map(missingFor).find((each) => each !== undefined);

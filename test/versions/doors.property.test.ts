@@ -3,13 +3,13 @@
  * one, whose strictness is the measure. A value may be refused where it is given, with a clear error.
  */
 import { createServer, type RequestListener } from "node:http";
-import type { AddressInfo } from "node:net";
 import * as fc from "fast-check";
 import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import * as b2f7650 from "./releases/b2f7650.mjs";
+import { listenOnLoopback } from "../kit/index.js";
 import { openTwoVersions, SECRET, type TwoVersions } from "./two-versions.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
@@ -61,10 +61,9 @@ const LIFE = fc.oneof(
 );
 
 async function listen(handler: RequestListener): Promise<string> {
-  const server = createServer(handler).listen(0, "127.0.0.1");
-  await new Promise((resolve) => server.once("listening", resolve));
+  const server = createServer(handler);
   cleanUps.push(() => server.close());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `http://127.0.0.1:${await listenOnLoopback(server)}`;
 }
 
 async function open(mesh: Mesh, middleware: typeof meshSession): Promise<string> {

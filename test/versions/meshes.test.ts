@@ -2,14 +2,11 @@
 import { DIGEST_VERSION } from "@session-mesh/core";
 import { NEXT_MESSAGE, nextVersion } from "@session-mesh/sim";
 import type { Event, Mesh } from "session-mesh";
-import { afterEach, expect, test } from "vitest";
-import { freePort } from "../processes/tcp-link.js";
-import { allLinked, closeNodes, startNode } from "../security/nodes.js";
+import { expect, test } from "vitest";
+import { freePort, startNode, untilLinked } from "../kit/index.js";
 import { createTranslatedTransport } from "./translated-transport.js";
 
 const SESSIONS = 10;
-
-afterEach(closeNodes);
 
 /** Starts a node at its port, of the next version if so told. */
 async function start(
@@ -35,7 +32,7 @@ test("P11: real nodes are deployed to the next version and back, and lose no ses
   const events: Event[] = [];
   let a = await start("a", ports.a, { isNext: false, events });
   let b = await start("b", ports.b, { isNext: false, events });
-  await allLinked(a, b);
+  await untilLinked(a, b);
   const ids: string[] = [];
   for (let i = 0; i < SESSIONS; i++) {
     const session = (i % 2 === 0 ? a : b).sessions.create();
@@ -57,12 +54,12 @@ test("P11: real nodes are deployed to the next version and back, and lose no ses
   for (const isNext of [true, false]) {
     expect(await b.close()).toMatchObject({ confirmed: true });
     b = await start("b", ports.b, { isNext, events });
-    await allLinked(a, b);
+    await untilLinked(a, b);
     await use(b, `b ${isNext}`);
     await use(a, `a beside b ${isNext}`);
     expect(await a.close()).toMatchObject({ confirmed: true });
     a = await start("a", ports.a, { isNext, events });
-    await allLinked(a, b);
+    await untilLinked(a, b);
     await use(a, `a ${isNext}`);
   }
   await use(b, "b at the end");

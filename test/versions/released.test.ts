@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Dialect, type Scenario, scenario } from "@session-mesh/sim";
-import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
+import type { Mesh, MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterEach, describe, expect, test } from "vitest";
-import { allLinked } from "../security/nodes.js";
+import { startNode, untilLinked } from "../kit/index.js";
 import { buildRelease } from "./build-release.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 import { Rollout } from "./rollout.js";
@@ -105,9 +105,9 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
   test("shares sessions with a node of this version in both directions", async () => {
     const old = await released.createMesh(settings("old"));
     cleanUps.push(() => old.close());
-    const now = await createMesh(settings("now", [old.address]));
+    const now = await startNode(settings("now", [old.address]));
     cleanUps.push(() => now.close());
-    await allLinked(old, now);
+    await untilLinked(old, now);
     const [first, second] = [await write(old, { user: "ada" }), await write(now, { user: "bob" })];
     expect([await read(now, first), await read(old, second)]).toEqual([
       { user: "ada" },
@@ -129,7 +129,7 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     const gone = await old.sessions.load(ids[7] as string);
     if (gone.status === "found") await gone.session.destroy();
     await old.close();
-    const now = await createMesh({ ...settings("a"), storage: createLmdbStorage({ dataDir }) });
+    const now = await startNode({ ...settings("a"), storage: createLmdbStorage({ dataDir }) });
     cleanUps.push(() => now.close());
     const seen = await Promise.all(ids.map((id) => read(now, id)));
     expect(seen[7]).toBe("destroyed");

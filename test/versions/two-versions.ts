@@ -3,7 +3,7 @@
  */
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { expect, vi } from "vitest";
-import { allLinked } from "../security/nodes.js";
+import { untilLinked } from "../kit/links.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 
 /** What proves membership, and signs cookies. */
@@ -30,7 +30,7 @@ export async function openTwoVersions(): Promise<TwoVersions> {
   const first = await createMesh(settings("first", []));
   const second = await createMesh(settings("second", [first.address]));
   const old = await b2f7650.createMesh(settings("old", [first.address]));
-  await allLinked(first, second, old);
+  await untilLinked(first, second, old);
   return {
     ...{ first, second, old },
     expectSame: async (nodes, show) => {

@@ -9,7 +9,7 @@ import manifest from "session-mesh/package.json" with { type: "json" };
 import type { Fact } from "../../apps/visualizer/src/model/fact.js";
 import { live } from "../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../apps/visualizer/src/sources/live-address.js";
-import { until, whenOver } from "../express/cluster.js";
+import { until, whenOver } from "../kit/index.js";
 
 const APP_SERVER = fileURLToPath(new URL("../../apps/demo/dist/app-server.js", import.meta.url));
 const TOKEN = "the-token-of-every-admin-in-this-test";

@@ -2,40 +2,24 @@
 import wrtc from "@roamhq/wrtc";
 import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
 import { webRtc } from "session-mesh/webrtc";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { peersOf, SECRET, startNode } from "../kit/index.js";
 
-const SECRET = "a secret that all nodes share";
 const WITHIN_MS = 30_000;
 
-const meshes: Mesh[] = [];
-
-async function start(node: string, options: MeshOptions = {}): Promise<Mesh> {
-  const mesh = await createMesh({ node, secret: SECRET, log: () => {}, ...options });
-  meshes.push(mesh);
-  return mesh;
-}
-
-afterEach(async () => {
-  await Promise.all(meshes.splice(0).map((mesh) => mesh.close({ drain: false })));
-});
-
-const linkedTo = (mesh: Mesh): string[] =>
-  mesh
-    .status()
-    .members.filter((member) => member.isLinked)
-    .map((member) => member.node)
-    .sort();
+const start = (node: string, options: MeshOptions = {}): Promise<Mesh> =>
+  startNode({ node, secret: SECRET, ackDeadlineMs: WITHIN_MS, ...options });
 
 test("two nodes connect through a third one, and stay connected without it", async () => {
   const hub = await start("hub");
   const options = { seeds: [hub.address], webRtc: webRtc({ wrtc }) };
   const [near, far] = [await start("near", options), await start("far", options)];
   expect(far.address).toBe("webrtc://far");
-  await vi.waitFor(() => expect(linkedTo(near)).toEqual(["far", "hub"]), WITHIN_MS);
-  await vi.waitFor(() => expect(linkedTo(far)).toEqual(["hub", "near"]), WITHIN_MS);
+  await vi.waitFor(() => expect(peersOf(near)).toEqual(["far", "hub"]), WITHIN_MS);
+  await vi.waitFor(() => expect(peersOf(far)).toEqual(["hub", "near"]), WITHIN_MS);
 
   await hub.close({ drain: false });
-  await vi.waitFor(() => expect(linkedTo(near)).toEqual(["far"]), WITHIN_MS);
+  await vi.waitFor(() => expect(peersOf(near)).toEqual(["far"]), WITHIN_MS);
   const session = near.sessions.create();
   session.value["cart"] = ["tea"];
   expect(await session.commit()).toMatchObject({ acks: 1, degraded: false });
@@ -53,7 +37,7 @@ test("two nodes find each other although the first channel closes as it opens", 
   const hub = await start("hub");
   const options = { seeds: [hub.address], webRtc: webRtc({ wrtc }) };
   const [near] = [await start("near", options), await start("far", options)];
-  await vi.waitFor(() => expect(linkedTo(near)).toEqual(["far", "hub"]), WITHIN_MS);
+  await vi.waitFor(() => expect(peersOf(near)).toEqual(["far", "hub"]), WITHIN_MS);
   expect(send.mock.results[0]).toMatchObject({ type: "throw" });
   send.mockRestore();
 });
@@ -63,7 +47,7 @@ test("P12: neither values nor the secret can be read on the data channel", async
   const hub = await start("hub");
   const options = { seeds: [hub.address], webRtc: webRtc({ wrtc }) };
   const [near, far] = [await start("near", options), await start("far", options)];
-  await vi.waitFor(() => expect(linkedTo(near)).toEqual(["far", "hub"]), WITHIN_MS);
+  await vi.waitFor(() => expect(peersOf(near)).toEqual(["far", "hub"]), WITHIN_MS);
   const session = near.sessions.create();
   session.value["secretly"] = "a value that nobody may see";
   await session.commit({ acks: "all" });

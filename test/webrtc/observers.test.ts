@@ -2,10 +2,11 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import wrtc from "@roamhq/wrtc";
-import { createMesh, type Mesh } from "session-mesh";
+import type { Mesh } from "session-mesh";
 import { createObservers, type Observers } from "session-mesh/observers";
 import { observe, webRtc } from "session-mesh/webrtc";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { listenOnLoopback, startNode, untilLinked } from "../kit/index.js";
 
 const SECRET = "a secret that all nodes share";
 const TOKEN = "an-observers-own-token";
@@ -23,10 +24,10 @@ let observers: Observers;
 let via: string;
 
 beforeEach(async () => {
-  const options = { secret: SECRET, log: () => {} };
-  const hub = await createMesh({ node: "hub", ...options });
+  const options = { secret: SECRET };
+  const hub = await startNode({ node: "hub", ...options });
   const seeds = [hub.address];
-  hidden = await createMesh({ node: "hidden", seeds, webRtc: webRtc({ wrtc }), ...options });
+  hidden = await startNode({ node: "hidden", seeds, webRtc: webRtc({ wrtc }), ...options });
   const desk = await createObservers(hub, {
     tokens: [TOKEN, OTHER_TOKEN, "known-to-the-hub-alone"],
   });
@@ -34,15 +35,12 @@ beforeEach(async () => {
     ...{ tokens: [TOKEN, OTHER_TOKEN], wrtc, streamBytesMax: 65_536 },
   });
   const server = createServer(desk.handler);
-  await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
+  await listenOnLoopback(server);
   via = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  await vi.waitFor(() =>
-    expect(hidden.status().members.some(({ isLinked }) => isLinked)).toBe(true),
-  );
+  await untilLinked(hub, hidden);
   closers.push(
     () => server.close(),
     () => Promise.all([desk.close(), observers.close()]),
-    () => Promise.all([hub, hidden].map((mesh) => mesh.close({ drain: false }))),
   );
 });
 

@@ -11,7 +11,7 @@ import { hallAtNode } from "../../apps/visualizer/src/room/halls.js";
 import { meetIn } from "../../apps/visualizer/src/room/meeting.js";
 import { passOf, type Room } from "../../apps/visualizer/src/room/pass.js";
 import { RoomDesk } from "../../apps/visualizer/src/room/room-desk.js";
-import { whenOver } from "../express/cluster.js";
+import { whenOver } from "../kit/cleanup.js";
 
 const FRAME_BYTES_MAX = 1_048_576 + 16;
 

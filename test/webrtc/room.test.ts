@@ -1,12 +1,11 @@
 /** A room whose visitors meet at a node of somebody's cluster, and what that node gets to see. */
 import { once } from "node:events";
 import { sessionIdOf } from "@session-mesh/sim";
-import { createMesh } from "session-mesh";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { passOf } from "../../apps/visualizer/src/room/pass.js";
 import { startAdmin } from "../admin/reader.js";
-import { whenOver } from "../express/cluster.js";
+import { startNode, whenOver } from "../kit/index.js";
 import { enterRoom } from "./room-visitor.js";
 
 const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
@@ -14,8 +13,7 @@ const SESSION = sessionIdOf("ada");
 const PATIENCE = { timeout: 60_000, interval: 200 };
 
 test("visitors converge after a partition, and the relay node sees no value, key or session", async () => {
-  const mesh = await createMesh();
-  whenOver(() => mesh.close({ drain: false }));
+  const mesh = await startNode();
   const { origin } = await startAdmin(mesh, { rooms: true });
   const place = `${origin.replace("http", "ws")}/rooms/${passOf(ROOM).meeting}`;
   const eavesdropper = new WebSocket(place);

@@ -5,6 +5,7 @@ import { beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import {
   freePort,
+  listenOnLoopback,
   opened,
   peersOf,
   recordEvents,
@@ -448,7 +449,7 @@ test("a node that sees two live peers with one name logs it with the remedy", as
 describe("on a server shared with an app", () => {
   test("nodes find each other by the app's address", async () => {
     const server = createServer((_request, response) => response.end("the app"));
-    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    await listenOnLoopback(server);
     const a = await node("a", { listen: { server } });
     const b = await node("b", { seeds: [a.address] });
     await untilLinked(a, b);

@@ -26,7 +26,7 @@ test("a hash with 65,536 fields refuses new fields and accepts changes to existi
 
 describe("two sidecars", () => {
   test("DEL of more absent keys than are remembered leaves nothing behind", async () => {
-    const rig = await createRig(2);
+    const rig = await createRig(2, { mesh: { limits: { pullDeadlineMs: 30_000 } } });
     const names = Array.from({ length: 1_500 }, (_, i) => `${i}.`.padEnd(1_100, "x"));
     expect(await rig.client(0)("DEL", ...names)).toBe(0);
     expect(rig.meshes[0]?.status().sessions).toMatchObject({ tombstones: 0 });

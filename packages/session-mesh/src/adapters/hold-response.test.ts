@@ -2,10 +2,11 @@
  * Responses held on bare node:http: what a client gets, when, and what a handler sees meanwhile.
  */
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
-import { connect, type AddressInfo, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { afterEach, expect, test } from "vitest";
+import { listenOnLoopback, until } from "../../../../test/kit/index.js";
 import { holdResponse } from "./hold-response.js";
 import type { HeadVerdict } from "./request-session.js";
 
@@ -40,8 +41,7 @@ async function start(handler: Handler, options: { heldBytesMax?: number } = {}) 
     );
     return handler(res, req);
   });
-  await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
-  const { port } = server.address() as AddressInfo;
+  const port = await listenOnLoopback(server);
   closers.push(() => (server.close(), server.closeAllConnections()));
   return {
     server,
@@ -70,17 +70,12 @@ function raw(port: number, text: string): RawClient {
   socket.on("error", () => {});
   closers.push(() => socket.destroy());
   socket.write(text);
-  const until = (pattern: RegExp): Promise<string> =>
-    new Promise((found) => {
-      const look = (): void => {
-        if (!pattern.test(received)) return;
-        socket.off("data", look).off("close", look);
-        found(received);
-      };
-      socket.on("data", look);
-      look();
-    });
-  return { socket, text: () => received, until };
+  return {
+    socket,
+    text: () => received,
+    until: (pattern) =>
+      until(`the client has ${pattern}`, () => pattern.test(received) && received),
+  };
 }
 
 const get = (path: string, method = "GET"): string =>

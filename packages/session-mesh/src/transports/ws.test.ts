@@ -12,6 +12,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { MeshError } from "../mesh-error.js";
+import { listenOnLoopback } from "../../../../test/kit/index.js";
 import type { Closing, Connection, Transport } from "./transport.js";
 import { createWebSocketTransport } from "./ws.js";
 
@@ -58,7 +59,7 @@ const listenAlone = () => listen({ host: "127.0.0.1", port: 0 });
 async function appServer(): Promise<{ server: Server; port: number }> {
   const server = createServer((_request, response) => response.end("the app"));
   servers.push(server);
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  await listenOnLoopback(server);
   return { server, port: (server.address() as AddressInfo).port };
 }
 
@@ -257,8 +258,7 @@ describe("on a server shared with an app", () => {
         response.end(`${request.method} ${request.url} ${body};`);
       });
       servers.push(server);
-      await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-      const { port } = server.address() as AddressInfo;
+      const port = await listenOnLoopback(server);
       await listen({ server, path: "/session-mesh" });
       const agent = new Agent({ keepAlive: true, maxSockets: 1 });
       const headers = { Connection: "Upgrade, HTTP2-Settings", Upgrade: protocol };

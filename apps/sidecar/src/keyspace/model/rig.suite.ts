@@ -2,13 +2,12 @@
  * Sidecars without sockets, for tests: keyspaces over real meshes on a network in memory, and clients
  * that send them commands and read plain values.
  */
-import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
-import { afterEach, vi } from "vitest";
+import type { Mesh, MeshOptions } from "session-mesh";
 import { type CommandContext, CommandTable } from "../../resp/command.js";
 import { dataCommands } from "../../resp/commands/table.js";
 import type { Reply } from "../../resp/reply.js";
 import { Keyspace, type KeyspaceOptions } from "../keyspace.js";
-import { createCuttableNetwork } from "./cuttable-network.suite.js";
+import { CuttableNetwork, startNode, untilLinked } from "../../../../../test/kit/index.js";
 
 const table = new CommandTable(dataCommands);
 
@@ -34,12 +33,6 @@ export interface Rig {
   heal(): Promise<void>;
 }
 
-const open: Mesh[] = [];
-
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((mesh) => mesh.close({ drain: false })));
-});
-
 let clientIds = 0;
 
 /** Sidecars that know each other. */
@@ -47,47 +40,38 @@ export async function createRig(
   count: number,
   options: KeyspaceOptions & { readonly mesh?: MeshOptions } = {},
 ): Promise<Rig> {
-  const network = createCuttableNetwork();
+  const network = new CuttableNetwork();
   const { mesh: meshOptions, ...keyspaceOptions } = options;
   const meshes: Mesh[] = [];
   const add = async (): Promise<Mesh> => {
     const node = `node-${meshes.length}`;
-    const mesh = await createMesh({
+    const mesh = await startNode({
       node,
       transport: network.transport(node),
       seeds: meshes.map(({ address }) => address),
       secret: "s".repeat(32),
       idKey: "k".repeat(32),
       limits: { redialDelayMsMax: 100, auditIntervalMs: 300 },
-      log: () => undefined,
       ...meshOptions,
     });
     meshes.push(mesh);
-    open.push(mesh);
     return mesh;
   };
   for (let i = 0; i < count; i++) await add();
-  const linked = async (each: number): Promise<void> =>
-    vi.waitFor(() => {
-      for (const mesh of meshes) {
-        const peers = mesh.status().members.filter(({ isLinked, isSelf }) => isLinked && !isSelf);
-        if (peers.length !== each) throw new Error(`${mesh.node} has ${peers.length} peers`);
-      }
-    });
-  await linked(count - 1);
+  await untilLinked(...meshes);
   const keyspaces = meshes.map((mesh) => new Keyspace(mesh, keyspaceOptions));
   return {
     add: async () => {
       const keyspace = new Keyspace(await add(), keyspaceOptions);
       return clientOf({ clientId: ++clientIds, db: 0, name: "", protocol: 2, keyspace });
     },
-    cut: () => {
-      network.cut();
-      return linked(0);
+    cut: async () => {
+      for (const { address } of meshes) network.cut([address]);
+      for (const mesh of meshes) await untilLinked(mesh);
     },
     heal: () => {
       network.heal();
-      return linked(count - 1);
+      return untilLinked(...meshes);
     },
     meshes,
     keyspaces,
