@@ -59,7 +59,7 @@ function changesOf(options: SwarmOptions, { failure }: Report): Change[] {
     ...shorterMs.filter((ms) => ms < faultsMs && ms >= 500).map((ms) => ({ faultsMs: ms })),
     ...fewer(workload.users, 1).map((users) => ({ workload: { users } })),
     ...fewer(workload.tabs, 1).map((tabs) => ({ workload: { tabs } })),
-    ...namesOf(limits).map((limit) => ({ limits: { [limit]: null } })),
+    ...Object.keys(limits).map((limit) => ({ limits: { [limit]: null } })),
     ...ratesOf(workload).map((rate) => ({ workload: { [rate]: 0 } })),
     ...ratesOf(network).map((rate) => ({ network: { [rate]: 0 } })),
     { clockErrorMsMax: 0 },

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { Dialect } from "@session-mesh/sim";
 import { build } from "esbuild";
 import { ROOT } from "../tidy/sources.js";
 
@@ -41,4 +42,14 @@ export async function buildRelease(commit: string): Promise<Release | undefined>
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Lets a simulated node run the replica of a release. */
+export function dialectOf({ core }: Pick<Release, "core">): Dialect {
+  return {
+    Replica: core.Replica as NonNullable<Dialect["Replica"]>,
+    diff: core.diff as NonNullable<Dialect["diff"]>,
+    said: (frame) => [frame],
+    heard: (frame) => frame,
+  };
 }

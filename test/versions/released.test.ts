@@ -2,12 +2,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Dialect, type Scenario, scenario } from "@session-mesh/sim";
+import { scenario } from "@session-mesh/sim";
 import type { Mesh, MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterEach, describe, expect, test } from "vitest";
 import { startNode, untilLinked } from "../kit/index.js";
-import { buildRelease } from "./build-release.js";
+import { buildRelease, dialectOf } from "./build-release.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 import { Rollout } from "./rollout.js";
 
@@ -36,12 +36,7 @@ async function read(mesh: Mesh, id: string): Promise<unknown> {
 }
 
 describe.each(RELEASES)("P11: %s", (_, released) => {
-  const dialect: Dialect = {
-    Replica: released.core.Replica as NonNullable<Dialect["Replica"]>,
-    diff: released.core.diff as NonNullable<Dialect["diff"]>,
-    said: (frame) => [frame],
-    heard: (frame) => frame,
-  };
+  const dialect = dialectOf(released);
 
   test.each([1, 2, 3])(
     "is replaced node by node under load, and back: nothing is lost (%i)",
@@ -58,49 +53,6 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
       expect(mesh.events.filter(({ event }) => complaints.includes(event.type))).toEqual([]);
     },
   );
-
-  describe("a list that keeps its last two elements", () => {
-    const start = (limits = {}): Scenario =>
-      scenario({ nodes: 3, limits, disks: {}, keepsNodeIds: true });
-    const rotate = (mesh: Scenario, from: number, to: number): void => {
-      for (let i = from; i < to; i++) mesh.write("n1", "s", { list: [i, i + 1] }).run("20ms");
-    };
-
-    test("gets no ranges while an older member is linked or cut off, and gets them afterwards", () => {
-      const mesh = start({ listRemovalsMax: 2 });
-      const memory = (): number => mesh.status("n1").sessions.hotBytes;
-      mesh.crash("n3").cluster.install("n3", dialect);
-      rotate(mesh.restart("n3").untilReady("n3").run("2s"), 0, 40);
-      const withOlder = memory();
-      rotate(mesh.partition(["n1", "n2"], ["n3"]).run("20s"), 40, 80);
-      expect(memory()).toBeGreaterThan(1.5 * withOlder);
-      mesh
-        .heal()
-        .settle({ within: "60s" })
-        .expectEverywhere("s", { list: [79, 80] });
-      mesh.crash("n3").cluster.install("n3", undefined);
-      rotate(mesh.restart("n3").untilReady("n3").run("2s"), 80, 81);
-      expect(memory()).toBeLessThan(withOlder / 2);
-      mesh.crash("n3").cluster.install("n3", dialect);
-      mesh
-        .restart("n3")
-        .settle()
-        .expectEverywhere("s", { list: [80, 81] });
-    });
-
-    test("shows no removed element by default when a node rolls back onto an outdated disk", () => {
-      const mesh = start();
-      rotate(mesh, 0, 1);
-      mesh.settle().stop("n3");
-      rotate(mesh.run("2s"), 1, 200);
-      mesh.deploy("n1");
-      mesh.cluster.install("n3", dialect);
-      mesh
-        .restart("n3")
-        .settle()
-        .expectEverywhere("s", { list: [199, 200] });
-    });
-  });
 
   test("shares sessions with a node of this version in both directions", async () => {
     const old = await released.createMesh(settings("old"));

@@ -90,11 +90,13 @@ export interface Limits {
   readonly hotSessionsMax: number;
   /** Deltas appended to a cold session before it becomes a live document, however small they are. */
   readonly coldDeltasMax: number;
-  /**
-   * Removals that a list keeps one by one before they become ranges; 0 keeps all. Set it only once
-   * no node will return to a version without ranges, which could show removed elements again.
-   */
+  /** Removals that a list keeps one by one before they become ranges; 0 keeps all. */
   readonly listRemovalsMax: number;
+  /**
+   * How many versions a node may be rolled back. With 0, lists also forget the removals that only
+   * the previous version needs, and that version could show removed elements again.
+   */
+  readonly rollbackVersionsMax: number;
   /** How often expired sessions and tombstones are looked for. */
   readonly collectIntervalMs: Millis;
   /** How long changes gather before they are stored; larger writes less, and confirms later. */
@@ -144,7 +146,8 @@ export const DEFAULT_LIMITS: Limits = {
   hotBytesMax: 192 * MIB,
   hotSessionsMax: 50_000,
   coldDeltasMax: 64,
-  listRemovalsMax: 0,
+  listRemovalsMax: 2,
+  rollbackVersionsMax: 1,
   collectIntervalMs: 5 * SECOND,
   persistDelayMs: 2,
   persistBatchBytesMax: 256 * KIB,

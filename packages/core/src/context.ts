@@ -115,8 +115,12 @@ export interface Runtime {
   signalled?(from: NodeId, signal: string): void;
 }
 
+type Purpose = "auditOrder" | "auditTimes" | "dials" | "gossip" | "probes" | "relays";
+
 /** What every machine of a replica shares: its settings, and its way to the world. */
-export interface Context extends Omit<Runtime, "send"> {
+export interface Context extends Omit<Runtime, "send" | "random"> {
+  /** A generator for each purpose, so that one more draw for one shifts none of the others. */
+  readonly random: Readonly<Record<Purpose, Prng>>;
   readonly config: ReplicaConfig;
   readonly limits: Limits;
   send(link: LinkId, message: Message): void;
@@ -125,10 +129,19 @@ export interface Context extends Omit<Runtime, "send"> {
 export function createContext(config: ReplicaConfig, runtime: Runtime): Context {
   // A message often goes to one peer after another, and is encoded once for all of them.
   let last: { readonly message: Message; readonly frame: Uint8Array } | undefined;
+  const fork = (): Prng => createPrng(runtime.random.uint53());
   return {
     config,
     limits: config.limits,
-    random: runtime.random,
+    // Add a new purpose at the end, which keeps the seeds of the others.
+    random: {
+      auditOrder: fork(),
+      auditTimes: fork(),
+      dials: fork(),
+      gossip: fork(),
+      probes: fork(),
+      relays: fork(),
+    },
     wallMs: () => runtime.wallMs(),
     elapsedMs: () => runtime.elapsedMs(),
     send: (link, message) => {

@@ -7,11 +7,12 @@
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { hlcAfter, type Millis, type SessionId } from "./ids.js";
+import { type Hlc, hlcAfter, type Millis, type SessionId, type WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { Pusher } from "./replication.js";
 import {
+  type FoldRule,
   type Operation,
   readSnapshot,
   SessionDocument,
@@ -28,6 +29,7 @@ import {
   NO_STAMP,
   replaced,
   shownSince,
+  versionOf,
   writerIn,
 } from "./session/envelope.js";
 import type { Session } from "./session/session.js";
@@ -125,7 +127,7 @@ export type CommitResult =
 
 export class LocalSessions {
   readonly #context: Context;
-  readonly #membership: Membership;
+  readonly #folding: Folding;
   readonly #sessions: Sessions;
   readonly #pusher: Pusher;
   readonly #storage: Storage;
@@ -138,7 +140,7 @@ export class LocalSessions {
     storage: Storage,
   ) {
     this.#context = context;
-    this.#membership = membership;
+    this.#folding = new Folding(context, membership, pusher, storage);
     this.#sessions = sessions;
     this.#pusher = pusher;
     this.#storage = storage;
@@ -225,9 +227,10 @@ export class LocalSessions {
       const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs };
       fields = new Map([...beginningOf(beginning, known), ...(fields ?? [])]);
     }
+    const fold = this.#folding.beforeCommit(session, author);
     const item = table.commit(session, {
       operations,
-      removalsMax: this.#removalsMax(),
+      fold,
       counterWriter: counterWriterIn(life, { author, own }),
       idleMs,
       fields,
@@ -237,6 +240,7 @@ export class LocalSessions {
     // Set before the push, which can send at once and checks the change against this number.
     if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
     session.pushedSeq = this.#push(item);
+    this.#folding.afterCommit(session, hlc, fold);
     return { status: "committed", seq: session.pushedSeq, rev: item.commit?.rev ?? 0 };
   }
 
@@ -274,12 +278,6 @@ export class LocalSessions {
     return seq;
   }
 
-  /** An older member would go on showing the elements that a range removes. */
-  #removalsMax(): number {
-    const { listRemovalsMax } = this.#context.limits;
-    return listRemovalsMax > 0 && this.#membership.allReadRanges() ? listRemovalsMax : 0;
-  }
-
   #missing(session: SessionId): Extract<LookResult, { status: "absent" | "destroyed" }> {
     const tombstone = this.#sessions.table.tombstone(session);
     if (!tombstone) return { status: "absent" };
@@ -312,6 +310,77 @@ export class LocalSessions {
     });
     const { absoluteExpiresAtMs = envelope.absoluteExpiresAtMs } = birth;
     return this.#sessions.table.create(session, replaced(envelope, { absoluteExpiresAtMs }));
+  }
+}
+
+/**
+ * Decides which removals of list elements may become ranges.
+ *
+ * Version 0.1 hides an element only if it has that element's own removal, and any node may return
+ * to that version with the disk that it has (P11). So a single removal stays while any copy could
+ * have the element without it. No such copy exists if both of these hold:
+ *
+ * 1. The members have been the same, and all linked, since this node inserted the element. So no
+ *    other process or disk has ever had it. A peer announces a newcomer before its next ack.
+ * 2. Every member has acknowledged and stored a change of this node that builds on the removal.
+ */
+class Folding {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #pusher: Pusher;
+  readonly #storage: Storage;
+  /** The roster's `changeCount` when all members were last found to read ranges. */
+  #rosterCount: number | undefined;
+  /** The changes after this one were all made with that roster. */
+  #sinceSeq = 0;
+
+  constructor(context: Context, membership: Membership, pusher: Pusher, storage: Storage) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#pusher = pusher;
+    this.#storage = storage;
+  }
+
+  /** What the next commit to `session` may fold. */
+  beforeCommit(session: Session, author: WriterId): FoldRule | undefined {
+    const { limits, writer } = this.#context.config;
+    const { listRemovalsMax: removalsMax } = limits;
+    if (removalsMax === 0 || !this.#reviewMembers()) return undefined;
+    if (limits.rollbackVersionsMax === 0) return { removalsMax };
+    if (session.pushedSeq <= this.#sinceSeq) {
+      session.foldFromClock = versionOf(session.stateVector, writer);
+      session.checkpoint = undefined;
+    }
+    if (session.checkpoint && this.#pusher.wasSkipped(session.checkpoint.seq)) {
+      session.checkpoint = undefined;
+    }
+    const { checkpoint, foldFromClock: fromClock } = session;
+    if (!checkpoint || author !== writer || !this.#isEverywhere(checkpoint.seq)) return undefined;
+    return { removalsMax, only: { fromClock, stateVector: checkpoint.stateVector } };
+  }
+
+  /** A checkpoint stays until it is used, since under load the latest change is always in flight. */
+  afterCommit(session: Session, hlc: Hlc, fold: FoldRule | undefined): void {
+    const { checkpoint, pushedSeq: seq, stateVector } = session;
+    const { foldedHlc, hasRemovals } = session.document();
+    if (checkpoint && fold?.only && foldedHlc === hlc) {
+      this.#pusher.foldedSeq = Math.max(this.#pusher.foldedSeq, checkpoint.seq);
+    }
+    if (fold || !checkpoint) session.checkpoint = hasRemovals ? { seq, stateVector } : undefined;
+  }
+
+  /** Notes a change of the members. Returns whether they all read ranges. */
+  #reviewMembers(): boolean {
+    const { changeCount } = this.#membership.roster;
+    if (changeCount === this.#rosterCount) return true;
+    this.#sinceSeq = this.#pusher.log.headSeq;
+    this.#rosterCount = this.#membership.allReadRanges() ? changeCount : undefined;
+    return this.#rosterCount !== undefined;
+  }
+
+  #isEverywhere(seq: number): boolean {
+    const members = this.#membership.roster.expectedNodes();
+    return this.#storage.isStored(seq) && members.every((node) => this.#pusher.hasAcked(node, seq));
   }
 }
 

@@ -136,12 +136,23 @@ export class Membership {
     return link !== undefined && this.#links.get(link)?.hello?.digestVersion === DIGEST_VERSION;
   }
 
-  /** Whether every member is linked and said in its hello that it reads removal ranges. */
+  /** Whether a member is linked and said in its hello that it reads removal ranges. */
+  readsRanges(peer: NodeId): boolean {
+    const link = this.roster.get(peer)?.link;
+    return link !== undefined && this.#links.get(link)?.hello?.readsRanges === true;
+  }
+
+  /** Whether this node and every member allow removal ranges. */
   allReadRanges(): boolean {
-    return this.roster.expectedNodes().every((node) => {
-      const link = this.roster.get(node)?.link;
-      return link !== undefined && this.#links.get(link)?.hello?.readsRanges === true;
-    });
+    return (
+      this.#allowsRanges && this.roster.expectedNodes().every((node) => this.readsRanges(node))
+    );
+  }
+
+  /** If acknowledgements run ahead of the disk, they do not say what a rollback finds there. */
+  get #allowsRanges(): boolean {
+    const { durability, limits } = this.#context.config;
+    return durability !== "memory" || limits.rollbackVersionsMax === 0;
   }
 
   /** Whether a member drains, or others say that a new process has replaced the linked one. */
@@ -244,7 +255,7 @@ export class Membership {
       adminUrl: config.adminUrl,
       filledForMs,
       idKeyPrints: config.idKeyPrints,
-      readsRanges: true,
+      readsRanges: this.#allowsRanges || undefined,
     });
   }
 
@@ -509,7 +520,7 @@ export class Membership {
 
   #probe(member: Member): void {
     member.probedAtMs = this.#context.elapsedMs();
-    const helpers = this.#context.random.shuffle(this.roster.trusted()).slice(0, PROBES_MAX);
+    const helpers = this.#context.random.probes.shuffle(this.roster.trusted()).slice(0, PROBES_MAX);
     for (const { fact } of helpers) this.send(fact.node, { type: "probe", node: member.fact.node });
   }
 
@@ -763,7 +774,7 @@ class Dialer {
       ? Math.min(MEMBER_PERIOD_MS / 2, redialDelayMsMax)
       : redialDelayMsMax;
     const delayMs = Math.min(attempt.delayMs, delayMsMax);
-    const jitterMs = this.#context.random.range(0, delayMs + 1);
+    const jitterMs = this.#context.random.dials.range(0, delayMs + 1);
     attempt.nextAtMs = nowMs + delayMs + jitterMs;
     attempt.delayMs = Math.min(delayMs * 2, delayMsMax);
     this.#context.dial(address);
@@ -808,7 +819,7 @@ export class Signals {
   send(to: NodeId, signal: string): boolean {
     if (signal.length > SIGNAL_LENGTH_MAX) return false;
     const { roster } = this.#membership;
-    const relays = this.#context.random.shuffle(roster.trusted()).slice(0, RELAYS_MAX);
+    const relays = this.#context.random.relays.shuffle(roster.trusted()).slice(0, RELAYS_MAX);
     const peers = roster.isLinked(to) ? [to] : relays.map(({ fact }) => fact.node);
     const message: Message = { type: "signal", from: roster.self.node, to, signal };
     for (const peer of peers) this.#membership.send(peer, message);

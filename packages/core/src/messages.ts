@@ -46,7 +46,7 @@ export interface HelloMessage {
   readonly filledForMs?: Millis | undefined;
   /** Of the key by which the sender names sessions; undefined from versions that do not say. */
   readonly idKeyPrints?: KeyPrints | undefined;
-  /** The sender understands ranges of removed list elements. */
+  /** The sender understands ranges of removed list elements, and allows its peers to write them. */
   readonly readsRanges?: true | undefined;
 }
 

@@ -26,7 +26,7 @@ function answer(node: TestNode, peer: string, item?: WholeItem): number {
 }
 
 const arrive = (node: TestNode, rev: number) =>
-  node.hear("b", { type: "sync", request: 0, items: [copyAt(rev)] });
+  node.hear("b", { type: "sync", request: 1, items: [copyAt(rev)] });
 const trio = (limits: Partial<Limits> = {}) => new TestNode("a", { limits }).meet("b").meet("c");
 
 const DOWN = "down" as NodeId;

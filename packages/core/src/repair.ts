@@ -157,7 +157,7 @@ export class Audits {
   }
 
   #shuffledPeers(): NodeId[] {
-    return this.#context.random.shuffle(
+    return this.#context.random.auditOrder.shuffle(
       this.#membership.roster.trusted().map(({ fact }) => fact.node),
     );
   }

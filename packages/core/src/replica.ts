@@ -142,8 +142,21 @@ export class Replica {
     } else if (message.type === "refuse") {
       membership.onRefuse(link, message);
     } else if (peer !== undefined && membership.roster.get(peer)?.link === link) {
-      this.#onMessage(peer, message);
+      if (!this.#gatherParts(peer, message)) this.#onMessage(peer, message);
     }
+  }
+
+  /** The parts of a large session are merged together. Returns whether more must be awaited. */
+  #gatherParts(peer: NodeId, message: Message): boolean {
+    const { parts } = this.#sessions;
+    if (message.type === "sync" && parts.keep(peer, message)) {
+      this.#filling.progressed();
+      this.#audits.onSync(peer, message);
+      return true;
+    }
+    const items = parts.take(peer, message);
+    if (items) this.#mergeMissed(peer, items, "audit");
+    return false;
   }
 
   #onMessage(peer: NodeId, message: Exclude<Message, HelloMessage | RefuseMessage>): void {
@@ -313,6 +326,7 @@ export class Replica {
     this.#pusher.peerUp(peer);
     this.#follower.peerUp(peer, writer);
     this.#audits.peerDown(peer);
+    this.#sessions.parts.peerDown(peer);
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
     this.#freshness.peerUp();
@@ -331,6 +345,7 @@ export class Replica {
     this.#pusher.peerDown(peer);
     this.#follower.peerDown(peer);
     this.#audits.peerDown(peer);
+    this.#sessions.parts.peerDown(peer);
     this.#pulls.peerDown(peer);
     this.#join.peerDown(peer);
     this.#drain.peerDown(peer);
@@ -395,7 +410,10 @@ export class Replica {
 
   #scheduleAudit(): void {
     const { auditIntervalMs } = this.#context.limits;
-    const jitterMs = this.#context.random.range(0, Math.max(1, Math.floor(auditIntervalMs / 2)));
+    const jitterMs = this.#context.random.auditTimes.range(
+      0,
+      Math.max(1, Math.floor(auditIntervalMs / 2)),
+    );
     this.#context.schedule({ kind: "audit" }, auditIntervalMs * 0.75 + jitterMs);
   }
 

@@ -280,7 +280,7 @@ describe("a pusher", () => {
             third.write(sessionId(i % 3), (value) => (value["third"] = i));
             a.hear("t", {
               type: "sync",
-              request: 0,
+              request: 1,
               items: [third.table.toItem(sessionId(i % 3))!],
             });
           }

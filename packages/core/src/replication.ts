@@ -89,6 +89,8 @@ interface Acker {
 /** Sends this process's changes to every peer. */
 export class Pusher {
   readonly log: ChangeLog;
+  /** Changes up to this one may insert list elements whose single removals no longer exist. */
+  foldedSeq = 0;
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sessions: Sessions;
@@ -195,6 +197,9 @@ export class Pusher {
     this.#pending.delete(peer);
     this.#streams.set(peer, stream);
     if (fromSeq < headSeq) {
+      // A replay must not create a copy with an element that only a range removes. An older peer
+      // would also take any node's move of such an element for its insertion.
+      stream.wholesToSeq = this.#membership.readsRanges(peer) ? this.foldedSeq : headSeq;
       this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
       const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
       const rung = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";
@@ -227,6 +232,14 @@ export class Pusher {
   hasAcked(peer: NodeId, seq: number): boolean {
     const stream = this.#streams.get(peer);
     return stream !== undefined && isAcked(stream, this.#skipped.get(peer), seq);
+  }
+
+  /** Whether a change was left to an audit for a linked peer, which then never acknowledges it. */
+  wasSkipped(seq: number): boolean {
+    for (const { peer, ackedSeq } of this.#streams.values()) {
+      if (seq <= ackedSeq && !this.hasAcked(peer, seq)) return true;
+    }
+    return false;
   }
 
   /** The peers that a response may wait for. */

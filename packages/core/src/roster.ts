@@ -65,6 +65,8 @@ export class Roster {
   hasHeardOfAll = false;
   /** After that, this node has once had a link to every live member. */
   hasJoined = false;
+  /** Grows whenever a member's fact or link changes. */
+  changeCount = 0;
   /** The clocks of trusted members. */
   readonly clocks: PeerClocks;
   readonly untold: UntoldFacts = new UntoldFacts();
@@ -269,6 +271,7 @@ export class Roster {
 
   link(member: Member, link: LinkId | undefined): void {
     member.link = link;
+    this.changeCount += 1;
     this.#updateClock(member);
     if (link !== undefined) this.#updateJoined();
   }
@@ -369,6 +372,7 @@ export class Roster {
     this.#sums.replace(before, after);
     this.#expectedNodes = undefined;
     this.#hasNews = true;
+    this.changeCount += 1;
     this.#storage.changed(MEMBERS_RECORD);
   }
 
@@ -436,7 +440,7 @@ export class Dissemination {
     this.#ticks += 1;
     if (this.#ticks % FULL_EXCHANGE_TICKS !== 0) return;
     const trusted = this.#roster.trusted();
-    const link = trusted.length === 0 ? undefined : this.#context.random.pick(trusted).link;
+    const link = trusted.length === 0 ? undefined : this.#context.random.gossip.pick(trusted).link;
     if (link !== undefined)
       this.#context.send(link, { type: "members", members: this.#roster.facts() });
   }

@@ -77,6 +77,7 @@ export const UNASKED = 0;
 export class Sessions {
   readonly table: SessionTable;
   readonly unreadable: UnreadableCopies;
+  readonly parts: EarlyParts = new EarlyParts();
   /** The highest clock that this node has made or followed. */
   hlc: Hlc = HLC_ZERO;
   readonly #context: Context;
@@ -332,6 +333,47 @@ export class Sessions {
     if (copies.some(({ kind }) => kind === "unreadable")) return "newer";
     this.#outdatedRecords.push(name);
     return "sessions";
+  }
+}
+
+/** For each peer. Beyond it, parts are merged as they come. */
+const EARLY_PARTS_BYTES_MAX: Bytes = 256 * 1024 * 1024;
+
+/**
+ * The parts of large sessions that wait for their last one. A node that had dropped the session
+ * would otherwise see only some of its own commits, and use their numbers again (P1).
+ */
+class EarlyParts {
+  readonly #byPeer = new Map<NodeId, { readonly items: StateItem[]; bytes: Bytes }>();
+
+  /** Keeps the content of a message if it can be an early part. Returns whether it did. */
+  keep(peer: NodeId, message: SyncMessage): boolean {
+    if (message.request !== UNASKED) return false;
+    const [item] = message.items;
+    if (item?.kind !== "state" || message.items.length > 1) return false;
+    const kept = this.#byPeer.get(peer) ?? { items: [], bytes: 0 };
+    kept.bytes += item.update.length + COPY_OVERHEAD_BYTES;
+    if (kept.bytes > EARLY_PARTS_BYTES_MAX) return false;
+    kept.items.push(item);
+    this.#byPeer.set(peer, kept);
+    return true;
+  }
+
+  /** The kept parts, and the last ones from the `next` message, even if that is no longer awaited. */
+  take(peer: NodeId, next: Message): StateItem[] | undefined {
+    const items = this.#byPeer.get(peer)?.items;
+    if (!items) return undefined;
+    this.#byPeer.delete(peer);
+    const sessions = new Set(items.map(({ session }) => session));
+    const carried = next.type === "pulled" ? [next.item] : "items" in next ? next.items : [];
+    for (const item of carried) {
+      if (item?.kind === "state" && sessions.has(item.session)) items.push(item);
+    }
+    return items;
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#byPeer.delete(peer);
   }
 }
 

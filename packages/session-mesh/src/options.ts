@@ -377,7 +377,12 @@ function amountProblem(limit: string, amount: unknown): string | undefined {
   if (typeof amount !== "number" || !Number.isFinite(amount)) return "set a finite number";
   const isCount = !limit.includes("Ms");
   if (isCount && !Number.isSafeInteger(amount)) return "set a whole number";
-  const mayBeZero = ["pushDelayMs", "persistDelayMs", "listRemovalsMax"].includes(limit);
+  const mayBeZero = [
+    "pushDelayMs",
+    "persistDelayMs",
+    "listRemovalsMax",
+    "rollbackVersionsMax",
+  ].includes(limit);
   if (amount <= 0 && !mayBeZero) return "set a number above 0";
   if (amount < 0) return "set 0 or more";
   return amount <= VALUE_MAX ? undefined : `set at most ${VALUE_MAX}`;

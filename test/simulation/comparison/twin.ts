@@ -58,20 +58,12 @@ class Side {
   emitting: unknown;
   readsDue: { event: unknown; name: string; args: unknown[] }[] = [];
   readonly #replica: Core.Replica;
-  readonly #generators = new Map<number, Core.Prng>();
-  #inputs = 0;
 
   constructor(
     build: Build,
     config: Core.ReplicaConfig,
     { runtime, seed, isLive }: { runtime: Core.Runtime; seed: number; isLive: boolean },
   ) {
-    // Each input and kind of draw has its own generator, so an extra draw shifts no other.
-    const generator = (kind: number): Core.Prng => {
-      const own = seed + (this.#inputs * 8 + kind) * 0x9e37_79b1;
-      if (!this.#generators.has(kind)) this.#generators.set(kind, build.createPrng(own));
-      return this.#generators.get(kind)!;
-    };
     const recorded =
       (method: keyof Core.Runtime, channel?: string) =>
       (...args: unknown[]): void => {
@@ -81,14 +73,7 @@ class Side {
     this.#replica = new build.Replica(config, {
       wallMs: () => runtime.wallMs(),
       elapsedMs: () => runtime.elapsedMs(),
-      random: {
-        uint32: () => generator(0).uint32(),
-        uint53: () => generator(1).uint53(),
-        range: (min, max) => generator(2).range(min, max),
-        chance: (p) => generator(3).chance(p),
-        pick: (items) => generator(4).pick(items),
-        shuffle: (items) => generator(5).shuffle(items),
-      },
+      random: build.createPrng(seed),
       send: recorded("send"),
       closeLink: recorded("closeLink"),
       dial: recorded("dial", "dials"),
@@ -110,8 +95,6 @@ class Side {
 
   run(name: string, args: unknown[]): unknown {
     this.outputs = new Map();
-    this.#inputs += 1;
-    this.#generators.clear();
     this.isBusy = true;
     try {
       const result = this.invoke(name, args);

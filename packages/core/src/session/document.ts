@@ -9,7 +9,7 @@ import { assert } from "../errors.js";
 import { type Bytes, type Hlc, HLC_ZERO, type Stamp, type WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import type { Operation } from "./diff.js";
-import { Entries, type Merge } from "./entries.js";
+import { Entries, type FoldRule, type Merge } from "./entries.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "./envelope.js";
 import {
   cellKey,
@@ -43,7 +43,7 @@ import {
 import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
 
 export { advance, declareCounter, diff, keepBase, type Operation, resetCounter } from "./diff.js";
-export type { Merge } from "./entries.js";
+export type { FoldRule, Merge } from "./entries.js";
 export {
   atomic,
   type DiffLimits,
@@ -67,6 +67,8 @@ const MERGES_MAX = 16;
 
 /** A document in memory. */
 export class SessionDocument {
+  /** The clock of the last commit that wrote removal ranges, since the document was loaded. */
+  foldedHlc: Hlc = HLC_ZERO;
   readonly #entries = new Entries();
   #stateVector: VersionVector = EMPTY_VECTOR;
   #hlcMax: Hlc = HLC_ZERO;
@@ -100,6 +102,10 @@ export class SessionDocument {
     return this.#entries.overheadBytes;
   }
 
+  get hasRemovals(): boolean {
+    return this.#entries.hasRemovals;
+  }
+
   /** The highest clock of any entry since the document was loaded. */
   get hlcMax(): Hlc {
     return this.#hlcMax;
@@ -128,15 +134,15 @@ export class SessionDocument {
   /**
    * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
    * in format 1, or undefined if there was nothing to write. The stamp must be later than every
-   * entry. Increments go to the cells of `counterWriter`. Unless `removalsMax` is 0, a changed list
-   * with more removals than that gets ranges in their place.
+   * entry. Increments go to the cells of `counterWriter`. With `fold`, the changed lists get ranges
+   * in place of single removals.
    */
   commit(
     operations: readonly Operation[],
     stamp: Stamp,
     rev: number,
     counterWriter: WriterId = stamp.writer,
-    removalsMax = 0,
+    fold?: FoldRule,
   ): Uint8Array | undefined {
     assert(stamp.hlc > this.#hlcMax, "a commit is not above the clocks that it saw", stamp.hlc);
     const { writer } = stamp;
@@ -149,9 +155,9 @@ export class SessionDocument {
     for (let i = 0; i < entries.length; i++) {
       this.#add({ writer, clock: clock + i, raw: entries[i] }, context);
     }
-    if (removalsMax > 0) {
+    if (fold) {
       for (const list of changedLists(entries)) {
-        const removed = this.#entries.foldRemovals(list, writer, removalsMax);
+        const removed = this.#entries.foldRemovals(list, writer, fold);
         if (!removed) continue;
         const raw: RawEntry = [
           slotKey(list, rangesSlotId(writer)),
@@ -160,6 +166,7 @@ export class SessionDocument {
         ];
         this.#add({ writer, clock: clock + entries.length, raw }, context);
         entries.push(raw);
+        this.foldedHlc = stamp.hlc;
       }
     }
     this.#advance(writer, clock + entries.length);
@@ -250,6 +257,8 @@ class CommitBuilder {
       case "insert":
         return this.#insert(key, operation.position, operation.content);
       case "move":
+        // To an older node that has only a range for the element, a move would insert it again.
+        if (this.#existing.isRemoved(key)) return;
         return this.#push(key, slotPayload(operation.position, leafPayload(operation.content)));
       case "start":
         return this.#push(startKey(key), operation.value);

@@ -12,6 +12,7 @@
 import { assert } from "../errors.js";
 import type { Law } from "../events.js";
 import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
+import type { VersionVector } from "../messages.js";
 import { isCounterWriter, versionOf } from "./envelope.js";
 import {
   type Path,
@@ -24,6 +25,7 @@ import {
   parseKey,
   rankOf,
   slotKey,
+  slotPrefixOf,
 } from "./keys.js";
 import { HLC_LIMIT, type StoredEntry } from "./update.js";
 import { type Leaf, equalWholes, leafOf, leafPayload, rangesOfPayload } from "./values.js";
@@ -174,10 +176,20 @@ class Children {
   lastWritten: Entry | undefined;
 }
 
+/** Which single removals from a list become ranges. */
+export interface FoldRule {
+  /** Up to this many stay as they are. */
+  readonly removalsMax: number;
+  /** Only removals within `stateVector`, of the writer's own elements from `fromClock` on. */
+  readonly only?: { readonly fromClock: number; readonly stateVector: VersionVector };
+}
+
 /** The entries of one document that have not been superseded. */
 export class Entries {
   /** How many entries were superseded. */
   droppedCount = 0;
+  /** Whether any list element was removed by an entry of its own. */
+  hasRemovals = false;
   #keptCount = 0;
   /** How many places began with something other than a scalar. Some may be gone since. */
   #branchCount = 0;
@@ -230,6 +242,11 @@ export class Entries {
     return collectBeneath(this.#root, this.#unknown?.slice() ?? []);
   }
 
+  /** Whether `key` is that of a removed list element, or lies beneath one. */
+  isRemoved(key: string): boolean {
+    return this.#find(key) === "removed";
+  }
+
   /** The cell of `writer` in the counter at `key`, or "removed" inside a removed list element. */
   cell(key: string, writer: WriterId): Leaf | "removed" | undefined {
     const place = this.#find(key);
@@ -237,20 +254,28 @@ export class Entries {
   }
 
   /**
-   * All removals from the list at `key` as ranges, if these replace more than `removalsMax` single
+   * The removals from the list at `key` as ranges, if these replace more than `removalsMax` single
    * removals and gaps.
    *
    * Element ids have gaps, since a writer's clock counts all its entries. `writer` closes only the
    * gaps between its own ids: a copy that is arriving in parts can lack another writer's element.
    */
-  foldRemovals(key: string, writer: WriterId, removalsMax: number): SlotRanges | undefined {
+  foldRemovals(
+    key: string,
+    writer: WriterId,
+    { removalsMax, only }: FoldRule,
+  ): SlotRanges | undefined {
     const list = this.#find(key);
     if (list === "removed" || !list?.children?.slots) return undefined;
     const removals: { writer: WriterId; clock: number }[] = [];
     const keptClocks: number[] = [];
+    const prefix = only ? slotPrefixOf(writer) : "";
+    const isDue = ({ clock }: { clock: number }, removal: Entry): boolean =>
+      !only ||
+      (clock >= only.fromClock && removal.clock < versionOf(only.stateVector, removal.writer));
     for (const [id, element] of list.children.slots) {
-      const slot = parseSlotId(id);
-      if (slot && element.isRemoved) removals.push(slot);
+      const slot = id.startsWith(prefix) ? parseSlotId(id) : undefined;
+      if (slot && element.isRemoved && isDue(slot, element.own as Entry)) removals.push(slot);
       else if (slot?.writer === writer) keptClocks.push(slot.clock);
     }
     const folded = new SlotRanges();
@@ -332,6 +357,7 @@ export class Entries {
 
   #settleElement(place: Place, entry: ParsedEntry): boolean {
     const isRemoval = entry.leaf.kind === "cleared";
+    this.hasRemovals ||= isRemoval;
     if (place.own && place.isRemoved !== isRemoval) {
       this.#drop(1);
       if (!isRemoval) return false;

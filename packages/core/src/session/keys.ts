@@ -192,7 +192,12 @@ export function rankOf(position: string, slotId: string): string {
 
 /** The unique id of the element that `writer` inserts with its entry number `clock`. */
 export function slotIdOf(writer: WriterId, clock: number): string {
-  return digits(writer, WRITER_DIGITS) + integerText(clock);
+  return slotPrefixOf(writer) + integerText(clock);
+}
+
+/** What the ids of all elements that `writer` inserts begin with. */
+export function slotPrefixOf(writer: WriterId): string {
+  return digits(writer, WRITER_DIGITS);
 }
 
 /** The inverse of `slotIdOf`. Returns undefined if a peer chose another kind of id. */

@@ -26,7 +26,8 @@ function change(
   const { base, value } = document.read();
   edit(value);
   const stamp = { hlc: (Math.max(document.hlcMax, 2 ** 50) + 1) as Hlc, writer: writerOf(by) };
-  document.commit(diff(base, value, { bytesMax: 1e6 }), stamp, 1, stamp.writer, removalsMax);
+  const fold = removalsMax > 0 ? { removalsMax } : undefined;
+  document.commit(diff(base, value, { bytesMax: 1e6 }), stamp, 1, stamp.writer, fold);
 }
 
 test("M5–M8, M11, M12: the merge rules hold when removals become ranges", () => {

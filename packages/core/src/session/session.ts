@@ -24,7 +24,7 @@ import type {
   VersionVector,
 } from "../messages.js";
 import { type Digest, type FieldsDigest, type SessionDigester, withLazyDigest } from "./digests.js";
-import { type Merge, type Operation, SessionDocument } from "./document.js";
+import { type FoldRule, type Merge, type Operation, SessionDocument } from "./document.js";
 import {
   dominates,
   EMPTY_VECTOR,
@@ -70,8 +70,8 @@ export interface LocalChange extends EnvelopeChange {
   readonly operations: readonly Operation[];
   /** The writer id for increments, if not that of the stamp. */
   readonly counterWriter?: WriterId;
-  /** How many removals a list keeps before they become ranges. By default it keeps all. */
-  readonly removalsMax?: number;
+  /** Without it, lists keep all their single removals. */
+  readonly fold?: FoldRule | undefined;
 }
 
 /** What a record takes beside its document: envelope, vectors, id and index. Measured. */
@@ -103,6 +103,10 @@ export class Session {
   /** The sequence numbers of this node's first and last commit to the session, or 0. */
   firstSeq = 0;
   pushedSeq = 0;
+  /** This node's entries from this clock on were written among the same, linked members. */
+  foldFromClock = 0;
+  /** The document's vector after this node's change `seq`. Only kept if a list has removals. */
+  checkpoint: { readonly seq: number; readonly stateVector: VersionVector } | undefined;
 
   // The table's bookkeeping is kept here, so that a write touches no other object.
   /** The neighbours in the list of hot sessions. */
@@ -188,7 +192,7 @@ export class Session {
       stamp,
       rev,
       change.counterWriter,
-      change.removalsMax,
+      change.fold,
     );
     if (update) this.#documentChanged(document, update.length);
     // The next commit must be above this one even if it left no entry.
@@ -466,6 +470,11 @@ export class Session {
     if (hasExactUse(this.unknown)) out.float(this.touchedAtMs);
     out.number(this.#documentHlcMax - idleStamp.hlc).number(this.heardAtMs);
     out.number(this.pushedSeq).below(this.pushedSeq, this.firstSeq);
+    const { checkpoint } = this;
+    out.number(this.foldFromClock).number(checkpoint?.seq ?? 0);
+    for (let i = 0; checkpoint && i < writers.length; i += 2) {
+      out.number(versionOf(checkpoint.stateVector, writers[i] as WriterId));
+    }
     out.number(this.#measuredBytes).number(this.#addedBytes);
     (this.#packed ?? new PackedDocument()).write(out);
     return out.end();
@@ -506,6 +515,8 @@ export class Session {
     session.heardAtMs = reader.number();
     session.pushedSeq = reader.number();
     session.firstSeq = reader.below(session.pushedSeq);
+    session.foldFromClock = reader.number();
+    session.checkpoint = readCheckpoint(reader, writers);
     session.#measuredBytes = reader.number();
     session.#addedBytes = reader.number();
     session.#packed = PackedDocument.read(reader);
@@ -550,6 +561,14 @@ function appended(vector: VersionVector, writer: WriterId, count: number): Versi
   if (vector.length === 0) return [writer, count];
   (vector as number[]).push(writer, count);
   return vector;
+}
+
+function readCheckpoint(reader: RecordReader, writers: readonly WriterId[]): Session["checkpoint"] {
+  const seq = reader.number();
+  if (seq === 0) return undefined;
+  let stateVector = EMPTY_VECTOR;
+  for (const writer of writers) stateVector = appended(stateVector, writer, reader.number());
+  return { seq, stateVector };
 }
 
 /** Named fields with their digest, and with their bytes if they came from a record. */

@@ -47,7 +47,7 @@ export class Fillings {
       const isSettled = others.every((each) => {
         return this.#ready.has(each) && others.every((other) => hasMet(other, each));
       });
-      const ready = isSettled ? others : [];
+      const ready = isSettled && canFind(run, others) ? others : [];
       this.#look(run, { atMs: simulator.nowMs, troubles: this.#troubles, ready });
     });
   }
@@ -89,6 +89,14 @@ export class Fillings {
       this.#simulator.fail("P9 readiness", `on ${run.machine}: ${detail}`);
     }
   }
+}
+
+/** A node without seeds waits only for members that knew its address. Others may dial it much later. */
+function canFind({ config }: NodePort, others: readonly NodePort[]): boolean {
+  if (config.seeds?.length !== 0) return true;
+  return others.some(({ replica }) =>
+    replica.status().members.some(({ address }) => address === config.address),
+  );
 }
 
 function hasMet(run: NodePort, peer: NodePort): boolean {

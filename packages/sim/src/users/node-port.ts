@@ -55,7 +55,8 @@ export type ReplicaPort = Pick<
 export interface NodePort {
   readonly machine: string;
   readonly node: NodeId;
-  readonly config: Pick<ReplicaConfig, "writer" | "limits" | "durability">;
+  readonly config: Pick<ReplicaConfig, "writer" | "limits" | "durability"> &
+    Partial<Pick<ReplicaConfig, "address" | "seeds">>;
   readonly replica: ReplicaPort;
   /** What it stores on, if it does; told from other disks by being another object. */
   readonly disk: object | undefined;

@@ -194,7 +194,7 @@ export class Mesh {
       stamp,
       ++replica.rev,
       stamp.writer,
-      this.removalsMax,
+      this.removalsMax > 0 ? { removalsMax: this.removalsMax } : undefined,
     );
     const seen = revisionsOf(replica);
     const isOverlapped = replica.has.size > open.seenCount;

@@ -1,0 +1,206 @@
+/** Lists forget their removals, and a node that returns to b2f7650 still shows no removed element (P11). */
+import { createPrng, type Prng } from "@session-mesh/core";
+import { type Scenario, scenario, type ScenarioOptions, sessionIdOf } from "@session-mesh/sim";
+import { expect, test } from "vitest";
+import { buildRelease, dialectOf } from "./build-release.js";
+import * as b2f7650 from "./releases/b2f7650.mjs";
+
+const OLD = dialectOf((await buildRelease("b2f7650")) ?? b2f7650);
+const SEEDS = Number(process.env["SESSION_MESH_RUNS"] ?? 12);
+
+interface Value {
+  pages?: { page: number }[];
+  flash?: { info?: string[] };
+  csrf?: string[];
+}
+
+const start = (options: Partial<ScenarioOptions> = {}): Scenario =>
+  scenario({ nodes: 3, disks: {}, ...options });
+
+/** Requests to the nodes in turn. The session keeps five pages, three tokens and a flash message. */
+function browse(mesh: Scenario, nodes: readonly string[], requests: number): Scenario {
+  for (let i = 0; i < requests; i++) {
+    const page = mesh.nowMs;
+    mesh.change(nodes[i % nodes.length]!, "s", (value: Value) => {
+      value.pages = [{ page }, ...(value.pages ?? [])].slice(0, 5);
+      value.csrf = [...(value.csrf ?? []), `token-${page}`].slice(-3);
+      value.flash = i % 2 === 0 ? { info: ["Saved"] } : {};
+    });
+    mesh.run("15ms");
+  }
+  return mesh;
+}
+
+function bytesOf(mesh: Scenario): number {
+  const { copies } = mesh.cluster.runOn("n1")!.input((replica) => replica.inspect());
+  return copies.get(sessionIdOf("s"))!.bytes;
+}
+
+function valueOn(mesh: Scenario, node: string): unknown {
+  const read = mesh.read(node, "s");
+  return read.status === "found" ? read.value : read.status;
+}
+
+function startOld(mesh: Scenario, ...nodes: string[]): Scenario {
+  for (const node of nodes) {
+    mesh.crash(node).cluster.install(node, OLD);
+    mesh.restart(node);
+  }
+  return mesh;
+}
+
+test.each([
+  ["one node", { nodes: 1 }],
+  ["three nodes with disks", { nodes: 3, disks: {} }],
+])("11,000 changes on %s take at most 4 KB by default", (_, options) => {
+  const mesh = scenario(options);
+  expect(bytesOf(browse(mesh, mesh.cluster.names, 11_000))).toBeLessThan(4_000);
+});
+
+test("lists stay small when the session is packed between requests", () => {
+  const mesh = start({ limits: { hotSessionsMax: 1 } });
+  for (let i = 0; i < 200; i++) browse(mesh, ["n1"], 1).write("n1", "other", { i });
+  expect(bytesOf(mesh)).toBeLessThan(2_000);
+});
+
+test("lists stay small when every request starts before the last one is acknowledged", () => {
+  expect(bytesOf(browse(start({ network: { latencyMs: 20 } }), ["n1"], 300))).toBeLessThan(4_000);
+});
+
+test("lists stop growing again after a peer has fallen out of the change log", () => {
+  const limits = { changeLogEntriesMax: 4, pushWindowBytesMax: 200 };
+  const mesh = browse(start({ limits }), ["n1"], 20).settle();
+  mesh
+    .pause("n3")
+    .write("n1", "other", { text: "x".repeat(300) })
+    .run("5ms");
+  browse(mesh, ["n1"], 10).resume("n3").settle();
+  for (let i = 0; i < 100; i++) browse(mesh, ["n1"], 1).run("30ms");
+  expect(bytesOf(mesh)).toBeLessThan(2_000);
+});
+
+test("lists grow while an older member runs, and stop growing once it is upgraded", () => {
+  const mesh = startOld(start(), "n3").settle();
+  const withOlder = bytesOf(browse(mesh, ["n1"], 100));
+  expect(withOlder).toBeGreaterThan(8_000);
+  mesh.cluster.install("n3", undefined);
+  mesh.deploy("n3");
+  expect(bytesOf(browse(mesh, ["n1"], 300))).toBeLessThan(withOlder + 1_500);
+});
+
+/** All nodes start b2f7650 at once, so no new code can help. The disk of n3 is outdated. */
+function rollBackAll(mesh: Scenario): { before: unknown; after: unknown[] } {
+  const before = valueOn(mesh.run("1s"), "n1");
+  startOld(mesh, "n1", "n2", "n3").run("10s");
+  return { before, after: mesh.cluster.names.map((node) => valueOn(mesh, node)) };
+}
+
+test.each([
+  { rollbackVersionsMax: 1, isSafe: true },
+  { rollbackVersionsMax: 0, isSafe: false },
+])("a rollback onto the disk of a node that had left: %j", ({ rollbackVersionsMax, isSafe }) => {
+  const mesh = browse(start({ limits: { rollbackVersionsMax } }), ["n1", "n2"], 50);
+  mesh.stop("n3");
+  expect(bytesOf(browse(mesh.run("2s"), ["n1", "n2"], 300))).toBeLessThan(4_000);
+  const { before, after } = rollBackAll(mesh);
+  expect(after.slice(0, 2)).toEqual([before, before]);
+  (isSafe ? expect(after[2]) : expect(after[2]).not).toEqual(before);
+});
+
+test.each([
+  ["disk", "n1"],
+  ["disk", "n3"],
+  ["memory", "n1"],
+] as const)(
+  "a rollback onto a full disk shows no removed element (%s, written on %s)",
+  (durability, writer) => {
+    const mesh = browse(start({ disks: { durability } }), [writer], 30);
+    mesh.cluster.diskOf("n3")!.problem = "no space left";
+    const { before, after } = rollBackAll(browse(mesh, [writer], 30));
+    expect(after).toEqual([before, before, before]);
+  },
+);
+
+test("a request that moves an element after its removal does not bring it back on an older node", () => {
+  const mesh = browse(scenario({ nodes: 3 }), ["n1"], 10);
+  const slow = mesh.draft("n2", "s");
+  startOld(browse(mesh, ["n1"], 30), "n3").settle();
+  const before = valueOn(mesh, "n1");
+  mesh.commit(slow, (value: Value) => value.pages!.reverse()).settle();
+  expect(valueOn(mesh, "n3")).toEqual(before);
+});
+
+test.each([
+  ["an older", OLD],
+  ["a current", undefined],
+])("%s node that joins is not replayed the insertion of a forgotten element", (_, dialect) => {
+  const mesh = scenario({
+    nodes: 3,
+    disks: {},
+    limits: { pushBatchBytesMax: 1, pushWindowBytesMax: 1 },
+  });
+  mesh.stop("n3");
+  mesh.run("2s");
+  for (const pages of [[1, 2, 3, 4], [5], [6]]) mesh.write("n1", "s", { pages }).run("50ms");
+  mesh.cluster.install("n3", dialect);
+  mesh.restart("n3");
+  while (valueOn(mesh, "n3") === "absent") mesh.run("1ms");
+  expect(valueOn(mesh, "n3")).toEqual({ pages: [6] });
+});
+
+function strike(mesh: Scenario, random: Prng): void {
+  const { cluster } = mesh;
+  const node = random.pick(cluster.names);
+  const others = cluster.names.filter((name) => name !== node);
+  const mend = (): void => {
+    mesh.heal();
+    for (const name of cluster.names) {
+      if (cluster.installed(name)) mesh.crash(name).cluster.install(name, undefined);
+      if (!cluster.runOn(name)) mesh.restart(name);
+    }
+  };
+  random.pick([
+    mend,
+    mend,
+    mend,
+    () => cluster.drain(node),
+    () => mesh.crash(node, { silent: random.chance(0.5) }),
+    () => startOld(mesh, node),
+    () => mesh.partition([node], others),
+    () => mesh.cut(node, random.pick(others)),
+    () => mesh.reset(node, random.pick(others)),
+    () => mesh.crash(node).cluster.diskOf(node)!.replace(new Map()),
+  ])();
+  mesh.run(random.pick(["1ms", "2s", "30s"] as const));
+}
+
+test.each(Array.from({ length: SEEDS }, (_, i) => i + 1))(
+  "after random faults, b2f7650 shows the same session on every disk that a process left (seed %i)",
+  (seed) => {
+    const random = createPrng(seed);
+    const limits = { goneAfterMs: 15_000, listRemovalsMax: 1 };
+    const mesh = start({ seed, limits, keepsNodeIds: random.chance(0.5) });
+    const { cluster } = mesh;
+    const backups = [cluster.diskOf("n1")!.image()];
+    cluster.onEnd(({ machine }) => backups.push(cluster.diskOf(machine)!.image()));
+    browse(mesh, cluster.names, 30);
+    for (let fault = 0; fault < 10; fault++) {
+      strike(mesh, random);
+      for (let i = 0; i < 40; i++) {
+        const node = random.pick(cluster.names);
+        if (!cluster.runOn(node) || valueOn(mesh, node) === "absent") continue;
+        if (random.chance(0.2)) mesh.change(node, "s", (value: Value) => value.pages?.reverse());
+        browse(mesh, [node], 1);
+      }
+    }
+    const outdated = [...backups];
+    startOld(mesh.heal(), ...cluster.names).settle({ within: "60s" });
+    for (const backup of outdated) {
+      mesh.crash("n3").cluster.diskOf("n3")!.replace(backup);
+      mesh.restart("n3").settle({ within: "60s" });
+    }
+    // A current node shows what ranges remove, in case all older ones are wrong alike.
+    mesh.crash("n1").cluster.install("n1", undefined);
+    mesh.restart("n1").settle({ within: "60s" });
+  },
+);
