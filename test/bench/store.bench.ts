@@ -1,15 +1,15 @@
 /**
  * Reading and writing a session: ours in the app server's memory with one peer confirming, beside
- * connect-redis with a Redis server. Beside them what bounds an acknowledged write: the bare round trip.
+ * connect-redis with a Redis server. The floor shows what the same frames cost with nothing around them.
  */
 import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
-import { startEcho } from "./echo.js";
+import { Floor } from "./floor.js";
 import { startNodes } from "./nodes.js";
 import type { RedisServer } from "./redis.js";
-import { compareLoads, informative, median, type Result } from "./result.js";
-import { interleave, load, rate, sampleSession } from "./workload.js";
+import { compareLoads, type Load, type Result } from "./result.js";
+import { load, rate, sampleSession } from "./workload.js";
 
 const SESSIONS = 1_000;
 const ROUNDS = 5;
@@ -52,43 +52,66 @@ export async function storeBench(redis: RedisServer): Promise<Result[]> {
   const writePeer = (index: number): Promise<unknown> =>
     setInRedis(store, `id-${index % SESSIONS}`, index);
 
-  const results: Result[] = [];
-  const compare = async (
-    name: string,
-    inFlight: number,
-    target: number,
-    [ours, peer]: [(index: number) => Promise<unknown>, (index: number) => Promise<unknown>],
-  ): Promise<void> => {
-    const loads = await interleave(
-      ROUNDS,
-      () => load(ours, { inFlight, durationMs: DURATION_MS, pids: nodes.pids }),
-      () => load(peer, { inFlight, durationMs: DURATION_MS, pids: [process.pid, redis.pid] }),
-    );
-    results.push(compareLoads(`${name}, ${inFlight} in flight`, loads, { peerName: PEER, target }));
+  const floor = await new Floor(SESSIONS).connect();
+  const sides = {
+    ours: { pids: nodes.pids, read, write },
+    peer: { pids: [process.pid, redis.pid], read: readPeer, write: writePeer },
+    floor: sideOf(floor),
   };
-  for (const operation of [write, writePeer]) await rate(64, WARM_UP_MS, operation);
-  await compare("read a session", 1, 15, [read, readPeer]);
-  await compare("read a session", 256, 3, [read, readPeer]);
-  await compare("acknowledged write", 1, 0.7, [write, writePeer]);
-  await compare("acknowledged write", 256, 0.8, [write, writePeer]);
-  results.push(await besideRoundTrip(write));
+  for (const side of Object.values(sides)) await rate(64, WARM_UP_MS, side.write);
+  const results = [
+    ...(await compare(sides, "read", 1, 15)),
+    ...(await compare(sides, "read", 256, 3)),
+    ...(await compare(sides, "write", 1, 0.7)),
+    ...(await compare(sides, "write", 256, 0.8)),
+  ];
+  await floor.stop();
   await nodes.stop();
   client.destroy();
   return results;
 }
 
-async function besideRoundTrip(write: (index: number) => Promise<void>): Promise<Result> {
-  const echo = await startEcho();
-  const run = (operation: (index: number) => Promise<void>) => () =>
-    rate(1, DURATION_MS, operation);
-  const rates = await interleave(ROUNDS, run(write), run(echo.roundTrip));
-  await echo.stop();
-  return informative({
-    name: "acknowledged write, 1 in flight, beside a round trip",
-    unit: "/s",
-    ours: median(rates.ours),
-    peer: { name: "ws", value: median(rates.peer) },
-  });
+interface Side {
+  readonly pids: readonly number[];
+  readonly read: (index: number) => Promise<unknown>;
+  readonly write: (index: number) => Promise<unknown>;
+}
+
+function sideOf(floor: Floor): Side {
+  let written = 1_000_000;
+  return {
+    pids: floor.pids,
+    read: async (index) => {
+      if (floor.read(floor.ids[index % SESSIONS]!)["theme"] !== "dark") throw new Error("lost");
+    },
+    write: (index) => {
+      const id = floor.ids[index % SESSIONS]!;
+      const value = floor.read(id);
+      value["views"] = written += 1;
+      return floor.commit(id, value);
+    },
+  };
+}
+
+/** The three sides take turns, so that noise hits all of them. */
+async function compare(
+  sides: Readonly<Record<"ours" | "peer" | "floor", Side>>,
+  operation: "read" | "write",
+  inFlight: number,
+  target: number,
+): Promise<Result[]> {
+  const loads: Record<keyof typeof sides, Load[]> = { ours: [], peer: [], floor: [] };
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const side of ["ours", "peer", "floor"] as const) {
+      const options = { inFlight, durationMs: DURATION_MS, pids: sides[side].pids };
+      loads[side].push(await load(sides[side][operation], options));
+    }
+  }
+  const name = `${operation === "read" ? "read a session" : "acknowledged write"}, ${inFlight} in flight`;
+  return [
+    compareLoads(name, loads, { peerName: PEER, target }),
+    compareLoads(`${name}: the floor`, { ...loads, ours: loads.floor }, { peerName: PEER }),
+  ];
 }
 
 function setInRedis(store: RedisStore, id: string, views: number): Promise<unknown> {
