@@ -27,6 +27,7 @@ import {
   canonicalView,
   equalsView,
   Fields,
+  isNestedUntouched,
   isPlainObject,
   isUntouchedField,
   scalarOf,
@@ -92,7 +93,7 @@ interface Touched {
 
 /** Most requests change one attribute or none, so only the ones that differ are copied. */
 function touchedFields(
-  { root, intents }: Base,
+  { root, identities, intents }: Base,
   value: unknown,
   limits: DiffLimits,
 ): Touched | undefined {
@@ -105,11 +106,15 @@ function touchedFields(
   const names = Object.keys(value);
   const values = Object.values(value);
   const touched: string[] = [];
+  const isNestedSame = isNestedUntouched(identities, fields, value);
   // Attributes are handed out in sorted order, and mostly stay in it.
   for (let i = 0, at = -1; i < names.length; i++) {
     const name = names[i] as string;
     if (++at >= sorted.length || sorted[at] !== name) at = fields.indexOf(name);
-    const isSame = at >= 0 && isUntouchedField(fields, at, values[i]);
+    const isSame =
+      at >= 0 &&
+      ((isNestedSame && fields.primitives[at] === undefined) ||
+        isUntouchedField(fields, at, values[i]));
     if (!isSame || intents?.parts?.has(name)) touched.push(name);
   }
   if (touched.length === 0 && names.length === fields.size) return undefined;
@@ -609,6 +614,7 @@ export function keepBase(
   const { identities, handedOut } = base;
   const { fields } = root;
   const before = base.root?.fields ?? Fields.EMPTY;
+  const isNestedSame = isNestedUntouched(identities, fields, value);
   const isAligned = before.names === fields.names;
   const { names, views, primitives } = fields;
   for (let i = 0; i < views.length; i++) {
@@ -619,7 +625,7 @@ export function keepBase(
       if (!Object.hasOwn(value, name) || !isUntouchedField(fields, i, value[name]))
         return undefined;
     }
-    if (primitives[i] !== undefined || !holdsElements(view)) continue;
+    if (isNestedSame || primitives[i] !== undefined || !holdsElements(view)) continue;
     if (!areKnown(view, value[name], identities)) return undefined;
   }
   return { root, identities, handedOut, intents: undefined };

@@ -72,7 +72,8 @@ export class SessionDocument {
   readonly #entries = new Entries();
   #stateVector: VersionVector = EMPTY_VECTOR;
   #hlcMax: Hlc = HLC_ZERO;
-  /** The results of `encode` and `rootSince`, until the next change. */
+  /** The results of `root`, `encode` and `rootSince`, until the next change. */
+  #root: View | undefined;
   #encoded: Uint8Array | undefined;
   #recent: { readonly since: Hlc; readonly root: View | undefined } | undefined;
 
@@ -113,7 +114,7 @@ export class SessionDocument {
 
   /** What the session shows, or undefined if it is empty. */
   get root(): View | undefined {
-    return this.#entries.view();
+    return (this.#root ??= this.#entries.view());
   }
 
   /** The session as plain data, and the base for a later `diff`. */
@@ -215,7 +216,7 @@ export class SessionDocument {
 
   #advance(writer: WriterId, count: number): void {
     this.#stateVector = withVersion(this.#stateVector, writer, count);
-    this.#encoded = this.#recent = undefined;
+    this.#root = this.#encoded = this.#recent = undefined;
   }
 }
 

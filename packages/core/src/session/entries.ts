@@ -19,12 +19,10 @@ import {
   ROOT_KEY,
   SlotRanges,
   type Step,
-  fieldKey,
   parseSlotId,
   rangesSlotId,
   parseKey,
   rankOf,
-  slotKey,
   slotPrefixOf,
 } from "./keys.js";
 import { HLC_LIMIT, type StoredEntry } from "./update.js";
@@ -109,7 +107,10 @@ class ParsedEntry {
   }
 }
 
-/** An attribute, a list element or the session itself. */
+/**
+ * An attribute, a list element or the session itself. It links to its parent and children, because
+ * a removal and the kind that is shown depend on everything beneath a key (M6, M12).
+ */
 class Place {
   readonly key: string;
   readonly parent: Place | undefined;
@@ -128,6 +129,12 @@ class Place {
     this.step = step;
   }
 
+  /** The attribute's name or the element's id. */
+  get name(): string {
+    const { step } = this;
+    return step?.kind === "field" ? step.name : step?.kind === "slot" ? step.id : "";
+  }
+
   get isElement(): boolean {
     return this.step?.kind === "slot";
   }
@@ -143,35 +150,20 @@ class Place {
     if (!ranges || step.kind !== "slot") return false;
     return ranges.some(({ removed }) => removed.has(step.id));
   }
-
-  /** Finds or creates a child. `key` saves building its key. A counter's parts stay in this place. */
-  descend(step: Step, key: string | undefined): Place {
-    const children = (this.children ??= new Children());
-    if (step.kind !== "field" && step.kind !== "slot") return this;
-    const isField = step.kind === "field";
-    const places = isField ? (children.fields ??= new Map()) : (children.slots ??= new Map());
-    const name = isField ? step.name : step.id;
-    let child: Place | undefined = places.get(name);
-    if (!child) {
-      child = new Place(key ?? (isField ? fieldKey : slotKey)(this.key, name), this, step);
-      places.set(name, child);
-    }
-    return child;
-  }
 }
 
 /** Everything beneath a place. Concurrent writes can leave attributes, elements and a counter. */
 class Children {
-  fields: Map<string, Place> | undefined;
-  slots: Map<string, Place> | undefined;
+  fields: Place[] | undefined;
+  slots: Place[] | undefined;
   /** Removed elements that have no place in `slots`. None of these sets contains another. */
   ranges: readonly { readonly entry: Entry; readonly removed: SlotRanges }[] | undefined;
   start: Entry | undefined;
   cells: Map<WriterId, Entry> | undefined;
   floors: Map<WriterId, readonly Entry[]> | undefined;
-  /** The views of `fields` as last built, and the names that have changed since. */
+  /** The views of `fields` as last built, and those that have changed since. */
   fieldViews: Fields | undefined;
-  staleNames: string[] | undefined;
+  staleFields: Place[] | undefined;
   /** The attribute or element that a known commit wrote last. Only merge reports use it. */
   lastWritten: Entry | undefined;
 }
@@ -193,6 +185,8 @@ export class Entries {
   #keptCount = 0;
   /** How many places began with something other than a scalar. Some may be gone since. */
   #branchCount = 0;
+  /** Every attribute and element by its key, except what lies beneath a removal or in a range. */
+  readonly #places = new Map<string, Place>();
   readonly #root = new Place(ROOT_KEY);
   /** Entries that this version does not understand. They are kept and never shown (P11). */
   #unknown: StoredEntry[] | undefined;
@@ -213,8 +207,11 @@ export class Entries {
     }
     const entry = new ParsedEntry(path, stored, context);
     const last = path.steps[path.steps.length - 1] as Step;
-    let place = this.#root;
-    for (const step of path.steps) {
+    // Most entries overwrite an attribute, and need no walk along their path.
+    const known = last.kind === "field" ? this.#places.get(path.key) : undefined;
+    let place = known ?? this.#root;
+    for (let i = 0; !known && i < path.steps.length; i++) {
+      const step = path.steps[i] as Step;
       if (place.isRemoved) {
         this.#drop(1);
         return mergeOf(entry, last, place, place.own);
@@ -224,7 +221,7 @@ export class Entries {
         this.#drop(1);
         return undefined;
       }
-      place = place.descend(step, step === last ? path.key : undefined);
+      place = this.#descend(place, step, path.keys[i] as string);
     }
     const rival = place.own;
     if (!rival && place.step === last && entry.leaf.kind !== "scalar") this.#branchCount += 1;
@@ -273,7 +270,8 @@ export class Entries {
     const isDue = ({ clock }: { clock: number }, removal: Entry): boolean =>
       !only ||
       (clock >= only.fromClock && removal.clock < versionOf(only.stateVector, removal.writer));
-    for (const [id, element] of list.children.slots) {
+    for (const element of list.children.slots) {
+      const id = element.name;
       const slot = id.startsWith(prefix) ? parseSlotId(id) : undefined;
       if (slot && element.isRemoved && isDue(slot, element.own as Entry)) removals.push(slot);
       else if (slot?.writer === writer) keptClocks.push(slot.clock);
@@ -288,14 +286,36 @@ export class Entries {
 
   #find(key: string): Place | "removed" | undefined {
     let place: Place | undefined = this.#root;
-    for (const step of parseKey(key)?.steps ?? []) {
+    const { steps = [], keys = [] } = parseKey(key) ?? {};
+    for (const [i, step] of steps.entries()) {
       if (place.hasRangeOver(step)) return "removed";
-      if (step.kind === "field") place = place.children?.fields?.get(step.name);
-      else if (step.kind === "slot") place = place.children?.slots?.get(step.id);
+      if (step.kind === "field" || step.kind === "slot")
+        place = this.#places.get(keys[i] as string);
       if (!place) return undefined;
       if (place.isRemoved) return "removed";
     }
     return place;
+  }
+
+  /** Finds or creates the place at `key`. A counter's parts stay in `parent`. */
+  #descend(parent: Place, step: Step, key: string): Place {
+    const children = (parent.children ??= new Children());
+    if (step.kind !== "field" && step.kind !== "slot") return parent;
+    let place = this.#places.get(key);
+    if (!place) {
+      place = new Place(key, parent, step);
+      this.#places.set(key, place);
+      if (step.kind === "field") (children.fields ??= []).push(place);
+      else (children.slots ??= []).push(place);
+    }
+    return place;
+  }
+
+  #forgetBeneath({ children }: Place): void {
+    for (const child of [...(children?.fields ?? []), ...(children?.slots ?? [])]) {
+      this.#places.delete(child.key);
+      this.#forgetBeneath(child);
+    }
   }
 
   /** Merges `entry` into `list` if it holds removal ranges. Returns whether it does. */
@@ -316,11 +336,13 @@ export class Entries {
     const kept = others.filter((other) => !removed.contains(other.removed));
     this.#drop(others.length - kept.length);
     children.ranges = [...kept, { entry, removed }];
-    for (const [id, element] of children.slots ?? []) {
-      if (!removed.has(id)) continue;
+    children.slots = children.slots?.filter((element) => {
+      if (!removed.has(element.name)) return true;
       this.#drop(collectBeneath(element, element.own ? [element.own] : []).length);
-      children.slots?.delete(id);
-    }
+      this.#places.delete(element.key);
+      this.#forgetBeneath(element);
+      return false;
+    });
     markStale(list);
     return true;
   }
@@ -367,6 +389,7 @@ export class Entries {
     }
     if (isRemoval && place.children) {
       this.#drop(collectBeneath(place, []).length);
+      this.#forgetBeneath(place);
       const { lastWritten } = place.children;
       place.children = new Children();
       place.children.lastWritten = lastWritten;
@@ -434,9 +457,9 @@ function markStale(changed: Place): void {
     place.view = undefined;
     const siblings = place.parent?.children;
     if (!siblings?.fieldViews || place.step?.kind !== "field") continue;
-    if (!siblings.staleNames) siblings.staleNames = [place.step.name];
-    else if (siblings.staleNames.push(place.step.name) > STALE_FIELDS_MAX) {
-      siblings.fieldViews = siblings.staleNames = undefined;
+    if (!siblings.staleFields) siblings.staleFields = [place];
+    else if (siblings.staleFields.push(place) > STALE_FIELDS_MAX) {
+      siblings.fieldViews = siblings.staleFields = undefined;
     }
   }
 }
@@ -475,24 +498,26 @@ function buildView({ key, step, own: entry, children }: Place): View | undefined
 }
 
 function fieldViews(children: Children): Fields {
-  const { fields, staleNames } = children;
+  const { fields, staleFields } = children;
   if (!fields) return Fields.EMPTY;
-  const viewAt = (name: string): View | undefined => viewOf(fields.get(name) as Place);
   let views = children.fieldViews;
   if (!views) {
-    const names = [...fields.keys()].filter(viewAt).toSorted();
-    views = Fields.of(names, names.map(viewAt) as View[]);
-  } else if (staleNames) {
-    for (const name of staleNames) views = views.with(name, viewAt(name));
+    const live = fields.filter(viewOf).sort((a, b) => (a.name < b.name ? -1 : 1));
+    views = Fields.of(
+      live.map(({ name }) => name),
+      live.map(viewOf) as View[],
+    );
+  } else if (staleFields) {
+    for (const place of staleFields) views = views.with(place.name, viewOf(place));
   }
-  children.staleNames = undefined;
+  children.staleFields = undefined;
   children.fieldViews = views;
   return views;
 }
 
-function itemViews(slots: ReadonlyMap<string, Place>): readonly View[] {
+function itemViews(slots: readonly Place[]): readonly View[] {
   const items: View[] = [];
-  for (const slot of slots.values()) {
+  for (const slot of slots) {
     const view = viewOf(slot);
     if (view) items.push(view);
   }

@@ -44,6 +44,17 @@ test("the table defers a bounded number of digests, and computes them in slices"
   expect(node.sums.toArray()).toEqual(node.freshSums().toArray());
 });
 
+test("the table defers the digest of a session until its writes pause", () => {
+  const node = new TableNode(11);
+  node.write(S, (value) => (value["n"] = 1));
+  const isDirtyAfter = (ms: number): unknown => {
+    node.nowMs += ms;
+    node.table.tick();
+    return node.table.get(S)?.isDirty;
+  };
+  expect([999, 1].map(isDirtyAfter)).toEqual([true, false]);
+});
+
 test("P1: the table refuses an outdated session object, which would lose a peer's write", () => {
   const [writer, peer] = [new TableNode(11), new TableNode(22)];
   peer.integrate(writer.write(S, (value) => (value["n"] = 1)));
@@ -100,6 +111,7 @@ test("P4: the table collects a session by its shortened idle time, hot or packed
   writer.nowMs += 1;
   for (const id of [S, sessionId(2)]) peer.integrate(writer.write(id, () => {}));
   peer.integrate(writer.write(S, () => {}, { idleMs: 2_000 }));
+  for (const node of nodes) node.nowMs += 1_000;
   for (const { table } of nodes) table.tick();
   expect(peer.table.get(S)?.envelope).toEqual(writer.table.get(S)?.envelope);
   expect(peer.table.get(S)?.isRecorded).toBe(true);

@@ -125,6 +125,8 @@ function parseStep(sign: string, text: string): Step | undefined {
 export interface Path {
   readonly key: string;
   readonly steps: readonly Step[];
+  /** The key up to the end of each step. */
+  readonly keys: readonly string[];
 }
 
 /** An app's sessions have the same attributes, so they share parsed paths and their strings. */
@@ -136,9 +138,8 @@ const CACHED_KEY_LENGTH_MAX = 96;
 export function parseKey(key: string): Path | undefined {
   const cached = cachedPaths.get(key);
   if (cached) return cached;
-  const steps = parseSteps(key);
-  if (!steps) return undefined;
-  const path = { key, steps };
+  const path = parsePath(key);
+  if (!path) return undefined;
   // The key of a list element rarely occurs in a second session.
   if (key.length > CACHED_KEY_LENGTH_MAX || key.includes("~@")) return path;
   if (cachedPaths.size === CACHED_PATHS_MAX) cachedPaths.clear();
@@ -146,9 +147,10 @@ export function parseKey(key: string): Path | undefined {
   return path;
 }
 
-function parseSteps(key: string): readonly Step[] | undefined {
+function parsePath(key: string): Path | undefined {
   if (key[0] !== "/") return undefined;
   const steps: Step[] = [];
+  const keys: string[] = [];
   for (let at = 0; at < key.length;) {
     const last = steps.at(-1);
     const isClosed = last !== undefined && last.kind !== "field" && last.kind !== "slot";
@@ -158,9 +160,10 @@ function parseSteps(key: string): readonly Step[] | undefined {
     const step = parseStep(sign, key.slice(at + sign.length, end));
     if (!step) return undefined;
     steps.push(step);
+    keys.push(key.slice(0, end));
     at = end;
   }
-  return steps;
+  return { key, steps, keys };
 }
 
 // Positions in a list

@@ -73,6 +73,10 @@ const FLUSHES_PER_TICK = 1_024;
 const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
 const EXPIRY_CHECKS_PER_CALL = 20_000;
 
+/** A page's requests come in bursts, so up to this many sessions stay dirty until they are quiet. */
+const BUSY_SESSIONS_MAX = 2_048;
+const QUIET_MS: Millis = 1_000;
+
 /** A hot session is packed when it has not been used for this long. */
 const IDLE_MS: Millis = 10_000;
 /** Idle sessions may keep this share of `hotBytesMax`, so a small site never unpacks anything. */
@@ -474,7 +478,8 @@ export class SessionTable {
 
   /** Does a slice of the work that writes have put off. */
   tick(): void {
-    this.#flushDirty(FLUSHES_PER_TICK);
+    if (this.#dirty.size > BUSY_SESSIONS_MAX) this.#flushDirty(FLUSHES_PER_TICK);
+    else this.#flushQuiet();
     this.#packIdle();
   }
 
@@ -502,6 +507,14 @@ export class SessionTable {
     for (const session of this.#dirty) {
       if (left-- === 0) return;
       this.#flush(session);
+    }
+  }
+
+  #flushQuiet(): void {
+    const quietSinceMs = this.#context.elapsedMs() - QUIET_MS;
+    let left = FLUSHES_PER_TICK;
+    for (const session of this.#dirty) {
+      if (session.changedAtMs <= quietSinceMs && left-- > 0) this.#flush(session);
     }
   }
 

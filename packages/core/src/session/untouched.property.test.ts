@@ -10,6 +10,7 @@ import {
   SessionDocument,
   type Snapshot,
 } from "./document.js";
+import { setOwn } from "./values.js";
 
 const LIMITS = { bytesMax: 10_000 };
 const name = fc.constantFrom("a", "b", "c", "__proto__", "toJSON", "constructor", "");
@@ -65,6 +66,28 @@ test("skipping untouched attributes gives the same operations as a full comparis
       expect(diff(read.base, read.value, LIMITS)).toEqual(withALookAtAll(read));
     }),
   );
+});
+
+test("a change in place at any depth gives the same operations as a full comparison", () => {
+  const edits = fc.array(fc.tuple(fc.nat(), name, fc.option(attribute), fc.boolean()), {
+    maxLength: 2,
+  });
+  const property = fc.property(session, edits, (before, changes) => {
+    const read = reading(before);
+    const { handedOut } = read.base;
+    for (const [dice, key, value, removes] of changes) {
+      const part = handedOut[dice % handedOut.length] as object;
+      if (part instanceof Uint8Array) part.fill(dice);
+      else if (Array.isArray(part))
+        part.splice(dice % 3, Number(removes), ...(value === null ? [] : [value]));
+      else {
+        if (removes) Reflect.deleteProperty(part, Object.keys(part)[0] ?? "");
+        if (value !== null) setOwn(part, key, value);
+      }
+    }
+    expect(diff(read.base, read.value, LIMITS)).toEqual(withALookAtAll(read));
+  });
+  fc.assert(property, { numRuns: 2_000 });
 });
 
 test("an inherited or non-enumerable attribute counts as deleted", () => {

@@ -2,7 +2,8 @@
  * What a session shows: an immutable tree of views, and the plain data that a request gets from it.
  *
  * A change replaces only the views on its path. A request therefore keeps the tree that it read at
- * no cost, and compares its data with that tree when it ends.
+ * no cost. Reading walks no tree: it clones the ready objects of a flat {@link Layout}, and the diff
+ * looks at views only where the clones have changed.
  */
 import type { Bytes, Hlc, WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
@@ -109,6 +110,7 @@ const WIDE_FIELDS_MIN = 64;
 export class Fields implements ViewMap {
   static readonly EMPTY: Fields = Fields.of([], []);
 
+  readonly size: number;
   readonly names: readonly string[];
   readonly views: readonly View[];
   /** The primitive value of each attribute, or undefined if every reader needs its own copy. */
@@ -117,12 +119,16 @@ export class Fields implements ViewMap {
   #bytes: Bytes | undefined;
   /** The primitives as a ready object. Cloning it is several times faster than building one. */
   #template: object | undefined;
+  /** The same for a session's top level, which no layout shares, and the layout beneath it. */
+  #ready: object | undefined;
+  #layout: Layout | undefined;
 
   private constructor(
     names: readonly string[],
     views: readonly View[],
     primitives: readonly unknown[],
   ) {
+    this.size = names.length;
     this.names = names;
     this.views = views;
     this.primitives = primitives;
@@ -149,9 +155,13 @@ export class Fields implements ViewMap {
     if (this.#latest && compareEntries(view.latest, this.#latest) >= 0) next.#latest = view.latest;
     else if (this.#latest !== old.latest) next.#latest = this.#latest;
     if (this.#bytes !== undefined) next.#bytes = this.#bytes - sizeOfView(old) + sizeOfView(view);
-    // The template moves to the copy. An outdated version is rarely read, and then builds another.
-    next.#template = this.#template;
-    this.#template = undefined;
+    const isPrimitiveChange = primitives[at] !== undefined && this.primitives[at] !== undefined;
+    if (isPrimitiveChange) next.#layout = this.#layout;
+    // The ready object moves to the copy. An outdated version is rarely read, and builds another.
+    next.#ready = this.#ready;
+    this.#ready = undefined;
+    if (next.#ready) setOwn(next.#ready, name, primitives[at]);
+    next.#template = this.#template && { ...this.#template };
     if (next.#template) setOwn(next.#template, name, primitives[at]);
     return next;
   }
@@ -169,13 +179,31 @@ export class Fields implements ViewMap {
     ));
   }
 
+  /** An object that maps `names` to `primitives`. It never changes. */
+  get template(): object {
+    return (this.#template ??= this.#build());
+  }
+
+  /** Everything in these attributes that is not primitive. */
+  get layout(): Layout {
+    return (this.#layout ??= layOutFields([], this, 0).slice());
+  }
+
+  hasLayout(layout: Layout): boolean {
+    return this.#layout === layout;
+  }
+
   /** A fresh object that maps `names` to `primitives`. */
   toObject(): object {
-    this.#template ??= Object.fromEntries(this.names.map((name, i) => [name, this.primitives[i]]));
+    this.#ready ??= this.#build();
     // V8 clones by block move only at a spread that has seen at most four shapes. Wide objects lose
     // the most without that, so they have a spread of their own.
-    if (this.size >= WIDE_FIELDS_MIN) return { ...this.#template };
-    return { ...this.#template };
+    if (this.size >= WIDE_FIELDS_MIN) return { ...this.#ready };
+    return { ...this.#ready };
+  }
+
+  #build(): object {
+    return Object.fromEntries(this.names.map((name, i) => [name, this.primitives[i]]));
   }
 
   /** The index of `name`, or -1. `guess` is tried first. */
@@ -183,10 +211,6 @@ export class Fields implements ViewMap {
     if (guess < this.size && this.names[guess] === name) return guess;
     const at = this.#search(name);
     return this.names[at] === name ? at : -1;
-  }
-
-  get size(): number {
-    return this.names.length;
   }
 
   get(name: string): View | undefined {
@@ -264,7 +288,7 @@ export interface Base {
   readonly root: View | undefined;
   /** The list element that each object was read from. */
   readonly identities: Pick<ReadonlyMap<unknown, View>, "get" | "size"> & Iterable<[unknown, View]>;
-  /** Every object and list handed out. */
+  /** Every object, list and byte array handed out. */
   readonly handedOut: readonly unknown[];
   /** The counters that the request declared or reset. */
   intents: CounterIntents | undefined;
@@ -277,103 +301,154 @@ export interface Snapshot {
   readonly base: Base;
 }
 
-/** Up to this many elements, a linear search is cheaper than hashing fresh objects. */
-const SEARCHED_ELEMENTS_MAX = 32;
+/**
+ * A session's nested values in one array, parents first. Each takes `ROW` places:
+ *
+ * 0. a ready object or list with its primitives; undefined for bytes and atomic values
+ * 1. the number of its parent: 0 for the session, 1 for the first row
+ * 2. its name or index in that parent
+ * 3. its view
+ *
+ * Rows are not objects, because most of a read's time goes into fetching memory.
+ */
+type Layout = readonly unknown[];
 
-/** A map from object to list element that is cheap to fill, since most requests never consult it. */
-class Identities {
-  /** Objects and their views, alternating. */
-  readonly #pairs: unknown[] = [];
-  #index: Map<unknown, View> | undefined;
+const ROW = 4;
 
-  add(object: unknown, view: View): void {
-    this.#pairs.push(object, view);
+function layOutFields(rows: unknown[], fields: Fields, parent: number): unknown[] {
+  const { names, views, primitives } = fields;
+  for (let i = 0; i < names.length; i++) {
+    if (primitives[i] === undefined) layOut(rows, views[i] as View, parent, names[i] as string);
   }
-
-  get size(): number {
-    return this.#pairs.length / 2;
-  }
-
-  get(object: unknown): View | undefined {
-    if (this.size > SEARCHED_ELEMENTS_MAX) return (this.#index ??= new Map(this)).get(object);
-    const at = this.#pairs.indexOf(object);
-    return at % 2 === 0 ? (this.#pairs[at + 1] as View) : undefined;
-  }
-
-  *[Symbol.iterator](): Iterator<[unknown, View]> {
-    const pairs = this.#pairs;
-    for (let i = 0; i < pairs.length; i += 2) yield [pairs[i], pairs[i + 1] as View];
-  }
+  return rows;
 }
 
-/** The parts of a `Base` that are collected while reading. */
-interface Notes {
-  identities: Identities | undefined;
-  readonly handedOut: unknown[];
+function layOut(rows: unknown[], view: View, parent: number, name: string | number): void {
+  const own = rows.length / ROW + 1;
+  if (view.shown === "object") {
+    rows.push(view.fields.template, parent, name, view);
+    layOutFields(rows, view.fields, own);
+  } else if (view.shown === "list") {
+    const primitives = ((view.memo ??= {}).primitives ??= view.items.map(primitiveOf));
+    rows.push(primitives, parent, name, view);
+    for (let i = 0; i < primitives.length; i++) {
+      if (primitives[i] === undefined) layOut(rows, view.items[i] as View, own, i);
+    }
+  } else {
+    rows.push(undefined, parent, name, view);
+  }
 }
-
-const NO_IDENTITIES = new Identities();
 
 /** Copies what `root` shows into plain data. */
 export function readSnapshot(root: View | undefined): Snapshot {
-  const fields = root?.fields ?? Fields.EMPTY;
-  const value = root ? fields.toObject() : {};
-  const notes: Notes = { identities: undefined, handedOut: [value] };
-  fillObject(value, fields, notes);
-  const { identities = NO_IDENTITIES, handedOut } = notes;
-  return { value: value as JsonObject, base: { root, identities, handedOut, intents: undefined } };
-}
-
-/** Adds the attributes that are not primitive. */
-function fillObject(object: object, { names, views, primitives }: Fields, notes: Notes): void {
-  for (let i = 0; i < primitives.length; i++) {
-    if (primitives[i] !== undefined) continue;
-    setOwn(object, names[i] as string, plainValue(views[i] as View, notes));
+  const { layout } = root?.fields ?? Fields.EMPTY;
+  const value = (root ? root.fields.toObject() : {}) as JsonObject;
+  const handedOut: unknown[] = [value];
+  let wholes: JsonValue[] | undefined;
+  for (let at = 0; at < layout.length; at += ROW) {
+    const ready = layout[at] as object | undefined;
+    const parent = handedOut[layout[at + 1] as number];
+    const name = layout[at + 2] as string | number;
+    let copy: unknown;
+    if (ready === undefined) (wholes ??= []).push((copy = copyWhole(layout[at + 3] as View)));
+    else copy = Array.isArray(ready) ? ready.slice() : { ...ready };
+    if (typeof name === "number") (parent as unknown[])[name] = copy;
+    else setOwn(parent as object, name, copy);
+    handedOut.push(copy);
   }
+  if (wholes) for (const whole of wholes) noteParts(whole, handedOut);
+  const identities = new Copies(layout, handedOut);
+  return { value, base: { root, identities, handedOut, intents: undefined } };
 }
 
-function plainValue(view: View, notes: Notes): JsonValue {
-  switch (view.shown) {
-    case "scalar": {
-      const value = scalarOf(view.own);
-      return value instanceof Uint8Array ? value.slice() : value;
+function copyWhole({ shown, own }: View): JsonValue {
+  return shown === "atomic" ? wholeValue(wholeOf(own)) : (scalarOf(own) as Uint8Array).slice();
+}
+
+/** Records the objects and lists of an atomic value. */
+function noteParts(value: JsonValue, handedOut: unknown[]): void {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
+  handedOut.push(value);
+  for (const part of Object.values(value)) noteParts(part as JsonValue, handedOut);
+}
+
+/** One request's copies of a layout. As a map, it leads from each list element to its view. */
+class Copies {
+  readonly #layout: Layout;
+  /** The session, and then the copy of each row. */
+  readonly #copies: readonly unknown[];
+  #elements: Map<unknown, View> | undefined;
+
+  constructor(layout: Layout, copies: readonly unknown[]) {
+    this.#layout = layout;
+    this.#copies = copies;
+  }
+
+  get size(): number {
+    return this.#index().size;
+  }
+
+  get(object: unknown): View | undefined {
+    return this.#index().get(object);
+  }
+
+  [Symbol.iterator](): Iterator<[unknown, View]> {
+    return this.#index().entries();
+  }
+
+  /** Whether these are copies of `fields`, and each is unchanged and in its place in `value`. */
+  areIntact(fields: Fields, value: object): boolean {
+    const layout = this.#layout;
+    if (!fields.hasLayout(layout)) return false;
+    for (let at = 0, row = 1; at < layout.length; at += ROW, row++) {
+      const copy = this.#copies[row];
+      const parent = layout[at + 1] === 0 ? value : this.#copies[layout[at + 1] as number];
+      if ((parent as Record<string, unknown>)[layout[at + 2] as string] !== copy) return false;
+      if (!hasPrimitivesOf(layout[at], copy)) return false;
     }
-    case "atomic":
-      return noteParts(wholeValue(wholeOf(view.own)), notes);
-    case "object":
-      return plainObject(view, notes);
-    case "counter":
-      return view.counter?.value ?? 0;
-    case "list":
-      return plainList(view, notes);
+    return true;
+  }
+
+  /** Built on demand, since most requests change no list. */
+  #index(): Map<unknown, View> {
+    if (this.#elements) return this.#elements;
+    const layout = this.#layout;
+    const elements = new Map<unknown, View>();
+    for (let at = 0, row = 1; at < layout.length; at += ROW, row++) {
+      if (typeof layout[at + 2] === "number")
+        elements.set(this.#copies[row], layout[at + 3] as View);
+    }
+    return (this.#elements = elements);
   }
 }
 
-function plainObject({ fields }: View, notes: Notes): JsonObject {
-  const object = fields.toObject();
-  notes.handedOut.push(object);
-  fillObject(object, fields, notes);
-  return object as JsonObject;
-}
-
-function plainList(view: View, notes: Notes): JsonValue[] {
-  const list = ((view.memo ??= {}).primitives ??= view.items.map(primitiveOf)).slice();
-  notes.handedOut.push(list);
-  for (let i = 0; i < list.length; i++) {
-    if (list[i] !== undefined) continue;
-    const item = view.items[i] as View;
-    list[i] = plainValue(item, notes);
-    (notes.identities ??= new Identities()).add(list[i], item);
+/** Whether `copy` still has the size and the primitives of the object or list that it was made of. */
+function hasPrimitivesOf(ready: unknown, copy: unknown): boolean {
+  if (Array.isArray(ready)) {
+    const list = copy as readonly unknown[];
+    for (let i = 0; i < ready.length; i++) {
+      if (ready[i] !== undefined && ready[i] !== list[i]) return false;
+    }
+    return ready.length === list.length;
   }
-  return list as JsonValue[];
+  if (ready === undefined || !isPlainObject(copy)) return false;
+  const names = Object.keys(copy);
+  let count = 0;
+  for (const name in ready as object) {
+    const primitive = (ready as Record<string, unknown>)[name];
+    if (names[count++] !== name || (primitive !== undefined && primitive !== copy[name]))
+      return false;
+  }
+  return count === names.length;
 }
 
-/** Records the objects and lists inside an atomic value. */
-function noteParts(value: JsonValue, notes: Notes): JsonValue {
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  notes.handedOut.push(value);
-  for (const part of Object.values(value)) noteParts(part as JsonValue, notes);
-  return value;
+/** Whether everything in `value` that was not read as a primitive is certainly as `fields` shows it. */
+export function isNestedUntouched(
+  identities: Base["identities"],
+  fields: Fields,
+  value: object,
+): boolean {
+  return identities instanceof Copies && identities.areIntact(fields, value);
 }
 
 // Comparing
