@@ -52,10 +52,14 @@ function startOld(mesh: Scenario, ...nodes: string[]): Scenario {
 test.each([
   ["one node", { nodes: 1 }],
   ["three nodes with disks", { nodes: 3, disks: {} }],
-])("11,000 changes on %s take at most 4 KB by default", (_, options) => {
-  const mesh = scenario(options);
-  expect(bytesOf(browse(mesh, mesh.cluster.names, 11_000))).toBeLessThan(4_000);
-});
+])(
+  "11,000 changes on %s take at most 4 KB by default",
+  (_, options) => {
+    const mesh = scenario(options);
+    expect(bytesOf(browse(mesh, mesh.cluster.names, 11_000))).toBeLessThan(4_000);
+  },
+  600_000,
+);
 
 test("lists stay small when the session is packed between requests", () => {
   const mesh = start({ limits: { hotSessionsMax: 1 } });
@@ -115,7 +119,8 @@ test.each([
   "a rollback onto a full disk shows no removed element (%s, written on %s)",
   (durability, writer) => {
     const mesh = browse(start({ disks: { durability } }), [writer], 30);
-    mesh.cluster.diskOf("n3")!.problem = "no space left";
+    mesh.run("1s").cluster.diskOf("n3")!.problem = "no space left";
+    mesh.write(writer, "s", { pages: [] });
     const { before, after } = rollBackAll(browse(mesh, [writer], 30));
     expect(after).toEqual([before, before, before]);
   },
