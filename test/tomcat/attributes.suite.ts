@@ -28,6 +28,34 @@ export function attributes(cluster: () => Cluster): void {
       },
     );
 
+    /** The size on the other Tomcat while a request holds a list of three, and afterwards. */
+    async function sizesAround(name: string, action: string): Promise<string[]> {
+      const { first, second } = cluster();
+      const user = new Browser();
+      const size = async () => (await user.get(second, `/attributes/size?name=${name}`)).text;
+      const isHolding = async () => (await new Browser().get(first, "/attributes/holding")).text;
+      const holding = await user.open(first, `/attributes/hold?name=${name}`);
+      let during: string;
+      try {
+        await expect.poll(isHolding, { timeout: 30_000 }).toBe("true");
+        expect((await user.get(first, `/attributes/${action}?name=${name}`)).status).toBe(200);
+        during = await size();
+      } finally {
+        await new Browser().get(first, "/attributes/finish");
+      }
+      await holding.text();
+      return [during, await size()];
+    }
+
+    test("keeps the last whole list while its holder stalls in mid-change", async () => {
+      expect(await sizesAround("stalls", "size")).toEqual(["3", "4"]);
+    });
+
+    test.each(["sleeps", "reads", "computes"])(
+      "P1: saves a change to a list while another holder %s",
+      async (name) => expect(await sizesAround(name, "drop")).toEqual(["2", "2"]),
+    );
+
     test.each([
       "RuntimeException",
       "X500Principal",

@@ -15,6 +15,7 @@ import java.io.StreamCorruptedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
@@ -68,21 +69,28 @@ final class AttributeCodec {
   /**
    * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
    * notice that and write a wrong count, so bytes that differ from `before` are read back. If other
-   * requests are running, two passes must also agree.
+   * requests are running, two passes must also agree, with progress of all `holders` between them.
    */
-  byte[] snapshot(Object value, byte[] before, boolean hasOthers) throws IOException {
+  byte[] snapshot(Object value, byte[] before, boolean hasOthers, List<Thread> holders)
+      throws IOException {
     if (isImmutable(value)) return encode(value);
+    boolean isShared = hasOthers || !holders.isEmpty();
     Exception cause = null;
     for (int tries = 0; tries < TRIES; tries++) {
       try {
         byte[] bytes = stream(value);
         if (Arrays.equals(bytes, before)) return bytes;
-        if (hasOthers && !Arrays.equals(bytes, stream(value))) continue;
+        if (!Holders.awaitProgress(holders)) break;
+        if (isShared && !Arrays.equals(bytes, stream(value))) continue;
         cause = findTear(bytes);
         if (cause == null) return bytes;
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
           | NoSuchElementException error) {
+        cause = error;
+      } catch (NullPointerException error) {
+        // Linked collections fail like this in the middle of a change.
+        if (holders.isEmpty()) throw error;
         cause = error;
       }
     }

@@ -95,6 +95,7 @@ final class MeshSession extends SyncedSession {
     } catch (RuntimeException error) {
       owner.onLostChange(error);
     } finally {
+      content.leave();
       if (requests.decrementAndGet() == 0) rest();
     }
   }

@@ -47,6 +47,7 @@ final class SessionContent {
   private final Set<String> unreadable = new HashSet<>();
   private final Set<String> complained = new HashSet<>();
   private final List<Detached> detached = new ArrayList<>();
+  private final Holders holders = new Holders();
   private final AtomicInteger requests;
   private long accesses;
   private boolean hasDeferred;
@@ -113,6 +114,7 @@ final class SessionContent {
     if (value == null || AttributeCodec.isImmutable(value)) return value;
     accesses++;
     touched.add(name);
+    holders.add(name);
     return value;
   }
 
@@ -130,6 +132,7 @@ final class SessionContent {
   synchronized void changing(String name) {
     accesses++;
     touched.add(name);
+    holders.add(name);
     changing.merge(name, 1, Integer::sum);
     unreadable.remove(name);
   }
@@ -219,6 +222,11 @@ final class SessionContent {
     return hasDeferred;
   }
 
+  /** The current thread's request has ended. */
+  synchronized void leave() {
+    holders.leave();
+  }
+
   /** Stops tracking the objects that were handed out, unless a new request has begun. */
   synchronized void rest() {
     if (requests.get() > 0) return;
@@ -262,7 +270,7 @@ final class SessionContent {
   private byte[] bytesOf(String name, Object value, byte[] before, boolean hasOthers) {
     if (isLocal.test(name, value)) return null;
     try {
-      return codec.snapshot(value, before, hasOthers);
+      return codec.snapshot(value, before, hasOthers, holders.othersOf(name));
     } catch (IOException | RuntimeException error) {
       boolean isBusy = error instanceof AttributeCodec.BusyException;
       if (isBusy && hasOthers) {

@@ -5,17 +5,35 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
 import java.io.IOException;
+import java.nio.channels.Selector;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /** Stores collections that keep changing, and less common types of the JDK. */
 public final class Attributes extends HttpServlet {
   private static final long serialVersionUID = 1L;
   private static final int ROWS = 2_000;
 
-  private volatile boolean isChanging;
+  private static volatile boolean isChanging;
+  private static volatile boolean isInitializing;
+  private static volatile boolean isHolding;
+
+  /**
+   * A thread that waits for another one to initialize this class is runnable and uses no time, like
+   * one that has lost its processor. It works once in each Tomcat.
+   */
+  private static final class Stall {
+    static {
+      isInitializing = true;
+      sleepUntilFinish();
+    }
+
+    static void pass() {}
+  }
 
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
@@ -28,6 +46,16 @@ public final class Attributes extends HttpServlet {
         return;
       case "/finish":
         isChanging = false;
+        isHolding = false;
+        return;
+      case "/hold":
+        hold(session, name, response);
+        return;
+      case "/holding":
+        response.getWriter().print(isHolding);
+        return;
+      case "/drop":
+        ((List<?>) session.getAttribute(name)).remove(0);
         return;
       case "/size":
         Object rows = session.getAttribute(name);
@@ -56,6 +84,38 @@ public final class Attributes extends HttpServlet {
       resize(map, list, ROWS);
     }
     resize(map, list, 3 * ROWS);
+  }
+
+  /** Holds a list of three rows until /finish, in the way that its name says. */
+  private static void hold(HttpSession session, String name, HttpServletResponse response)
+      throws IOException {
+    List<Integer> list = new ArrayList<>(Arrays.asList(1, 2, 3));
+    session.setAttribute(name, list);
+    isChanging = true;
+    response.flushBuffer();
+    if (name.equals("stalls")) {
+      new Thread(() -> Stall.pass()).start();
+      while (!isInitializing) Thread.yield();
+      list.clear();
+      isHolding = true;
+      Stall.pass();
+      list.addAll(Arrays.asList(1, 2, 3, 4));
+      return;
+    }
+    isHolding = true;
+    if (name.equals("sleeps")) sleepUntilFinish();
+    if (name.equals("reads")) readUntilFinish();
+    while (isChanging) list.isEmpty();
+  }
+
+  private static void readUntilFinish() throws IOException {
+    try (Selector selector = Selector.open()) {
+      while (isChanging) selector.select(500);
+    }
+  }
+
+  private static void sleepUntilFinish() {
+    while (isChanging) LockSupport.parkNanos(100_000_000L);
   }
 
   private static void resize(Map<Integer, Integer> map, List<Integer> list, int size) {
