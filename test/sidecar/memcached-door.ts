@@ -8,7 +8,7 @@ import type { FrontDoor } from "./front-door.js";
 import { type Place, RawClient } from "./raw-client.js";
 
 export async function openMemcached(
-  { keyspace, failures }: FrontDoor,
+  { keyspace, failures }: Pick<FrontDoor, "keyspace" | "failures">,
   settings: Partial<MemcachedSettings> = {},
 ): Promise<MemcachedServer> {
   const server = new MemcachedServer({

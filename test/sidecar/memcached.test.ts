@@ -98,13 +98,24 @@ describe("bounds", () => {
     const [server] = await bounded({ valueBytesMax: 8 });
     const tooLarge = "SERVER_ERROR object too large for cache";
     await say(server, "ms k 1", "x");
-    expect(await say(server, "set k 0 0 9", "flush_all")).toBe(tooLarge);
+    expect(await say(server, "replace k 0 0 9", "flush_all")).toBe(tooLarge);
     expect(await say(server, "append k 0 0 8", "12345678")).toBe(tooLarge);
     expect(await say(server, "set k x 0 4", "md k")).toMatch(/^CLIENT_ERROR[^|]*$/);
     expect(await exchange(server, packet(0x0e, { key: "k", value: "123456789" }))).toMatch(
       /Too large/,
     );
     expect(await say(server, "mg k v")).toBe("VA 1|x");
+  });
+
+  test.each([
+    ["text", "set k 0 0 9\r\n123456789\r\n"],
+    ["meta", "ms k 9 MS\r\n123456789\r\n"],
+    ["binary", packet(0x01, { key: "k", value: "123456789" })],
+  ])("an oversized %s set removes the old value on all nodes", async (_, request) => {
+    const [server] = await bounded({ valueBytesMax: 8 });
+    await say(server, "ms k 1", "x");
+    expect(await exchange(server, request)).toMatch(/too large/i);
+    await expect.poll(() => say(b, "mg k v"), WAIT).toBe("EN");
   });
 
   test.each([

@@ -5,11 +5,14 @@
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { keyIdOf, MEMCACHED_DB } from "../../apps/sidecar/src/keyspace/key.js";
+import type { MeshKey } from "../../apps/sidecar/src/keyspace/mesh-keys.js";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
 import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
 import { DEFAULT_REDIS_SETTINGS } from "../../apps/sidecar/src/resp/redis-settings.js";
 import { RedisServer } from "../../apps/sidecar/src/resp/server.js";
 import { someBlob } from "../fuzz/honest-blobs.js";
+import { exchange, openMemcached } from "../sidecar/memcached-door.js";
 import { frame, RawClient } from "../sidecar/raw-client.js";
 import { openTwoVersions, type TwoVersions } from "./two-versions.js";
 import * as fc from "fast-check";
@@ -155,6 +158,23 @@ test("P11: values accepted through merged blobs reach current and released nodes
   });
   await fc.assert(property, { numRuns: RUNS });
   expect(failures).toEqual([]);
+});
+
+test("P11: a released node keeps memcached items, and its Redis clients do not reach them", async () => {
+  const server = await openMemcached({ keyspace: new Keyspace(cluster.first), failures });
+  cleanUps.push(() => server.close(0));
+  const oldPort = ports[2] as number;
+  await exchange(server, "set item 7 600 1\r\n1\r\nincr item 2\r\n");
+  const { session } = server.keyspace.key(keyIdOf(MEMCACHED_DB, Buffer.from("item"))) as MeshKey;
+  const digestOn = ({ records }: Mesh): unknown => records.describe(session)?.digest;
+  await expect
+    .poll(() => digestOn(cluster.old), { timeout: 30_000 })
+    .toEqual(digestOn(cluster.first));
+  expect(await say(oldPort, ["GET", "item"], ["KEYS", "item"], ["FLUSHALL"])).toBe(
+    "$-1\r\n*0\r\n+OK\r\n+OK\r\n",
+  );
+  expect(digestOn(cluster.old)).toBeDefined();
+  expect(await exchange(server, "get item\r\n")).toBe("VALUE item 7 1\r\n3\r\nEND\r\n");
 });
 
 const MODE = fc.constantFrom("create", "update", "restore", "adopt");

@@ -12,6 +12,7 @@ const RESPONSE_MAGIC = 0x81;
 const HEADER_BYTES = 24;
 /** As the expiry of a counter: do not create it. */
 const MUST_EXIST = 0xffff_ffff;
+const QUIET_SET = 0x11;
 const TEMPORARY_FAILURE = 0x86;
 
 const FAILURES = {
@@ -46,7 +47,7 @@ type Decoder = (packet: Packet) => Request | undefined;
 
 const COMMANDS: [decode: Decoder, opcode: number, quietOpcode?: number][] = [
   [retrieval({}), 0x00, 0x09],
-  [storage("set"), 0x01, 0x11],
+  [storage("set"), 0x01, QUIET_SET],
   [storage("add"), 0x02, 0x12],
   [storage("replace"), 0x03, 0x13],
   [deletion, 0x04, 0x14],
@@ -77,8 +78,16 @@ export function* binaryRequests(input: Input, valueBytesMax: number): Requests {
     if (valueBytes < 0 || keyBytes > KEY_BYTES_MAX) return yield malformed(header);
     const [decode, , quietOpcode] = COMMANDS.find((row) => row.includes(opcode)) ?? [];
     if (!decode || valueBytes > valueBytesMax) {
-      yield* input.skip(bodyBytes);
-      yield { kind: "error", answer: failure(header, decode ? "tooLarge" : "unknown") };
+      yield* input.skip(extrasBytes);
+      const key = yield* input.bytes(keyBytes);
+      yield* input.skip(valueBytes);
+      const answer = failure(header, decode ? "tooLarge" : "unknown");
+      const isPlainSet = quietOpcode === QUIET_SET && header.readBigUInt64BE(16) === 0n;
+      const drop = (item: Item): Buffer => {
+        item.remove();
+        return answer;
+      };
+      yield (isPlainSet && onItem({ header, key }, drop)) || { kind: "error", answer };
       continue;
     }
     const request = decode({
@@ -186,7 +195,10 @@ function stats({ header, key }: Packet): Request {
   return { kind: "stats", group: key.toString("latin1"), run };
 }
 
-function onItem({ header, key }: Packet, run: (item: Item) => Buffer): Request | undefined {
+function onItem(
+  { header, key }: Pick<Packet, "header" | "key">,
+  run: (item: Item) => Buffer,
+): Request | undefined {
   return key.length === 0 ? undefined : { kind: "item", key, run, refuse: refusal(header) };
 }
 

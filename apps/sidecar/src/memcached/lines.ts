@@ -1,4 +1,5 @@
 /** The syntax that text and meta commands share: numbers, data blocks and error lines. */
+import { RefusedWrite } from "../keyspace/key.js";
 import type { Input, Reading } from "./input.js";
 import { type Item, TOO_LARGE, unsignedOf } from "./item.js";
 import { type Answer, KEY_BYTES_MAX, type Request } from "./request.js";
@@ -8,6 +9,8 @@ const CRLF = Buffer.from("\r\n");
 export const UNKNOWN: Request = { kind: "error", answer: "ERROR\r\n" };
 export const BAD_FORMAT: Request = clientError("bad command line format");
 export const NOT_A_NUMBER = "CLIENT_ERROR cannot increment or decrement non-numeric value\r\n";
+
+export const OVERSIZED: Request = { kind: "error", answer: serverError(TOO_LARGE) };
 
 export function clientError(reason: string): Request {
   return { kind: "error", answer: `CLIENT_ERROR ${reason}\r\n` };
@@ -21,6 +24,14 @@ export function serverError(reason: string): string {
 export function onItem(name: string, run: (item: Item) => Answer): Request {
   if (name.length > KEY_BYTES_MAX) return BAD_FORMAT;
   return { kind: "item", key: Buffer.from(name, "latin1"), run, refuse: serverError };
+}
+
+/** As in memcached, the value that an oversized `set` was to replace is not served any longer. */
+export function oversizedSet(name: string): Request {
+  return onItem(name, (item) => {
+    item.remove();
+    throw new RefusedWrite(TOO_LARGE);
+  });
 }
 
 export function exptimeOf(text = ""): number | undefined {
@@ -47,7 +58,7 @@ export function* readBlock(
   if (length === undefined) return BAD_FORMAT;
   if (length > bytesMax) {
     yield* input.skip(length + CRLF.length);
-    return { kind: "error", answer: serverError(TOO_LARGE) };
+    return OVERSIZED;
   }
   const block = yield* input.bytes(length + CRLF.length);
   if (!block.subarray(length).equals(CRLF)) return clientError("bad data chunk");

@@ -7,6 +7,8 @@ import {
   exptimeOf,
   NOT_A_NUMBER,
   onItem,
+  OVERSIZED,
+  oversizedSet,
   readBlock,
   uint32Of,
   withBlock,
@@ -65,13 +67,15 @@ export function* metaRequest(
   if (name === "mn") return { kind: "answer", answer: "MN\r\n" };
   if (key === undefined) return BAD_FORMAT;
   const value = name === "ms" ? yield* readBlock(input, words.shift(), valueBytesMax) : NOTHING;
-  if (!Buffer.isBuffer(value)) return value;
+  const isPlainSet = !words.some((word) => /^(C|M[^S])/.test(word));
+  if (!Buffer.isBuffer(value) && !(value === OVERSIZED && isPlainSet)) return value;
   const flags = parseFlags(words);
   if (typeof flags === "string") return clientError(flags);
   if (flags.has("k")) flags.set("k", flags.has("b") ? `${key} b` : key);
   const decoded = flags.has("b") ? Buffer.from(key, "base64") : undefined;
   if (decoded && decoded.toString("base64") !== key) return clientError("error decoding key");
   const keyName = decoded?.toString("latin1") ?? key;
+  if (!Buffer.isBuffer(value)) return oversizedSet(keyName);
   if (name === "mg") return onItem(keyName, (item) => get(item, flags));
   if (name === "md") return onItem(keyName, (item) => remove(item, flags));
   if (name === "me") return onItem(keyName, (item) => describe(item, key));

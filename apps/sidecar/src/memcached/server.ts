@@ -39,6 +39,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
   protected readonly fullReply = "ERROR Too many open connections\r\n";
   #delayedFlush: NodeJS.Timeout | undefined;
   #connectionsAtReset = 0;
+  #flushCount = 0;
 
   protected connect(clientId: number, socket: Socket): MemcachedConnection {
     return new MemcachedConnection(clientId, socket, this);
@@ -50,6 +51,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
     if (delayMs > FLUSH_DELAY_DAYS_MAX * 86_400_000) {
       return error(`delay flush_all by at most ${FLUSH_DELAY_DAYS_MAX} days`);
     }
+    this.#flushCount++;
     clearTimeout(this.#delayedFlush);
     if (delayMs <= 0) return this.keyspace.flush(MEMCACHED_DB);
     this.#delayedFlush = setTimeout(() => {
@@ -74,6 +76,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
           ["max_connections", clientsMax],
           ["curr_connections", this.clients.size],
           ["total_connections", this.counts.connectionCount - this.#connectionsAtReset],
+          ["cmd_flush", this.#flushCount],
           ["curr_items", await this.#countItems()],
         ];
       case "items": {
@@ -87,10 +90,16 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
           ["item_size_max", valueBytesMax],
           ["evictions", "off"],
           ["cas_enabled", "yes"],
+          ["flush_enabled", "yes"],
         ];
       case "slabs":
         return [["active_slabs", 0]];
+      case "detail on":
+      case "detail off":
+      case "detail dump":
+        return [];
       case "reset":
+        this.#flushCount = 0;
         this.#connectionsAtReset = this.counts.connectionCount;
         return [];
       default:

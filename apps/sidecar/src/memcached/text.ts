@@ -7,6 +7,8 @@ import {
   exptimeOf,
   NOT_A_NUMBER,
   onItem,
+  OVERSIZED,
+  oversizedSet,
   readBlock,
   serverError,
   uint32Of,
@@ -18,6 +20,8 @@ import { KEY_BYTES_MAX, type Request, type Requests, type Statistics, VERSION } 
 
 /** Room for a `get` of 4,000 keys of the greatest length. */
 const LINE_BYTES_MAX = 1_048_576;
+
+const LONG_KEY = new RegExp(` [^ ]{${KEY_BYTES_MAX + 1}}`);
 
 const BAD_EXPTIME = clientError("invalid exptime argument");
 
@@ -39,9 +43,12 @@ export function* textRequests(input: Input, valueBytesMax: number): Requests {
       const answer = `CLIENT_ERROR send memcached commands of at most ${LINE_BYTES_MAX} bytes\r\n`;
       return yield { kind: "garbage", answer };
     }
+    if (/^ *g[ea]ts? +[^ ]/.test(line)) {
+      yield* retrievals(line);
+      continue;
+    }
     const [name = "", ...args] = line.split(" ").filter((word) => word !== "");
-    if (/^g[ea]ts?$/.test(name)) yield* retrievals(name, args);
-    else if (/^m[gsdane]$/.test(name)) yield yield* metaRequest(name, args, input, valueBytesMax);
+    if (/^m[gsdane]$/.test(name)) yield yield* metaRequest(name, args, input, valueBytesMax);
     else {
       const isQuiet = args.at(-1) === "noreply" && (name !== "delete" || args.length > 1);
       const request = /^(set|add|replace|append|prepend|cas)$/.test(name)
@@ -69,13 +76,14 @@ function silenced(request: Request): Request {
 }
 
 /** One request for each key, so that a reply grows only as fast as the client reads it. */
-function* retrievals(name: string, args: string[]): Requests {
-  if (args.length === 0) return yield UNKNOWN;
+function* retrievals(line: string): Requests {
+  const words = line.matchAll(/[^ ]+/g);
+  const name = words.next().value?.[0] ?? "";
   const isTouch = name.startsWith("gat");
-  const exptime = isTouch ? exptimeOf(args.shift()) : undefined;
+  const exptime = isTouch ? exptimeOf(words.next().value?.[0]) : undefined;
   if (isTouch && exptime === undefined) return yield BAD_EXPTIME;
-  if (args.some((key) => key.length > KEY_BYTES_MAX)) return yield BAD_FORMAT;
-  for (const key of args) {
+  if (LONG_KEY.test(line)) return yield BAD_FORMAT;
+  for (const [key] of words) {
     yield onItem(key, (item) => {
       if (!item.exists) return "";
       item.noteUse();
@@ -99,6 +107,7 @@ function* storage(
   const needed = isCas ? 5 : 4;
   if (args.length < needed || args.length > needed + 1) return UNKNOWN;
   const value = yield* readBlock(input, args[3], valueBytesMax);
+  if (value === OVERSIZED && name === "set") return oversizedSet(args[0] ?? "");
   if (!Buffer.isBuffer(value)) return value;
   const flags = uint32Of(args[1]);
   const exptime = exptimeOf(args[2]);
