@@ -12,6 +12,7 @@ import { type Sidecar, startSidecars } from "./sidecars.js";
 const SUITE = process.env.MEMCACHED_SUITE ?? join(homedir(), ".cache/session-mesh/memcached-suite");
 const FILES = [
   "metaget",
+  "getset",
   "cas",
   "flags",
   "incrdecr",
@@ -21,7 +22,7 @@ const FILES = [
   "multiversioning",
   "quit",
 ];
-const DEADLINE_MS = 60_000;
+const DEADLINE_MS = 180_000;
 
 const noTools = missing("libmemcached-tools");
 const noSuite = existsSync(join(SUITE, "t/metaget.t")) ? "" : ", skipped: needs memcached/fetch.sh";
@@ -56,7 +57,11 @@ test.skipIf(noTools || noSuite).each(FILES)(
   async (file) => {
     await run("memcflush", [`--servers=127.0.0.1:${port}`]);
     const env = { ...process.env, T_MEMD_USE_DAEMON: `127.0.0.1:${port}` };
-    const { stdout } = await run("perl", [join(SUITE, `t/${file}.t`)], { cwd: scratch.path, env });
+    const { stdout } = await run("perl", [join(SUITE, `t/${file}.t`)], {
+      cwd: scratch.path,
+      env,
+      maxBuffer: 2 ** 24,
+    });
     const planned = Number(/^1\.\.(\d+)/m.exec(stdout)?.[1]);
     expect(stdout.match(/^ok /gm)).toHaveLength(planned);
   },
