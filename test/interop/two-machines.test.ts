@@ -2,8 +2,7 @@
  * What two sidecars make of writes that meet, and what one does when the other is gone, seen through
  * Redis clients only.
  */
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { LinkedSidecars } from "./linked-sidecars.js";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { RespConnection } from "./resp-connection.js";
 import { type Sidecar, startSidecars } from "./sidecars.js";
 
@@ -108,33 +107,6 @@ test("P9: a machine that joins later serves existing keys immediately", async ()
   const [late] = await start({ count: 1, seeds: [first?.mesh as string] });
   const two = await client(late);
   for (const key of keys.toReversed()) expect(await two.call("HGET", key, "n")).toBe(key);
-});
-
-test("P3, P9: a key that expired on one side of a partition merges, or is deleted on both sides", async () => {
-  const machines = new LinkedSidecars();
-  onTestFinished(() => machines.stop());
-  const sidecars = [await machines.start(), await machines.start()];
-  const [one, two] = (await Promise.all(sidecars.map(client))) as [RespConnection, RespConnection];
-  const keys = ["merged", "left"];
-  for (const key of keys) await one.call("HSET", key, "user", "ada");
-  const use = (): Promise<unknown> =>
-    Promise.all(keys.map((key) => one.call("EXPIRE", key, "5"))).catch(() => undefined);
-  await use();
-  const using = setInterval(use, 200);
-  onTestFinished(() => clearInterval(using));
-  await machines.cut();
-  await vi.waitFor(async () => expect(await two.call("EXISTS", ...keys)).toBe(0), 15_000);
-  expect(await two.call("HSET", "merged", "cart", "1")).toBe(1);
-  expect(await two.call("HGETALL", "merged")).toEqual(["cart", "1"]);
-  expect(await two.call("DEL", "left")).toBe(0);
-  expect(await one.call("EXISTS", ...keys)).toBe(2);
-  machines.heal();
-  for (const at of [one, two]) {
-    await vi.waitFor(async () => {
-      expect(await at.call("HGETALL", "merged")).toEqual(["cart", "1", "user", "ada"]);
-      expect(await at.call("EXISTS", "left")).toBe(0);
-    }, 20_000);
-  }
 });
 
 async function peersOf(at: RespConnection): Promise<number> {

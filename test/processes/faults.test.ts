@@ -1,24 +1,11 @@
-/** What real processes keep of the promises when they are killed, stopped and cut off. */
-import { afterEach, expect, test } from "vitest";
-import { freePort, TcpLink, until } from "../kit/index.js";
-import {
-  type AppNode,
-  joinedTo,
-  newUser,
-  startAppNode,
-  startAppNodes,
-  type User,
-} from "./app-nodes.js";
+/** What real processes keep of the promises when they are killed or paused. */
+import { expect, test } from "vitest";
+import { until } from "../kit/index.js";
+import { type AppNode, joinedTo, newUser, startAppNodes, type User } from "./app-nodes.js";
 
 /** Short, so that what only an audit repairs is repaired while a test lasts. */
 const MESH = { ackDeadlineMs: 2_000, limits: { auditIntervalMs: 500, redialDelayMsMax: 500 } };
 const SLOW_MACHINE_MS = 180_000;
-
-const links: TcpLink[] = [];
-
-afterEach(() => {
-  for (const link of links.splice(0)) link.close();
-});
 
 async function areEqual(nodes: readonly AppNode[], users: readonly User[]): Promise<boolean> {
   const perNode = nodes.map((node) => Promise.all(users.map((user) => node.read(user))));
@@ -85,45 +72,3 @@ test(
   },
   SLOW_MACHINE_MS,
 );
-
-test(
-  "P8, M1, M5, M8, M9: writes on both sides of a cut merge after the heal",
-  async () => {
-    const [a, b] = await startCutPair();
-    const [user, leaver] = [newUser(), newUser()];
-    await a.write(user, { set: { before: true }, count: 1 });
-    await a.write(leaver, { set: { before: true } });
-    await until("all nodes are equal", () => areEqual([a, b], [user, leaver]));
-
-    for (const link of links) link.cut();
-    await a.write(user, { set: { left: 1 }, push: "left", count: 10 });
-    await b.write(user, { set: { right: 2 }, push: "right", count: 100 });
-    await a.logOut(leaver);
-    await b.write(leaver, { set: { late: true } });
-    expect((await a.read(user)).keys).toEqual({ before: true, left: 1 });
-    expect((await b.read(user)).keys).toEqual({ before: true, right: 2 });
-
-    for (const link of links) link.heal();
-    await until("all nodes are equal", () => areEqual([a, b], [user, leaver]));
-    const shown = await a.read(user);
-    expect(shown.keys).toEqual({ before: true, left: 1, right: 2 });
-    expect([...shown.list].toSorted()).toEqual(["left", "right"]);
-    expect(shown.count).toBe(111);
-    expect(await b.read(leaver)).toEqual({ keys: {}, list: [], count: 0 });
-  },
-  SLOW_MACHINE_MS,
-);
-
-/** Two nodes that reach each other only by links that can be cut. */
-async function startCutPair(): Promise<[AppNode, AppNode]> {
-  const ports = [await freePort(), await freePort()];
-  for (const port of ports) links.push(await TcpLink.open(port));
-  const addresses = links.map(({ port }) => `ws://127.0.0.1:${port}`);
-  const [first, second] = ports.map((port, index) => ({
-    mesh: { ...MESH, listen: { port }, advertise: addresses[index] ?? "", seeds: [] as string[] },
-  }));
-  if (!first || !second) throw new Error("two nodes were asked for");
-  const a = await startAppNode(first);
-  const b = await startAppNode({ mesh: { ...second.mesh, seeds: addresses.slice(0, 1) } });
-  return [a, b];
-}

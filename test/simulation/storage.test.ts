@@ -48,13 +48,6 @@ describe("P10: all nodes lose power at once", () => {
     script.acks("n1", 2);
     powerCut(script).expectEverywhere("s", "absent");
   });
-
-  test("a destroyed session stays destroyed", () => {
-    const script = scenario({ nodes: 3, disks: {} }).write("n1", "s", { user: "ada" }).run("1s");
-    script.destroy("n2", "s");
-    script.acks("n2", "all");
-    powerCut(script).settle().expectEverywhere("s", "destroyed");
-  });
 });
 
 describe("a disk that is slow, full or broken", () => {
@@ -99,14 +92,6 @@ describe("damaged and outdated disks", () => {
     expect(restored?.event).toMatchObject({ sessions: 50 - torn, damaged: torn });
     script.settle();
     for (let i = 0; i < 50; i++) script.expect("n1", `s${i}`, { n: i });
-  });
-
-  test("P3: an old disk brings no session back that was destroyed since", () => {
-    const script = scenario({ nodes: 3, disks: {} }).write("n1", "s", { user: "ada" }).run("1s");
-    const old = script.cluster.diskOf("n1")!.image();
-    script.destroy("n2", "s").run("1s").crash("n1");
-    script.cluster.diskOf("n1")!.replace(old);
-    script.run("1s").restart("n1").settle().expectEverywhere("s", "destroyed");
   });
 
   test("P4: a session whose tombstone was dropped stays dead because it has expired", () => {

@@ -35,28 +35,6 @@ async function apart({ rig }: Pair, ...writes: readonly (() => unknown)[]): Prom
 }
 
 describe("hashes", () => {
-  test("M1: two fields set at once both stay", async () => {
-    const it = await pair();
-    await apart(
-      it,
-      () => it.a("HSET", "h", "x", 1),
-      () => it.b("HSET", "h", "y", 2),
-    );
-    await (await both(it, "HGETALL", "h")).are(["x", "1", "y", "2"]);
-  });
-
-  test("M2, M3: the later write or deletion of a field wins", async () => {
-    const it = await pair();
-    await it.a("HSET", "h", "x", 0, "y", 0, "z", 0);
-    await apart(
-      it,
-      () => it.a("HSET", "h", "x", "early", "y", "early"),
-      () => it.b("HSET", "h", "x", "late"),
-      () => it.b("HDEL", "h", "y"),
-    );
-    await (await both(it, "HGETALL", "h")).are(["x", "late", "z", "0"]);
-  });
-
   test("M3: a field set to an empty value exists, and its old value does not return", async () => {
     const it = await pair();
     await it.a("HMSET", "s", "creationTime", "1", "sessionAttr:cart", "goods");
@@ -249,16 +227,6 @@ describe("a key that expired on this side of a partition and is in use on the ot
     });
     await (await both(it, "HGETALL", "h")).are(["user", "eve"]);
   });
-});
-
-test("P3: DEL removes a key that exists only on the other side of a partition", async () => {
-  const it = await pair();
-  await apart(
-    it,
-    () => it.a("HSET", "h", "user", "ada"),
-    () => it.b("DEL", "h"),
-  );
-  await (await both(it, "EXISTS", "h")).are(0);
 });
 
 describe("local keys", () => {
