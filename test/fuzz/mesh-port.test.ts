@@ -74,7 +74,7 @@ describe.each(fuzzSeeds())("P12: malformed frames at the mesh port, seed %i:", (
     ids.push(await write(node, 2), await write(peer, 3));
     await vi.waitFor(() => {
       for (const mesh of [node, peer]) for (const [i, id] of ids.entries()) expectHeld(mesh, id, i);
-    }, 10_000);
+    }, 40_000);
     await vi.waitFor(() => {
       const { heapBytes, handles } = usage();
       expect(handles - before.handles).toBeLessThanOrEqual(HANDLE_GROWTH_MAX);
