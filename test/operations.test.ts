@@ -10,7 +10,7 @@ import { sources } from "./tidy/sources.js";
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
-const operations = read("docs/OPERATIONS.md");
+const limits = read("docs/LIMITS.md");
 const monitoring = read("docs/MONITORING.md");
 
 /** Limits that are still accepted, but that nobody needs to set. */
@@ -56,18 +56,16 @@ function amount(text: string): number {
 
 describe("limits", () => {
   test("every limit is documented once, with its actual default", () => {
-    const documented = rows(section(operations, "Limits")).flatMap(
-      ([names = "", defaults = ""]) => {
-        const amounts = defaults.split(", ").map(amount);
-        return spans(names).map((name, index) => [name, amounts[index]] as const);
-      },
-    );
+    const documented = rows(limits).flatMap(([names = "", defaults = ""]) => {
+      const amounts = defaults.split(", ").map(amount);
+      return spans(names).map((name, index) => [name, amounts[index]] as const);
+    });
     expect(documented.length).toBe(listedLimits.length);
     expect(Object.fromEntries(documented)).toEqual(Object.fromEntries(listedLimits));
   });
 
   test("a default says its unit: time and bytes have one, counts have none", () => {
-    for (const [names = "", defaults = ""] of rows(section(operations, "Limits"))) {
+    for (const [names = "", defaults = ""] of rows(limits)) {
       const texts = defaults.split(", ");
       for (const [index, name] of spans(names).entries()) {
         const unit = / (\w+)$/.exec(texts[index] ?? "")?.[1] ?? "";
@@ -86,7 +84,8 @@ describe("limits", () => {
     const named = rows(bounds).flatMap(([, cell = ""]) => spans(cell));
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter((name) => !(name in DEFAULT_LIMITS))).toEqual([]);
-    const sources = [operations, monitoring, bounds, read("docs/EXPRESS.md")];
+    const pages = ["DEPLOYING", "EXPRESS", "NETWORK", "SIZING", "STORAGE"];
+    const sources = [limits, monitoring, bounds, ...pages.map((page) => read(`docs/${page}.md`))];
     const alike = sources
       .flatMap(spans)
       .filter((name) => /^[a-z]\w*(BytesMax|EntriesMax|MsMax)$/.test(name));
