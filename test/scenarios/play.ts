@@ -1,5 +1,5 @@
 /** Turns the table into tests for a driver that works in real time. */
-import { describe, test } from "vitest";
+import { describe, test, type TestContext } from "vitest";
 import { type Driver, failureText, mismatchOf, type Row, settle, start } from "./steps.js";
 import { TABLE } from "./table.js";
 
@@ -8,14 +8,15 @@ const ROW_MS_MAX = 110_000;
 
 export function playTable(
   name: keyof NonNullable<Row["except"]>,
-  open: (row: Row) => Promise<Driver>,
+  open: (row: Row, context: TestContext) => Promise<Driver>,
+  { concurrent = false } = {},
 ): void {
-  describe(name, { timeout: ROW_MS_MAX }, () => {
+  describe(name, { concurrent, timeout: ROW_MS_MAX }, () => {
     for (const row of TABLE) {
-      test(row.name, async ({ skip }) => {
+      test(row.name, async (context) => {
         const reason = row.except?.[name];
-        skip(reason !== undefined, reason);
-        await play(row, await open(row));
+        context.skip(reason !== undefined, reason);
+        await play(row, await open(row, context));
       });
     }
   });

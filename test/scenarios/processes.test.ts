@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { afterAll, beforeAll } from "vitest";
+import { afterAll, beforeAll, vi } from "vitest";
 import { ROOT } from "../tidy/sources.js";
 import { httpRequests } from "./drivers/http.js";
 import { processMachines } from "./drivers/processes.js";
@@ -28,7 +28,17 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(program, { force: true }));
 
-playTable("processes", async (row) => {
-  const origins = new Map<string, string>();
-  return { ...processMachines(program, row, origins), ...httpRequests(origins) };
-});
+// A row spends half of its time waiting for new nodes to finish their join.
+vi.setConfig({ maxConcurrency: 2 });
+
+playTable(
+  "processes",
+  async (row, { onTestFinished }) => {
+    const origins = new Map<string, string>();
+    return {
+      ...processMachines(row, { program, origins, onTestFinished }),
+      ...httpRequests(origins),
+    };
+  },
+  { concurrent: true },
+);

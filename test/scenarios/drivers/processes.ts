@@ -4,16 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Mesh } from "session-mesh";
-import {
-  Browser,
-  nextMessage,
-  openLink,
-  startChild,
-  stopChild,
-  type TcpLink,
-  until,
-  whenOver,
-} from "../../kit/index.js";
+import type { TestContext } from "vitest";
+import { Browser, nextMessage, startChild, stopChild, TcpLink, until } from "../../kit/index.js";
 import { IDLE_MS, type Machines, type Row } from "../steps.js";
 import type { Settings } from "./app-process.js";
 
@@ -30,12 +22,20 @@ const LIMITS = {
 
 type Status = ReturnType<Mesh["status"]>;
 
-/** Enters the origin of each app that starts into `origins`. */
-export function processMachines(program: string, row: Row, origins: Map<string, string>): Machines {
+interface Options {
+  readonly program: string;
+  /** Gets the origin of each app that starts. */
+  readonly origins: Map<string, string>;
+  /** The row's own hook: the kit's cleanup would also end the row that runs beside it. */
+  readonly onTestFinished: TestContext["onTestFinished"];
+}
+
+export function processMachines(row: Row, { program, origins, onTestFinished }: Options): Machines {
   const running = new Map<string, { child: ChildProcess; link: TcpLink; port: number }>();
   const links = new Map<string, TcpLink>();
+  onTestFinished(() => links.forEach((link) => link.close()));
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-scenario-"));
-  whenOver(() => rmSync(folder, { recursive: true, force: true }));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   let aheadMs = 0;
 
   async function untilAll(what: string, isSo: (each: Status, all: Status[]) => boolean) {
@@ -56,7 +56,7 @@ export function processMachines(program: string, row: Row, origins: Map<string, 
 
   return {
     async start(node) {
-      const link = links.get(node) ?? (await openLink());
+      const link = links.get(node) ?? (await TcpLink.open());
       links.set(node, link);
       const seeds = [...running.values()].map((peer) => peer.link.address);
       const settings: Settings = {
@@ -65,7 +65,7 @@ export function processMachines(program: string, row: Row, origins: Map<string, 
         aheadMs,
       };
       const child = startChild(program, settings);
-      whenOver(() => stopChild(child));
+      onTestFinished(async () => void (await stopChild(child)));
       const [port, appPort] = await nextMessage<[number, number]>(child);
       link.portBehind = port;
       running.set(node, { child, link, port });
