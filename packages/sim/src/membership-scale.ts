@@ -160,7 +160,9 @@ export class MembershipScale {
     return this.#spread(news, () => this.#cluster.crash(name));
   }
 
-  /** A machine loses its power, and nobody is told: until it is suspected, or given up. */
+  /**
+   * A machine loses power silently. Measures the time until it is suspected, and until it is down.
+   */
   powerLoss(): { suspected: Spread; downMs: Millis } {
     const { name, ...news } = this.#without(["suspect", "down"]);
     const beganAtMs = this.#simulator.nowMs;

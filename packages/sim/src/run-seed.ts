@@ -24,8 +24,8 @@ export function runSeed(seed: number, options: RunOptions = {}): Report {
 }
 
 /**
- * Runs a seed up to a moment, for whoever goes on from there. Faults strike no more, and those that
- * did stay; the users are gone, and with them what was owed to them. Bounds are watched over as before.
+ * Runs a seed up to a given time, so that the caller can continue from there. Active faults stay,
+ * and no new ones start. The users and what is owed to them are removed. Bounds are still checked.
  */
 export function runSeedUntil(seed: number, untilMs: Millis, options: RunOptions = {}): StoppedRun {
   const run = new SwarmRun(seed, options);

@@ -48,7 +48,7 @@ const CROWD_RATE = 0.1;
 /** How many seeds have queues that overflow again and again, all of them at once. */
 const BRIM_RATE = 0.08;
 
-/** How many seeds have users who stay away for longer than their sessions live. */
+/** The share of seeds in which users stay away for longer than their sessions live. */
 const ABSENTEES_RATE = 0.06;
 
 /** How many seeds have cuts that outlast sessions, and users on both sides. */
@@ -104,7 +104,7 @@ function drawWrongClock(random: Prng): Override<SwarmOptions> {
   };
 }
 
-/** Cuts that last longer than sessions do which nobody uses, and users who go from side to side. */
+/** Draws cuts that outlast idle sessions, with users that change sides. */
 function drawCrossers(random: Prng): Override<SwarmOptions> {
   const deploys = random.chance(0.5) ? { crash: 1, deploy: 2 } : {};
   return {
@@ -170,7 +170,7 @@ function drawCluster(seed: number): SwarmOptions {
       spellMsMax: random.pick([500, 2_000, isLong ? 30_000 : 6_000]),
       pauseMsMax: random.pick([500, 5_000, 60_000]),
       jumpMsMax: clockErrorMsMax,
-      // Only who asks whether a node is ready is kept away from one whose clock is wrong.
+      // Only readiness checks keep users away from a node with a wrong clock.
       areClocksWild: random.chance(0.5) && !isOverSoon && !isReadinessIgnored,
       isSealed: random.chance(0.5),
       nodesMax: nodes + 2,
@@ -182,7 +182,7 @@ function drawCluster(seed: number): SwarmOptions {
       ...drawLimits(random, clockErrorMsMax),
       ...drawChunks(createPrng(seed * 4_096 + 4_091)),
       ...drawWorkloadLimits(seed),
-      // Who is filled with many sessions of one partition gets them in several chunks.
+      // Makes a new node receive the sessions of one partition in several chunks.
       ...(workload.areNeighbours && { rangeChunkBytesMax: 300 }),
       ...(isBrimful && BRIM_LIMITS),
       ...(isShortLived && { collectIntervalMs: random.range(300, 2_000) }),

@@ -1,8 +1,9 @@
 /**
- * The swarm: a whole cluster that a seed drew suffers faults, heals, and must have kept every promise.
+ * The swarm: a whole cluster that a seed drew suffers faults, heals, and must have kept every
+ * promise.
  *
  * Two phases: faults and users together, every read checked; then heal and quiet, after which all
- * nodes must be equal within {@link CONVERGENCE_MS_MAX} and owe nobody anything.
+ * nodes must be equal within {@link CONVERGENCE_MS_MAX} and have nothing left to deliver.
  */
 import { CALLERS_MS, type EventBody, type Millis } from "@session-mesh/core";
 import { Cluster } from "./world/cluster.js";
@@ -66,9 +67,9 @@ export class SwarmRun {
   readonly #recovery: Recovery;
   readonly #events = new EventCounts();
   #convergenceMs: Millis | undefined;
-  /** Who is being filled in bulk, which may take longer than until all are equal. */
+  /** The runs being filled in bulk, which may continue after all nodes are equal. */
   readonly #joining = new Set<NodeRun>();
-  /** Who was there when a drain ended: until its node ends, others may come and go. */
+  /** The peers present when a drain ended. Others may come and go before the node stops. */
   readonly #heirs = new Map<NodeRun, readonly NodePort[]>();
   #isQuiet = false;
 
@@ -172,8 +173,7 @@ export class SwarmRun {
     this.#finishRequests();
     // What is owed by one node to another may cross with the last audit round.
     this.simulator.runFor(1_000);
-    // Where sessions end while they are watched, each node drops them in its own time, and who asks
-    // thoroughly is sent once more what he had dropped.
+    // Each node drops expired sessions at its own time, and a thorough audit fetches them again.
     this.#isQuiet = this.#shortLifeMs === 0;
     this.simulator.tell({ type: "phase", phase: "quiet" });
     if (this.#isQuiet) this.#oversight.quiet();
@@ -202,7 +202,7 @@ export class SwarmRun {
     this.simulator.fail("P9 readiness", "no node is ready");
   }
 
-  /** Whether a machine was taken away while it was down: nobody told the others that it will not be back. */
+  /** Whether a machine was removed while it was down, so that the others still expect it back. */
   #isAnyoneMissed(): boolean {
     const members = this.cluster.runs().flatMap((run) => run.replica.status().members);
     return this.cluster.hasSharedNames || members.some(({ state }) => state === "down");

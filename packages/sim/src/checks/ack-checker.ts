@@ -1,6 +1,6 @@
 /**
- * What an acknowledgement is worth (P1), by a look inside: who acknowledges a write holds it at that
- * moment, and no node counts more acknowledgements than were sent.
+ * Checks acknowledgements (P1): a node holds a write when it acknowledges it, and no node counts
+ * more acknowledgements than were sent.
  */
 import {
   type AckOutcome,
@@ -13,7 +13,7 @@ import type { SessionRecord } from "./session-record.js";
 import type { Ledger } from "./ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 
-/** A change that was waited for, and that whoever says so holds ever after. */
+/** A change that a request waited for. A node that acknowledges it must keep it. */
 export interface AwaitedChange {
   readonly seq: number;
   /** What is known of the session that it changed. */
@@ -86,12 +86,15 @@ export class AckChecker {
     this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
   }
 
-  /** Who is linked, unsuspected and stays has confirmed what all are said to have confirmed. */
+  /**
+   * If a change counts as confirmed by all, every linked, unsuspected peer that stays has confirmed
+   * it.
+   */
   #checkAll(origin: NodePort, { record: { session }, seq }: AwaitedChange): void {
     const trustedAtMs = this.#trustedAtMs.get(origin);
     const lacking = origin.replica.status().members.find((member) => {
       const { node, state, isDraining, ackedSeq } = member;
-      // Who was linked or believed in this very moment may have come after the wait had ended.
+      // A peer that became linked or trusted in this instant may have done so after the wait ended.
       if (trustedAtMs?.get(node) === this.#simulator.nowMs) return false;
       return state === "alive" && !isDraining && ackedSeq !== undefined && ackedSeq < seq;
     });
@@ -128,7 +131,7 @@ export class AckChecker {
     const { session } = record;
     // The name may belong to another session by now.
     if (this.#ledger.record(session) !== record) return true;
-    // What is destroyed, over or dropped is held by nobody, and acknowledged all the same.
+    // A destroyed, expired or dropped session is acknowledged although no node holds it.
     if (record.times.isCollected || record.times.isShort) return true;
     const held = acker.replica.describe(session);
     if (!held) return wrote === undefined || record.isDestroyTried;

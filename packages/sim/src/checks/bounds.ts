@@ -68,11 +68,11 @@ export class Bounds {
     this.#most(run, "tokenWaitersMax", [tokenWaiterCount, tokenWaitersMax]);
   }
 
-  /** After quiet: nobody waits for anything any more. */
+  /** After the quiet phase, nothing may still be waiting. */
   queues(): void {
     for (const run of this.#cluster.runs()) {
       const { ackWaiterCount, pullCount, tokenWaiterCount, members } = run.replica.status();
-      // Who has left may not be given up yet, where nobody could tell this node.
+      // A member that left may not be given up yet, if the news could not reach this node.
       const alive = this.#cluster.runs().map(({ node }) => node);
       const there = members.filter(({ node }) => alive.includes(node));
       const inFlightBytes = there.reduce((sum, each) => sum + (each.inFlightBytes ?? 0), 0);

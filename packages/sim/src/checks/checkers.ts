@@ -66,7 +66,7 @@ export class Checkers {
     this.#fail("a logout that was answered stays", run, `${session} is ${status} after a logout`);
   }
 
-  /** Who knows a session's end knows the latest time at which it was regenerated, if it was. */
+  /** A node that knows a session has ended also knows when it was last regenerated, if ever. */
   #checkRegenerations(
     run: NodePort,
     {
@@ -91,9 +91,9 @@ export class Checkers {
   }
 
   /**
-   * Judged by the members that the node knew when it said so. What it has got meanwhile by another way
-   * its user is about to read; who shares a name with another may have been spoken for by him; and who
-   * was asked may have written as soon as he had answered.
+   * Checks an "absent" answer against the members that the node knew then. There are three
+   * exceptions: the session has arrived by another way, a process with the same name answered for
+   * its holder, or a peer wrote just after it answered.
    */
   #saidAbsent(run: NodePort, { session, tookMs }: EventBody & { type: "pull-finished" }): void {
     const record = this.#ledger.record(session);

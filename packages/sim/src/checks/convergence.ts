@@ -1,7 +1,4 @@
-/**
- * Whether all nodes are equal: the same fingerprint, the same plain data, the same idea of who is
- * there.
- */
+/** Checks that all nodes have the same fingerprint, plain data and members. */
 import type { JsonValue, ReadResult, ReplicaStatus, SessionId } from "@session-mesh/core";
 
 /** What is looked at of a replica. */

@@ -1,7 +1,7 @@
 /**
- * What is handed over whole, looked into at the moment at which a node says so: who has joined holds
- * what all others held when it began (P9), and who has drained leaves everything of its own with all who
- * stay and are linked (P7).
+ * Checks handovers when a node reports them. A node that has joined holds what all others held when
+ * it began (P9). A node that has drained has left its changes with every linked node that stays
+ * (P7).
  */
 import {
   beyond,
@@ -55,7 +55,7 @@ export class Handovers {
 
   #joined(run: NodePort, begun: Begun): void {
     const others = this.#cluster.runs().filter((other) => other !== run);
-    // Whoever came meanwhile may have given what it held then.
+    // A node that arrived meanwhile may have sent only what it held then.
     if (others.length === 0 || others.some((other) => !begun.has(other))) return;
     this.#count += 1;
     const [first, ...more] = [...begun.values()];
@@ -105,10 +105,10 @@ export class Handovers {
 }
 
 /**
- * Who of `runs` has confirmed the drain of `run`, asked in the moment in which it is confirmed.
+ * Which of `runs` has confirmed the drain of `run`, asked in the moment in which it is confirmed.
  *
- * Told by their writers: a second process may have the name of one of them, and a connection to `run`,
- * and yet have confirmed nothing.
+ * Told by their writers: a second process may have the name of one of them, and a connection to
+ * `run`, and yet have confirmed nothing.
  */
 export function heirsOf(run: NodePort, runs: readonly NodePort[]): NodePort[] {
   const writers = new Set(staying(run).map(({ writer }) => writer));

@@ -1,6 +1,6 @@
 /**
- * Every commit of a run: who made it, on top of what, and what it states; so that what a node shows
- * can be derived once more from exactly the commits that it holds.
+ * Every commit of a run: its writer, its base and its content, so that what a node shows can be
+ * derived once more from exactly the commits that it holds.
  *
  * Modelling costs about as much as what it checks, so a seed says which part of the sessions is.
  */

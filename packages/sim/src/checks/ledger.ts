@@ -3,8 +3,8 @@
  * of nodes were known to hold it then. A write is owed as long as one of them lives, for nothing in
  * memory survives a crash (P1), or a run lives that came back on a disk where it was durable (P10).
  *
- * Who holds a write is known by watching acknowledgements leave: a node that has said so, holds it,
- * whether or not the message arrives.
+ * A node counts as holding a write once it sends an acknowledgement, whether or not the message
+ * arrives.
  */
 import { decodeFrame, type Millis, type SessionId } from "@session-mesh/core";
 import type { SessionRecord, Times, Write } from "./session-record.js";
@@ -32,7 +32,7 @@ export class Ledger {
   readonly #said = new Map<NodePort, Map<NodePort, number>>();
   /** By origin, then by acker: changes for which nothing was sent. */
   readonly #skipped = new Map<NodePort, Map<NodePort, Skipped[]>>();
-  /** By who holds something: the disks on which it was durable when it was acknowledged. */
+  /** For each set of holders, the disks on which the write was durable when it was acknowledged. */
   readonly #disks = new Map<Set<NodePort>, Set<object>>();
   /** Hears of every acknowledgement that leaves. */
   onSaid: ((origin: NodePort, acker: NodePort, seq: number) => void) | undefined;
@@ -48,7 +48,7 @@ export class Ledger {
     network.onSend = (from, to, frame) => this.sent(from as NodeRun, to as NodeRun, frame);
   }
 
-  /** A frame leaves `from` for `to`: whoever acknowledges something in it, holds that. */
+  /** Records that `from` holds the changes that this frame acknowledges. */
   sent(from: NodePort, to: NodePort, frame: Uint8Array): void {
     if (frame[1] === PUSH_CODE) this.#watchPush(from, to, frame);
     if (!ACK_CODES.has(frame[1])) return;
@@ -167,13 +167,13 @@ export class Ledger {
     for (const [holders, disks] of this.#disks) if (holders.has(run)) disks.add(disk);
   }
 
-  /** Who is known to hold the change `seq` of `origin`. */
+  /** The runs known to hold the change `seq` of `origin`. */
   holders({ origin, seq }: Pick<Settlement, "origin" | "seq">): Set<NodePort> {
     const sayers = this.sayers({ origin, seq });
     return new Set([origin, ...sayers.filter((run) => !this.wasSkipped(origin, run, seq))]);
   }
 
-  /** Who has said that it follows `origin` beyond the change `seq`. */
+  /** The runs that reported following `origin` beyond the change `seq`. */
   sayers({ origin, seq }: Pick<Settlement, "origin" | "seq">): NodePort[] {
     const said = [...(this.#said.get(origin) ?? [])];
     return said.flatMap(([run, saidSeq]) => (saidSeq >= seq ? [run] : []));
@@ -204,7 +204,7 @@ export class Ledger {
     for (const run of holders) {
       const isDurable = run.config.durability === "disk";
       const isStored = isDurable && (run !== origin || run.replica.isStored(seq));
-      // Who is dead by now may have said so of the disk that was lost since.
+      // A dead run may have confirmed it for a disk that has since been lost.
       const isLost = !run.isAlive && run.disk !== undefined && this.#lost.has(run.disk);
       if (run.disk && isStored && !isLost) disks.add(run.disk);
     }

@@ -44,7 +44,7 @@ export function timesOf(idleMs: Millis, absoluteMs: Millis): Times {
   return { touchedAtMsMax, ...created, ...idle, absoluteMs, isShort, isCollected: false };
 }
 
-/** Whether nobody can have used a session for so long that it has ended by every clock. */
+/** Whether a session has certainly been unused for so long that it has ended by every clock. */
 export function hasSurelyEnded(times: Times, nowMs: Millis, clockMarginMs: Millis): boolean {
   return times.touchedAtMsMax + times.idleMsMax + 2 * clockMarginMs < nowMs;
 }

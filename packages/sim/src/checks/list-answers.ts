@@ -1,6 +1,6 @@
 /**
- * Whether a list of sessions is answered with what differs: who compares one sends no copy, and asks for
- * none, that both hold alike.
+ * Whether a list of sessions is answered with what differs: a node neither sends nor requests a
+ * copy that is equal on both sides.
  *
  * Judged at the moment of the comparison: a copy may become equal while it is on its way.
  */

@@ -1,14 +1,13 @@
 /**
- * Whom a node that came back on its disk should know from there: every member whom it knew when that disk
- * had taken in all that it was given, and who has neither left nor been given up since (P9).
- *
- * A disk that someone laid hands on remembers nobody for certain.
+ * The members that a node must remember when it restarts on its disk: those it knew when the disk
+ * was last up to date, unless they have since left or been given up (P9). Nothing is required of a
+ * disk that was tampered with.
  */
 import type { EventBody, Millis, NodeId, ReplicaStatus } from "@session-mesh/core";
 import type { ClusterPort, NodePort } from "../users/node-port.js";
 import type { Ledger } from "./ledger.js";
 
-/** By address: the name of who is there. */
+/** The name of the node at each address. */
 type Places = ReadonlyMap<string, NodeId>;
 
 interface Memory {
@@ -22,7 +21,7 @@ export class Memories {
   readonly #ledger: Ledger;
   /** By disk: where the members are whom it names. */
   readonly #stored = new Map<object, Map<string, NodeId>>();
-  /** By disk: who ran on it last, and where. */
+  /** The last run on each disk, and its address. */
   readonly #owners = new Map<object, { readonly run: NodePort; readonly address: string }>();
   readonly #begun = new Map<NodePort, Memory>();
 
@@ -37,8 +36,8 @@ export class Memories {
   }
 
   /**
-   * Disks of members that `run` should remember, and does not know of. Who is known to be elsewhere by
-   * now is not forgotten, though another process may have taken his name there.
+   * Disks of members that `run` should remember but does not. A member known to have moved is not
+   * forgotten, even if another process has taken its name there.
    */
   forgotten(run: NodePort, { members }: ReplicaStatus): ReadonlySet<object> {
     const begun = this.#begun.get(run);

@@ -6,7 +6,7 @@
  * document. Nor does it know in which order a list stands: replicas are compared for that.
  */
 
-/** Who wrote and when; compared by clock, then by writer. */
+/** The writer and time of a fact, compared by clock, then by writer. */
 export interface FactStamp {
   readonly hlc: number;
   readonly writer: number;

@@ -127,7 +127,9 @@ export class Oversight {
     this.#traffic.quiet(true);
   }
 
-  /** The users go, and nobody is owed anything: others write from now on, of whom nothing is known here. */
+  /**
+   * Removes the users and what is owed to them. Later writes come from outside and are not tracked.
+   */
   retire(): void {
     this.workload.stop();
     this.ledger.forget();

@@ -1,9 +1,8 @@
 /**
- * A cluster that has healed is as good as new. Audits mend whatever a push, a confirmation or a
- * cursor has lost, and so hide that it goes on losing it; here nothing is wrong with the network any
- * more, and everything must work at once: a write is with all others by the push itself, is
- * acknowledged in full and seen by who waits for it; what nobody holds is absent; a logout is everywhere;
- * a link that breaks is there again, and so is a node that is deployed, which drains before.
+ * Checks that a healed cluster works without audits, which would hide lost pushes, confirmations
+ * and cursors. A write reaches all nodes by push, is fully acknowledged, and is visible to waiting
+ * requests. A session that no node holds is absent, and a logout applies everywhere. A broken link
+ * returns, and so does a node that drains and restarts.
  */
 import {
   type CommitResult,
@@ -40,7 +39,7 @@ const SILENCE_MS_MAX: Millis = 30_000;
 const STEP_MS: Millis = 2;
 const DOWN_MS: Millis = 50;
 
-/** Sessions of one partition: who gives or compares it deals with all of them. */
+/** Sessions of one partition, which are transferred and compared together. */
 const NEIGHBOURS: readonly SessionId[] = [..."abcdefgh"].map((name) => {
   return neighbourly(sessionIdOf(`after all ${name}`));
 });
@@ -81,7 +80,7 @@ export class Recovery {
     const session = sessionIdOf("after all");
     this.#watched = session;
     for (const run of runs) this.#write(run, session);
-    // Who waits for a write asks for it, too.
+    // A node that waits for a write also requests it.
     this.#watched = undefined;
     this.#await(first, last, session);
     this.#await(last, first, session);
@@ -140,7 +139,7 @@ export class Recovery {
     });
   }
 
-  /** All others say that they do not hold what nobody holds. */
+  /** A session that no node holds must be reported as absent. */
   #miss(run: NodeRun): void {
     const { knowsMembers, members } = run.replica.status();
     const isAnyoneMissed = members.some(({ state }) => state === "down" || state === "suspect");

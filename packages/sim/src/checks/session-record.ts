@@ -1,6 +1,4 @@
-/**
- * What is known of one session: its times, who wrote what, and who is known to hold it.
- */
+/** What is known of one session: its times, its writes and their holders. */
 import type { Hlc, Millis, SessionId, VersionVector } from "@session-mesh/core";
 import type { NodePort } from "../users/node-port.js";
 
@@ -71,9 +69,9 @@ export interface SessionRecord {
   isLogoutAnswered: boolean;
   /** How many nodes ended it, each by itself. */
   endCount: number;
-  /** Who is known to know that it was destroyed. */
+  /** The runs known to have learned of its destruction. */
   readonly destroyedOn: Set<NodePort>;
-  /** Who held an acknowledged destruction. */
+  /** The runs that held an acknowledged destruction. */
   readonly destroyHolders: Set<NodePort>;
   /** When it was regenerated under another id, by the clocks of the nodes that did it. */
   readonly regenerations: Regeneration[];
@@ -82,6 +80,6 @@ export interface SessionRecord {
 /** An end that says that its session lives on under another id (M13). */
 export interface Regeneration {
   readonly atMs: Millis;
-  /** Who is known to hold it; nobody before it is acknowledged. */
+  /** The runs known to hold it; empty until it is acknowledged. */
   holders: ReadonlySet<NodePort>;
 }

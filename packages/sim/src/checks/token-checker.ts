@@ -9,19 +9,19 @@ import { beyond, type SessionId, type VersionVector } from "@session-mesh/core";
 import { type Jar, pairsOf } from "../users/jar.js";
 import type { Course, NodePort } from "../users/node-port.js";
 
-/** How reads of users who had seen something before went. */
+/** The outcomes of reads by users with earlier changes to wait for. */
 export interface TokenCounts {
   /** Everything was there. */
   whole: number;
   /** Something was missing, and the response was marked. */
   markedStale: number;
-  /** Nobody reachable had it, as was found out and marked before. */
+  /** No reachable node had it, and an earlier response was marked for that. */
   lost: number;
   /** The token had run out before. */
   ranOut: number;
   /** It was shared with all members then, and this one was none, or is another process now. */
   newcomer: number;
-  /** Two processes had one name, so that nobody could tell which of them held it. */
+  /** Two processes had the same name, so its holder could not be identified. */
   sharedName: number;
   /** How many requests waited for what their user had seen. */
   waits: number;

@@ -1,13 +1,13 @@
 /**
- * What travels: no frame or chunk is larger than its limit, a converged cluster sends no documents, and
- * what a repair costs is in proportion to the difference that it mends.
+ * What travels: no frame or chunk is larger than its limit, a converged cluster sends no documents,
+ * and what a repair costs is in proportion to the difference that it mends.
  *
  * The bound on a repair, for n nodes, in bytes: `COPIES_MAX` copies of every differing session on
  * each of the n(n − 1) ways, `SESSION_BYTES` for each differing session on each way to find it, and
  * `ROUND_BYTES` for each audit round that has time to happen; and the changes that each node's log
- * keeps, twice to each other node, since who missed them gets them one by one as long as they are kept;
- * so do the changes that requests still under way make after the heal. Signs of life and hearsay about
- * members are not counted.
+ * keeps, twice to each other node, since a node that missed them gets them one by one as long as
+ * they are kept; so do the changes that requests still under way make after the heal. Signs of life
+ * and hearsay about members are not counted.
  */
 import { type Bytes, decodeFrame, type Item, type Millis } from "@session-mesh/core";
 import type { Difference } from "./copies.js";
@@ -23,7 +23,7 @@ const SESSION_BYTES = 1_000;
 /** What an audit round costs that finds nothing: the sums of all partitions. */
 const ROUND_BYTES = 8_000;
 
-/** What a change costs beside what it changes in the document: its envelope, and who had written before. */
+/** The overhead of a change: its envelope and the list of earlier writers. */
 const CHANGE_BYTES = 300;
 
 /** How often the changes that a log keeps may be sent to one node: a link may break in between. */

@@ -1,7 +1,7 @@
 /**
- * What users are promised for their next request (P9, P3): a live session is theirs under the id that they
- * bring, on whichever node they land; where nobody can tell, what they put into the session that stands
- * in for it is kept, and shows nothing of what had expired.
+ * What users are promised for their next request (P9, P3): a live session is theirs under the id
+ * that they bring, on whichever node they land; if the node cannot tell whether it exists, what
+ * they put into the session that stands in for it is kept, and shows nothing of what had expired.
  *
  * Judged by what really is, not by what the answering node knows.
  */

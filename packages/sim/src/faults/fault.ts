@@ -59,7 +59,7 @@ export interface Fault {
   readonly name: string;
   /** So much of the run is lost to it that it is never drawn often. */
   readonly isRare?: boolean;
-  /** Strikes, unless there is nobody whom it would harm. */
+  /** Applies the fault, unless it has no target. */
   strike(field: Field): Struck | undefined;
 }
 

@@ -1,6 +1,4 @@
-/**
- * What happens in a run, as data: for whoever records a run and shows it again.
- */
+/** The events of a run as data, for recording and replay. */
 import type { EventBody, Millis } from "@session-mesh/core";
 
 /** Something that happened to a node, to the network, or to the whole. */

@@ -28,7 +28,7 @@ export class Trace {
     return lane(this.#a) + lane(this.#b);
   }
 
-  /** Something happened at a node, or to the whole. `line` says more of it to who reads along. */
+  /** Records an event of a node or the cluster. `line` gives details for the printed trace. */
   note(atMs: Millis, where: string, what: string, line?: () => string): void {
     this.#begin(atMs);
     for (let i = 0; i < where.length; i++) this.#mix(where.charCodeAt(i));

@@ -211,7 +211,7 @@ export class Commits {
     history.add(session, { writer, rev, hlc, past, idleMs, fields, facts, isClocked, birth });
   }
 
-  /** Who commits without having missed anything reads what he left. */
+  /** After a commit that missed no other change, a read returns the committed value. */
   #checkShown(run: NodePort, session: SessionId, { snapshot }: Change): void {
     const result = run.input((replica) => replica.read(session));
     if (result.status !== "found") return;

@@ -28,7 +28,7 @@ export interface Response {
   /** What it wrote: the node's own revision. */
   readonly wrote: VersionVector;
   readonly unshared: Unshared;
-  /** What its user had seen once and nobody will see again. */
+  /** Changes that the user has seen and that are lost for good. */
   readonly lost: VersionVector;
   /** The processes that its node counts among the members, itself included. */
   readonly members: readonly NodePort[];
@@ -44,7 +44,7 @@ export class Jar {
   readonly #tokensMax: number;
   #record: SessionRecord | undefined;
   readonly #tokens = new Map<WriterId, Token>();
-  /** Who was said to hold a revision, when no token of it was needed. */
+  /** The members reported to hold a revision that needed no token. */
   readonly #shared = new Map<WriterId, { rev: number; members: readonly NodePort[] }>();
 
   /** `tokensMax`: how many tokens he takes along at most. */

@@ -1,11 +1,11 @@
 /**
- * The narrow port through which users reach nodes and checkers look into them. What drives and judges
- * a run knows no more of the world than this, so that the world may be the simulated one, under
- * virtual time, or processes on a real network (test/processes).
+ * The narrow port through which users reach nodes and checkers look into them. What drives and
+ * judges a run knows no more of the world than this, so that the world may be the simulated one,
+ * under virtual time, or processes on a real network (test/processes).
  *
- * Everything that is done from one call of {@link Course.after}, or of whoever waits for a ticket or an
- * event, is one step: it happens at one moment of the nodes that it reaches, and nothing else happens to
- * them meanwhile.
+ * Everything that is done from one call of {@link Course.after}, or of a callback that waits for a
+ * ticket or an event, is one step: it happens at one moment of the nodes that it reaches, and
+ * nothing else happens to them meanwhile.
  */
 import type {
   EventBody,

@@ -160,7 +160,7 @@ export class Requests {
 
   /** The response reaches its user, with the tokens that he takes along. */
   respond({ run, session, jar, found, lost }: Shown, wrote: VersionVector): void {
-    // Who is told that his session is over takes nothing of it along.
+    // A user takes nothing along from a session that is reported as ended.
     if (!run.input((replica) => replica.describe(session))) return;
     const revisions = joinVectors(found.revisions, wrote);
     const unshared = run.input((replica) => replica.unshared(session, revisions));

@@ -24,7 +24,7 @@ export interface WorkloadCounts {
   bursts: number;
   /** Sessions begun under an id that may live elsewhere. */
   standIns: number;
-  /** Users who came back with the id of a session that had ended, or that nobody has ever held. */
+  /** Visits with the id of a session that has ended or never existed. */
   oldCookies: number;
   boundaries: number;
   absences: number;

@@ -45,9 +45,9 @@ export interface WorkloadOptions {
   readonly fieldsRate: number;
   /** A user with more tokens than this waits for his peers instead. */
   readonly tokensMax: number;
-  /** Whether all sessions lie in one partition, so that who repairs or fills one deals with many. */
+  /** Whether all sessions are in one partition, so that a repair or fill handles many at once. */
   readonly areNeighbours: boolean;
-  /** How many people share the users' sessions; with none, nobody can be logged out everywhere. */
+  /** How many accounts the users share. With 0, there is no logout everywhere. */
   readonly accounts: number;
   readonly revokeRate: number;
   readonly idleMs: Millis;
@@ -127,7 +127,7 @@ function drawActivities(random: Prng): Partial<Record<Activity, number>> {
   };
 }
 
-/** What users draw who share one session, and change the same parts of it at once. */
+/** Draws users that share one session and change the same parts of it concurrently. */
 export function drawCrowd(random: Prng): Partial<WorkloadOptions> {
   const [first = "thing", second = "push"] = random.shuffle(ACTIVITIES);
   return {
@@ -144,7 +144,7 @@ export const BRIMFUL: Partial<WorkloadOptions> = {
   ...{ burstRate: 0.2, burstCommits: 15 },
 };
 
-/** Several users of each session, who now and then stay away until it has expired where they were. */
+/** Several users share each session, and sometimes stay away until it has expired on their node. */
 export const ABSENTEES: Partial<WorkloadOptions> = {
   ...{ users: 4, tabs: 1, pauseMs: 1_000, acks: 1, companionRate: 1, roamRate: 0.1 },
   ...{ idleMs: 2_500, absoluteMs: 30 * DAY_MS, boundaryRate: 0, absenceRate: 0.3 },
@@ -152,7 +152,7 @@ export const ABSENTEES: Partial<WorkloadOptions> = {
   ...{ accounts: 0, revokeRate: 0 },
 };
 
-/** Users whose sessions end soon after their last request, and who now and then change sides. */
+/** Users sometimes change sides, and their sessions end soon after their last request. */
 export const CROSSERS: Partial<WorkloadOptions> = {
   ...{ users: 4, tabs: 1, pauseMs: 400, acks: 1, companionRate: 0.3, roamRate: 0.15 },
   ...{ idleMs: 1_500, absoluteMs: 30 * DAY_MS, boundaryRate: 0, absenceRate: 0.05 },

@@ -17,7 +17,7 @@ import { hostileSessionId, neighbourly, sessionIdFrom } from "./session-id.js";
 import type { WorkloadOptions } from "./workload-draw.js";
 
 interface User {
-  /** Who he is; several users may be one person. */
+  /** Several users may share one account. */
   readonly account: string | undefined;
   session: SessionId | undefined;
   /** Sessions that he had before, and of which some browser of his still has the cookie. */
@@ -31,7 +31,7 @@ interface User {
 
 const HOSTILE_ID_RATE = 0.05;
 
-/** How old the cookies are of users who were away for long. */
+/** The age of a cookie after a long absence. */
 const OLD_MS = 7 * 86_400_000;
 
 /** How close to his session's end a user comes back. */
@@ -120,7 +120,8 @@ export class Workload {
       this.#leave(user, session);
       return;
     }
-    // Nobody can tell, so the user keeps the id and gets an empty session, which merges later (P9).
+    // The session is unknown, so the user keeps the id and gets an empty session, which merges
+    // later (P9).
     if (!record) return;
     if (this.#random.chance(this.#options.logoutRate)) {
       this.#logout(user, { run, session });
@@ -195,7 +196,7 @@ export class Workload {
     user.comesBackMs = aimMs;
   }
 
-  /** Lets the user stay away for longer than his session lives if nobody else uses it. */
+  /** Keeps the user away for longer than the session's idle time. */
   #stayAway(user: User, { found: { idleMs } }: Visit): void {
     const { absenceRate } = this.#options;
     if (absenceRate === 0 || !this.#random.chance(absenceRate)) return;
@@ -226,7 +227,7 @@ export class Workload {
     return true;
   }
 
-  /** Brings the cookie of a session that has ended, or that nobody has held for long, if it so happens. */
+  /** Sometimes sends the cookie of a session that has ended, or that no node has held for long. */
   #comesBack(user: User, run: NodePort): boolean {
     if (!this.#random.chance(this.#options.oldCookieRate)) return false;
     this.#parts.counts.oldCookies += 1;

@@ -27,9 +27,9 @@ import { NodeRun } from "./node-run.js";
 import type { Simulator } from "./simulator.js";
 
 /**
- * Whom people name to their nodes as seeds. `others`: each node names other ones. `first`: all name the
- * first machine, which has nobody else to name. `itself`: the first machine names only itself, the others
- * name other ones. `name`: all give one name that leads to all of them.
+ * How seeds are configured. `others`: each node names other nodes. `first`: all name the first
+ * machine, which names no other. `itself`: the first machine names only itself, and the rest name
+ * other nodes. `name`: all use one name that resolves to all of them.
  */
 export type Seeding = "others" | "first" | "itself" | "name";
 
@@ -184,12 +184,12 @@ export class Cluster {
     for (const run of this.runs()) this.#discover(run);
   }
 
-  /** Whether two processes have had its name at once: who speaks for it is then a matter of luck. */
+  /** Whether two processes have had its name at once, so that either may have answered for it. */
   isNameShared(run: NodeRun): boolean {
     return this.#sharedNames.has(run.node);
   }
 
-  /** Whether any name was given twice: who lost it that way is missed like a member that is down. */
+  /** Whether any name was used twice. The process that lost it counts as a member that is down. */
   get hasSharedNames(): boolean {
     return this.#sharedNames.size > 0;
   }
@@ -254,7 +254,7 @@ export class Cluster {
     return run;
   }
 
-  /** kill -9, or with `silent` the whole machine: nobody is told. */
+  /** kill -9. With `silent`, the whole machine stops and peers get no signal. */
   crash(name: string, options: Death = {}): void {
     const run = this.runOn(name);
     if (!run) return;

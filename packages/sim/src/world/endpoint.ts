@@ -18,7 +18,9 @@ export interface Endpoint {
   receive(link: LinkId, frame: Uint8Array): void;
 }
 
-/** How a process ends: `silent` with its machine, so that nobody is told; `lossy` in mid-sentence. */
+/**
+ * How a process ends: `silent` with its machine, without a signal to peers; `lossy` while sending.
+ */
 export interface Death {
   readonly silent?: boolean;
   readonly lossy?: boolean;

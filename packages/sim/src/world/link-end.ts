@@ -31,7 +31,7 @@ export class LinkEnd {
   readonly owner: Endpoint;
   /** Nothing more can be sent from here. */
   isClosing = false;
-  /** What was sent from here does not arrive, and nobody is told. */
+  /** Frames sent from this end do not arrive, and neither end is notified. */
   isStalled = false;
   /** The address that was dialled, until the link is open at this end. */
   dialled: string | undefined;

@@ -1,10 +1,10 @@
 /**
- * The network: links that keep their frames in order or close, as TCP does, on paths that may be cut
- * in one direction or both, and slow.
+ * The network: links that keep their frames in order or close, as TCP does, on paths that may be
+ * cut in one direction or both, and slow.
  *
  * What is sent into a cut waits for the heal, as TCP sends again; what is in flight when a link is
- * reset is lost. A machine that loses its power tells nobody. A link whose sender has more waiting
- * than its shell allows is closed, as the shell does.
+ * reset is lost. A machine that loses power does not notify its peers. A link whose sender has more
+ * waiting than its shell allows is closed, as the shell does.
  */
 import type { Bytes, LinkId, Millis, Prng } from "@session-mesh/core";
 import type { Death, Endpoint } from "./endpoint.js";
@@ -72,7 +72,7 @@ export class Network {
     this.options = options;
   }
 
-  /** Whoever dials `name` reaches one of the addresses that it leads to by then. */
+  /** Dialling `name` reaches one of the addresses that it leads to by then. */
   name(name: string, addresses: () => readonly string[]): void {
     this.#names.set(name, addresses);
   }

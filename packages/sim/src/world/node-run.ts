@@ -274,9 +274,9 @@ export class NodeRun implements Endpoint, Runtime {
 
   get #requestWaitMsMax(): Millis {
     const { ackDeadlineMs, pullDeadlineMs, tokenDeadlineMs } = this.config.limits;
-    // Who has just started waits for those who are about to dial it.
+    // A node that has just started waits for peers that are about to dial it.
     const callersLeftMs = this.#startedAtMs + CALLERS_MS - this.elapsedMs();
-    // Who asks for what is asked for already may have to ask again.
+    // A request that joins a running pull may need a second pull.
     const pullMs = Math.max(pullDeadlineMs, callersLeftMs) + pullDeadlineMs;
     return Math.max(ackDeadlineMs, pullMs, tokenDeadlineMs);
   }

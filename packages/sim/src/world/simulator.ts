@@ -15,7 +15,7 @@ export interface Failure {
   readonly atMs: Millis;
 }
 
-/** Thrown to end a run at its first failure; caught by whoever runs the seed. */
+/** Ends a run at its first failure. The runner of the seed catches it. */
 export class SimulationFailure extends Error {
   readonly failure: Failure;
 
@@ -34,7 +34,7 @@ export class Simulator {
   readonly trace: Trace;
   /** Hears of everything that happens, for a recording. */
   recorder: Recorder | undefined;
-  /** Who lets time pass beyond this moment is thrown a {@link Halted} when it is reached. */
+  /** Advancing time beyond this moment throws {@link Halted}. */
   haltAtMs: Millis = Number.POSITIVE_INFINITY;
   readonly #queue = new EventQueue();
   #nowMs: Millis = 0;

@@ -1,6 +1,4 @@
-/**
- * The tickets of one run: who waits for what comes of each, and until when at most.
- */
+/** The tickets of one run, with their callbacks and deadlines. */
 import type { Millis, Outcome, Ticket } from "@session-mesh/core";
 
 /** Somebody waits. */
@@ -10,12 +8,12 @@ export interface Wait {
   readonly untilMs: Millis;
 }
 
-/** Who waits. */
+/** The pending waits, by ticket. */
 export class Waits {
   readonly #waits = new Map<Ticket, Wait>();
   #tickets = 0;
 
-  /** When the first of them must have ended; infinite where nobody waits. */
+  /** The earliest deadline; infinite if nothing is waiting. */
   get untilMs(): Millis {
     let untilMs = Number.POSITIVE_INFINITY;
     for (const wait of this.#waits.values()) untilMs = Math.min(untilMs, wait.untilMs);
@@ -29,7 +27,7 @@ export class Waits {
     return ticket;
   }
 
-  /** Who waited for this ticket, if anybody still does. */
+  /** Removes and returns the wait for this ticket, if there is one. */
   end(ticket: Ticket): Wait | undefined {
     const wait = this.#waits.get(ticket);
     this.#waits.delete(ticket);
