@@ -60,8 +60,8 @@ test("ERRORS.md lists every error with its text and its remedy, and no other", (
   expect(listed).toHaveLength(expected.length);
 });
 
-test("a problem and its remedy are one sentence each", () => {
-  const texts = MESSAGES.flatMap(({ problem, remedy }) => [problem, remedy]).filter(Boolean);
+test("every error has a problem and a remedy of one sentence each", () => {
+  const texts = MESSAGES.flatMap(({ problem, remedy }) => [problem, remedy]);
   expect(texts.filter((text) => !text.endsWith(".") || text.includes(". "))).toEqual([]);
 });
 

@@ -26,7 +26,6 @@ export function assert(
 /** A problem and its remedy, one sentence each. `{name}` stands for a value. */
 export interface MessageText {
   readonly problem: string;
-  /** Empty where the problem says it already. */
   readonly remedy: string;
 }
 
@@ -46,7 +45,7 @@ export function messageOf(
   { problem, remedy }: MessageText,
   values: Readonly<Record<string, string | number>>,
 ): string {
-  const text = remedy === "" ? problem : `${problem} ${remedy}`;
+  const text = `${problem} ${remedy}`;
   return `${text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]))} (${id})`;
 }
 
@@ -64,7 +63,11 @@ export function errorMessage<Id extends ErrorId>(id: Id, values: ErrorValues<Id>
 /** An entry with a `code` is thrown as a MeshError with that code. */
 export const ERRORS = {
   // Options
-  SM_INVALID_OPTION: { code: "option", problem: "`{option}` {problem}.", remedy: "" },
+  SM_INVALID_OPTION: {
+    code: "option",
+    problem: "`{option}` {problem}.",
+    remedy: "Correct its value, or leave it out if it has a default.",
+  },
   SM_OPTIONS_NOT_OBJECT: {
     code: "option",
     problem: "The options of {function} must be an object.",
@@ -350,12 +353,15 @@ export const ERRORS = {
   },
 
   // The sidecar
-  SM_CONFIG_INVALID: { problem: "`{key}`{where} {problem}.", remedy: "" },
+  SM_CONFIG_INVALID: {
+    problem: "`{key}`{where} {problem}.",
+    remedy: "Correct its value; `session-mesh serve --help` describes each setting.",
+  },
   SM_CONFIG_UNKNOWN_KEY: {
     problem: "Unknown key `{key}`{where}.",
     remedy: "Valid keys: {valid}.",
   },
-  SM_CONFIG_NOT_JSON: { problem: "{place}: {problem}.", remedy: "" },
+  SM_CONFIG_NOT_JSON: { problem: "{place}: {problem}.", remedy: "{remedy}." },
   SM_CONFIG_NOT_OBJECT: {
     problem: "{file} must contain one object.",
     remedy: 'Write it as { "redis": {} }, for example.',

@@ -14,22 +14,22 @@ export type Tree = { [name: string]: unknown };
 const UTF_16_MARK = Buffer.of(0xff, 0xfe);
 
 /** What is wrong and what to do, by the parser's names for it. */
-const PROBLEMS: Readonly<Record<string, string>> = {
-  InvalidSymbol: "this is not JSON; put text in double quotes",
-  InvalidNumberFormat: "this is not a JSON number; put text in double quotes",
-  PropertyNameExpected: "a key is missing; put its name in double quotes",
-  ValueExpected: "a value is missing; add one, or remove its key",
-  ColonExpected: "a colon is missing between a key and its value",
-  CommaExpected: "a comma is missing between two entries",
-  CloseBraceExpected: "an object is not closed; add `}`",
-  CloseBracketExpected: "a list is not closed; add `]`",
-  EndOfFileExpected: "there is more text after the end of the object; remove it",
-  UnexpectedEndOfComment: "a comment is not closed; add `*/`",
-  UnexpectedEndOfString: "a text is not closed; add a double quote",
-  UnexpectedEndOfNumber: "a number is incomplete",
-  InvalidUnicode: "unknown escape sequence; write `\\u` and four hexadecimal digits",
-  InvalidEscapeCharacter: "unknown escape sequence; write a backslash as `\\\\`",
-  InvalidCharacter: "there is a control character; escape or remove it",
+const PROBLEMS: Readonly<Record<string, readonly [problem: string, remedy: string]>> = {
+  InvalidSymbol: ["this is not JSON", "Put text in double quotes"],
+  InvalidNumberFormat: ["this is not a JSON number", "Put text in double quotes"],
+  PropertyNameExpected: ["a key is missing", "Put its name in double quotes"],
+  ValueExpected: ["a value is missing", "Add one, or remove its key"],
+  ColonExpected: ["a colon is missing between a key and its value", "Add `:`"],
+  CommaExpected: ["a comma is missing between two entries", "Add `,`"],
+  CloseBraceExpected: ["an object is not closed", "Add `}`"],
+  CloseBracketExpected: ["a list is not closed", "Add `]`"],
+  EndOfFileExpected: ["there is more text after the end of the object", "Remove it"],
+  UnexpectedEndOfComment: ["a comment is not closed", "Add `*/`"],
+  UnexpectedEndOfString: ["a text is not closed", "Add a double quote"],
+  UnexpectedEndOfNumber: ["a number is incomplete", "Add the missing digits"],
+  InvalidUnicode: ["unknown escape sequence", "Write `\\u` and four hexadecimal digits"],
+  InvalidEscapeCharacter: ["unknown escape sequence", "Write a backslash as `\\\\`"],
+  InvalidCharacter: ["there is a control character", "Escape or remove it"],
 };
 
 /** Reads a file. Throws a ConfigError that says where it is wrong. */
@@ -46,8 +46,8 @@ export function readConfigFile(file: string): Tree {
   }
   const [first] = errors;
   if (first && tree !== undefined) {
-    const { position, problem } = describe(text, first);
-    throw configError("SM_CONFIG_NOT_JSON", { place: `${file}:${position}`, problem });
+    const { position, ...message } = describe(text, first);
+    throw configError("SM_CONFIG_NOT_JSON", { place: `${file}:${position}`, ...message });
   }
   if (typeof tree === "object" && tree !== null && !Array.isArray(tree)) return tree as Tree;
   throw configError("SM_CONFIG_NOT_OBJECT", { file });
@@ -68,9 +68,12 @@ function readText(file: string): string {
 function describe(
   text: string,
   { error, offset }: ParseError,
-): { readonly position: string; readonly problem: string } {
+): { readonly position: string; readonly problem: string; readonly remedy: string } {
   const before = text.slice(0, offset).split(/\r\n|\r|\n/);
   const column = (before.at(-1)?.length ?? 0) + 1;
-  const problem = PROBLEMS[printParseErrorCode(error)] ?? "this is not JSON";
-  return { position: `${before.length}:${column}`, problem };
+  const [problem, remedy] = PROBLEMS[printParseErrorCode(error)] ?? [
+    "this is not JSON",
+    "Correct the syntax",
+  ];
+  return { position: `${before.length}:${column}`, problem, remedy };
 }

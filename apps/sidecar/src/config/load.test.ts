@@ -190,9 +190,9 @@ describe("the configuration file", () => {
   });
 
   test.each([
-    ["a text without quotes", `{\n  "idKey": ${KEY}\n}`, /:2:12: this is not JSON; put/],
-    ["a text that is not closed", `{ "idKey": "${KEY}\n}`, /:1:12: a text is not closed; add a/],
-    ["a missing comma", `{ "idKey": "${KEY}"\n"node": "a" }`, /:2:1: a comma is missing between/],
+    ["a text without quotes", `{\n  "idKey": ${KEY}\n}`, /:2:12: this is not JSON\. Put/],
+    ["a text that is not closed", `{ "idKey": "${KEY}\n}`, /:1:12: a text is not closed\. Add a/],
+    ["a missing comma", `{ "idKey": "${KEY}"\n"node": "a" }`, /:2:1: a comma .*\. Add `,`/],
     ["a secret and nothing else", KEY, /must contain one object/],
     ["what is nested too deeply", "[".repeat(100_000), /must contain one object/],
   ])(
@@ -215,7 +215,7 @@ describe("the configuration file", () => {
 
 describe("an invalid setting is reported with its key and its remedy", () => {
   test.each<[string, object | string, (string | RegExp)[]]>([
-    ["no JSON", "{", [/sidecar.json:1:2: an object is not closed; add `}`/]],
+    ["no JSON", "{", [/sidecar.json:1:2: an object is not closed\. Add `}`/]],
     ["no object", "[]", [/must contain one object/]],
     ["a section that is none", { redis: 5 }, [/`redis` .* must be an object/]],
     ["a misspelt key", { redis: { clientMax: 1 } }, [/Unknown key `redis.clientMax` .*clientsMax/]],
