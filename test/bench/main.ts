@@ -11,6 +11,7 @@ import { reconcileBench } from "./reconcile.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
 import { printResults, type Result } from "./result.js";
 import { sidecarBench } from "./sidecar.bench.js";
+import { sizesBench } from "./sizes.bench.js";
 import { storageBench } from "./storage.bench.js";
 import { storeBench } from "./store.bench.js";
 import { tomcatBench } from "./tomcat.bench.js";
@@ -29,6 +30,7 @@ const benches: Record<
   join: joinBench,
   reconcile: reconcileBench,
   memory: memoryBench,
+  sizes: sizesBench,
   storage: storageBench,
   sidecar: (_, isBrief) => sidecarBench(isBrief),
   tomcat: (_, isBrief) => tomcatBench(isBrief),
