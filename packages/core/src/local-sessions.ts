@@ -21,6 +21,7 @@ import {
 import {
   authorIn,
   beginningOf,
+  continuationOf,
   counterWriterIn,
   createEnvelope,
   expiresAtMs,
@@ -221,11 +222,13 @@ export class LocalSessions {
     const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);
     this.#sessions.sawClock(hlc);
     const life = isStandIn ? hlc : shownSince(session);
-    const author = isStandIn && !known ? writerIn(hlc, own) : authorIn(session, own);
+    const isNewAuthor = known ? this.#hasForgottenCommits(known) : isStandIn;
+    const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
     let { fields } = change;
-    if (isStandIn) {
+    if (isStandIn || isNewAuthor) {
       const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs };
-      fields = new Map([...beginningOf(beginning, known), ...(fields ?? [])]);
+      const begun = isStandIn ? beginningOf(beginning, known) : continuationOf(beginning, session);
+      fields = new Map([...begun, ...(fields ?? [])]);
     }
     const fold = this.#folding.beforeCommit(session, author);
     const item = table.commit(session, {
@@ -276,6 +279,16 @@ export class LocalSessions {
     const seq = this.#pusher.push(item);
     this.#storage.committed(item.session, seq);
     return seq;
+  }
+
+  /**
+   * Whether this node wrote to the session, dropped it, and got it back from a peer. Another peer may
+   * have later commits of this node than that copy, so their numbers must not be used again (P1).
+   */
+  #hasForgottenCommits(session: Session): boolean {
+    if (session.firstSeq > 0) return false;
+    const author = authorIn(session, this.#context.config.writer);
+    return versionOf(session.revisions, author) > 0 || this.#sessions.table.wasDropped(session);
   }
 
   #missing(session: SessionId): Extract<LookResult, { status: "absent" | "destroyed" }> {

@@ -535,6 +535,11 @@ export function beginningOf(
   return fields.set(LIFE_START + since, maxField(fromMs));
 }
 
+/** The fields of a life that continues the one before it. It only gives its process a new writer id. */
+export function continuationOf(beginning: Beginning, envelope: Envelope): Fields {
+  return copyOf(beginningOf(beginning, envelope)).set(LIFE_START + beginning.since, maxField(0));
+}
+
 /** The clock from which entries are visible, or undefined if all of them are. */
 export function shownSince({ unknown }: Pick<Envelope, "unknown">): Hlc | undefined {
   if (!hasLives(unknown)) return undefined;

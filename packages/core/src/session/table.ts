@@ -13,6 +13,7 @@
  * 3. The sums include the current digest of everything that is not dirty. Reading them flushes.
  * 4. Limits refuse local growth. Merging is never refused (P14).
  */
+import { setNewest } from "../config.js";
 import type { Context } from "../context.js";
 import { assert } from "../errors.js";
 import {
@@ -43,6 +44,7 @@ import { SessionDocument } from "./document.js";
 import {
   EMPTY_VECTOR,
   envelopeOfBirth,
+  expiresAtMs,
   hasExactUse,
   isSurelyOf,
   joinEnvelopes,
@@ -87,6 +89,9 @@ const OVERLOAD_MS: Millis = 5_000;
 const NEWCOMERS_MAX = 256;
 /** A new session is packed if this many more are created before its second commit. */
 const UNPROVEN_MAX = 64;
+
+/** How many dropped sessions are remembered as written here. About 100 bytes each. */
+const DROPPED_SESSIONS_MAX = 16_384;
 
 export type TableContext = Pick<Context, "limits" | "elapsedMs" | "emit">;
 
@@ -146,6 +151,8 @@ export class SessionTable {
   readonly #newcomers = new Set<Session>();
   /** The latest sessions that were created here, oldest first. */
   readonly #created: SessionId[] = [];
+  /** When the latest idle sessions ended that this node had written to and has dropped. */
+  readonly #dropped = new Map<SessionId, Millis>();
   #hotCount = 0;
   #hotBytes: Bytes = 0;
   #bytes: Bytes = 0;
@@ -439,9 +446,17 @@ export class SessionTable {
   drop(id: SessionId, reason: "absolute" | "idle"): void {
     const session = this.get(id);
     if (!session) return;
+    if (reason === "idle" && session.firstSeq > 0) {
+      setNewest(this.#dropped, id, expiresAtMs(session), DROPPED_SESSIONS_MAX);
+    }
     this.#remove(session);
     this.#onChange(id);
     this.#context.emit({ type: "session-collected", session: id, reason });
+  }
+
+  /** Whether this node recently dropped the same session, with commits of its own. */
+  wasDropped({ id, createdAtMs }: Session): boolean {
+    return createdAtMs < (this.#dropped.get(id) ?? Number.NEGATIVE_INFINITY);
   }
 
   #expiredIn(partition: number, deadMs: Millis): SessionSummary[] {

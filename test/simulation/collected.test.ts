@@ -1,4 +1,4 @@
-/** A session that is larger than a frame travels in parts. */
+/** A node that has collected an idle session gets it back from a member that it had given up. */
 import { scenario, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
@@ -30,5 +30,28 @@ test.each(["stays", "breaks"])(
     mesh.write("n1", "s", { paid: true });
     expect(mesh.acks("n1", 1, 5_000)).toMatchObject({ acks: 1 });
     mesh.settle().expectEverywhere("s", { list, paid: true });
+  },
+);
+
+test.each(["n1", "n2"])(
+  "P1: a write survives when a collected session of %s returns without the writer's last commit",
+  (creator) => {
+    const mesh = scenario({ nodes: 3, limits: { goneAfterMs: 15_000, clockMarginMs: 2_000 } });
+    const useElsewhere = (times: number): void => {
+      for (let i = 0; i < times; i++) mesh.touch("n2", "s").touch("n3", "s").run("5s");
+    };
+    mesh.write(creator, "s", { a: 1 }, "30s").settle().partition(["n2"], ["n1", "n3"]);
+    mesh.reset("n2", "n1").reset("n2", "n3").increment("n1", "s", "views");
+    mesh.run("1s").partition(["n1"], ["n3"]);
+    useElsewhere(30);
+    mesh.expect("n1", "s", "absent").write("n1", "other", { a: 1 });
+
+    mesh.network.mend("n1", "n2");
+    mesh.network.mend("n2", "n1");
+    useElsewhere(5);
+    mesh.expect("n1", "s", { a: 1 }).write("n1", "s", { b: 1 }).increment("n1", "s", "views");
+    mesh.expect("n1", "s", { a: 1, b: 1, views: 1 }).heal();
+    useElsewhere(10);
+    mesh.settle().expectEverywhere("s", { a: 1, b: 1, views: 2 });
   },
 );
