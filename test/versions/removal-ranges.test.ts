@@ -153,6 +153,15 @@ test.each([
   expect(valueOn(mesh, "n3")).toEqual({ pages: [6] });
 });
 
+test("a node that only a peer knows of shows no removed element after a rollback", () => {
+  const mesh = browse(start({ keepsNodeIds: false, limits: { goneAfterMs: 2_000 } }), ["n1"], 10);
+  // n1 still has a link to the address of n3, so it rejects the news of a new process there.
+  mesh.partition(["n1"], ["n3"]).crash("n3").restart("n3").run("18s");
+  browse(mesh, ["n1"], 10).touch("n2", "s").write("n2", "s", { user: "ada" }).run("200ms");
+  const { before, after } = rollBackAll(browse(mesh.crash("n3").heal(), ["n1"], 30));
+  expect(after).toEqual([before, before, before]);
+});
+
 function strike(mesh: Scenario, random: Prng): void {
   const { cluster } = mesh;
   const node = random.pick(cluster.names);

@@ -144,9 +144,8 @@ export class Membership {
 
   /** Whether this node and every member allow removal ranges. */
   allReadRanges(): boolean {
-    return (
-      this.#allowsRanges && this.roster.expectedNodes().every((node) => this.readsRanges(node))
-    );
+    if (!this.#allowsRanges || this.roster.mayLackMember) return false;
+    return this.roster.expectedNodes().every((node) => this.readsRanges(node));
   }
 
   /** If acknowledgements run ahead of the disk, they do not say what a rollback finds there. */

@@ -43,6 +43,9 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
 /** How far hearsay may raise an incarnation. At the largest number, a member could not refute. */
 const LEAP_MAX = 2 ** 20;
 
+/** Ten full exchanges of the roster. They repeat a report for as long as it is true. */
+const DISBELIEF_MS: Millis = 300_000;
+
 export function supersedes(fact: MemberFact, known: MemberFact): boolean {
   if (fact.incarnation !== known.incarnation) return fact.incarnation > known.incarnation;
   return GRAVITY[fact.state] > GRAVITY[known.state];
@@ -65,7 +68,7 @@ export class Roster {
   hasHeardOfAll = false;
   /** After that, this node has once had a link to every live member. */
   hasJoined = false;
-  /** Grows whenever a member's fact or link changes. */
+  /** Grows whenever a member's fact or link changes, or a report of a live node is rejected. */
   changeCount = 0;
   /** The clocks of trusted members. */
   readonly clocks: PeerClocks;
@@ -81,6 +84,8 @@ export class Roster {
   /** The member that `hasJoined` last waited for. It spares a search at each link. */
   #awaited: Member | undefined;
   #hasNews = false;
+  /** When each node was last reported alive without counting as a member here. */
+  readonly #disbelieved = new Map<NodeId, Millis>();
 
   constructor(context: Context, storage: Storage) {
     this.#context = context;
@@ -143,6 +148,12 @@ export class Roster {
       const wasLinked = Number.isFinite(member.greetedAtMs);
       return member.fact.state === "suspect" || (wasLinked && isUnlinked(member));
     });
+  }
+
+  /** Whether a peer recently reported a live node that does not count as a member here. */
+  get mayLackMember(): boolean {
+    const sinceMs = this.#context.elapsedMs() - DISBELIEF_MS;
+    return [...this.#disbelieved.values()].some((atMs) => atMs > sinceMs);
   }
 
   /** Whether a member without a link is not down yet. */
@@ -232,6 +243,16 @@ export class Roster {
 
   /** Hearsay about another node. */
   hear(fact: MemberFact): void {
+    this.#believe(fact);
+    const state = this.get(fact.node)?.fact.state ?? "gone";
+    const isPredecessor = fact.address !== "" && fact.address === this.self.address;
+    if (fact.state !== "alive" || state !== "gone" || isPredecessor) return;
+    const { elapsedMs, limits } = this.#context;
+    setNewest(this.#disbelieved, fact.node, elapsedMs(), limits.membersMax);
+    this.changeCount += 1;
+  }
+
+  #believe(fact: MemberFact): void {
     const member = this.get(fact.node);
     // If `gone` were passed on, it would reach every node except the one that could refute it.
     if (fact.state === "gone" && !(member && isRemembered(fact))) return;
@@ -370,6 +391,7 @@ export class Roster {
     if (after)
       byAddress.set(after.address, (byAddress.get(after.address) ?? new Set()).add(member));
     this.#sums.replace(before, after);
+    if (after && isExpected(after)) this.#disbelieved.delete(after.node);
     this.#expectedNodes = undefined;
     this.#hasNews = true;
     this.changeCount += 1;
