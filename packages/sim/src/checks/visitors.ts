@@ -53,6 +53,9 @@ export class Visitors {
         const { session, tookMs } = event;
         const askedAtMs = isInTime(run, tookMs) ? nowMs - tookMs : undefined;
         mapOf(this.#answeredAtMs, run).set(session, askedAtMs);
+      } else if (event.type === "limit-refused" && event.limit === "pullsMax") {
+        // No peer was asked, so an earlier answer does not count for this request.
+        this.#answeredAtMs.delete(run);
       } else if (event.type === "link-opened")
         mapOf(this.#linkedSinceMs, run).set(event.peer, nowMs);
       else if (event.type === "member-changed") this.#changed(run, event);
