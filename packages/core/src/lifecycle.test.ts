@@ -238,6 +238,19 @@ describe("a starting node", () => {
     expect(isFilled(node)).toBe(true);
   });
 
+  test("waits for a member that a peer suspects, until its own dial shows that it died", () => {
+    const node = joined("a");
+    node.hear("a", { type: "members", members: [factOf("a"), factOf("b", { state: "suspect" })] });
+    node.pass(250);
+    node.answerAudit("a");
+    node.pass(250);
+    expect(isFilled(node)).toBe(false);
+    node.replica.dialFailed("b:1", { code: "unreachable", detail: "", isNobodyThere: true });
+    node.pass(250);
+    node.answerAudit("a");
+    expect(isFilled(node)).toBe(true);
+  });
+
   test("repeats abandoned audits, and is filled when nothing arrives for joinGraceMs", () => {
     const node = joined("a");
     node.pass(8_750);

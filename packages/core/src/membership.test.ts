@@ -46,6 +46,15 @@ describe("the dialer", () => {
     for (let i = 0; i < 30; i++) expect(dialled(node, 1_000)).toEqual(["b:1"]);
   });
 
+  test("dials a seed whose port is closed every second while the node is alone", () => {
+    const node = new TestNode("a", { seeds: ["b"] });
+    for (let i = 0; i < 30; i++) {
+      node.pass(1_000);
+      expect(node.dials.splice(0)).toEqual(["b"]);
+      node.replica.dialFailed("b", { code: "unreachable", detail: "", isNobodyThere: true });
+    }
+  });
+
   test("dials once a minute where the node met itself", () => {
     const node = new TestNode("a", { seeds: ["own"] });
     node.open("a", node.dials.pop());

@@ -184,9 +184,11 @@ export class Membership {
   /** Whether this node may soon link to more members. */
   get mayMeetMore(): boolean {
     if (this.callersLeftMs > 0 || this.roster.unlinked().length > 0) return true;
-    // A reset link is back in a moment, unless the dial shows that the process has ended.
-    for (const { fact, isFilled } of this.roster.members()) {
-      if (isFilled && fact.state === "suspect" && !this.#dialer.isEmpty(fact.address)) return true;
+    // A suspect may answer the next dial: its link was reset, or only a peer cannot reach it.
+    for (const { fact, isFilled, greetedAtMs } of this.roster.members()) {
+      if (fact.state !== "suspect" || fact.address === this.#context.config.address) continue;
+      const mayBeFilled = isFilled || greetedAtMs === Number.NEGATIVE_INFINITY;
+      if (mayBeFilled && !this.#dialer.isEmpty(fact.address)) return true;
     }
     for (const link of this.#links.values())
       if (link.peer === undefined && !link.isRefused) return true;
@@ -710,7 +712,7 @@ class Dialer {
         continue;
       }
       const isReached = attempt.node !== undefined && roster.isLinked(attempt.node);
-      if (!isReached) this.#dialWhenDue(address, attempt);
+      if (!isReached) this.#dialWhenDue(address, attempt, roster);
     }
   }
 
@@ -762,16 +764,17 @@ class Dialer {
     attempt.nextAtMs = this.#context.elapsedMs() + OWN_DELAY_MS;
   }
 
-  #dialWhenDue(address: string, attempt: Attempt): void {
+  #dialWhenDue(address: string, attempt: Attempt, roster: Roster): void {
     const nowMs = this.#context.elapsedMs();
     const isMember = attempt.node !== undefined;
     // Where a machine is silent, an attempt may hang for longer than it takes the member to be back.
     if ((attempt.isDialing && !isMember) || attempt.nextAtMs > nowMs) return;
     attempt.isDialing = true;
     const { redialDelayMsMax } = this.#context.limits;
-    const delayMsMax = isMember
-      ? Math.min(MEMBER_PERIOD_MS / 2, redialDelayMsMax)
-      : redialDelayMsMax;
+    // The seed may start without knowing this node, and waits only a moment before it is ready.
+    const isAwaited = attempt.isEmpty && roster.linked().length === 0;
+    const delayMsMax =
+      isMember || isAwaited ? Math.min(MEMBER_PERIOD_MS / 2, redialDelayMsMax) : redialDelayMsMax;
     const delayMs = Math.min(attempt.delayMs, delayMsMax);
     const jitterMs = this.#context.random.dials.range(0, delayMs + 1);
     attempt.nextAtMs = nowMs + delayMs + jitterMs;
