@@ -16,12 +16,17 @@ const REASON_BYTES_MAX = 123;
  */
 const TURN_BYTES_MAX = 32 * 1024;
 
+/** The small frames of one tick leave in one system call, which costs more than making them. */
+const BATCH_BYTES_MAX = 1_024;
+
 /** What is known of a WebSocket when it opens. */
 export interface OpenSocket {
   readonly socket: WebSocket;
   readonly remote: string;
-  /** The stream beneath an accepted one, to bound what the unproven may send. */
-  readonly unproven?: Duplex;
+  /** The TCP or TLS stream beneath it. */
+  readonly stream: Duplex;
+  /** The dialer may send only little before it is trusted. */
+  readonly isAccepted: boolean;
 }
 
 /** Hands an open WebSocket over as a connection; to be called before its first message can arrive. */
@@ -29,7 +34,9 @@ export function adoptSocket(
   open: OpenSocket,
   opened: (connection: Connection) => ConnectionListener,
 ): void {
-  const { socket, remote, unproven } = open;
+  const { socket, remote, stream, isAccepted } = open;
+  const unproven = isAccepted ? stream : undefined;
+  const uncork = (): void => stream.uncork();
   let ownReason: string | undefined;
   let fault: string | undefined;
   let unprovenBytes = 0;
@@ -50,8 +57,13 @@ export function adoptSocket(
       return socket.bufferedAmount;
     },
     send(frame) {
-      if (socket.readyState === socket.OPEN)
-        orTerminate(socket, () => socket.send(frame, { binary: true }));
+      if (socket.readyState !== socket.OPEN) return;
+      if (stream.writableCorked === 0) {
+        stream.cork();
+        process.nextTick(uncork);
+      }
+      orTerminate(socket, () => socket.send(frame, { binary: true }));
+      if (stream.writableLength > BATCH_BYTES_MAX) uncork();
     },
     trust() {
       unproven?.off("data", countUnproven);

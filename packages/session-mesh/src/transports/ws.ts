@@ -135,10 +135,15 @@ class WebSocketTransport implements Transport {
     const onClose = (): void => dial.failed(problem, isNobodyThere);
     socket.on("error", onError);
     socket.on("close", onClose);
+    // ws emits "upgrade" just before "open".
+    let stream: Duplex;
+    socket.on("upgrade", (response) => (stream = response.socket));
     socket.on("open", () => {
       socket.off("error", onError);
       socket.off("close", onClose);
-      adoptSocket({ socket, remote: address }, (connection) => dial.opened(connection));
+      adoptSocket({ socket, remote: address, stream, isAccepted: false }, (connection) =>
+        dial.opened(connection),
+      );
     });
   }
 
@@ -180,7 +185,7 @@ class WebSocketTransport implements Transport {
       try {
         this.#door.handleUpgrade(request, socket, head, (webSocket) => {
           this.#track(webSocket);
-          adoptSocket({ socket: webSocket, remote, unproven: socket }, accepted);
+          adoptSocket({ socket: webSocket, remote, stream: socket, isAccepted: true }, accepted);
         });
       } catch {
         socket.destroy();
