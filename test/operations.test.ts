@@ -13,7 +13,7 @@ const read = (path: string): string => readFileSync(new URL(`../${path}`, import
 const limits = read("docs/LIMITS.md");
 const monitoring = read("docs/MONITORING.md");
 
-/** Limits that are still accepted, but that nobody needs to set. */
+/** Limits that are still accepted, but not documented. */
 const UNLISTED: readonly string[] = [
   "clockAheadMsMax",
   "pushDelayMs",

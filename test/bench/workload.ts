@@ -5,7 +5,7 @@ import type { Load } from "./result.js";
 /** The unit of /proc/PID/stat. */
 const MICROS_PER_TICK = 10_000;
 
-/** About 290 bytes of JSON, as a shop's session has. */
+/** About 280 bytes of JSON, as a shop's session has. */
 export function sampleSession(): Record<string, unknown> {
   return {
     user: { id: 12_345, name: "Ada Lovelace", roles: ["admin", "editor"] },

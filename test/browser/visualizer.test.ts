@@ -135,7 +135,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
 
   test("a recorded wrong value stands beside the expected one, with the difference marked", async () => {
     const file = join(folder, "wrong-value.jsonl");
-    await recordCanary("double-count", file);
+    await recordCanary("greedy-range", file, "M1-M12");
     const page = await open();
     await page.setInputFiles('input[type="file"]', file);
     await page.locator(".comparison mark").first().waitFor();
@@ -203,13 +203,14 @@ function cartOf(page: Page, column: number): Promise<string> {
     .innerText();
 }
 
-/** Records the first seed that a deliberate defect breaks; the checker that says so. */
-async function recordCanary(name: string, file: string): Promise<string> {
+/** Records the first seed in which a checker, or the given one, finds a defect. Returns its name. */
+async function recordCanary(name: string, file: string, checker = ""): Promise<string> {
   const canary = CANARIES.find((each) => each.name === name);
   using bundle = await bundleSimulation({ canary });
   const { runSeed } = (await import(bundle.url)) as Simulation;
   for (let seed = 1; seed < 100; seed++) {
-    if (!runSeed(seed, { override: canary?.override }).failure) continue;
+    const { failure } = runSeed(seed, { override: canary?.override });
+    if (!failure?.checker.startsWith(checker)) continue;
     using recording = new Recording(file, { seed, build: undefined });
     const { record } = recording;
     return runSeed(seed, { record, override: canary?.override }).failure?.checker ?? "";

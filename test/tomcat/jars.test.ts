@@ -90,7 +90,7 @@ describe("docs/TOMCAT.md", () => {
       [...(names as string).matchAll(/`(\w+)`/g)].map(([, name]) => name as string),
     );
     const inherited = ["sessionAttributeNameFilter", "sessionAttributeValueClassNameFilter"];
-    // Still accepted, but nobody needs to set them.
+    // Still accepted, but not documented.
     const unlisted = [
       "allowWebappClasses",
       "connectTimeoutMs",
