@@ -98,7 +98,7 @@ export class Workload {
       return;
     }
     requests.open(run, session, jar, (opened) => {
-      if (typeof opened === "string") this.#missed(user, run, { session, miss: opened });
+      if (typeof opened === "string") this.#missed(user, run, { session, jar, miss: opened });
       else this.#act(user, opened);
     });
   }
@@ -111,9 +111,9 @@ export class Workload {
     return this.#random.pick(serving);
   }
 
-  #missed(user: User, run: NodePort, { session, miss }: { session: SessionId; miss: Miss }): void {
+  #missed(user: User, run: NodePort, request: { session: SessionId; jar: Jar; miss: Miss }): void {
     const { counts, ledger } = this.#parts;
-    const { jar } = user;
+    const { session, jar, miss } = request;
     counts.misses += 1;
     const record = ledger.record(session);
     if (miss !== "unknown") {
