@@ -55,3 +55,15 @@ test.each(["n1", "n2"])(
     mesh.settle().expectEverywhere("s", { a: 1, b: 1, views: 2 });
   },
 );
+
+test("P4: a session that its user carried through three sides of a cut is whole when the last side returns first", () => {
+  const mesh = scenario({ nodes: 3, limits: { clockMarginMs: 2_000 } });
+  mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");
+  mesh.run("20s").visit("n2", "s", { second: 1 });
+  mesh.run("20s").visit("n3", "s", { third: 1 });
+
+  mesh.network.mend("n1", "n3");
+  mesh.network.mend("n3", "n1");
+  mesh.run("5s").expect("n1", "s", { third: 1 }).write("n1", "s", { back: 1 }).heal();
+  mesh.settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1, back: 1 });
+});

@@ -27,7 +27,14 @@ import type {
   UnreadableItem,
   WholeItem,
 } from "./messages.js";
-import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes, outlived } from "./session/envelope.js";
+import {
+  envelopeHlcMax,
+  envelopeOfBirth,
+  expiresAtMs,
+  hasLives,
+  joinEnvelopes,
+  outlived,
+} from "./session/envelope.js";
 import { SessionTable } from "./session/table.js";
 import type { Storage } from "./storage.js";
 import {
@@ -78,6 +85,7 @@ export class Sessions {
   readonly table: SessionTable;
   readonly unreadable: UnreadableCopies;
   readonly parts: EarlyParts = new EarlyParts();
+  readonly replaced: ReplacedCopies = new ReplacedCopies();
   /** The highest clock that this node has made or followed. */
   hlc: Hlc = HLC_ZERO;
   readonly #context: Context;
@@ -153,6 +161,8 @@ export class Sessions {
       this.#context.emit(
         changed.withDigest({ type: "session-integrated", session, origin: peer, path, lagMs }),
       );
+      const continued = this.replaced.takeIfLiveAt(session, changed.createdAtMs);
+      if (continued) this.merge(peer, continued, "audit");
     }
     return "ok";
   }
@@ -189,7 +199,11 @@ export class Sessions {
     const other = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
     const local = other && this.table.get(item.session);
     const former = local && outlived(local, other, deadMs);
-    if (former === "own") this.table.drop(item.session, "idle");
+    if (former === "own") {
+      const copy = other && hasLives(other.unknown) ? this.table.toItem(item.session) : undefined;
+      if (copy?.kind === "state") this.replaced.keep(copy);
+      this.table.drop(item.session, "idle");
+    }
     return former === "other";
   }
 
@@ -487,4 +501,46 @@ function bytesOf(copies: readonly UnreadableCopy[]): Bytes {
 
 function hasSameBytes({ bytes: one }: UnreadableItem, { bytes: other }: UnreadableItem): boolean {
   return one.length === other.length && one.every((byte, at) => byte === other[at]);
+}
+
+/** Beyond this, the oldest replaced copies are forgotten. */
+const REPLACED_BYTES_MAX: Bytes = 16 * 1_024 * 1_024;
+
+/** What a copy takes beside its document. */
+const COPY_BYTES: Bytes = 512;
+
+/**
+ * Expired copies that gave way to a later stand-in. A stand-in from a third side of a cut can still
+ * show that the user was active in between. The copy is then merged like a late message (P4).
+ */
+class ReplacedCopies {
+  readonly #copies = new Map<SessionId, StateItem>();
+  #bytes: Bytes = 0;
+
+  has(session: SessionId): boolean {
+    return this.#copies.has(session);
+  }
+
+  keep(copy: StateItem): void {
+    this.#remove(copy.session);
+    this.#copies.set(copy.session, { ...copy, update: copy.update.slice() });
+    this.#bytes += COPY_BYTES + copy.update.length;
+    for (const oldest of this.#copies.keys()) {
+      if (this.#bytes <= REPLACED_BYTES_MAX) break;
+      this.#remove(oldest);
+    }
+  }
+
+  takeIfLiveAt(session: SessionId, atMs: Millis): StateItem | undefined {
+    const copy = this.#copies.get(session);
+    if (!copy || expiresAtMs(copy.envelope) <= atMs) return undefined;
+    this.#remove(session);
+    return copy;
+  }
+
+  #remove(session: SessionId): void {
+    const copy = this.#copies.get(session);
+    if (copy) this.#bytes -= COPY_BYTES + copy.update.length;
+    this.#copies.delete(session);
+  }
 }

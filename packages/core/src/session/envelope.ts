@@ -604,7 +604,7 @@ export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): bool
   return life <= hlc;
 }
 
-function hasLives(fields: Fields): boolean {
+export function hasLives(fields: Fields): boolean {
   return fields !== NO_FIELDS && fields.has(FIRST_LIFE);
 }
 
