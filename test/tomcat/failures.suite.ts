@@ -199,7 +199,9 @@ export function failures(cluster: () => Cluster): void {
         const user = new Browser();
         await user.get(tomcat, "set?name=x&value=1");
         expect((await user.get(tomcat, `set?name=y&value=${"y".repeat(3_000)}`)).status).toBe(500);
-        expect(tomcat.log()).toContain("above the limit `sessionBytesMax` of 2000; store less");
+        await expect
+          .poll(() => tomcat.log(), { timeout: 10_000 })
+          .toContain("above the limit `sessionBytesMax` of 2000; store less");
         expect((await user.get(tomcat, "info")).text).toContain("{x=1}");
         await tomcat.stop();
       }

@@ -277,23 +277,27 @@ function expectations(cluster: () => Cluster): void {
     const user = new Browser();
     await user.get(first, "set?name=x&value=1");
     expect((await user.get(first, "object?name=o&value=web.Opaque")).status).toBe(500);
-    expect(first.log()).toContain('attribute "o": web.Opaque is not Serializable. Implement');
+    await expect
+      .poll(() => first.log(), { timeout: 10_000 })
+      .toContain('attribute "o": web.Opaque is not Serializable. Implement');
     expect((await user.get(first, "object?name=o&value=javax.naming.NamingException")).status).toBe(
       500,
     );
-    expect(first.log()).toContain(
-      'attribute "o": its class is not allowed. Name javax.naming.NamingException, or its package',
-    );
+    await expect
+      .poll(() => first.log(), { timeout: 10_000 })
+      .toContain(
+        'attribute "o": its class is not allowed. Name javax.naming.NamingException, or its package',
+      );
     expect((await user.get(first, "object?name=o&value=nested web.Opaque")).status).toBe(500);
-    expect(first.log()).toContain(
-      "java.io.NotSerializableException: web.Opaque). Make its classes",
-    );
+    await expect
+      .poll(() => first.log(), { timeout: 10_000 })
+      .toContain("java.io.NotSerializableException: web.Opaque). Make its classes");
     expect(
       (await user.get(first, "object?name=o&value=nested javax.naming.NamingException")).status,
     ).toBe(500);
-    expect(first.log()).toMatch(
-      /javax\.naming\.NamingException; not among the classes that `allow` names/,
-    );
+    await expect
+      .poll(() => first.log(), { timeout: 10_000 })
+      .toMatch(/javax\.naming\.NamingException; not among the classes that `allow` names/);
     expect((await user.get(first, "get?name=x")).text).toBe("1");
   });
 }
