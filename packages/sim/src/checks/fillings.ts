@@ -47,7 +47,8 @@ export class Fillings {
       const isSettled = others.every((each) => {
         return this.#ready.has(each) && others.every((other) => hasMet(other, each));
       });
-      const ready = isSettled && canFind(run, others) ? others : [];
+      const isReachable = canFind(run, others) && !this.#network.paths.isAnyCut;
+      const ready = isSettled && isReachable ? others : [];
       this.#look(run, { atMs: simulator.nowMs, troubles: this.#troubles, ready });
     });
   }
