@@ -5,7 +5,7 @@ import { DEFAULT_LIMITS, type Durability, type Limits } from "./config.js";
 import { createContext, type StorageBatch } from "./context.js";
 import type { EventBody } from "./events.js";
 import type { SessionId } from "./ids.js";
-import { TestRuntime } from "./model/node.suite.js";
+import { TestNode, TestRuntime } from "./model/node.suite.js";
 import { Storage } from "./storage.js";
 
 const named = (name: string): SessionId => name as SessionId;
@@ -182,3 +182,21 @@ test("P10: a point is durable exactly when all earlier urgent changes are on dis
     { numRuns: 300 },
   );
 });
+
+test.each([
+  { writes: 1, isStored: true },
+  { writes: 100, isStored: false },
+])(
+  "P7: the last flush reports isStored: $isStored when the app writes during $writes of its batches",
+  ({ writes, isStored }) => {
+    const node = new TestNode("a", { durability: "memory" });
+    node.write(0);
+    const outcome = node.wait((ticket) => node.replica.store(ticket));
+    for (let n = 1; !outcome(); n++) {
+      if (n <= writes) node.write(n);
+      node.replica.persisted();
+    }
+    expect(outcome()).toEqual({ kind: "stored", isStored });
+    expect(node.replica.status().storage.waiting === 0).toBe(isStored);
+  },
+);

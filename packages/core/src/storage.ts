@@ -17,6 +17,9 @@ import type { Context, StoredRecord, Ticket } from "./context.js";
 import { assert } from "./errors.js";
 import type { Bytes, Millis, SessionId } from "./ids.js";
 
+/** How often a node that stops flushes again because its app is still writing. */
+const STORE_ROUNDS_MAX = 8;
+
 export interface StorageStatus {
   /** Sessions that changed since they were stored. */
   readonly waiting: number;
@@ -48,7 +51,7 @@ export class Storage {
   /** Local changes that are not durable: the last one of each point. */
   readonly #unstored: { seq: number; readonly point: number }[] = [];
   #storedSeq = 0;
-  #waits: { readonly ticket: Ticket; readonly point: number }[] = [];
+  #waits: { ticket: Ticket; round: number; point: number; isOutdated: boolean }[] = [];
 
   constructor(context: Context, recordOf: RecordReader) {
     this.#context = context;
@@ -75,6 +78,7 @@ export class Storage {
 
   /** This node made the change numbered `seq`. */
   committed(session: SessionId, seq: number): void {
+    for (const wait of this.#waits) wait.isOutdated = true;
     if (this.#durability !== "disk") return;
     this.urge(session);
     const point = this.#point;
@@ -114,12 +118,12 @@ export class Storage {
     };
   }
 
-  /** Settles `ticket` when all changes so far are durable, or the disk fails. */
-  storeAll(ticket: Ticket): void {
+  /** Settles `ticket` when all changes so far and the local ones meanwhile are durable, or cannot be. */
+  storeAll(ticket: Ticket, round = 1): void {
     for (const name of this.#background) this.#urgent.add(name);
     this.#background.clear();
     if (!this.#isFailing) this.#writeBatch();
-    this.#waits.push({ ticket, point: this.#point });
+    this.#waits.push({ ticket, round, point: this.#point, isOutdated: false });
     this.#settleWaits();
   }
 
@@ -206,8 +210,11 @@ export class Storage {
     const waits = this.#waits;
     this.#waits = [];
     for (const wait of waits) {
-      if (!this.#isFailing && !this.isDurable(wait.point)) this.#waits.push(wait);
-      else this.#context.settle(wait.ticket, { kind: "stored", isStored: !this.#isFailing });
+      const { ticket, round, point, isOutdated } = wait;
+      if (this.#isFailing) this.#context.settle(ticket, { kind: "stored", isStored: false });
+      else if (!this.isDurable(point)) this.#waits.push(wait);
+      else if (isOutdated && round < STORE_ROUNDS_MAX) this.storeAll(ticket, round + 1);
+      else this.#context.settle(ticket, { kind: "stored", isStored: !isOutdated });
     }
   }
 }
