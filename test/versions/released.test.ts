@@ -11,7 +11,12 @@ import { buildRelease, dialectOf } from "./build-release.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 import { Rollout } from "./rollout.js";
 
-const RELEASES = [["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650]] as const;
+const previous = await buildRelease("277d119");
+const RELEASES = [
+  ["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650] as const,
+  // A clone without history has only the first release.
+  ...(previous ? [["277d119", previous] as const] : []),
+];
 
 const cleanUps: (() => unknown)[] = [];
 afterEach(async () => {

@@ -61,6 +61,25 @@ test.each([
   600_000,
 );
 
+test.each<[string, ScenarioOptions]>([
+  ["one node with a disk", { nodes: 1, disks: {} }],
+  ["two nodes without disks", { nodes: 2, keepsNodeIds: false }],
+  ["three nodes with disks", { nodes: 3, disks: {}, keepsNodeIds: false }],
+  ["three nodes whose disks lag", { nodes: 3, disks: { durability: "memory" } }],
+])("a restart of %s adds at most 80 bytes", (_, options) => {
+  const mesh = scenario(options);
+  const { names } = mesh.cluster;
+  const bytesAfter = (restarts: number): number => {
+    for (let i = 0; i < restarts; i++) {
+      mesh.deploy(names[i % names.length]!);
+      browse(mesh.run("2s"), names, 30);
+    }
+    return bytesOf(mesh);
+  };
+  const before = bytesAfter(6);
+  expect((bytesAfter(60) - before) / 60).toBeLessThanOrEqual(80);
+});
+
 test("lists stay small when the session is packed between requests", () => {
   const mesh = start({ limits: { hotSessionsMax: 1 } });
   for (let i = 0; i < 200; i++) browse(mesh, ["n1"], 1).write("n1", "other", { i });
@@ -112,13 +131,17 @@ test.each([
 });
 
 test.each([
-  ["disk", "n1"],
-  ["disk", "n3"],
-  ["memory", "n1"],
+  ["disk", "n1", 1],
+  ["disk", "n3", 1],
+  ["memory", "n1", 2],
 ] as const)(
-  "a rollback onto a full disk shows no removed element (%s, written on %s)",
-  (durability, writer) => {
-    const mesh = browse(start({ disks: { durability } }), [writer], 30);
+  "a rollback onto a full disk shows no removed element (%s, written on %s, rollbackVersionsMax %i)",
+  (durability, writer, rollbackVersionsMax) => {
+    const mesh = browse(
+      start({ disks: { durability }, limits: { rollbackVersionsMax } }),
+      [writer],
+      30,
+    );
     mesh.run("1s").cluster.diskOf("n3")!.problem = "no space left";
     mesh.write(writer, "s", { pages: [] });
     const { before, after } = rollBackAll(browse(mesh, [writer], 30));
@@ -162,6 +185,40 @@ test("a node that only a peer knows of shows no removed element after a rollback
   expect(after).toEqual([before, before, before]);
 });
 
+test("lists shrink again once a member that left with its disk is forgotten", () => {
+  const mesh = browse(start({ limits: { goneAfterMs: 60_000 } }), ["n1"], 10);
+  mesh.stop("n3");
+  for (let i = 0; i < 10; i++) browse(mesh.reset("n1", "n2").run("2s"), ["n1"], 10);
+  expect(bytesOf(mesh)).toBeGreaterThan(4_000);
+  expect(bytesOf(browse(mesh.run("60s"), ["n1"], 10))).toBeLessThan(2_000);
+});
+
+test.each<[string, "drain" | "crash", Partial<ScenarioOptions>]>([
+  ["disks", "drain", { disks: {} }],
+  ["disks", "crash", { disks: {} }],
+  ["disks that lag", "drain", { disks: { durability: "memory" } }],
+  ["no disks", "drain", {}],
+])(
+  "a rolling deploy of b2f7650 under load shows no removed element (%s, %s)",
+  (_, end, options) => {
+    const mesh = scenario({ nodes: 3, keepsNodeIds: false, ...options });
+    const { cluster } = mesh;
+    browse(mesh, cluster.names, 30);
+    for (const dialect of [undefined, OLD, undefined, OLD]) {
+      for (const node of cluster.names) {
+        const others = cluster.names.filter((name) => name !== node);
+        if (end === "drain") cluster.drain(node);
+        else mesh.crash(node);
+        while (cluster.runOn(node)) browse(mesh, others, 2);
+        browse(mesh, others, 20).cluster.install(node, dialect);
+        browse(mesh.restart(node), others, 20).settle();
+        expect(valueOn(mesh, node)).toEqual(valueOn(mesh, others[0]!));
+        browse(mesh, cluster.names, 12);
+      }
+    }
+  },
+);
+
 function strike(mesh: Scenario, random: Prng): void {
   const { cluster } = mesh;
   const node = random.pick(cluster.names);
@@ -189,10 +246,10 @@ function strike(mesh: Scenario, random: Prng): void {
 }
 
 test.each(Array.from({ length: SEEDS }, (_, i) => i + 1))(
-  "after random faults, b2f7650 shows the same session on every disk that a process left (seed %i)",
+  "with rollbackVersionsMax 2, b2f7650 shows the same session on every disk that a process left (seed %i)",
   (seed) => {
     const random = createPrng(seed);
-    const limits = { goneAfterMs: 15_000, listRemovalsMax: 1 };
+    const limits = { goneAfterMs: 15_000, listRemovalsMax: 1, rollbackVersionsMax: 2 };
     const mesh = start({ seed, limits, keepsNodeIds: random.chance(0.5) });
     const { cluster } = mesh;
     const backups = [cluster.diskOf("n1")!.image()];

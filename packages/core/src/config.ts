@@ -93,8 +93,8 @@ export interface Limits {
   /** Removals that a list keeps one by one before they become ranges; 0 keeps all. */
   readonly listRemovalsMax: number;
   /**
-   * How many versions a node may be rolled back. With 0, lists also forget the removals that only
-   * the previous version needs, and that version could show removed elements again.
+   * How many versions a node may be rolled back with any disk that it ever left. With 2, lists keep
+   * the removals that version 0.1 could need. With 1, they keep them for a rolling deploy of 0.1.
    */
   readonly rollbackVersionsMax: number;
   /** How often expired sessions and tombstones are looked for. */

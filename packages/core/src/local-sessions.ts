@@ -334,9 +334,11 @@ export class LocalSessions {
  * to that version with the disk that it has (P11). So a single removal stays while any copy could
  * have the element without it. No such copy exists if both of these hold:
  *
- * 1. The members have been the same, and all linked, since this node inserted the element. So no
- *    other process or disk has ever had it. A peer announces a newcomer before its next ack.
- * 2. Every member has acknowledged and stored a change of this node that builds on the removal.
+ * 1. Every member has acknowledged and stored a change of this node that builds on the removal.
+ *    A peer announces a newcomer before its next ack, so no member is overlooked.
+ * 2. No former member's disk has the element. That is certain if the members have been the same
+ *    since this node inserted it. Otherwise it is assumed once each former member has a successor
+ *    or is forgotten, unless `rollbackVersionsMax` covers version 0.1.
  */
 class Folding {
   readonly #context: Context;
@@ -347,6 +349,7 @@ class Folding {
   #rosterCount: number | undefined;
   /** The changes after this one were all made with that roster. */
   #sinceSeq = 0;
+  #mayDiskReturn = true;
 
   constructor(context: Context, membership: Membership, pusher: Pusher, storage: Storage) {
     this.#context = context;
@@ -360,7 +363,8 @@ class Folding {
     const { limits, writer } = this.#context.config;
     const { listRemovalsMax: removalsMax } = limits;
     if (removalsMax === 0 || !this.#reviewMembers()) return undefined;
-    if (limits.rollbackVersionsMax === 0) return { removalsMax };
+    const isAlone = !this.#mayDiskReturn && this.#membership.expected()?.length === 0;
+    if (limits.rollbackVersionsMax === 0 || isAlone) return { removalsMax };
     if (session.pushedSeq <= this.#sinceSeq) {
       session.foldFromClock = versionOf(session.stateVector, writer);
       session.checkpoint = undefined;
@@ -368,16 +372,17 @@ class Folding {
     if (session.checkpoint && this.#pusher.wasSkipped(session.checkpoint.seq)) {
       session.checkpoint = undefined;
     }
-    const { checkpoint, foldFromClock: fromClock } = session;
+    const { checkpoint, foldFromClock } = session;
     if (!checkpoint || author !== writer || !this.#isEverywhere(checkpoint.seq)) return undefined;
-    return { removalsMax, only: { fromClock, stateVector: checkpoint.stateVector } };
+    const ownFromClock = this.#mayDiskReturn ? foldFromClock : undefined;
+    return { removalsMax, within: checkpoint.stateVector, ownFromClock };
   }
 
   /** A checkpoint stays until it is used, since under load the latest change is always in flight. */
   afterCommit(session: Session, hlc: Hlc, fold: FoldRule | undefined): void {
     const { checkpoint, pushedSeq: seq, stateVector } = session;
     const { foldedHlc, hasRemovals } = session.document();
-    if (checkpoint && fold?.only && foldedHlc === hlc) {
+    if (checkpoint && fold?.within && foldedHlc === hlc) {
       this.#pusher.foldedSeq = Math.max(this.#pusher.foldedSeq, checkpoint.seq);
     }
     if (fold || !checkpoint) session.checkpoint = hasRemovals ? { seq, stateVector } : undefined;
@@ -385,11 +390,14 @@ class Folding {
 
   /** Notes a change of the members. Returns whether they all read ranges. */
   #reviewMembers(): boolean {
-    const { changeCount } = this.#membership.roster;
+    const { roster } = this.#membership;
+    const { changeCount } = roster;
     if (changeCount === this.#rosterCount) return true;
     this.#sinceSeq = this.#pusher.log.headSeq;
-    this.#rosterCount = this.#membership.allReadRanges() ? changeCount : undefined;
-    return this.#rosterCount !== undefined;
+    if (!this.#membership.allReadRanges()) return false;
+    this.#rosterCount = changeCount;
+    this.#mayDiskReturn = this.#context.limits.rollbackVersionsMax > 1 || roster.mayDiskReturn;
+    return true;
   }
 
   #isEverywhere(seq: number): boolean {

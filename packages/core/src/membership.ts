@@ -151,7 +151,7 @@ export class Membership {
   /** If acknowledgements run ahead of the disk, they do not say what a rollback finds there. */
   get #allowsRanges(): boolean {
     const { durability, limits } = this.#context.config;
-    return durability !== "memory" || limits.rollbackVersionsMax === 0;
+    return durability !== "memory" || limits.rollbackVersionsMax < 2;
   }
 
   /** Whether a member drains, or others say that a new process has replaced the linked one. */
@@ -257,6 +257,7 @@ export class Membership {
       filledForMs,
       idKeyPrints: config.idKeyPrints,
       readsRanges: this.#allowsRanges || undefined,
+      isDiskless: (config.durability ?? "none") === "none" || undefined,
     });
   }
 
@@ -278,6 +279,7 @@ export class Membership {
     }
     member.isFilled = hello.filledForMs !== 0;
     member.adminUrl = hello.adminUrl;
+    member.isDiskless = hello.isDiskless === true;
     roster.heardClock(member, hello.wallMs);
 
     const isSameProcess = former?.writer === writer;

@@ -48,6 +48,8 @@ export interface HelloMessage {
   readonly idKeyPrints?: KeyPrints | undefined;
   /** The sender understands ranges of removed list elements, and allows its peers to write them. */
   readonly readsRanges?: true | undefined;
+  /** The sender has no storage, so none of its copies outlives its process. */
+  readonly isDiskless?: true | undefined;
 }
 
 /** Says how far the receiver of the link has followed the other's changes; the stream begins there. */

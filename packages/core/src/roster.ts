@@ -30,6 +30,8 @@ export interface Member {
   isFilled: boolean;
   /** It was filled before this node. If neither was, the lower name is the elder. */
   isElder: boolean;
+  /** Its last hello said that it has no storage. */
+  isDiskless: boolean;
 }
 
 const GRAVITY: Readonly<Record<MemberState, number>> = {
@@ -160,6 +162,12 @@ export class Roster {
   get mayReconnect(): boolean {
     const away = this.#where(({ link }) => link === undefined);
     return away.some(({ fact }) => fact.state === "alive" || fact.state === "suspect");
+  }
+
+  /** Whether a former member has no successor at its address, and may return with its disk. */
+  get mayDiskReturn(): boolean {
+    const former = this.#where(({ fact, isDiskless }) => !isExpected(fact) && !isDiskless);
+    return former.some(({ fact }) => !this.#isAddressTaken(fact));
   }
 
   hasWriter(writer: WriterId): boolean {
@@ -343,6 +351,7 @@ export class Roster {
       greetedAtMs: never,
       isFilled: false,
       isElder: false,
+      isDiskless: false,
     };
     this.#members.set(fact.node, member);
     this.#reindex(member, undefined, fact);

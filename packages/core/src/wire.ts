@@ -107,7 +107,8 @@ function fieldsOf(message: Message): Wire {
       const wire = [protocolMin, protocolMax, digestVersion, cluster, memberToWire(member)];
       const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
       const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
-      const optional = [memberSums, adminUrl, filledForMs, prints, message.readsRanges ?? null];
+      const { readsRanges = null, isDiskless = null } = message;
+      const optional = [memberSums, adminUrl, filledForMs, prints, readsRanges, isDiskless];
       return withoutTail([...wire, wallMs, hlc, ...optional]);
     }
     case "resume":
@@ -378,6 +379,7 @@ function readHello(w: readonly unknown[]): Message {
     filledForMs: isPresent(w[10]) ? readTime(w[10], "filledForMs") : undefined,
     idKeyPrints: isPresent(w[11]) ? readKeyPrints(w[11]) : undefined,
     readsRanges: w[12] === true ? true : undefined,
+    isDiskless: w[13] === true ? true : undefined,
   };
 }
 

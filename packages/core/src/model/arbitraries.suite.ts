@@ -183,6 +183,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     filledForMs: TIME,
     idKeyPrints: fc.record({ exact: TEXT, plain: TEXT }),
     readsRanges: fc.constant(true as const),
+    isDiskless: fc.constant(true as const),
   },
   "cookie-secrets": { prints: few(TEXT) },
   resume: { haveSeq: COUNT },

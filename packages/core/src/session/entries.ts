@@ -45,6 +45,9 @@ const DOCUMENT_BYTES = 1_000;
 const ENTRY_BYTES = 340;
 const BRANCH_BYTES = 450;
 
+/** In a list this short, ranges also cover the unused ids between elements, at two bytes each. */
+const SHORT_LIST_MAX = 16;
+
 const NO_ITEMS: readonly View[] = [];
 
 /** With more changed attributes than this, an object's view is rebuilt instead of patched. */
@@ -172,8 +175,10 @@ class Children {
 export interface FoldRule {
   /** Up to this many stay as they are. */
   readonly removalsMax: number;
-  /** Only removals within `stateVector`, of the writer's own elements from `fromClock` on. */
-  readonly only?: { readonly fromClock: number; readonly stateVector: VersionVector };
+  /** Only removals within this vector. */
+  readonly within?: VersionVector;
+  /** Only the writer's own elements, from this clock on. */
+  readonly ownFromClock?: number | undefined;
 }
 
 /** The entries of one document that have not been superseded. */
@@ -260,16 +265,16 @@ export class Entries {
   foldRemovals(
     key: string,
     writer: WriterId,
-    { removalsMax, only }: FoldRule,
+    { removalsMax, within, ownFromClock }: FoldRule,
   ): SlotRanges | undefined {
     const list = this.#find(key);
     if (list === "removed" || !list?.children?.slots) return undefined;
     const removals: { writer: WriterId; clock: number }[] = [];
     const keptClocks: number[] = [];
-    const prefix = only ? slotPrefixOf(writer) : "";
+    const prefix = ownFromClock === undefined ? "" : slotPrefixOf(writer);
     const isDue = ({ clock }: { clock: number }, removal: Entry): boolean =>
-      !only ||
-      (clock >= only.fromClock && removal.clock < versionOf(only.stateVector, removal.writer));
+      clock >= (ownFromClock ?? 0) &&
+      (!within || removal.clock < versionOf(within, removal.writer));
     for (const element of list.children.slots) {
       const id = element.name;
       const slot = id.startsWith(prefix) ? parseSlotId(id) : undefined;
@@ -280,6 +285,8 @@ export class Entries {
     for (const { removed } of list.children.ranges ?? []) folded.addAll(removed);
     if (removals.length + folded.closeGaps(writer, keptClocks) <= removalsMax) return undefined;
     for (const slot of removals) folded.add(slot.writer, slot.clock, slot.clock + 1);
+    // When a later process removes the remaining elements, this writer's ranges then join into one.
+    if (keptClocks.length <= SHORT_LIST_MAX) folded.addBetween(writer, keptClocks);
     folded.closeGaps(writer, keptClocks);
     return folded;
   }

@@ -377,6 +377,15 @@ export class SlotRanges {
     }
   }
 
+  /** Adds a writer's clocks before and between `keptClocks`. */
+  addBetween(writer: WriterId, keptClocks: readonly number[]): void {
+    let from = 0;
+    for (const kept of keptClocks.toSorted((a, b) => a - b)) {
+      if (kept > from) this.add(writer, from, kept);
+      from = kept + 1;
+    }
+  }
+
   /** Fills the gaps between a writer's ranges that hold none of `keptClocks`. Returns how many. */
   closeGaps(writer: WriterId, keptClocks: readonly number[]): number {
     const ranges = this.#byWriter.get(writer);
