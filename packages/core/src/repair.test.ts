@@ -340,3 +340,28 @@ test("P4: retention knows when each partition was last equal, until the peer res
   retention.forget(peer);
   expect(times()).toEqual([0, 0, 0]);
 });
+
+test("a node is caught up only once an audit has ended on its current link", () => {
+  const { a, b, periodic, thorough } = pair();
+  for (const node of [a, b]) node.pass(1_600);
+  periodic();
+  expect([a.replica.isCaughtUp, b.replica.isCaughtUp]).toEqual([true, true]);
+  thorough(dropping("audit"));
+  expect([a.replica.isCaughtUp, b.replica.isCaughtUp]).toEqual([false, false]);
+  thorough();
+  expect([a.replica.isCaughtUp, b.replica.isCaughtUp]).toEqual([true, true]);
+});
+
+test("a node is not caught up after a pause of its own, or while a peer is silent", () => {
+  const { a, b, periodic } = pair();
+  a.pass(1_600);
+  a.nowMs += 600;
+  expect(a.replica.isCaughtUp).toBe(false);
+  a.pass(500);
+  expect(a.replica.isCaughtUp).toBe(false);
+  periodic();
+  expect(a.replica.isCaughtUp).toBe(true);
+  a.silent.add(b.replica.status().node);
+  a.pass(4_000);
+  expect(a.replica.isCaughtUp).toBe(false);
+});

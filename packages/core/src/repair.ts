@@ -25,7 +25,7 @@ import {
   partitionOf,
   type SessionId,
 } from "./ids.js";
-import type { Membership } from "./membership.js";
+import { type Membership, TICK_MS } from "./membership.js";
 import {
   type AuditMessage,
   CELL_BYTES,
@@ -110,6 +110,9 @@ export class Audits {
   #round: Round | undefined;
   #roundCount = 0;
   readonly #outboxes = new Map<NodeId, Outbox>();
+  /** Peers that were compared with this node since they were last lost or suspected. */
+  readonly #compared = new Set<NodeId>();
+  #tickedAtMs: Millis = 0;
   #syncCount = 0;
   #sentBytes: Bytes = 0;
 
@@ -125,6 +128,19 @@ export class Audits {
     this.#sessions = sessions;
     this.#retention = retention;
     this.#report = report;
+  }
+
+  /** Whether this node has all that every member has, except for pushes that are on their way. */
+  get isCaughtUp(): boolean {
+    if (this.#wasPaused) return false;
+    const { roster } = this.#membership;
+    const members = this.#membership.expected();
+    return members?.every((node) => this.#compared.has(node) && roster.isTrusted(node)) ?? false;
+  }
+
+  /** Peers stop waiting for a paused node, so their changes may have piled up. */
+  get #wasPaused(): boolean {
+    return this.#context.elapsedMs() - this.#tickedAtMs > 2 * TICK_MS;
   }
 
   // Which peer is next
@@ -413,12 +429,17 @@ export class Audits {
   // The end of a round
 
   tick(): void {
+    for (const peer of this.#compared) {
+      if (this.#wasPaused || !this.#membership.roster.isTrusted(peer)) this.#compared.delete(peer);
+    }
+    this.#tickedAtMs = this.#context.elapsedMs();
     if (!this.#round) return;
     const idleMs = this.#context.elapsedMs() - this.#round.progressAtMs;
     if (idleMs > this.#context.limits.auditDeadlineMs) this.#finish(this.#round, "abandoned");
   }
 
   peerDown(peer: NodeId): void {
+    this.#compared.delete(peer);
     this.#outboxes.delete(peer);
     if (this.#round?.peer === peer) this.#finish(this.#round, "abandoned");
   }
@@ -441,6 +462,7 @@ export class Audits {
 
   #foundEqual(peer: NodeId): void {
     this.#retention.compared(peer, []);
+    this.#compared.add(peer);
     this.#report({ kind: "equal", peer });
   }
 
@@ -455,6 +477,8 @@ export class Audits {
     this.#round = undefined;
     if (rung === "everything" && outcome === "repaired") {
       this.#membership.send(peer, { type: "sync", request: UNASKED, items: [] });
+    } else if (outcome === "repaired") {
+      this.#compared.add(peer);
     }
     const bytes = this.#sentBytes - round.sentBytesBefore;
     const tookMs = this.#context.elapsedMs() - startedAtMs;

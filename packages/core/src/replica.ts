@@ -494,6 +494,11 @@ export class Replica {
     return this.#membership.expected()?.some((node) => !roster.isLinked(node)) ?? true;
   }
 
+  /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */
+  get isCaughtUp(): boolean {
+    return this.#filling.status.isFilled && this.#audits.isCaughtUp;
+  }
+
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
   held(partition?: number): SessionId[] {
     return [...this.#sessions.table.ids(partition)];

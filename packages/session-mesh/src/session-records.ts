@@ -113,6 +113,11 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.isAnyoneMissing);
   }
 
+  /** Whether every member is reachable, and nothing but its latest changes can be missing here. */
+  get isCaughtUp(): boolean {
+    return this.#runtime.run((replica) => replica.isCaughtUp);
+  }
+
   /**
    * Asks the peers for a session that is not held here or seems expired. `absent`: no member has it.
    * `unknown`: a member that could not be asked may hold it (P9). What was found is held here then.

@@ -78,6 +78,7 @@ export class Keyspace {
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
   readonly #acknowledgements: Acknowledgements;
+  readonly #waitsForAll: boolean;
   readonly #onDegraded: "ok" | "fail";
   readonly #reservations = new Reservations();
   #degradedCount = 0;
@@ -86,13 +87,14 @@ export class Keyspace {
 
   constructor(mesh: Mesh, options: KeyspaceOptions = {}) {
     const { localKeys = LOCAL_KEYS, localKeysMax = LOCAL_KEYS_MAX } = options;
-    const { lifetimeMs = 30 * DAY_MS, merge = [] } = options;
+    const { lifetimeMs = 30 * DAY_MS, merge = [], acks = "all" } = options;
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
     const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
     this.#local = new LocalKeys(localKeys, localKeysMax, onWrite);
     this.#keys = new MeshKeys(mesh, { lifetimeMs, merge, isLocal, onWrite });
-    this.#acknowledgements = new Acknowledgements(mesh.records, options.acks ?? "all");
+    this.#acknowledgements = new Acknowledgements(mesh.records, acks);
+    this.#waitsForAll = acks === "all";
     this.#onDegraded = options.onDegraded ?? "ok";
     this.sessions = new Sessions(this.#keys, options.sessionAcks ?? 1);
   }
@@ -129,13 +131,24 @@ export class Keyspace {
     return this.#keys.key(id, nowMs, clientId) ?? this.#local.key(id, nowMs);
   }
 
-  /** Runs a command on one key. A read may build its reply in slices. */
-  one(client: Client, name: Buffer, run: (key: Key) => Reply | Promise<Reply>): Outcome {
+  /**
+   * Runs a command on one key. A read may build its reply in slices.
+   *
+   * A command that `overwrites` the key without reading it need not ask the peers for a missing key:
+   * they confirm their own writes only once this node has them.
+   */
+  one(
+    client: Client,
+    name: Buffer,
+    run: (key: Key) => Reply | Promise<Reply>,
+    access: "reads" | "overwrites" = "reads",
+  ): Outcome {
     const { clientId, db } = client;
     const id = keyIdOf(db, name);
     const released = this.#reservations.released([id], clientId);
-    if (released) return released.then(() => this.one(client, name, run));
+    if (released) return released.then(() => this.one(client, name, run, access));
     const key = this.key(id, this.nowMs(), clientId);
+    if (access === "overwrites" && this.#waitsForAll && key instanceof MeshKey) key.trustMiss();
     const pulling = this.#pullIfMissing(id, key);
     if (pulling) {
       return pulling.then(() => this.#whenFree([id], ([pulled]) => run(pulled as Key), clientId));

@@ -64,3 +64,31 @@ describe("deletions", () => {
     expect(look.mock.calls.length).toBeLessThan(40);
   });
 });
+
+describe("a write to a key that this node does not have", () => {
+  test.each([
+    ["SET k v", 0, "all"],
+    ["SETEX k 60 v", 0, "all"],
+    ["SET k v NX", 1, "all"],
+    ["SET k v GET", 1, "all"],
+    ["SET k v KEEPTTL", 1, "all"],
+    ["SET k v", 1, 1],
+  ] as const)("%s asks the peers %i times with acks %s", async (line, asked, acks) => {
+    const rig = await createRig(2, { acks });
+    await vi.waitFor(() => {
+      expect(rig.meshes[0]?.records.isCaughtUp).toBe(true);
+      return rig.client(0)(...line.split(" "));
+    });
+    expect(rig.keyspaces[0]?.counts.missAskedCount).toBe(asked);
+    expect(await rig.client(1)("GET", "k")).toBe("v");
+  });
+
+  test("P1: is kept when a new node has not yet heard of the key's deletion", async () => {
+    const rig = await createRig(2);
+    await rig.client()("SET", "k", "old");
+    await rig.client()("DEL", "k");
+    const newcomer = await rig.add();
+    await newcomer("SET", "k", "new");
+    await vi.waitFor(async () => expect(await rig.client()("GET", "k")).toBe("new"));
+  });
+});

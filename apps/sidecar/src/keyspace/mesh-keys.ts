@@ -231,6 +231,7 @@ export class MeshKey implements Key {
   #lastContent: RecordContent | undefined;
   #wasLive = false;
   #isRevived = false;
+  #isMissTrusted = false;
   /** A write has outdated the copy. Most commands end without reading it again. */
   #isOutdated = false;
 
@@ -426,6 +427,11 @@ export class MeshKey implements Key {
     return !this.isLive && !this.#isRevived && !this.#isSettled;
   }
 
+  /** Takes a key of which this node has no copy for absent, if the node is caught up. */
+  trustMiss(): void {
+    this.#isMissTrusted = !this.#lastCopy && this.#keys.records.isCaughtUp;
+  }
+
   /** Like `pull`, but concurrent commands share one question. */
   pullOnce(): Promise<boolean> {
     const entry = this.#entry;
@@ -467,7 +473,7 @@ export class MeshKey implements Key {
   }
 
   get #isSettled(): boolean {
-    return this.#absentMs > 0;
+    return this.#isMissTrusted || this.#absentMs > 0;
   }
 
   /** For how long a miss needs no question to the peers. */

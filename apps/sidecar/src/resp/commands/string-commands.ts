@@ -80,10 +80,11 @@ function write(
 function set(args: Args, context: CommandContext): Outcome {
   const value = nameIn(args, 2);
   if (args.length === 3) {
-    return context.keyspace.one(context, nameIn(args), (key) => {
+    const run = (key: Key): Reply => {
       key.setBytes(value, "never");
       return OK;
-    });
+    };
+    return context.keyspace.one(context, nameIn(args), run, "overwrites");
   }
   const options = parseValueOptions(args, 3, "set");
   if (isReply(options)) return options;
@@ -103,10 +104,11 @@ function setWith(
   };
   const checked = expiryNow();
   if (typeof checked === "object" && isReply(checked)) return checked;
-  return keyspace.one(context, nameIn(args), (key) => {
-    const expiry = expiryNow() as Expiry;
-    return write(key, value, { options, expiry });
-  });
+  const run = (key: Key): Reply => write(key, value, { options, expiry: expiryNow() as Expiry });
+  // An end in the past deletes the key, wherever it is.
+  const mayDelete = options.time?.unit.isAbsolute === true;
+  const reads = options.isNx || options.isXx || options.isGet || options.keepsTtl || mayDelete;
+  return keyspace.one(context, nameIn(args), run, reads ? "reads" : "overwrites");
 }
 
 function setFor(commandName: "setex" | "psetex"): Command {
