@@ -5,6 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { RespConnection } from "../interop/resp-connection.js";
 import { encodeCommand } from "../interop/resp-frame.js";
 import { BUILT, type Sidecar, startSidecars } from "../interop/sidecars.js";
+import { startBareStore } from "./bare-store-process.js";
 import { atMost, type Result } from "./result.js";
 
 const FIRST_KEYS = 1_000;
@@ -24,13 +25,9 @@ export async function sidecarWaits(program = BUILT, only = /./): Promise<Result[
   const [{ address, memcachedPort }] = sidecars as [Sidecar];
   const clients = await Promise.all(sidecars.map((each) => RespConnection.open(each.address)));
   try {
-    const startMs = performance.now();
-    for (let at = 0; at < FIRST_KEYS; at++)
-      await clients[0]?.call("SET", `sess:${at}`, "{}", "EX", "1800");
-    const firstMs = performance.now() - startMs;
-    const results = [
-      row("first 1,000 new keys of two sidecars, one by one", firstMs, FIRST_KEYS_MS_MAX),
-    ];
+    const results = [await firstKeys("two sidecars", address.port)];
+    const bare = await startBareStore();
+    results.push(await firstKeys("a bare store in Node", bare.port).finally(() => bare.stop()));
     for (const [name, bytes] of [...manyFields(), ...manyKeys()]) {
       if (!only.test(name)) continue;
       const work = sendAndDiscard(name.includes("memcached") ? memcachedPort : address.port, bytes);
@@ -47,6 +44,17 @@ export async function sidecarWaits(program = BUILT, only = /./): Promise<Result[
     for (const client of clients) client.close();
     for (const { stop } of sidecars) await stop();
   }
+}
+
+/** The store has just started, so V8 has not optimized its code yet. */
+async function firstKeys(store: string, port: number): Promise<Result> {
+  const client = await RespConnection.open({ port });
+  const startMs = performance.now();
+  for (let at = 0; at < FIRST_KEYS; at++)
+    await client.call("SET", `sess:${at}`, "{}", "EX", "1800");
+  const tookMs = performance.now() - startMs;
+  client.close();
+  return row(`first 1,000 new keys of ${store}, one by one`, tookMs, FIRST_KEYS_MS_MAX);
 }
 
 type Requests = Iterable<[name: string, bytes: Buffer]>;
