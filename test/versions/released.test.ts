@@ -24,8 +24,12 @@ afterEach(async () => {
 });
 
 const settings = (node: string, seeds: readonly string[] = []): MeshOptions => ({
-  ...{ cluster: "shop", secret: "a secret of this test that is long enough", node },
-  ...{ seeds, listen: { host: "127.0.0.1", port: 0 }, log: () => {} },
+  cluster: "shop",
+  secret: "a secret of this test that is long enough",
+  node,
+  seeds,
+  listen: { host: "127.0.0.1", port: 0 },
+  log: () => {},
 });
 
 async function write(mesh: Mesh, value: object): Promise<string> {

@@ -89,7 +89,8 @@ const NUMBER = fc.oneof(
 const TIME = NUMBER.filter((text) => !(Number(text) > 0 && Number(text) < 60_000));
 const BLOB = fc.oneof(
   fc.dictionary(TEXT, fc.jsonValue(), { maxKeys: 5 }).map((value) => ({
-    ...{ format: "json", text: Buffer.from(JSON.stringify(value)).toString("latin1") },
+    format: "json",
+    text: Buffer.from(JSON.stringify(value)).toString("latin1"),
   })),
   fc.integer().map((seed) => someBlob(createPrng(seed))),
 );

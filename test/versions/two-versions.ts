@@ -24,15 +24,22 @@ export interface TwoVersions {
 export async function openTwoVersions(): Promise<TwoVersions> {
   const events: Event[] = [];
   const settings = (node: string, seeds: string[]): MeshOptions => ({
-    ...{ cluster: "shop", secret: SECRET, node, seeds, log: () => {} },
-    ...{ listen: { host: "127.0.0.1", port: 0 }, onEvent: (event) => void events.push(event) },
+    cluster: "shop",
+    secret: SECRET,
+    node,
+    seeds,
+    log: () => {},
+    listen: { host: "127.0.0.1", port: 0 },
+    onEvent: (event) => void events.push(event),
   });
   const first = await createMesh(settings("first", []));
   const second = await createMesh(settings("second", [first.address]));
   const old = await b2f7650.createMesh(settings("old", [first.address]));
   await untilLinked(first, second, old);
   return {
-    ...{ first, second, old },
+    first,
+    second,
+    old,
     expectSame: async (nodes, show) => {
       const [one, ...others] = nodes as [(typeof nodes)[number], ...typeof nodes];
       const wanted = await show(one);

@@ -121,7 +121,9 @@ export async function startAppProcess(options: AppProcessOptions): Promise<AppPr
   const child = fork(APP_SERVER, args, {
     env: {
       ...process.env,
-      ...{ COOKIE_SECRET: cookieSecret, ADMIN_TOKEN: admin.token, NODE_ENV: "production" },
+      COOKIE_SECRET: cookieSecret,
+      ADMIN_TOKEN: admin.token,
+      NODE_ENV: "production",
     },
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });

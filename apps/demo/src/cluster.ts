@@ -99,7 +99,8 @@ export class Cluster {
     slot.gate = gate;
     this.cuts.apply(node);
     const options = {
-      ...{ admin, adminPort },
+      admin,
+      adminPort,
       node,
       port,
       seeds,

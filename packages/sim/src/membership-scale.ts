@@ -51,8 +51,8 @@ const SEEDS = 3;
 const STARTED_WITHIN_MS: Millis = 1_000;
 
 /**
- * How long news may take at most, and how long is counted after all know; longer where somebody is
- * suspected, until all have given him up too.
+ * How long news may take at most, and how long is counted after all know; longer if a node is
+ * suspected, until all have given it up too.
  */
 const SPREAD_MS_MAX: Millis = 120_000;
 const AFTERMATH_MS: Millis = 600;

@@ -59,8 +59,11 @@ const WRONG_CLOCK_RATE = 0.05;
 const WRONG_MS: Millis = 180_000;
 
 const BRIM_LIMITS: Partial<Limits> = {
-  ...{ changeLogEntriesMax: 5, changeLogBytesMax: 1_000, pushWindowBytesMax: 300 },
-  ...{ pushBatchBytesMax: 300, syncChunkBytesMax: 300 },
+  changeLogEntriesMax: 5,
+  changeLogBytesMax: 1_000,
+  pushWindowBytesMax: 300,
+  pushBatchBytesMax: 300,
+  syncChunkBytesMax: 300,
 };
 
 /** How people name seeds to their nodes, the most usual way most often. */
@@ -110,14 +113,19 @@ function drawCrossers(random: Prng): Override<SwarmOptions> {
   return {
     nodes: random.range(2, 6),
     faultsMs: 14_000,
-    ...{ clockErrorMsMax: 0, driftMax: 0 },
+    clockErrorMsMax: 0,
+    driftMax: 0,
     limits: {
-      ...{ clockMarginMs: 200, collectIntervalMs: 200 },
+      clockMarginMs: 200,
+      collectIntervalMs: 200,
       goneAfterMs: random.pick([3_000, 60_000, 60_000]),
     },
     nemesis: {
-      ...{ weights: { halves: 4, isolation: 4, ...deploys }, pauseMs: 1_500, spellMsMax: 8_000 },
-      ...{ jumpMsMax: 0, areClocksWild: false },
+      weights: { halves: 4, isolation: 4, ...deploys },
+      pauseMs: 1_500,
+      spellMsMax: 8_000,
+      jumpMsMax: 0,
+      areClocksWild: false,
     },
     workload: CROSSERS,
   };
@@ -128,11 +136,15 @@ function drawAbsentees(random: Prng): Override<SwarmOptions> {
   return {
     nodes: random.range(3, 5),
     faultsMs: 14_000,
-    ...{ clockErrorMsMax: 0, driftMax: 0 },
+    clockErrorMsMax: 0,
+    driftMax: 0,
     limits: { clockMarginMs: 200, collectIntervalMs: 200, goneAfterMs: 60_000 },
     nemesis: {
-      ...{ weights: { halves: 4, isolation: 4 }, pauseMs: 600, spellMsMax: 8_000 },
-      ...{ jumpMsMax: 0, areClocksWild: false },
+      weights: { halves: 4, isolation: 4 },
+      pauseMs: 600,
+      spellMsMax: 8_000,
+      jumpMsMax: 0,
+      areClocksWild: false,
     },
     workload: ABSENTEES,
   };

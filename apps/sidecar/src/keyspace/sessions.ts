@@ -15,7 +15,7 @@ import {
   VersionTokens,
 } from "session-mesh/records";
 import { Acknowledgements } from "./acknowledgements.js";
-import { type Copy, isLive } from "./expiry.js";
+import type { Copy } from "./expiry.js";
 import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
 import { type LeaseRequest, Leases } from "./leases.js";
 import { MeshKey, type MeshKeys } from "./mesh-keys.js";

@@ -29,7 +29,8 @@ export class Marks {
       }
       case "node-crashed":
         return this.#add({
-          ...{ atMs, kind: "fault" },
+          atMs,
+          kind: "fault",
           text: `${fact.node} ${fact.silent ? "loses power" : "is killed"}`,
         });
       case "node-draining":

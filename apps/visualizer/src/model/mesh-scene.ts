@@ -248,8 +248,14 @@ export class MeshScene {
     const known = this.nodes.get(name);
     if (known) return known;
     const node: NodeRecord = {
-      ...{ name, id: name, state: "running", seenBy: new Map() },
-      ...{ incarnation: 0, writers: [], version: "", isKnown: false },
+      name,
+      id: name,
+      state: "running",
+      seenBy: new Map(),
+      incarnation: 0,
+      writers: [],
+      version: "",
+      isKnown: false,
     };
     // Sort the nodes, so that the order of arrival does not matter.
     const others = [...this.nodes.values()];
@@ -265,7 +271,12 @@ export class MeshScene {
     const known = this.#byEnds.get(a)?.get(b);
     if (known) return known;
     const link: LinkRecord = {
-      ...{ a, b, isOpen: false, isCut: [false, false], frames: [], opened: [0, 0] },
+      a,
+      b,
+      isOpen: false,
+      isCut: [false, false],
+      frames: [],
+      opened: [0, 0],
     };
     return this.#add(link);
   }

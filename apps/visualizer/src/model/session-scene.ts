@@ -195,8 +195,14 @@ export class SessionScene {
       return known;
     }
     const record: SessionRecord = {
-      ...{ id, copies: new Map(), writes: [], merges: [], epoch: this.#epoch },
-      ...{ changedAtMs: atMs, isDiverged: false, isExpired: false },
+      id,
+      copies: new Map(),
+      writes: [],
+      merges: [],
+      epoch: this.#epoch,
+      changedAtMs: atMs,
+      isDiverged: false,
+      isExpired: false,
     };
     this.#records.set(id, record);
     return record;

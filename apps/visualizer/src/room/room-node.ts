@@ -26,8 +26,12 @@ import type { Pass } from "./pass.js";
 /** Short time-outs, because tabs open and close often. */
 const LIMITS: Limits = {
   ...DEFAULT_LIMITS,
-  ...{ goneAfterMs: 30_000, redialDelayMsMax: 1_000, auditIntervalMs: 3_000 },
-  ...{ sessionsMax: 1_000, tombstonesMax: 10_000, sessionBytesMax: 16_384 },
+  goneAfterMs: 30_000,
+  redialDelayMsMax: 1_000,
+  auditIntervalMs: 3_000,
+  sessionsMax: 1_000,
+  tombstonesMax: 10_000,
+  sessionBytesMax: 16_384,
   frameBytesMax: 1_048_576,
 };
 
@@ -91,9 +95,14 @@ export class RoomNode {
     const { digestKey } = deriveNamingKeys(this.#cluster, undefined, browserCrypto);
     const [a = 0, b = 1] = crypto.getRandomValues(new Uint32Array(2));
     const config = {
-      ...{ cluster: this.#cluster, node: this.name as NodeId, address, digestKey },
+      cluster: this.#cluster,
+      node: this.name as NodeId,
+      address,
+      digestKey,
       // 53 random bits: two equal ones would lose data.
-      ...{ writer: ((a & 0x1fffff) * 2 ** 32 + b) as WriterId, seeds: [], limits: LIMITS },
+      writer: ((a & 0x1fffff) * 2 ** 32 + b) as WriterId,
+      seeds: [],
+      limits: LIMITS,
     };
     this.runtime.attach(new Replica(config, this.runtime));
     this.runtime.run((replica) => replica.start());

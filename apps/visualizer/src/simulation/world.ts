@@ -18,8 +18,10 @@ import type { Plan } from "./plan.js";
 
 /** Slow enough to be seen, fast enough for an acknowledgement within its deadline. */
 const NETWORK: NetworkOptions = {
-  ...{ latencyMs: 15, jitterMs: 10 },
-  ...{ dialFailureRate: 0, bytesPerMs: 100_000 },
+  latencyMs: 15,
+  jitterMs: 10,
+  dialFailureRate: 0,
+  bytesPerMs: 100_000,
 };
 
 /** How many nodes a visitor may have. */

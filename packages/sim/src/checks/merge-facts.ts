@@ -1,6 +1,6 @@
 /**
  * What a commit states, in the terms of the model: the difference between what its author read and
- * what he left behind.
+ * what the request left behind.
  *
  * List elements are told apart by their `id`, or by being equal. So in one request no list of objects
  * may both lose and gain elements, which would count as edits, and equal elements may not be removed.

@@ -1,8 +1,8 @@
 /**
- * The guarantees of one user's session (P5): he reads what he wrote, never less than he read, and what
- * he writes follows both, on whichever node he lands.
+ * Checks P5: on any node, users read what they wrote and never less than they read before, and their
+ * writes follow both.
  *
- * What he misses is excused only where the promise says so; each excuse is counted, and none may
+ * A stale read is excused only where the promise says so; each excuse is counted, and none may
  * become the rule.
  */
 import { beyond, type SessionId, type VersionVector } from "@session-mesh/core";

@@ -65,7 +65,7 @@ export class Accounts {
     });
   }
 
-  /** The fields of a commit that logs a user in now, and whether he was logged out since. */
+  /** The fields of a commit that logs a user in now, and whether a logout has followed. */
   login(
     run: NodePort,
     account: AccountName,

@@ -1,6 +1,6 @@
 /**
  * Commits as requests make them: what was read and changed becomes operations, and what comes of it is
- * written into the history, and checked: its clock, its limits, and that its author reads what he left.
+ * written into the history, and checked: its clock, its limits, and that its author can read it back.
  */
 import {
   atomic,

@@ -1,6 +1,6 @@
 /**
- * What one user takes from node to node: the revisions that responses told him to take along, as the
- * cookies of the shell do, and beside them, for the checker alone, all that he was ever shown.
+ * What one user takes from node to node: the revisions that responses put into tokens, as the
+ * cookies of the shell do, and beside them, for the checker alone, all that the user has seen.
  */
 import {
   beyond,
@@ -37,7 +37,7 @@ export interface Response {
 
 /** One user's memory of one session. */
 export class Jar {
-  /** All that was ever written by him, and all that he was ever shown. */
+  /** Everything that the user has written or seen. */
   wrote: VersionVector = [];
   seen: VersionVector = [];
   lost: VersionVector = [];
@@ -47,7 +47,7 @@ export class Jar {
   /** The members reported to hold a revision that needed no token. */
   readonly #shared = new Map<WriterId, { rev: number; members: readonly NodePort[] }>();
 
-  /** `tokensMax`: how many tokens he takes along at most. */
+  /** `tokensMax`: how many tokens the jar holds at most. */
   constructor(tokensMax: number) {
     this.#tokensMax = tokensMax;
   }
@@ -62,7 +62,7 @@ export class Jar {
     this.#record = record;
   }
 
-  /** Whether the tokens of a response fit beside those he has. */
+  /** Whether the tokens of a response fit beside those in the jar. */
   fits({ revisions }: Unshared): boolean {
     const more = revisions.filter(
       (writer, i) => i % 2 === 0 && !this.#tokens.has(writer as WriterId),

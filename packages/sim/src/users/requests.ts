@@ -158,7 +158,7 @@ export class Requests {
     run.input((replica) => replica.awaitAcks(ticket, { seq, acks: this.#acks }));
   }
 
-  /** The response reaches its user, with the tokens that he takes along. */
+  /** The response reaches its user, with its tokens. */
   respond({ run, session, jar, found, lost }: Shown, wrote: VersionVector): void {
     // A user takes nothing along from a session that is reported as ended.
     if (!run.input((replica) => replica.describe(session))) return;

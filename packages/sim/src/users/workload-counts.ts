@@ -36,7 +36,12 @@ export interface WorkloadCounts {
 /** Nothing happened yet. */
 export function noCounts(): WorkloadCounts {
   return {
-    ...{ requests: 0, commits: 0, misses: 0, logins: 0, companions: 0, logouts: 0 },
+    requests: 0,
+    commits: 0,
+    misses: 0,
+    logins: 0,
+    companions: 0,
+    logouts: 0,
     ...{
       regenerations: 0,
       touches: 0,

@@ -29,21 +29,21 @@ export interface WorkloadOptions {
   /** How likely a request overwrites one key many times, and how often. */
   readonly burstRate: number;
   readonly burstCommits: number;
-  /** How likely a user writes to the empty session that an uncertain miss gave him. */
+  /** How likely a user writes to the empty session after an uncertain miss. */
   readonly unknownWriteRate: number;
   /** How likely a user comes with the cookie of a session that is over, in place of a login. */
   readonly oldCookieRate: number;
   /** How likely a session's id says when it was made. */
   readonly datedIdRate: number;
-  /** How likely a user waits until just before, or just after, his session's end. */
+  /** How likely a user waits until just before, or just after, the session's end. */
   readonly boundaryRate: number;
-  /** How likely a user stays away for longer than his session lives by itself. */
+  /** How likely a user stays away for longer than the session's idle time. */
   readonly absenceRate: number;
   /** How likely a user takes part in another's session instead of a login: two browsers, one session. */
   readonly companionRate: number;
   /** How likely a change writes fields of the envelope too, one of each join. */
   readonly fieldsRate: number;
-  /** A user with more tokens than this waits for his peers instead. */
+  /** A user with more tokens than this waits for the peers instead. */
   readonly tokensMax: number;
   /** Whether all sessions are in one partition, so that a repair or fill handles many at once. */
   readonly areNeighbours: boolean;
@@ -131,33 +131,74 @@ function drawActivities(random: Prng): Partial<Record<Activity, number>> {
 export function drawCrowd(random: Prng): Partial<WorkloadOptions> {
   const [first = "thing", second = "push"] = random.shuffle(ACTIVITIES);
   return {
-    ...{ users: random.range(2, 5), tabs: 2, pauseMs: 200, roamRate: 1, companionRate: 1 },
-    ...{ viewRate: 0.1, logoutRate: 0, regenerateRate: 0, accounts: 0, revokeRate: 0 },
-    ...{ draftsRate: 0.3, modelRate: 1, retiredAfterWrites: random.pick([20, 40]) },
+    users: random.range(2, 5),
+    tabs: 2,
+    pauseMs: 200,
+    roamRate: 1,
+    companionRate: 1,
+    viewRate: 0.1,
+    logoutRate: 0,
+    regenerateRate: 0,
+    accounts: 0,
+    revokeRate: 0,
+    draftsRate: 0.3,
+    modelRate: 1,
+    retiredAfterWrites: random.pick([20, 40]),
     activities: { [first]: 4, [second]: 1 },
   };
 }
 
 /** What users draw whose nodes' queues are at their brim: many changes at once, each waited for. */
 export const BRIMFUL: Partial<WorkloadOptions> = {
-  ...{ pauseMs: 200, thinkMs: 0, acks: 1 },
-  ...{ burstRate: 0.2, burstCommits: 15 },
+  pauseMs: 200,
+  thinkMs: 0,
+  acks: 1,
+  burstRate: 0.2,
+  burstCommits: 15,
 };
 
 /** Several users share each session, and sometimes stay away until it has expired on their node. */
 export const ABSENTEES: Partial<WorkloadOptions> = {
-  ...{ users: 4, tabs: 1, pauseMs: 1_000, acks: 1, companionRate: 1, roamRate: 0.1 },
-  ...{ idleMs: 2_500, absoluteMs: 30 * DAY_MS, boundaryRate: 0, absenceRate: 0.3 },
-  ...{ viewRate: 0.1, logoutRate: 0, regenerateRate: 0, idleChangeRate: 0, burstRate: 0 },
-  ...{ accounts: 0, revokeRate: 0 },
+  users: 4,
+  tabs: 1,
+  pauseMs: 1_000,
+  acks: 1,
+  companionRate: 1,
+  roamRate: 0.1,
+  idleMs: 2_500,
+  absoluteMs: 30 * DAY_MS,
+  boundaryRate: 0,
+  absenceRate: 0.3,
+  viewRate: 0.1,
+  logoutRate: 0,
+  regenerateRate: 0,
+  idleChangeRate: 0,
+  burstRate: 0,
+  accounts: 0,
+  revokeRate: 0,
 };
 
 /** Users sometimes change sides, and their sessions end soon after their last request. */
 export const CROSSERS: Partial<WorkloadOptions> = {
-  ...{ users: 4, tabs: 1, pauseMs: 400, acks: 1, companionRate: 0.3, roamRate: 0.15 },
-  ...{ idleMs: 1_500, absoluteMs: 30 * DAY_MS, boundaryRate: 0, absenceRate: 0.05 },
-  ...{ viewRate: 0.1, logoutRate: 0.05, regenerateRate: 0.02, idleChangeRate: 0, burstRate: 0 },
-  ...{ unknownWriteRate: 1, oldCookieRate: 0.3, accounts: 0, revokeRate: 0 },
+  users: 4,
+  tabs: 1,
+  pauseMs: 400,
+  acks: 1,
+  companionRate: 0.3,
+  roamRate: 0.15,
+  idleMs: 1_500,
+  absoluteMs: 30 * DAY_MS,
+  boundaryRate: 0,
+  absenceRate: 0.05,
+  viewRate: 0.1,
+  logoutRate: 0.05,
+  regenerateRate: 0.02,
+  idleChangeRate: 0,
+  burstRate: 0,
+  unknownWriteRate: 1,
+  oldCookieRate: 0.3,
+  accounts: 0,
+  revokeRate: 0,
 };
 
 /** Sessions whose ids do not say when they were made. */

@@ -1,6 +1,6 @@
 /**
  * Users: each carries one session from node to node, with several requests at once, and knows what was
- * acknowledged to him and what he has seen.
+ * acknowledged and what the user has seen.
  *
  * A request reads, thinks, and commits on one node; so requests of one user overlap, on one node and
  * on several.
@@ -20,12 +20,12 @@ interface User {
   /** Several users may share one account. */
   readonly account: string | undefined;
   session: SessionId | undefined;
-  /** Sessions that he had before, and of which some browser of his still has the cookie. */
+  /** Earlier sessions whose cookie is still in one of the user's browsers. */
   readonly former: SessionId[];
   jar: Jar;
   run: NodePort | undefined;
   isLoggingIn: boolean;
-  /** When he means to come back, if he waits for something. */
+  /** When a waiting user comes back. */
   comesBackMs: number | undefined;
 }
 
@@ -34,7 +34,7 @@ const HOSTILE_ID_RATE = 0.05;
 /** The age of a cookie after a long absence. */
 const OLD_MS = 7 * 86_400_000;
 
-/** How close to his session's end a user comes back. */
+/** How close to the session's end a user comes back. */
 const BOUNDARY_MS = 300;
 
 /** The users of one run. */
@@ -139,7 +139,7 @@ export class Workload {
     const read = run.input((replica) => replica.describe(session))?.revisions ?? [];
     const commit = { birth: { idleMs, absoluteMs, isStandIn: true } };
     const change = { snapshot, read, view: undefined, mutation, commit };
-    // The user was shown nothing, and takes along what he wrote.
+    // The user was shown nothing, and gets a token for the write.
     const shown = { run, session, jar, found: { revisions: [] }, lost: [] };
     this.#acts.make(run, record, change, (made) => {
       this.#parts.requests.respond(shown, made.wrote);
@@ -186,7 +186,7 @@ export class Workload {
     });
   }
 
-  /** Lets the user come back when his session is about to end, or has just ended. */
+  /** Lets the user come back when the session is about to end, or has just ended. */
   #aimAtTheEnd(user: User, { run, found }: Visit): void {
     if (!this.#random.chance(this.#options.boundaryRate)) return;
     const leftMs = found.expiresAtMs - meshMs(run);

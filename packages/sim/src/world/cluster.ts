@@ -229,8 +229,15 @@ export class Cluster {
     const idKeyPrints = { exact: "the same", plain: "the same" };
     const run = new NodeRun(
       {
-        ...{ cluster: "sim", node, writer, address, seeds, limits, durability },
-        ...{ digestKey, idKeyPrints },
+        cluster: "sim",
+        node,
+        writer,
+        address,
+        seeds,
+        limits,
+        durability,
+        digestKey,
+        idKeyPrints,
       },
       {
         simulator: this.#simulator,
