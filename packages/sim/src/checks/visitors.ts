@@ -94,10 +94,15 @@ export class Visitors {
     }
   }
 
-  #changed(run: NodePort, { member, to }: { member: NodeId; to: MemberState }): void {
+  #changed(run: NodePort, change: { member: NodeId; to: MemberState; reason: string }): void {
+    const { member, to, reason } = change;
     const doubted = mapOf(this.#doubtedAtMs, run);
     if (to === "alive") doubted.delete(member);
     else if (!doubted.has(member)) doubted.set(member, this.#simulator.nowMs);
+    if (to !== "gone" || reason !== "heard from a peer") return;
+    // A restarted node takes over the verdict of a peer that has waited for longer.
+    const times = this.#cluster.runs().map((each) => this.#doubtedAtMs.get(each)?.get(member));
+    doubted.set(member, Math.min(...times.map((atMs) => atMs ?? Infinity)));
   }
 
   /** Whether a node holds a session that lives by its own time and by that of another one. */
