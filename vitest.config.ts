@@ -44,7 +44,8 @@ export default defineConfig({
     // Most real-time tests wait for other processes, so two cores can run two of them.
     maxWorkers: Math.max(2, availableParallelism() - 1),
     projects: [
-      { extends: true, test: { name: "deterministic", include: DETERMINISTIC } },
+      // Core and the simulator keep no state between runs, so these files share their loaded modules.
+      { extends: true, test: { name: "deterministic", include: DETERMINISTIC, isolate: false } },
       {
         extends: true,
         test: {

@@ -1,32 +1,49 @@
 /** Every deliberate defect is caught, by a checker that it names, within the seeds that it allows. */
 import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { bundleSimulation } from "./bundle.js";
 import { catchCanary, catchRow } from "./canaries/catch.js";
 import { CANARIES } from "./canaries/list.js";
 import { type Canary, patched } from "./canaries/patch.js";
+import { Pool } from "./pool.js";
 
 const TIMEOUT_MS = 600_000;
 
 const ROOT = new URL("../../", import.meta.url);
 
+const GUIDE = readFileSync(new URL("docs/SIMULATOR.md", ROOT), "utf8").split("\n");
+
+const rowOf = (name: string): string =>
+  GUIDE.find((line) => line.startsWith(`| \`${name}\` |`)) ?? "";
+
 describe("canaries", () => {
+  let healthy: Pool;
+  beforeAll(async () => {
+    const bundle = await bundleSimulation();
+    healthy = new Pool(bundle, { threads: 1 });
+    return async () => {
+      await healthy[Symbol.asyncDispose]();
+      bundle[Symbol.dispose]();
+    };
+  }, TIMEOUT_MS);
+
   const lines: string[] = [];
   afterAll(() => console.info(lines.join("\n")));
 
   for (const canary of CANARIES) {
     test(`${canary.name} is caught: ${canary.says}`, { timeout: TIMEOUT_MS }, async () => {
-      const caught = await catchCanary(canary, availableParallelism());
+      // The seed that the guide names usually still catches it, which saves the search.
+      const likelySeed = Number.parseInt(rowOf(canary.name).split("|").at(-2) ?? "", 10);
+      const caught = await catchCanary(canary, { healthy, threads: 1, likelySeed });
       lines.push(catchRow(caught));
       expect(caught.seed, caught.others.join("\n")).toBeDefined();
     });
   }
 
   test("all are in docs/SIMULATOR.md, with their checkers and the seeds they may take", () => {
-    const guide = readFileSync(fileURLToPath(new URL("docs/SIMULATOR.md", ROOT)), "utf8");
     for (const { name, says, checkers, seedsMax } of CANARIES) {
-      const row = guide.split("\n").find((line) => line.startsWith(`| \`${name}\` |`)) ?? "";
+      const row = rowOf(name);
       expect(row, name).toContain(says);
       expect(row, name).toContain(`| ${checkers.join(", ")} |`);
       expect(row, name).toContain(`| ${seedsMax} |`);

@@ -1,16 +1,18 @@
-/** A run is a function of its seed, whoever reads along. */
+/** A run is a function of its seed, with or without a trace. */
 import { runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
 const TIMEOUT_MS = 120_000;
 
 test("the same seed gives the same trace, another seed another", { timeout: TIMEOUT_MS }, () => {
+  const hashes = new Set<string>();
   for (let seed = 1; seed <= 8; seed++) {
     const [first, second] = [runSeed(seed), runSeed(seed)];
     expect(first.happenings).toBeGreaterThan(100);
     expect(second).toEqual(first);
-    expect(runSeed(seed + 1_000).hash).not.toBe(first.hash);
+    hashes.add(first.hash);
   }
+  expect(hashes.size).toBe(8);
 });
 
 test("reading the trace, or recording the run, changes nothing", { timeout: TIMEOUT_MS }, () => {

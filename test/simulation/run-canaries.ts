@@ -1,9 +1,11 @@
 /** Hunts canaries for people, and prints the table that docs/SIMULATOR.md keeps. */
 import { availableParallelism } from "node:os";
 import { UsageError } from "./arguments.js";
+import { bundleSimulation } from "./bundle.js";
 import { catchCanary, catchRow } from "./canaries/catch.js";
 import { CANARIES } from "./canaries/list.js";
 import type { Canary } from "./canaries/patch.js";
+import { Pool } from "./pool.js";
 
 /** The canary of this name; throws a `UsageError` that lists them. */
 export function canaryNamed(name: string): Canary {
@@ -15,10 +17,12 @@ export function canaryNamed(name: string): Canary {
 
 /** Hunts each; says whether all were caught. */
 export async function huntAll(): Promise<boolean> {
+  using bundle = await bundleSimulation();
+  await using healthy = new Pool(bundle, { threads: 1 });
   let isAllCaught = true;
   for (const canary of CANARIES) {
     try {
-      const caught = await catchCanary(canary, availableParallelism());
+      const caught = await catchCanary(canary, { healthy, threads: availableParallelism() });
       console.info(catchRow(caught));
       isAllCaught &&= caught.seed !== undefined;
     } catch (error) {

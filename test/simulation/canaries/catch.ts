@@ -1,6 +1,4 @@
-/**
- * Lets a canary loose and says after how many seeds it was caught, and by whom.
- */
+/** Runs the simulation with a canary, and reports which seed and checker caught it. */
 import type { Report } from "@session-mesh/sim";
 import { bundleSimulation } from "../bundle.js";
 import { Pool } from "../pool.js";
@@ -9,7 +7,7 @@ import type { Canary } from "./patch.js";
 /** How a canary fared. */
 export interface Catch {
   readonly canary: Canary;
-  /** The first seed, from 1 on, that failed by one of its checkers; undefined when none did. */
+  /** The first seed tried that failed by one of its checkers; undefined when none did. */
   readonly seed: number | undefined;
   /** What that seed said. */
   readonly report: Report | undefined;
@@ -17,19 +15,29 @@ export interface Catch {
   readonly others: readonly string[];
 }
 
+interface CatchOptions {
+  /** Threads that run the simulation without any defect. */
+  readonly healthy: Pool;
+  readonly threads: number;
+  /** Tried first, if it is among the seeds that the canary allows. */
+  readonly likelySeed?: number;
+}
+
 /**
- * Runs seeds from 1 on with the defect, until one of its checkers fails. A seed that fails without the
- * defect too would prove nothing: such a one is among the others.
+ * Runs seeds from 1 on with the defect, until one of its checkers fails. A seed that also fails without
+ * the defect proves nothing, and is reported among the others.
  */
-export async function catchCanary(canary: Canary, threads = 1): Promise<Catch> {
+export async function catchCanary(
+  canary: Canary,
+  { healthy, threads, likelySeed }: CatchOptions,
+): Promise<Catch> {
+  const { override } = canary;
   using bundle = await bundleSimulation({ canary });
   await using pool = new Pool(bundle, { threads });
   const caught: Report[] = [];
   const others: string[] = [];
-  const seeds = Array.from({ length: canary.seedsMax }, (_, i) => ({
-    seed: i + 1,
-    override: canary.override,
-  }));
+  const seeds = Array.from({ length: canary.seedsMax }, (_, i) => ({ seed: i + 1, override }));
+  seeds.sort((a, b) => Number(b.seed === likelySeed) - Number(a.seed === likelySeed));
   await pool.runAll(seeds, (report) => {
     const { failure } = report;
     if (!failure) return true;
@@ -40,17 +48,11 @@ export async function catchCanary(canary: Canary, threads = 1): Promise<Catch> {
   });
   caught.sort((a, b) => a.seed - b.seed);
   const found = caught[0];
-  const isSound = found === undefined || (await passesWithout(canary, found.seed));
+  const isSound =
+    found === undefined || !(await healthy.run({ seed: found.seed, override })).failure;
   if (!isSound) others.push(`without the defect too: ${textOf(found)}`);
   const first = isSound ? found : undefined;
   return { canary, seed: first?.seed, report: first, others };
-}
-
-/** Whether a seed keeps its promises where nothing is broken. */
-async function passesWithout({ override }: Canary, seed: number): Promise<boolean> {
-  using bundle = await bundleSimulation();
-  await using pool = new Pool(bundle, { threads: 1 });
-  return (await pool.run({ seed, override })).failure === undefined;
 }
 
 function textOf({ seed, failure }: Report): string {
