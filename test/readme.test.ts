@@ -1,23 +1,21 @@
 /** The first code of README and of each framework's guide runs as it stands, but for its ports. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
-import { freePort, until } from "./kit/index.js";
+import { afterAll, test, vi } from "vitest";
+import { Browser, Program } from "./kit/index.js";
+import { PortBlock } from "./kit/port-block.js";
 import { ROOT } from "./tidy/sources.js";
 
-const started: ChildProcess[] = [];
+const started: Program[] = [];
 const written: string[] = [];
 
 afterAll(async () => {
-  for (const child of started.splice(0)) {
-    if (child.exitCode !== null) continue;
-    child.kill("SIGKILL");
-    await once(child, "exit");
-  }
-  for (const path of written.splice(0)) rmSync(path);
+  await Promise.all(started.map((app) => app.stop()));
+  for (const path of written) rmSync(path);
 }, 30_000);
+
+// Each test spends most of its time in the default readiness delay of a shutdown.
+vi.setConfig({ maxConcurrency: 3 });
 
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
@@ -42,17 +40,18 @@ function codeOf(page: string, heading: string): string {
 async function start(
   block: string,
   ports: { web: number; mesh: number; seed: number },
-): Promise<ChildProcess> {
-  const code = block
-    .replace("9464", "0")
-    .replaceAll("7946", String(ports.mesh))
-    .replaceAll("7947", String(ports.seed))
-    .replace("3000", String(ports.web));
+): Promise<Program> {
+  const actual: Record<string, number> = {
+    9464: 0,
+    7946: ports.mesh,
+    7947: ports.seed,
+    3000: ports.web,
+  };
+  const code = block.replaceAll(/\b\d{4}\b/g, (port) => String(actual[port] ?? port));
   const path = join(ROOT, "test", `readme-${ports.web}-${process.pid}.mjs`);
   writeFileSync(path, code);
   written.push(path);
-  const conditions = "--conditions=session-mesh-source";
-  const child = spawn(process.execPath, [conditions, "--import", "tsx", path], {
+  const app = new Program(process.execPath, [path], {
     env: {
       ...process.env,
       NAME: `app-${ports.web}`,
@@ -62,33 +61,26 @@ async function start(
       COOKIE_SECRET: "a-cookie-secret-for-tests",
       ADMIN_TOKEN: "an-admin-token-for-tests",
     },
-    stdio: ["ignore", "ignore", "inherit"],
   });
-  started.push(child);
-  await until(
-    "the app is ready",
-    async () => (await fetch(`http://127.0.0.1:${ports.web}/readyz`).catch(() => undefined))?.ok,
-  );
-  return child;
+  started.push(app);
+  await app.untilAnswers(`http://127.0.0.1:${ports.web}/readyz`, 200);
+  return app;
 }
 
-test.each(PAGES)(
+test.concurrent.for(PAGES)(
   "the code of %s runs on two ports, and users of one carry on at the other",
-  async (page, heading) => {
+  async ([page, heading], { expect, onTestFinished }) => {
     const block = codeOf(page, heading);
-    const [one, two] = [await freePort(), await freePort()];
-    const [meshOne, meshTwo] = [await freePort(), await freePort()];
+    const ports = await PortBlock.take();
+    onTestFinished(() => ports.release());
+    const [one, two, meshOne, meshTwo] = [ports.next(), ports.next(), ports.next(), ports.next()];
     const [leaving] = await Promise.all([
       start(block, { web: one, mesh: meshOne, seed: meshTwo }),
       start(block, { web: two, mesh: meshTwo, seed: meshOne }),
     ]);
-    const first = await fetch(`http://127.0.0.1:${one}/`);
-    expect(await first.text()).toMatch(/^1 views/);
-    const cookie = first.headers.getSetCookie()[0]?.split(";")[0] ?? "";
-    leaving.kill("SIGTERM");
-    const [code] = await once(leaving, "exit");
-    expect(code).toBe(0);
-    const second = await fetch(`http://127.0.0.1:${two}/`, { headers: { cookie } });
-    expect(await second.text()).toMatch(/^2 views/);
+    const browser = new Browser();
+    expect((await browser.get(`http://127.0.0.1:${one}/`)).text).toMatch(/^1 views/);
+    expect(await leaving.stop("SIGTERM"), leaving.output).toBe(0);
+    expect((await browser.get(`http://127.0.0.1:${two}/`)).text).toMatch(/^2 views/);
   },
 );

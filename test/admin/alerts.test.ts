@@ -1,12 +1,11 @@
 /** The alert rules and the dashboard agree with Prometheus, a real node and the manual. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { missing } from "../interop/debian.js";
-import { startNode, whenOver } from "../kit/index.js";
+import { startNode, tempFolder } from "../kit/index.js";
 import { startAdmin } from "./reader.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -48,8 +47,7 @@ describe.skipIf(skipped)(`promtool${skipped}`, { timeout: 60_000 }, () => {
   }
 
   test("accepts the rules and the dashboard's queries", () => {
-    const folder = mkdtempSync(join(tmpdir(), "session-mesh-rules-"));
-    whenOver(() => rmSync(folder, { recursive: true }));
+    const folder = tempFolder();
     const rules = queries.map((query, index) => ({
       record: `panel_${index}`,
       expr: query.replaceAll("$__rate_interval", "1m"),

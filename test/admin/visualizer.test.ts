@@ -1,5 +1,5 @@
 /** The visualizer as a node serves it, and what its page may read of this node and of others. */
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,13 +7,12 @@ import express from "express";
 import { createMesh, type Mesh, MeshError } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { listen, startNode, untilJoined, whenOver } from "../kit/index.js";
+import { listen, startNode, tempFolder, untilJoined, whenOver } from "../kit/index.js";
 import { ask, startAdmin, TOKEN } from "./reader.js";
 
 /** A page as the builder leaves it, beside a file that is not its own. */
 async function builtPage(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "visualizer-"));
-  whenOver(() => rm(folder, { recursive: true }));
+  const folder = tempFolder();
   const page = join(folder, "dist");
   await mkdir(join(page, "assets"), { recursive: true });
   await writeFile(join(page, "index.html"), "<title>the page</title>");

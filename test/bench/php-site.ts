@@ -5,8 +5,9 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AppProcess, scratchDirectory, startApp } from "../interop/app-process.js";
 import { aimedAt, recipeBlocks } from "../interop/recipe.js";
+import { type AppProcess, startApp } from "../kit/app-process.js";
+import { scratchDirectory } from "../kit/folders.js";
 import { compareLoads, type Load, type Result } from "./result.js";
 import { interleave, load } from "./workload.js";
 

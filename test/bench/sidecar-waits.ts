@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { RespConnection } from "../interop/resp-connection.js";
-import { encodeCommand } from "../interop/resp-frame.js";
-import { BUILT, type Sidecar, startSidecars } from "../interop/sidecars.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { encodeCommand } from "../kit/resp-frame.js";
+import { BUILT, type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { startBareStore } from "./bare-store-process.js";
 import { atMost, type Result } from "./result.js";
 

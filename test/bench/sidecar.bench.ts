@@ -8,9 +8,9 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
-import { RespConnection } from "../interop/resp-connection.js";
-import { encodeCommand } from "../interop/resp-frame.js";
-import { BUILT, type Sidecar, startSidecars } from "../interop/sidecars.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { encodeCommand } from "../kit/resp-frame.js";
+import { BUILT, type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { startBareStore } from "./bare-store-process.js";
 import { phpBench, type Store } from "./php-site.js";
 import { type RedisServer, startRedis } from "./redis.js";

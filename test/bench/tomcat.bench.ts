@@ -9,7 +9,7 @@
  * else the machine is doing.
  */
 import { spawnSync } from "node:child_process";
-import { BUILT, startSidecars } from "../interop/sidecars.js";
+import { BUILT, startSidecars } from "../kit/sidecars.js";
 import { portOf } from "../tomcat/cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
 import { freePort } from "../kit/ports.js";

@@ -9,10 +9,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { startChild } from "../kit/children.js";
+import { exitCodeOf, startChild } from "../kit/children.js";
+import { PortBlock } from "../kit/port-block.js";
+import { until } from "../kit/until.js";
 import { ask } from "./browser.js";
 import { type CutKind, Network } from "./network.js";
-import { PortBlock } from "./port-block.js";
 
 export interface ClusterOptions {
   readonly nodes: number;
@@ -69,11 +70,9 @@ export class AppServer {
   isKilled = false;
   isEnded = false;
   readonly #child: ChildProcess;
-  readonly #exited: Promise<unknown>;
 
   constructor(child: ChildProcess, { node, port, disk }: Place) {
     this.#child = child;
-    this.#exited = once(child, "exit");
     this.node = node;
     this.port = port;
     this.copy = disk ?? this.memory;
@@ -87,13 +86,12 @@ export class AppServer {
     this.#child.kill(name);
   }
 
-  async exitCode(): Promise<number | null> {
-    await this.#exited;
-    return this.#child.exitCode;
+  exitCode(): Promise<number | null> {
+    return exitCodeOf(this.#child);
   }
 }
 
-/** See the file's comment. Nodes are numbered from 0. */
+/** Nodes are numbered from 0. */
 export class Cluster {
   readonly options: ClusterOptions;
   readonly network: Network;
@@ -234,10 +232,7 @@ export class Cluster {
   /** Resolves when the balancer would send requests to `node`; to how long that took, from listening on. */
   async ready(node: number): Promise<number> {
     const fromMs = Date.now();
-    while (this.#servers.get(node)?.isReady !== true) {
-      if (Date.now() - fromMs > 30_000) throw new Error(`node ${node + 1} is not ready after 30 s`);
-      await sleep(PROBE_INTERVAL_MS / 4);
-    }
+    await until(`node ${node + 1} is ready`, () => this.#servers.get(node)?.isReady);
     return Date.now() - fromMs;
   }
 

@@ -1,5 +1,6 @@
 /** A cluster and its users, judged from the first response to the last. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../kit/until.js";
 import { Chance } from "./chance.js";
 import { Checker } from "./checker.js";
 import { Cluster, type ClusterOptions } from "./cluster.js";
@@ -42,16 +43,10 @@ export class Course {
 
   /** Resolves when all nodes are ready and must be equal, or when a promise is broken. */
   async calm(): Promise<void> {
-    const endsAtMs = Date.now() + CALM_MS_MAX;
-    while (!this.cluster.isCalm(CALM_MS) && !this.isBroken) {
-      if (Date.now() > endsAtMs) {
-        return this.checker.violated(
-          "P8",
-          "not every node is ready a minute after the last trouble",
-        );
-      }
-      await sleep(TICK_MS);
-    }
+    const isOver = () => this.cluster.isCalm(CALM_MS) || this.isBroken;
+    await until("the cluster is calm", isOver, CALM_MS_MAX).catch(() => {
+      this.checker.violated("P8", "not every node is ready a minute after the last fault");
+    });
   }
 
   async end(): Promise<void> {

@@ -1,9 +1,8 @@
 /** The page on a real cluster: the demo's, each app server a process of its own. */
-import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../kit/index.js";
+import { Program, whenOver } from "../kit/index.js";
 import { hasChromium, launchChromium } from "./chromium.js";
 
 const DEMO = fileURLToPath(new URL("../../apps/demo/dist/main.js", import.meta.url));
@@ -12,14 +11,12 @@ const SOON = { timeout: 40_000 };
 
 /** Starts the demo under the test's control, and a browser. */
 async function startDemo() {
-  const demo = spawn(process.execPath, [DEMO, "--play", "--headless", "--users", "10"]);
-  whenOver(() => demo.kill("SIGTERM"));
-  let printed = "";
-  demo.stdout.setEncoding("utf8").on("data", (text: string) => (printed += text));
+  const demo = new Program(process.execPath, [DEMO, "--play", "--headless", "--users", "10"]);
+  whenOver(() => demo.child.kill("SIGTERM"));
   const browser = await launchChromium();
   whenOver(() => browser.close());
-  await expect.poll(() => printed, SOON).toContain("you are in control");
-  const address = /watch them: (\S+)/.exec(printed)![1]!;
+  await demo.untilPrinted(/you are in control/, SOON.timeout);
+  const address = await demo.untilPrinted(/watch them: (\S+)/);
   const key = new URLSearchParams(new URL(address).hash).get("key");
   const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
   const faults: string[] = [];
@@ -32,7 +29,7 @@ async function startDemo() {
     };
     expect((await fetch(new URL("/deeds", address), request)).status).toBe(204);
   };
-  return { address, page, faults, act, printed: () => printed };
+  return { address, page, faults, act, printed: () => demo.stdout };
 }
 
 const headline = (page: Page) => expect.poll(() => page.locator(".sentence").innerText(), SOON);

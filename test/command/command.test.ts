@@ -1,5 +1,5 @@
 /** The built command against real nodes, as an operator uses it. */
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -7,8 +7,9 @@ import { join } from "node:path";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { SidecarProcess } from "../kit/sidecars.js";
 import { ROOT } from "../tidy/sources.js";
-import { startNode, stored } from "../kit/index.js";
+import { startNode, stored, whenOver } from "../kit/index.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
 const SIDECAR = join(ROOT, "apps/sidecar/dist/main.js");
@@ -73,23 +74,25 @@ test("the command finds and ends sessions, and drains any node but the last", as
 test("the command ends a sidecar's key, and reports its wrong clock and then its death", async () => {
   const a = await start("a");
   await start("b", { seeds: [a.address] });
-  const file = configFile({ node: "c", seeds: [a.address], redis: { listen: "127.0.0.1:0" } });
+  const config = { ...SHARED, node: "c", seeds: [a.address], redis: { listen: "127.0.0.1:0" } };
   const clock = "data:text/javascript,const now=Date.now;Date.now=()=>now()+300000";
-  const child = spawn(process.execPath, ["--import", clock, SIDECAR, "serve", "--config", file], {
-    stdio: ["ignore", "pipe", "inherit"],
+  const sidecar = new SidecarProcess({
+    config,
+    directory: folder,
+    environment: process.env,
+    program: ["--import", clock, SIDECAR],
   });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  const { redis } = JSON.parse(String(await once(child.stdout, "data")));
+  whenOver(() => sidecar.stop());
+  const { redis } = await sidecar.places();
   await expect.poll(() => run("status"), PATIENT).toMatch(/^1 The clock of c is 5 min ahead/);
-  const client = connect(Number(redis[0].split(":")[1]), "127.0.0.1");
+  const client = connect(Number(redis[0]?.split(":")[1]), "127.0.0.1");
   client.write("SET sess:0123456789abcdefgh x EX 900\r\n");
   await once(client, "data");
   expect(await run("logout --node c", "sid=0123456789abcdefgh", SIDECAR)).toMatch(/^0 Ended 1/);
   client.write("GET sess:0123456789abcdefgh\r\n");
   expect(String(await once(client, "data"))).toBe("$-1\r\n");
   client.destroy();
-  child.kill("SIGKILL");
-  await once(child, "exit");
+  await sidecar.stop();
   expect(await run("logout", await stored(a, { user: "ada" }))).toMatch(
     /^2 Ended 1 session. Not confirmed by c/,
   );

@@ -2,16 +2,14 @@
  * The demo with Apache, Tomcat and sidecars as its command line runs it: a rolling deploy to changed
  * classes, kills and a cut lose nothing, and however it ends, nothing of it is left.
  */
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
+import { type ChildProcess, execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../kit/index.js";
+import { Program, stopChild, until } from "../kit/index.js";
 
 const MAIN = fileURLToPath(new URL("../../apps/demo/dist/tomcat/main.js", import.meta.url));
 const SLOW_MACHINE_MS = 600_000;
@@ -35,33 +33,11 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-interface Ended {
-  readonly code: number | null;
-  readonly printed: string;
-}
-
 /** Everything that the demo starts has a path below `temp` in its command line. */
-function start(args: readonly string[], temp: string, env: NodeJS.ProcessEnv = {}): ChildProcess {
-  return spawn(process.execPath, [MAIN, ...args], {
-    stdio: "pipe",
+function start(args: readonly string[], temp = folder, env: NodeJS.ProcessEnv = {}): Program {
+  return new Program(process.execPath, [MAIN, ...args], {
     env: { ...process.env, TMPDIR: temp, ...env },
   });
-}
-
-async function run(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ended> {
-  const demo = start(args, folder, env);
-  const printed = textOf(demo);
-  const [code] = (await once(demo, "close")) as [number | null];
-  return { code, printed: printed() };
-}
-
-function textOf(demo: ChildProcess): () => string {
-  let text = "";
-  for (const stream of [demo.stdout, demo.stderr]) {
-    stream?.setEncoding("utf8");
-    stream?.on("data", (chunk: string) => (text += chunk));
-  }
-  return () => text;
 }
 
 function processesOf(temp: string): string[] {
@@ -96,10 +72,11 @@ describe.skipIf(missing.length > 0)(
       async () => {
         const file = join(folder, "report.json");
         const size = ["--seconds", "1", "--users", "16"];
-        const { code, printed } = await run(["--headless", ...size, "--report", file]);
-        expect(printed).not.toContain("FAIL");
-        expect(printed).toContain("starting Tomcat and Apache");
-        expect(code).toBe(0);
+        const demo = start(["--headless", ...size, "--report", file]);
+        const code = await demo.exited;
+        expect(demo.output).not.toContain("FAIL");
+        expect(demo.output).toContain("starting Tomcat and Apache");
+        expect(code, demo.output).toBe(0);
         const report = JSON.parse(await readFile(file, "utf8"));
         expect(report).toMatchObject({
           failedRequests: 0,
@@ -123,18 +100,13 @@ describe.skipIf(missing.length > 0)(
       async (signal) => {
         const temp = await mkdtemp(join(folder, "ends-"));
         const demo = start(["--headless", "--manager", "filestore", "--users", "4"], temp);
-        const printed = textOf(demo);
-        while (!printed().includes("warm-up")) {
-          if (demo.exitCode !== null) throw new Error(printed());
-          await sleep(50);
-        }
+        await demo.untilPrinted(/warm-up/, SLOW_MACHINE_MS);
         expect(processesOf(temp).length).toBeGreaterThan(4);
-        demo.kill(signal);
-        await once(demo, "exit");
+        const code = await stopChild(demo.child, signal);
         await until("no process is left", () => processesOf(temp).length === 0, 120_000);
-        await until("no namespace is left", () => namespacesOf(demo).length === 0, 120_000);
+        await until("no namespace is left", () => namespacesOf(demo.child).length === 0, 120_000);
         await until("no file is left", async () => (await readdir(temp)).length === 0, 120_000);
-        expect(demo.exitCode).toBe(signal === "SIGKILL" ? null : 130);
+        expect(code).toBe(signal === "SIGKILL" ? null : 130);
       },
       SLOW_MACHINE_MS,
     );
@@ -142,9 +114,10 @@ describe.skipIf(missing.length > 0)(
 );
 
 test("the demo names the packages to install when programs are missing", async () => {
-  const { code, printed } = await run(["--headless"], { PATH: "/nonexistent" });
-  expect(code).toBe(2);
-  expect(printed).toMatch(/^this demo needs: apt-get install .*default-jdk-headless.*\n$/);
+  const demo = start(["--headless"], folder, { PATH: "/nonexistent" });
+  const code = await demo.exited;
+  expect(code, demo.output).toBe(2);
+  expect(demo.output).toMatch(/^this demo needs: apt-get install .*default-jdk-headless.*\n$/);
 });
 
 test.each([
@@ -154,8 +127,9 @@ test.each([
   ],
   [["--users", "0"], "--users must be a whole number from 1 to 500, not 0"],
 ])("the invalid command line %j exits 2 with the correct usage", async (args, said) => {
-  const { code, printed } = await run(args);
-  expect(code).toBe(2);
-  expect(printed).toContain(said);
-  expect(printed).toContain("--report FILE");
+  const demo = start(args);
+  const code = await demo.exited;
+  expect(code, demo.output).toBe(2);
+  expect(demo.output).toContain(said);
+  expect(demo.output).toContain("--report FILE");
 });

@@ -3,13 +3,12 @@
  * ends, no process is left.
  */
 import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../kit/index.js";
-import { run, SHORT, SLOW_MACHINE_MS, start, textOf } from "./command.js";
+import { stopChild, until } from "../kit/index.js";
+import { SHORT, SLOW_MACHINE_MS, start } from "./command.js";
 
 let folder = "";
 
@@ -27,19 +26,16 @@ function hasProcesses(demo: ChildProcess): boolean {
   }
 }
 
-async function untilGone(demo: ChildProcess): Promise<void> {
-  await until("the demo has no process left", () => !hasProcesses(demo), 120_000);
-}
-
 // At the same time, so that each finds the ports of another taken.
 describe.concurrent("the demo", () => {
   test(
     "P1, P3, P5, P7, P8, P9: a rolling deploy, a kill -9, a join and a partition lose nothing, and the report says so",
     async () => {
       const file = join(folder, "report.json");
-      const { code, printed } = await run([...SHORT, "--report", file]);
-      expect(printed).not.toContain("FAIL");
-      expect(code).toBe(0);
+      const demo = start([...SHORT, "--report", file]);
+      const code = await demo.exited;
+      expect(demo.output).not.toContain("FAIL");
+      expect(code, demo.output).toBe(0);
       const report = JSON.parse(await readFile(file, "utf8"));
       expect(report).toMatchObject({
         failedRequests: 0,
@@ -64,12 +60,10 @@ describe.concurrent("the demo", () => {
     "%s leaves no process behind",
     async (signal) => {
       const demo = start(["--headless", "--users", "5"]);
-      const printed = textOf(demo);
-      await until("the demo has started", () => printed().includes("warm-up"), 120_000);
-      demo.kill(signal);
-      await once(demo, "exit");
-      await untilGone(demo);
-      expect(demo.exitCode).toBe(signal === "SIGKILL" ? null : 130);
+      await demo.untilPrinted(/warm-up/, 120_000);
+      const code = await stopChild(demo.child, signal);
+      await until("the demo has no process left", () => !hasProcesses(demo.child), 120_000);
+      expect(code).toBe(signal === "SIGKILL" ? null : 130);
     },
     SLOW_MACHINE_MS,
   );
@@ -82,9 +76,10 @@ describe.concurrent("the demo", () => {
     ],
     [["--nodse", "3"], "--nodse"],
   ])("the invalid command line %j exits 2 with the correct usage", async (args, said) => {
-    const { code, printed } = await run(args);
-    expect(code).toBe(2);
-    expect(printed).toContain(said);
-    expect(printed).toContain("--report FILE");
+    const demo = start(args);
+    const code = await demo.exited;
+    expect(code, demo.output).toBe(2);
+    expect(demo.output).toContain(said);
+    expect(demo.output).toContain("--report FILE");
   });
 });

@@ -1,6 +1,6 @@
 /** The demo's audit can fail: it reports each deliberate defect. */
 import { test } from "vitest";
-import { run, SHORT, SLOW_MACHINE_MS } from "./command.js";
+import { SHORT, SLOW_MACHINE_MS, start } from "./command.js";
 
 test.concurrent.for([
   ["P1", "a write is acknowledged before it is made", "early-ack"],
@@ -11,8 +11,9 @@ test.concurrent.for([
   "the demo reports %s as broken when %s",
   { timeout: SLOW_MACHINE_MS },
   async ([promise, , sabotage], { expect }) => {
-    const { code, printed } = await run([...SHORT, "--sabotage", sabotage]);
-    expect(code).toBe(1);
-    expect(printed).toContain(`broken: ${promise}`);
+    const demo = start([...SHORT, "--sabotage", sabotage]);
+    const code = await demo.exited;
+    expect(code, demo.output).toBe(1);
+    expect(demo.output).toContain(`broken: ${promise}`);
   },
 );

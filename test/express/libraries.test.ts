@@ -1,13 +1,12 @@
 /** The code of docs/EXPRESS-LIBRARIES.md runs, and each library finds its session. */
-import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "socket.io-client";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import WebSocket from "ws";
 import { ROOT } from "../tidy/sources.js";
-import { Browser, freePort, stopChild, whenOver } from "../kit/index.js";
+import { Browser, freePort, runNode, whenOver } from "../kit/index.js";
 
 /** Runs the page's code in one language in a process of its own, and returns its origin. */
 async function startPage(language: "js" | "ts"): Promise<string> {
@@ -28,9 +27,7 @@ async function startPage(language: "js" | "ts"): Promise<string> {
   whenOver(() => rmSync(config));
   const args = ["--conditions=session-mesh-source", "--import", "tsx", path];
   const env = { ...process.env, TSX_TSCONFIG_PATH: config };
-  const child: ChildProcess = spawn(process.execPath, args, { stdio: "inherit", env });
-  whenOver(() => stopChild(child));
-  await vi.waitFor(() => fetch(origin), { timeout: 30_000, interval: 100 });
+  await runNode(args, { env }).untilAnswers(origin);
   return origin;
 }
 

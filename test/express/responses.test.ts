@@ -1,9 +1,8 @@
 /**
  * Every way to answer that an Express app knows, with a session that changed and one that did not.
  */
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { get } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -11,7 +10,7 @@ import compression from "compression";
 import express, { type Express, type Request } from "express";
 import { meshSession, sessionOf } from "session-mesh/express";
 import { expect, test, vi } from "vitest";
-import { Browser, dataOf, startApps, until, whenOver } from "../kit/index.js";
+import { Browser, dataOf, startApps, tempFolder, until } from "../kit/index.js";
 
 const bump = (req: Request): void => {
   if (req.query.write !== undefined) dataOf(req).n = Number(dataOf(req).n ?? 0) + 1;
@@ -69,8 +68,7 @@ test("a 204 and an empty response both store the session", async () => {
 });
 
 test("sendFile delivers whole files and ranges when the session changes", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "session-mesh-"));
-  whenOver(() => rm(folder, { recursive: true }));
+  const folder = tempFolder();
   const body = "0123456789".repeat(50_000);
   await writeFile(join(folder, "file.txt"), body);
   const { a, browser, read } = await start((app) => {

@@ -1,7 +1,4 @@
-/**
- * The package's types, as two apps see them: one that opted in to `req.session`, and one that still
- * has `@types/express-session`. Both check every declaration file on their way (`skipLibCheck: false`).
- */
+/** The package's types as apps see them. Each app checks all declaration files (`skipLibCheck: false`). */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -19,13 +16,18 @@ async function compile(...args: string[]): Promise<string> {
   }
 }
 
-// Apps see the built declarations. What is wrong with the sources themselves, `npm run types` says.
+// Apps see the built declarations. `npm run types` checks the sources.
 beforeAll(() => compile("-b", "packages/session-mesh"), 60_000);
 
-test.each(["opted-in", "beside-express-session", "other-frameworks"])(
+test.each([
+  "express-types/opted-in",
+  "express-types/beside-express-session",
+  "express-types/other-frameworks",
+  "express-session-types",
+])(
   "an app compiles: %s",
   async (fixture) => {
-    expect(await compile("-p", `test/fixtures/express-types/${fixture}`)).toBe("");
+    expect(await compile("-p", `test/fixtures/${fixture}`)).toBe("");
   },
   60_000,
 );

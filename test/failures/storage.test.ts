@@ -1,15 +1,13 @@
 /** Failures of a storage that the calls in this thread do not show. */
-import { mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { createMemoryStorage } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { startNode, stored, until, whenOver } from "../kit/index.js";
+import { startNode, stored, tempFolder, until, whenOver } from "../kit/index.js";
 
 test("a write is rejected when lmdb's thread cannot open the file, and a restart works", async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), "failures-"));
-  whenOver(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = tempFolder();
   const storage = await createLmdbStorage({ dataDir }).open();
   const file = join(dataDir, "sessions.mdb");
   renameSync(file, `${file}.moved`);

@@ -1,9 +1,9 @@
 /**
- * Two app servers as processes, joined through slow links, and the users who go to both.
+ * Two app servers as processes, joined through slow links.
  */
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { Browser, nextMessage, startChild, stopChild, TcpLink, until } from "../kit/index.js";
+import { nextMessage, startChild, stopChild, TcpLink, until } from "../kit/index.js";
 
 const APP_SERVER = fileURLToPath(new URL("app-server.js", import.meta.url));
 
@@ -77,38 +77,6 @@ export class AppServers {
   async stop(): Promise<void> {
     for (const child of this.#children) await stopChild(child);
     for (const link of this.#links) link.close();
-  }
-}
-
-/** One user's browser: one cookie of each kind of session, and redirects followed at their headers. */
-export class User {
-  readonly #browser: Browser;
-
-  constructor(browser = new Browser()) {
-    this.#browser = browser;
-  }
-
-  /** Another with the same cookies as now. */
-  clone(): User {
-    return new User(this.#browser.copy());
-  }
-
-  /** The body, when all of it is there. */
-  async get(url: string): Promise<string> {
-    return (await this.#browser.fetch(url)).text();
-  }
-
-  async read(url: string): Promise<Record<string, unknown>> {
-    return JSON.parse(await this.get(url)) as Record<string, unknown>;
-  }
-
-  /** Follows the redirect that `url` answers as soon as its headers are here, as browsers do. */
-  async readRedirected(url: string): Promise<Record<string, unknown>> {
-    const response = await this.#browser.fetch(url);
-    const rest = response.text();
-    const shown = await this.read(response.headers.get("location") ?? "no location");
-    await rest;
-    return shown;
   }
 }
 

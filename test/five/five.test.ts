@@ -4,11 +4,13 @@
  * redirect.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { until } from "../kit/index.js";
-import { AppServers, inParallel, User } from "./app-servers.js";
+import { Browser, until } from "../kit/index.js";
+import { AppServers, inParallel } from "./app-servers.js";
 
 const BUSY_MACHINE_MS = 60_000;
 const LINK_DELAY_MS = 2;
+
+type Shown = Record<string, unknown>;
 
 let servers: AppServers;
 
@@ -27,40 +29,36 @@ const at = (index: number): string => servers.origins[index % 2] as string;
 
 describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
   /** A user whose session both servers hold. */
-  async function loggedIn(): Promise<User> {
-    const user = new User();
+  async function loggedIn(): Promise<Browser> {
+    const user = new Browser();
     await user.get(`${at(0)}/${kind}/login`);
     for (const origin of servers.origins) {
       await until(
         "the login shows",
-        async () => (await user.read(`${origin}/${kind}/read`)).user === "ada",
+        async () => (await user.json<Shown>(`${origin}/${kind}/read`)).user === "ada",
       );
     }
     return user;
   }
 
   /** What both servers show once `isSo`, or in the end. */
-  async function shownEverywhere(
-    user: User,
-    isSo: (shown: Record<string, unknown>) => boolean,
-  ): Promise<Record<string, unknown>[]> {
-    const read = async (): Promise<Record<string, unknown>[]> =>
-      Promise.all(servers.origins.map((origin) => user.read(`${origin}/${kind}/read`)));
+  async function shownEverywhere(user: Browser, isSo: (shown: Shown) => boolean): Promise<Shown[]> {
+    const read = async (): Promise<Shown[]> =>
+      Promise.all(servers.origins.map((origin) => user.json<Shown>(`${origin}/${kind}/read`)));
     await until("both show it", async () => (await read()).every(isSo), 15_000).catch(
       () => undefined,
     );
     return read();
   }
 
-  const fileCount = ({ files }: Record<string, unknown>): number =>
-    Object.keys((files ?? {}) as object).length;
+  const fileCount = ({ files }: Shown): number => Object.keys((files ?? {}) as object).length;
 
   test(
     "M1: 100 overlapping requests that each set another key keep 100 of 100",
     async () => {
       const user = await loggedIn();
       const requests = inParallel(100, 100, (i) =>
-        user.clone().get(`${at(i)}/${kind}/set/k${i}?gate=${kind}-keys`),
+        user.copy().get(`${at(i)}/${kind}/set/k${i}?gate=${kind}-keys`),
       );
       await servers.untilWaiting(`${kind}-keys`, 100);
       await servers.openGate(`${kind}-keys`);
@@ -76,7 +74,7 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
     async () => {
       const user = await loggedIn();
       const requests = inParallel(100, 100, (i) =>
-        user.clone().get(`${at(i)}/${kind}/count?gate=${kind}-views`),
+        user.copy().get(`${at(i)}/${kind}/count?gate=${kind}-views`),
       );
       await servers.untilWaiting(`${kind}-views`, 100);
       await servers.openGate(`${kind}-views`);
@@ -94,7 +92,7 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
         const user = await loggedIn();
         const gate = `${kind}-pair-${round}`;
         const pair = ["a", "b"].map((key, i) =>
-          user.clone().get(`${at(round + i)}/${kind}/set/${key}?gate=${gate}`),
+          user.copy().get(`${at(round + i)}/${kind}/set/${key}?gate=${gate}`),
         );
         await servers.untilWaiting(gate, 2);
         await servers.openGate(gate);
@@ -112,7 +110,7 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
     async () => {
       const isFinal = await inParallel(50, 10, async (round) => {
         const user = await loggedIn();
-        const [late, thief] = [user.clone(), user.clone()];
+        const [late, thief] = [user.copy(), user.copy()];
         const gate = `${kind}-logout-${round}`;
         const slow = late.get(`${at(round)}/${kind}/set/late?gate=${gate}`);
         await servers.untilWaiting(gate, 1);
@@ -121,7 +119,7 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
         await slow;
         const shown = await Promise.all(
           [thief, late].flatMap((one) =>
-            servers.origins.map((origin) => one.clone().read(`${origin}/${kind}/read`)),
+            servers.origins.map((origin) => one.copy().json<Shown>(`${origin}/${kind}/read`)),
           ),
         );
         return shown.every((one) => Object.keys(one).length === 0);
@@ -136,12 +134,15 @@ describe.each(["mesh-session", "mesh-store"])("%s", (kind) => {
 async function redirectsSeen(kind: string, linkDelayMs: number): Promise<number> {
   servers.linkDelayMs = linkDelayMs;
   const seen = await inParallel(20, 20, async (lane) => {
-    const user = new User();
+    const user = new Browser();
     await user.get(`${at(lane)}/${kind}/login`);
     let count = 0;
     for (let n = 1; n <= 25; n += 1) {
       const to = encodeURIComponent(`${at(lane + n + 1)}/${kind}/read`);
-      const shown = await user.readRedirected(`${at(lane + n)}/${kind}/redirect/${n}?to=${to}`);
+      // Like a real browser, it follows the redirect as soon as the headers have arrived.
+      const redirect = await user.fetch(`${at(lane + n)}/${kind}/redirect/${n}?to=${to}`);
+      const location = redirect.headers.get("location") ?? "";
+      const [shown] = await Promise.all([user.json<Shown>(location), redirect.text()]);
       if (shown.n === n) count += 1;
     }
     return count;
@@ -167,13 +168,7 @@ describe.each(["fresh-store", "mesh-session"])("%s", (kind) => {
 test(
   "some redirects miss the write when MeshStore has no fresh reads",
   async () => {
-    const figures: string[] = [];
-    for (const linkDelayMs of DELAYS_MS) {
-      const seen = await redirectsSeen("mesh-store", linkDelayMs);
-      figures.push(`${linkDelayMs} ms: ${seen}`);
-      if (linkDelayMs === 10) expect(seen).toBeLessThan(500);
-    }
-    process.stdout.write(`MeshStore by default, redirects seen of 500: ${figures.join(", ")}\n`);
+    expect(await redirectsSeen("mesh-store", 10)).toBeLessThan(500);
   },
   BUSY_MACHINE_MS,
 );

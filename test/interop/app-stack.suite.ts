@@ -9,11 +9,11 @@
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { AppProcess } from "../kit/app-process.js";
+import { startGate } from "../kit/gate.js";
 import { Browser } from "../kit/index.js";
-import type { AppProcess } from "./app-process.js";
-import { startGate } from "./gate.js";
+import { type Address, RespConnection } from "../kit/resp-connection.js";
 import { type Machines, type Target, TARGETS } from "./machines.js";
-import { type Address, RespConnection } from "./resp-connection.js";
 
 /** One application. */
 export interface Stack {

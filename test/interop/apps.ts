@@ -1,8 +1,8 @@
 /** Starts the test application of each language with the code of a recipe. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { type AppCommand, type AppProcess, startApp } from "../kit/app-process.js";
 import { ROOT } from "../tidy/sources.js";
-import { type AppCommand, type AppProcess, startApp } from "./app-process.js";
 
 const APPS = join(ROOT, "test/interop/apps");
 

@@ -4,13 +4,13 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RedisServer, startRedis } from "../bench/redis.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { missing } from "./debian.js";
 import { campaign } from "./differential/campaign.js";
 import { DIFFERENCES } from "./differential/differences.js";
 import { shrink } from "./differential/shrink.js";
 import { streamOf } from "./differential/streams.js";
 import { compare, type TwoServers } from "./differential/two-servers.js";
-import { type Sidecar, startSidecars } from "./sidecars.js";
 import { printSteps, readSteps, type Step } from "./transcript.js";
 
 const COMMANDS = 6_000;

@@ -7,9 +7,9 @@
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { startRedis } from "../bench/redis.js";
+import { startSidecars } from "../kit/sidecars.js";
 import { campaign } from "./differential/campaign.js";
 import { compare, printFailure, type TwoServers } from "./differential/two-servers.js";
-import { startSidecars } from "./sidecars.js";
 import { readSteps } from "./transcript.js";
 
 const { values: options } = parseArgs({

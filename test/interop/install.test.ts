@@ -7,10 +7,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
+import { scratchDirectory } from "../kit/folders.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { startSidecars } from "../kit/sidecars.js";
 import { ROOT } from "../tidy/sources.js";
-import { scratchDirectory } from "./app-process.js";
-import { RespConnection } from "./resp-connection.js";
-import { startSidecars } from "./sidecars.js";
 
 const scratch = scratchDirectory();
 afterAll(() => scratch.remove());

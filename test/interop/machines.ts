@@ -4,8 +4,8 @@
  */
 import { spawnSync } from "node:child_process";
 import { startRedis } from "../bench/redis.js";
-import type { Address } from "./resp-connection.js";
-import { type SidecarConfig, startSidecars } from "./sidecars.js";
+import type { Address } from "../kit/resp-connection.js";
+import { type SidecarConfig, startSidecars } from "../kit/sidecars.js";
 
 /** Two machines. */
 export interface Machines {

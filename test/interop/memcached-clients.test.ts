@@ -1,15 +1,15 @@
 /** Unmodified memcached session clients over two sidecars, set up by the code of their recipes. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import type { AppProcess } from "../kit/app-process.js";
+import { startGate } from "../kit/gate.js";
 import { Browser } from "../kit/index.js";
-import type { AppProcess } from "./app-process.js";
+import type { Address } from "../kit/resp-connection.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { askMemcached, type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress, startPhp, startPython, startRails } from "./apps.js";
 import { missing } from "./debian.js";
-import { startGate } from "./gate.js";
 import type { Target } from "./machines.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
-import type { Address } from "./resp-connection.js";
-import { type Sidecar, startSidecars } from "./sidecars.js";
 
 const DAY_SECONDS = 86_400;
 

@@ -2,16 +2,16 @@
  * Seeded commands go to memcached and, in turn, to two linked nodes. Replies and items must be equal,
  * except for CAS values. MEMCACHED_SEED and MEMCACHED_RUNS choose another campaign.
  */
-import { type ChildProcess, spawn } from "node:child_process";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MemcachedServer } from "../../apps/sidecar/src/memcached/server.js";
-import { type FrontDoor, openTwoDoors } from "../sidecar/front-door.js";
+import { scratchDirectory } from "../kit/folders.js";
+import { type FrontDoor, openTwoDoors } from "../kit/front-door.js";
+import { Program } from "../kit/program.js";
 import { exchange, openMemcached } from "../sidecar/memcached-door.js";
 import type { Place } from "../sidecar/raw-client.js";
-import { scratchDirectory } from "./app-process.js";
 import { missing } from "./debian.js";
 import { BINARY, type Command, META, TEXT } from "./memcached/commands.js";
 
@@ -40,19 +40,19 @@ async function run({ key, encode }: Command, reader: Place, writer: Place): Prom
 describe.skipIf(lacking)(`compared with memcached${lacking}`, () => {
   const scratch = scratchDirectory();
   const real = { path: join(scratch.path, "memcached.sock") };
-  let child: ChildProcess;
+  let memcached: Program;
   let doors: FrontDoor[] = [];
   let servers: MemcachedServer[] = [];
 
   beforeAll(async () => {
-    child = spawn("memcached", ["-s", real.path, "-u", userInfo().username], { stdio: "ignore" });
+    memcached = new Program("memcached", ["-s", real.path, "-u", userInfo().username]);
     doors = await openTwoDoors();
     servers = await Promise.all(doors.map((door) => openMemcached(door)));
     await vi.waitFor(() => exchange(real, "mn\r\n"), 10_000);
   }, 30_000);
 
   afterAll(async () => {
-    child.kill("SIGKILL");
+    await memcached.stop();
     for (const server of servers) await server.close(0);
     for (const door of doors) await door.close();
     scratch.remove();

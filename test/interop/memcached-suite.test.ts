@@ -5,9 +5,9 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { scratchDirectory } from "./app-process.js";
+import { scratchDirectory } from "../kit/folders.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { missing } from "./debian.js";
-import { type Sidecar, startSidecars } from "./sidecars.js";
 
 const SUITE = process.env.MEMCACHED_SUITE ?? join(homedir(), ".cache/session-mesh/memcached-suite");
 const FILES = [

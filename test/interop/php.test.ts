@@ -5,16 +5,17 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { startApp } from "../kit/app-process.js";
+import { scratchDirectory } from "../kit/folders.js";
+import { startGate } from "../kit/gate.js";
 import { Browser } from "../kit/index.js";
-import { scratchDirectory, startApp } from "./app-process.js";
+import { type Address, RespConnection } from "../kit/resp-connection.js";
+import { startSidecars } from "../kit/sidecars.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
 import { missing } from "./debian.js";
-import { startGate } from "./gate.js";
 import { sidecarsWith, TARGETS } from "./machines.js";
 import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
-import { type Address, RespConnection } from "./resp-connection.js";
-import { startSidecars } from "./sidecars.js";
 
 const lacking = missing("php-cli", "php-redis");
 const scratch = scratchDirectory();

@@ -5,8 +5,8 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Address } from "../kit/resp-connection.js";
 import { ROOT } from "../tidy/sources.js";
-import type { Address } from "./resp-connection.js";
 
 /** The ports of the sidecar in every recipe: where Redis clients connect, and its admin's. */
 const RECIPE_PORT = "6379";

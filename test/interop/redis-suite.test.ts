@@ -10,10 +10,10 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { scratchDirectory } from "./app-process.js";
+import { scratchDirectory } from "../kit/folders.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { missing } from "./debian.js";
 import { LEFT_OUT } from "./redis-suite/left-out.js";
-import { type Sidecar, startSidecars } from "./sidecars.js";
 
 const SUITE = process.env.REDIS_SUITE ?? join(homedir(), ".cache/session-mesh/redis-suite");
 

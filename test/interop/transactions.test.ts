@@ -1,8 +1,8 @@
 /** Transactions where a sidecar is more than one Redis server: peers, slices and bounds. */
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { RespConnection } from "./resp-connection.js";
-import { encodeCommand, valueOf } from "./resp-frame.js";
-import { type Sidecar, startSidecars } from "./sidecars.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { encodeCommand, valueOf } from "../kit/resp-frame.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 

@@ -8,11 +8,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { RespConnection } from "../kit/resp-connection.js";
+import { encodeFrame } from "../kit/resp-frame.js";
 import { ROOT } from "../tidy/sources.js";
 import { type Machines, TARGETS } from "./machines.js";
 import { recipeBlocks } from "./recipe.js";
-import { RespConnection } from "./resp-connection.js";
-import { encodeFrame } from "./resp-frame.js";
 import { encodeStep, printStep, quoted, readSteps, type Step } from "./transcript.js";
 
 for (const target of TARGETS) {

@@ -3,8 +3,8 @@
  * Redis clients only.
  */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { RespConnection } from "./resp-connection.js";
-import { type Sidecar, startSidecars } from "./sidecars.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 

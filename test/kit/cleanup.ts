@@ -1,11 +1,28 @@
 /** Closes what a test opened. */
+import type { SpawnOptions } from "node:child_process";
 import { afterEach } from "vitest";
+import { scratchDirectory } from "./folders.js";
+import { Program } from "./program.js";
 
 const closers: (() => unknown)[] = [];
 
 /** Calls `close` after the running test. What was opened last is closed first. */
 export function whenOver(close: () => unknown): void {
   closers.push(close);
+}
+
+/** Creates a folder that is removed after the running test. */
+export function tempFolder(): string {
+  const { path, remove } = scratchDirectory();
+  whenOver(remove);
+  return path;
+}
+
+/** Runs Node with these arguments, until the running test is over. */
+export function runNode(args: readonly string[], options?: SpawnOptions): Program {
+  const program = new Program(process.execPath, args, options);
+  whenOver(() => program.stop());
+  return program;
 }
 
 afterEach(async () => {

@@ -1,4 +1,8 @@
 /** Holds requests back, so that they overlap whatever the machine's speed. */
+import { createServer } from "node:http";
+import { listenOnLoopback } from "./ports.js";
+import { until } from "./until.js";
+
 export class Gate {
   readonly #waiting: (() => void)[] = [];
 
@@ -19,4 +23,24 @@ export class Gate {
   open(): void {
     for (const go of this.#waiting.splice(0)) go();
   }
+}
+
+/** A gate for apps in other processes: they fetch `url`, which answers once the gate is open. */
+export async function startGate() {
+  const gate = new Gate();
+  let isOpen = false;
+  const server = createServer(async (_request, response) => {
+    if (!isOpen) await gate.wait();
+    response.end("through");
+  });
+  return {
+    url: `http://127.0.0.1:${await listenOnLoopback(server)}/`,
+    arrived: (count: number) =>
+      until(`${count} requests reach the gate`, () => gate.count >= count),
+    open() {
+      isOpen = true;
+      gate.open();
+    },
+    close: async () => server.close().closeAllConnections(),
+  };
 }

@@ -1,16 +1,18 @@
 /**
- * What all tests share. A program that runs without Vitest imports from children, gate, links, ports,
- * sessions, tcp-link and until directly.
+ * What most tests share. Sidecars, Redis clients and bundles are imported from their own modules, so
+ * that other tests do not load them. Only apps, cleanup, nodes and linked-sidecars need Vitest.
  */
 export { type Answer, Browser, type TestCluster } from "session-mesh/testing";
 export { CuttableNetwork } from "../../packages/session-mesh/src/testing/cuttable-network.js";
 export * from "./apps.js";
 export * from "./children.js";
 export * from "./cleanup.js";
+export * from "./folders.js";
 export * from "./gate.js";
 export * from "./links.js";
 export * from "./nodes.js";
 export * from "./ports.js";
+export * from "./program.js";
 export * from "./sessions.js";
 export * from "./tcp-link.js";
 export * from "./until.js";

@@ -1,13 +1,17 @@
 /** A TCP proxy before one port of loopback, which can be delayed, stalled, cut and recorded. */
-import { connect, createServer, type Socket } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { listenOnLoopback } from "./ports.js";
+
+/** `there` leads to the port behind the link. */
+export type Direction = "there" | "back";
 
 export class TcpLink {
   /** Where the link listens. */
   port = 0;
   /** Where it leads. While that is undefined, it closes every connection at once. */
   portBehind: number | undefined;
+  hostBehind = "127.0.0.1";
   /** How late everything arrives, each way. The order is kept. */
   delayMs = 0;
   /** Changes each chunk on its way to the port behind. */
@@ -15,16 +19,26 @@ export class TcpLink {
   /** How many chunks have passed. */
   chunkCount = 0;
   readonly #server = createServer({ noDelay: true }, (near) => this.#accept(near));
-  readonly #sockets = new Set<Socket>();
-  #state: "open" | "stalled" | "cut" = "open";
+  readonly #sockets = new Map<Socket, Direction>();
+  #stalled: readonly Direction[] = [];
+  /** Sockets whose other end closed during a stall. */
+  readonly #orphans: Socket[] = [];
+  #isCut = false;
   #recorded: Buffer[][] | undefined;
 
   /** Opens a link to a port on which nothing needs to listen yet. */
   static async open(portBehind?: number): Promise<TcpLink> {
     const link = new TcpLink();
     link.portBehind = portBehind;
-    link.port = await listenOnLoopback(link.#server);
+    await link.listen();
     return link;
+  }
+
+  /** Starts to listen. After `refuse` or `close` it takes the same port again. */
+  async listen(host = "127.0.0.1"): Promise<void> {
+    if (this.#server.listening) return;
+    await once(this.#server.listen(this.port, host), "listening");
+    this.port = (this.#server.address() as AddressInfo).port;
   }
 
   /** For `advertise` and `seeds`. */
@@ -38,45 +52,55 @@ export class TcpLink {
   }
 
   /** Nothing arrives, and neither end is told. `heal` delivers what was sent meanwhile. */
-  stall(): void {
-    this.#state = "stalled";
-    for (const socket of this.#sockets) socket.pause();
+  stall(directions: readonly Direction[] = ["there", "back"]): void {
+    this.#stalled = directions;
+    for (const [socket, direction] of this.#sockets) {
+      if (directions.includes(direction)) socket.pause();
+      else socket.resume();
+    }
+    if (directions.length === 0) for (const socket of this.#orphans.splice(0)) socket.destroySoon();
   }
 
   /** The same, but what was sent is lost: `heal` closes the old connections. */
   cut(): void {
     this.stall();
-    this.#state = "cut";
+    this.#isCut = true;
   }
 
   heal(): void {
-    if (this.#state === "cut") this.reset();
-    this.#state = "open";
-    for (const socket of this.#sockets) socket.resume();
+    if (this.#isCut) this.reset();
+    this.#isCut = false;
+    this.stall([]);
   }
 
   /** Closes the open connections. */
   reset(): void {
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets.keys()) socket.destroy();
+  }
+
+  /** Refuses new connections until `listen`. */
+  refuse(): void {
+    this.#server.close();
   }
 
   close(): void {
-    this.#server.close();
+    this.refuse();
     this.reset();
   }
 
   #accept(near: Socket): void {
-    this.#watch(near);
-    if (this.#state === "cut") return;
+    this.#watch(near, "there");
+    if (this.#isCut) return;
     if (this.portBehind === undefined) return void near.destroy();
-    const far = connect({ port: this.portBehind, host: "127.0.0.1", noDelay: true });
-    this.#watch(far);
+    const far = connect({ port: this.portBehind, host: this.hostBehind, noDelay: true });
+    this.#watch(far, "back");
     this.#forward(near, far, this.rewrite);
     this.#forward(far, near);
   }
 
-  #watch(socket: Socket): void {
-    this.#sockets.add(socket);
+  #watch(socket: Socket, direction: Direction): void {
+    this.#sockets.set(socket, direction);
+    if (this.#stalled.includes(direction)) socket.pause();
     socket.on("error", () => socket.destroy());
     socket.on("close", () => this.#sockets.delete(socket));
   }
@@ -88,7 +112,7 @@ export class TcpLink {
     const inOrder = (action: () => void): void => {
       const due = this.delayMs > 0 && sleep(this.delayMs, undefined, { ref: false });
       queue = Promise.all([queue, due]).then(() => {
-        if (this.#state !== "cut") action();
+        if (!this.#isCut) action();
       });
     };
     from.on("data", (chunk) => {
@@ -96,7 +120,8 @@ export class TcpLink {
       if (this.#recorded) chunks.push(chunk);
       inOrder(() => to.write(rewrite(chunk)));
     });
-    from.on("close", () => inOrder(() => to.destroySoon()));
-    if (this.#state === "stalled") from.pause();
+    from.on("close", () =>
+      inOrder(() => (this.#stalled.length > 0 ? this.#orphans.push(to) : to.destroySoon())),
+    );
   }
 }

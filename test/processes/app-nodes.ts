@@ -4,7 +4,15 @@
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { MeshOptions } from "session-mesh";
-import { exitCodeOf, nextMessage, startChild, stopChild, until, whenOver } from "../kit/index.js";
+import {
+  Browser,
+  exitCodeOf,
+  nextMessage,
+  startChild,
+  stopChild,
+  until,
+  whenOver,
+} from "../kit/index.js";
 
 /** What `/read` shows of a session. */
 export interface Shown {
@@ -59,50 +67,29 @@ export class AppNode {
     return exitCodeOf(this.#child);
   }
 
-  /** Writes to the session of `user`, or to a new one whose cookie `user` takes. */
-  async write(user: User, write: Write): Promise<void> {
-    const response = await this.#post("/write", user, write);
-    user.cookie ??= sessionCookie(response);
+  async write(user: Browser, write: Write): Promise<void> {
+    await this.#post("/write", user, write);
   }
 
-  async logOut(user: User): Promise<{ acks: number; degraded: boolean }> {
-    const response = await this.#post("/logout", user, {});
-    return (await response.json()) as { acks: number; degraded: boolean };
+  /** The user keeps the old cookie, so that later reads show whether the session has ended. */
+  async logOut(user: Browser): Promise<void> {
+    await this.#post("/logout", user.copy(), {});
   }
 
-  async read(user: User): Promise<Shown> {
-    const headers = { cookie: user.cookie ?? "" };
-    const response = await fetch(`${this.origin}/read`, { headers });
-    return (await response.json()) as Shown;
+  /** Sends no version cookies, which would make the node fetch what replication has missed. */
+  read(user: Browser): Promise<Shown> {
+    const cookies = [...user.cookies].filter(([name]) => name === "sm.sid");
+    return new Browser({ cookies }).json(`${this.origin}/read`);
   }
 
   async isReady(): Promise<boolean> {
     return (await fetch(`${this.origin}/readyz`)).ok;
   }
 
-  async #post(path: string, user: User, body: object): Promise<Response> {
-    const headers = { "content-type": "application/json", cookie: user.cookie ?? "" };
-    const init = { method: "POST", headers, body: JSON.stringify(body) };
-    const response = await fetch(`${this.origin}${path}`, init);
-    if (!response.ok) throw new Error(`${path} answered ${response.status}`);
-    return response;
+  async #post(path: string, user: Browser, body: object): Promise<void> {
+    const { status } = await user.post(this.origin + path, body);
+    if (status !== 200) throw new Error(`${path} answered ${status}`);
   }
-}
-
-/** One user: nothing but a cookie. */
-export interface User {
-  cookie: string | undefined;
-}
-
-/** A user who has no session yet. */
-export function newUser(): User {
-  return { cookie: undefined };
-}
-
-/** The session cookie that a response set, if it did. */
-export function sessionCookie(response: Response): string | undefined {
-  const cookies = response.headers.getSetCookie().map((header) => header.split(";", 1)[0]);
-  return cookies.find((cookie) => cookie?.startsWith("sm.sid="));
 }
 
 /** Starts a process; resolves when it listens and, with seeds, has joined. */

@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import { Balancer } from "../../apps/demo/src/balancer.js";
 import type { Upstream } from "../../apps/demo/src/upstream.js";
-import { until } from "../kit/index.js";
-import { type AppNode, joinedTo, newUser, sessionCookie, startAppNodes } from "./app-nodes.js";
+import { Browser, until } from "../kit/index.js";
+import { type AppNode, joinedTo, startAppNodes } from "./app-nodes.js";
 
 const OPTIONS = { mesh: { ackDeadlineMs: 5_000 }, readinessDelayMs: 1_000 };
 const USERS = 12;
@@ -56,7 +56,7 @@ test(
 );
 
 interface Loaded {
-  readonly user: ReturnType<typeof newUser>;
+  readonly user: Browser;
   readonly acknowledged: number[];
   readonly failures: string[];
 }
@@ -65,7 +65,7 @@ interface Loaded {
 function startLoad(origin: string): { stop(): Promise<Loaded[]> } {
   let isOver = false;
   const live = async (): Promise<Loaded> => {
-    const loaded: Loaded = { user: newUser(), acknowledged: [], failures: [] };
+    const loaded: Loaded = { user: new Browser(), acknowledged: [], failures: [] };
     for (let number = 0; !isOver; number += 1) {
       await pushOne(origin, loaded, number);
       await sleep(THINK_MS);
@@ -83,16 +83,13 @@ function startLoad(origin: string): { stop(): Promise<Loaded[]> } {
 
 async function pushOne(origin: string, loaded: Loaded, number: number): Promise<void> {
   const { user, acknowledged, failures } = loaded;
-  const headers = { "content-type": "application/json", cookie: user.cookie ?? "" };
-  const body = JSON.stringify({ push: number });
+  const sid = user.cookies.get("sm.sid");
   try {
-    const response = await fetch(`${origin}/write`, { method: "POST", headers, body });
-    const text = await response.text();
-    const cookie = sessionCookie(response);
-    if (cookie !== undefined && user.cookie !== undefined) failures.push("a session was lost");
-    user.cookie ??= cookie;
-    if (response.ok) acknowledged.push(number);
-    else failures.push(`${response.status} ${text}`);
+    const { status, text } = await user.post(`${origin}/write`, { push: number });
+    if (sid !== undefined && user.cookies.get("sm.sid") !== sid)
+      failures.push("a session was lost");
+    if (status === 200) acknowledged.push(number);
+    else failures.push(`${status} ${text}`);
   } catch (error) {
     failures.push(String(error));
   }

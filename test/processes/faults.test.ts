@@ -1,13 +1,13 @@
 /** What real processes keep of the promises when they are killed or paused. */
 import { expect, test } from "vitest";
-import { until } from "../kit/index.js";
-import { type AppNode, joinedTo, newUser, startAppNodes, type User } from "./app-nodes.js";
+import { Browser, until } from "../kit/index.js";
+import { type AppNode, joinedTo, startAppNodes } from "./app-nodes.js";
 
 /** Short, so that what only an audit repairs is repaired while a test lasts. */
 const MESH = { ackDeadlineMs: 2_000, limits: { auditIntervalMs: 500, redialDelayMsMax: 500 } };
 const SLOW_MACHINE_MS = 180_000;
 
-async function areEqual(nodes: readonly AppNode[], users: readonly User[]): Promise<boolean> {
+async function areEqual(nodes: readonly AppNode[], users: readonly Browser[]): Promise<boolean> {
   const perNode = nodes.map((node) => Promise.all(users.map((user) => node.read(user))));
   const [first, ...others] = (await Promise.all(perNode)).map((shown) => JSON.stringify(shown));
   return others.every((other) => other === first);
@@ -17,7 +17,7 @@ test(
   "P1: a write whose response came before kill -9 is on the survivors, 20 of 20",
   async () => {
     const survivors = await startAppNodes(2, { mesh: MESH });
-    const user = newUser();
+    const user = new Browser();
     await survivors[0]?.write(user, { set: { begun: true } });
     for (let round = 0; round < 20; round += 5) {
       const joining = Array.from({ length: 5 }, () => joinedTo(survivors, { mesh: MESH }));
@@ -43,7 +43,7 @@ test(
   async () => {
     const [a, b, stopped] = await startAppNodes(3, { mesh: MESH });
     if (!a || !b || !stopped) throw new Error("three nodes were asked for");
-    const [user, leaver] = [newUser(), newUser()];
+    const [user, leaver] = [new Browser(), new Browser()];
     await a.write(user, { set: { before: true } });
     await a.write(leaver, { set: { before: true } });
     await until(

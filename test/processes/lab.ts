@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPrng } from "@session-mesh/core";
 import { difference } from "@session-mesh/sim";
+import { bundled } from "../kit/bundled.js";
 import { until } from "../kit/until.js";
 import { MachineNodes, type MachineNode, MESH_PORT, type NodeSettings } from "./machine-nodes.js";
 import { NamespaceNetwork } from "./namespaces.js";
@@ -150,6 +151,10 @@ export class Lab {
     const ways = machines.map(({ address }, index) => {
       return { port: MESH_PORT + index, behind: { host: address, port: MESH_PORT } };
     });
-    await this.#processes.run(hub, "delay-proxy.js", { host: hub.address, delayMs, ways });
+    await this.#processes.run(hub, bundled("test", "processes/delay-proxy.ts"), {
+      host: hub.address,
+      delayMs,
+      ways,
+    });
   }
 }

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
 import type { MeshOptions, ReplicaStatus } from "session-mesh";
-import { startChild } from "../kit/children.js";
+import { nextMessage, startChild, stopChild } from "../kit/children.js";
 import type { Machine } from "./namespaces.js";
 
 /** What a node answered. */
@@ -79,17 +79,13 @@ export class MachineNodes {
       execArgv: ["netns", "exec", namespace, process.execPath],
     });
     this.#children.add(child);
-    const isUp = await Promise.race([
-      once(child, "message").then(() => true),
-      once(child, "exit").then(() => false),
-    ]);
-    if (!isUp) throw new Error(`${script} ended with ${child.exitCode} before it listened`);
+    await nextMessage(child);
     return child;
   }
 
   /** Kills every process, stopped ones too. */
   async close(): Promise<void> {
-    for (const child of this.#children) await killed(child);
+    for (const child of this.#children) await stopChild(child);
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
@@ -121,7 +117,7 @@ export class MachineNode {
 
   async kill(): Promise<void> {
     this.#isAlive = false;
-    await killed(this.#child);
+    await stopChild(this.#child);
   }
 
   /** Lets it stand still, or go on: SIGSTOP, SIGCONT. */
@@ -160,12 +156,4 @@ export class MachineNode {
     const { node } = status;
     return { machine: this.machine.address, node, replica, input: (look) => look(replica) };
   }
-}
-
-/** Resolves when it has ended. */
-export async function killed(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  const exited = once(child, "exit");
-  child.kill("SIGKILL");
-  await exited;
 }

@@ -3,10 +3,11 @@
  * find each other again after a cut; and by a TURN server where the routers let nobody be told of a port.
  * Left out, with the reason printed, where there are no namespaces, or no TURN server.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { Program } from "../kit/program.js";
 import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
 import { type Machine, NamespaceNetwork, whyNoNamespaces } from "./namespaces.js";
 import { type Nat, putBehindNat, removeHome } from "./nat.js";
@@ -126,7 +127,7 @@ const hasAll = reason === undefined && hasTurnServer;
 describe.skipIf(!hasAll)("nodes behind routers that hide their ports", () => {
   const turn = { username: "mesh", credential: "of the tests" };
   let homes: Homes;
-  let server: ChildProcess;
+  let server: Program;
 
   beforeAll(async () => {
     homes = await Homes.open();
@@ -136,11 +137,11 @@ describe.skipIf(!hasAll)("nodes behind routers that hide their ports", () => {
     const login = ["--lt-cred-mech", "--realm", "mesh", "--user", user];
     const quiet = ["--no-tls", "--no-dtls", "--no-cli", "--log-file", "stdout", "--pidfile", ""];
     const args = ["netns", "exec", namespace, "turnserver", "-n", ...place, ...login, ...quiet];
-    server = spawn("ip", args, { stdio: "ignore" });
+    server = new Program("ip", args);
   }, SLOW_MACHINE_MS);
 
   afterAll(async () => {
-    server?.kill();
+    await server?.stop();
     await homes?.close();
   }, SLOW_MACHINE_MS);
 

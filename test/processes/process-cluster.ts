@@ -6,7 +6,8 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { DEFAULT_LIMITS, type EventBody, type Limits } from "@session-mesh/core";
 import type { ClusterPort, NodePort } from "@session-mesh/sim";
-import { killed, MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
+import { stopChild } from "../kit/children.js";
+import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
 import type { Machine } from "./namespaces.js";
 import { NodeFiles } from "./node-files.js";
 import { type NodeListener, ProbedNode, type SentLine } from "./probed-node.js";
@@ -103,7 +104,7 @@ export class ProcessCluster implements ClusterPort, NodeListener {
   /** SIGKILL: all that it held is gone. Resolves to what it was. */
   async kill(index: number): Promise<NodePort> {
     const node = this.#nodeAt(index);
-    await node.kill(killed);
+    await node.kill(async (child) => void (await stopChild(child)));
     return node;
   }
 

@@ -3,8 +3,8 @@ import cluster from "node:cluster";
 import { createServer, type Server } from "node:http";
 import { once } from "node:events";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { startNode, until } from "../kit/index.js";
-import { APP_NODE, type AppNode, listening, newUser, startAppNode } from "./app-nodes.js";
+import { Browser, startNode, until } from "../kit/index.js";
+import { APP_NODE, type AppNode, listening, startAppNode } from "./app-nodes.js";
 
 const PORTS = 16;
 const HOST = "127.0.0.1";
@@ -40,7 +40,7 @@ test("workers of node:cluster share sessions, and one that is killed and forked 
   const [one, two] = [await startWorker(), await startWorker()];
   expect([one.meshAddress, two.meshAddress]).toEqual([address(0), address(1)]);
   expect([one.name, two.name]).toEqual(["web", `web-${first + 1}`]);
-  const user = newUser();
+  const user = new Browser();
   await one.write(user, { set: { user: "ada" } });
   expect((await two.read(user)).keys).toEqual({ user: "ada" });
 
@@ -60,7 +60,7 @@ test("workers that start together find one another, whichever port each takes", 
   await until("all workers are ready", async () =>
     (await Promise.all(workers.map((each) => each.isReady()))).every(Boolean),
   );
-  const user = newUser();
+  const user = new Browser();
   await workers[0]?.write(user, { set: { user: "ada" } });
   for (const worker of workers) expect((await worker.read(user)).keys).toEqual({ user: "ada" });
 });
@@ -69,7 +69,7 @@ test("workers of PM2's fork mode share sessions, and not with another app beside
   const shop = [await startUnderPm2(0), await startUnderPm2(1)] as const;
   const blog = await startUnderPm2(2, "blog");
   expect(blog.meshAddress).toBe(address(2));
-  const user = newUser();
+  const user = new Browser();
   await shop[0].write(user, { set: { user: "ada" } });
   expect((await shop[1].read(user)).keys).toEqual({ user: "ada" });
   expect((await blog.read(user)).keys).toEqual({});
@@ -79,7 +79,7 @@ test("the primary of node:cluster may be a node too, and its workers find it", a
   const mesh = await startNode(options().mesh);
   const worker = await startWorker();
   expect(worker.meshAddress).toBe(address(1));
-  await worker.write(newUser(), { set: { user: "ada" } });
+  await worker.write(new Browser(), { set: { user: "ada" } });
   await until("the primary has the session", () => mesh.sessions.names().length === 1);
 });
 

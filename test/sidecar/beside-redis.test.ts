@@ -1,7 +1,7 @@
 /** What a connection says of itself: the same bytes as a real Redis 7.0 answers, command by command. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { startRedis, type RedisServer } from "../bench/redis.js";
-import { type FrontDoor, openDoor } from "./front-door.js";
+import { type FrontDoor, openDoor } from "../kit/front-door.js";
 import { frame, RawClient } from "./raw-client.js";
 
 const redis: RedisServer | undefined = await startRedis();

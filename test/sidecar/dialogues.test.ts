@@ -8,12 +8,12 @@ import { PARTITION_COUNT } from "session-mesh/records";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createPrng, type Prng } from "../../packages/core/src/context.js";
 import { streamOf } from "../interop/differential/streams.js";
-import { RespConnection } from "../interop/resp-connection.js";
-import { encodeFrame, type Frame } from "../interop/resp-frame.js";
 import { type CommandStep, encodeStep, printStep, quoted } from "../interop/transcript.js";
 import type { Step } from "../interop/transcript.js";
+import { openDoorOf } from "../kit/front-door.js";
 import { CuttableNetwork, startNode } from "../kit/index.js";
-import { openDoorOf } from "./front-door.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { encodeFrame, type Frame } from "../kit/resp-frame.js";
 
 const START_MS = Date.UTC(2030, 0, 1);
 const TICK_MS = 250;

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { command } from "../../apps/sidecar/src/resp/command.js";
 import { bulk, OK } from "../../apps/sidecar/src/resp/reply.js";
 import type { Connection } from "../../apps/sidecar/src/resp/server.js";
-import { type FrontDoor, openDoor } from "./front-door.js";
+import { type FrontDoor, openDoor } from "../kit/front-door.js";
 import { frame, RawClient } from "./raw-client.js";
 
 const MEBIBYTE = 1024 * 1024;

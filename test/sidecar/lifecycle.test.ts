@@ -1,41 +1,26 @@
 /** `session-mesh serve` as a process: how it starts, what it refuses, and how it leaves (P7). */
-import {
-  closeSync,
-  existsSync,
-  mkdtempSync,
-  openSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { closeSync, existsSync, openSync, statSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { RawClient } from "./raw-client.js";
-import { ask, placeOf, Serving, type Start } from "./serving.js";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { tempFolder, whenOver } from "../kit/cleanup.js";
+import { SidecarProcess, type SidecarStart } from "../kit/sidecars.js";
+import { ask, placeOf, RawClient } from "./raw-client.js";
 
 const PATIENCE = { timeout: 60_000 };
 const ANY = { redis: { listen: "127.0.0.1:0" } };
 const NO_DELAY = { drain: { readinessDelayMs: 0 } };
 
 let directory: string;
-let started: Serving[] = [];
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "session-mesh-serve-"));
+  directory = tempFolder();
 });
 
-afterEach(async () => {
-  for (const serving of started) await serving.end("SIGKILL");
-  started = [];
-  rmSync(directory, { recursive: true, force: true });
-});
-
-function serve(start: Omit<Start, "directory">): Serving {
-  const serving = new Serving({ directory, ...start });
-  started.push(serving);
+function serve(start: Omit<SidecarStart, "directory">): SidecarProcess {
+  const serving = new SidecarProcess({ directory, ...start });
+  whenOver(() => serving.stop());
   return serving;
 }
 
@@ -60,7 +45,7 @@ describe("starting", PATIENCE, () => {
     const output = openSync("/dev/full", "w");
     const serving = serve({ config: { redis: { listen: path, clientsMax: 10 ** 9 } }, output });
     await vi.waitFor(async () => expect(await ask({ path }, "PING")).toBe("+PONG\r\n"), 30_000);
-    expect(await serving.end("SIGTERM")).toBe(0);
+    expect(await serving.stop("SIGTERM")).toBe(0);
     closeSync(output);
   });
 
@@ -77,7 +62,7 @@ describe("starting", PATIENCE, () => {
     });
     const { node, redis } = await serving.places();
     expect(node).toBe("of-the-flags");
-    expect(serving.said).toContain("SESSION_MESH_REDIS_DATABASESMAX is ignored");
+    expect(serving.stderr).toContain("SESSION_MESH_REDIS_DATABASESMAX is ignored");
     const client = await RawClient.open(placeOf(redis[0]));
     client.send("SELECT 2\r\nAUTH sesame-open-sesame\r\nSELECT 2\r\nSELECT 3\r\nQUIT\r\n");
     expect((await client.untilClosed()).split("\r\n")).toEqual([
@@ -96,11 +81,11 @@ describe("starting", PATIENCE, () => {
     await first.places();
     const second = serve({ config: { redis: { listen: path } } });
     expect(await second.exited).toBe(1);
-    expect(second.said).toMatch(/Cannot listen on .*redis.sock .*\(SM_REDIS_LISTEN\)/);
+    expect(second.stderr).toMatch(/Cannot listen on .*redis.sock .*\(SM_REDIS_LISTEN\)/);
     const nowhere = serve({ config: { redis: { listen: join(directory, "missing", "sock") } } });
     expect(await nowhere.exited).toBe(1);
-    expect(nowhere.said).toContain("its directory does not exist");
-    await first.end("SIGKILL");
+    expect(nowhere.stderr).toContain("its directory does not exist");
+    await first.stop("SIGKILL");
     const { redis } = await serve({ config: { redis: { listen: path } } }).places();
     expect(await ask(placeOf(redis[0]), "PING")).toBe("+PONG\r\n");
   });
@@ -110,7 +95,7 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
   test("when the configuration file is invalid", async () => {
     const serving = serve({ config: { redis: { clientsMax: 0, listen: "nowhere" }, foo: 1 } });
     expect(await serving.exited).toBe(78);
-    expect(serving.said.split("\n").filter(Boolean)).toEqual([
+    expect(serving.stderr.split("\n").filter(Boolean)).toEqual([
       expect.stringMatching(/^session-mesh: `redis.listen` \(.*json\) must be "127.0.0.1:6379"/),
       expect.stringMatching(
         /^session-mesh: `redis.clientsMax` .* must be a whole number of at least 1\./,
@@ -122,13 +107,13 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
   test("when mesh or admin settings are invalid", async () => {
     const serving = serve({ config: { ...ANY, admin: { host: "0.0.0.0", port: 0 } } });
     expect(await serving.exited).toBe(78);
-    expect(serving.said).toContain("The admin server needs a `token` to listen on 0.0.0.0.");
+    expect(serving.stderr).toContain("The admin server needs a `token` to listen on 0.0.0.0.");
   });
 
   test("when a secret is given on the command line", async () => {
     const serving = serve({ flags: ["--redis.password", "sesame"] });
     expect(await serving.exited).toBe(78);
-    expect(serving.said).toMatch(
+    expect(serving.stderr).toMatch(
       /Set the variable SESSION_MESH_REDIS_PASSWORD, or `redis.passwordFile`/,
     );
   });
@@ -136,7 +121,7 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
   test("when a flag is given twice", async () => {
     const serving = serve({ flags: ["--redis.listen", "127.0.0.1:1", "--redis.listen", "/a"] });
     expect(await serving.exited).toBe(78);
-    expect(serving.said).toContain(
+    expect(serving.stderr).toContain(
       "is given twice. Write a list with commas: `--redis.listen 127.0.0.1:1,/a`",
     );
   });
@@ -144,7 +129,7 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
   test("when a flag or command is unknown", async () => {
     const serving = serve({ flags: ["--redis.pasword", "sesame"] });
     expect(await serving.exited).toBe(78);
-    expect(serving.said).toContain("unknown option '--redis.pasword'");
+    expect(serving.stderr).toContain("unknown option '--redis.pasword'");
   });
 });
 
@@ -160,7 +145,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     const client = await RawClient.open(placeOf(leaves.redis[0]));
     client.send("SET greeting hello\r\nGET greeting\r\n");
     expect(await client.until("hello\r\n")).toBe("+OK\r\n$5\r\nhello\r\n");
-    expect(await leaving.end("SIGTERM")).toBe(0);
+    expect(await leaving.stop("SIGTERM")).toBe(0);
     expect(client.received).toBe("+OK\r\n$5\r\nhello\r\n");
     expect(await ask(placeOf(stays.redis[0]), "GET", "greeting")).toBe("$5\r\nhello\r\n");
   });
@@ -168,11 +153,11 @@ describe("leaving on SIGTERM", PATIENCE, () => {
   test("P7: a node without peers exits 1 when it holds a key, and 0 when it holds none", async () => {
     const holding = serve({ config: { ...ANY, ...NO_DELAY } });
     await ask(placeOf((await holding.places()).redis[0]), "SET", "k", "v");
-    expect(await holding.end("SIGTERM")).toBe(1);
-    expect(holding.said).toContain("1 session may be lost");
+    expect(await holding.stop("SIGTERM")).toBe(1);
+    expect(holding.stderr).toContain("1 session may be lost");
     const empty = serve({ config: { ...ANY, ...NO_DELAY } });
     await empty.places();
-    expect(await empty.end("SIGTERM")).toBe(0);
+    expect(await empty.stop("SIGTERM")).toBe(0);
   });
 
   test("a client that keeps an idle connection does not hold it up", async () => {
@@ -182,7 +167,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     idle.write("PING\r\n");
     await once(idle, "data");
     const startedAtMs = performance.now();
-    expect(await serving.end("SIGTERM")).toBe(0);
+    expect(await serving.stop("SIGTERM")).toBe(0);
     expect(performance.now() - startedAtMs).toBeLessThan(10_000);
     idle.destroy();
   });
@@ -206,8 +191,8 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     const client = await RawClient.open(place);
     client.send("SET k v\r\n");
     await vi.waitFor(async () => expect(await ask(place, "EXISTS", "k")).toBe(":1\r\n"));
-    expect(await serving.end("SIGTERM")).toBe(1);
-    expect(serving.said).not.toContain("a bug");
+    expect(await serving.stop("SIGTERM")).toBe(1);
+    expect(serving.stderr).not.toContain("a bug");
     expect(client.received).toBe("");
   });
 
@@ -229,7 +214,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     expect(await ask(placeOf(redis[0]), "PING")).toBe("+PONG\r\n");
     serving.child.kill("SIGTERM");
     expect(await serving.exited).toBe(1);
-    expect(serving.said).toContain("Received SIGTERM again");
+    expect(serving.stderr).toContain("Received SIGTERM again");
   });
 
   test("P10: with storage a node that was killed alone has its keys again", async () => {
@@ -237,7 +222,7 @@ describe("leaving on SIGTERM", PATIENCE, () => {
     const first = serve({ config });
     const place = placeOf((await first.places()).redis[0]);
     expect(await ask(place, "SET", "k", "v")).toBe("+OK\r\n");
-    await first.end("SIGKILL");
+    await first.stop("SIGKILL");
     const { redis } = await serve({ config }).places();
     expect(await ask(placeOf(redis[0]), "GET", "k")).toBe("$1\r\nv\r\n");
   });

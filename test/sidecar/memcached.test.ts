@@ -4,13 +4,13 @@ import type {
   MemcachedServer,
   MemcachedSettings,
 } from "../../apps/sidecar/src/memcached/server.js";
-import { scratchDirectory } from "../interop/app-process.js";
 import { packet } from "../interop/memcached/commands.js";
+import { scratchDirectory } from "../kit/folders.js";
+import { type FrontDoor, openTwoDoors } from "../kit/front-door.js";
 import { CuttableNetwork } from "../kit/index.js";
-import { type FrontDoor, openTwoDoors } from "./front-door.js";
+import { SidecarProcess } from "../kit/sidecars.js";
 import { exchange, openMemcached } from "./memcached-door.js";
-import { RawClient } from "./raw-client.js";
-import { ask, placeOf, Serving } from "./serving.js";
+import { ask, placeOf, RawClient } from "./raw-client.js";
 
 const WAIT = { timeout: 20_000 };
 const network = new CuttableNetwork();
@@ -181,14 +181,14 @@ test("the daemon measures the port, and closes it on SIGTERM", async () => {
     memcached: { listen: `${scratch.path}/m.sock` },
     admin: { port: 0 },
   };
-  const serving = new Serving({ config, directory: scratch.path });
-  onTestFinished(() => serving.end("SIGKILL").then(() => scratch.remove()));
+  const serving = new SidecarProcess({ config, directory: scratch.path });
+  onTestFinished(() => serving.stop("SIGKILL").then(() => scratch.remove()));
   const { memcached, admin } = await serving.places();
   const client = await RawClient.open(placeOf(memcached?.[0]));
   client.send("version\r\n");
   await client.until("\r\n");
   const metrics = await (await fetch(new URL("/metrics", admin))).text();
   expect(metrics).toMatch(/^session_mesh_memcached_commands_total\S* 1$/m);
-  expect(await serving.end("SIGTERM")).toBe(0);
+  expect(await serving.stop("SIGTERM")).toBe(0);
   expect(await client.untilClosed()).toBe("VERSION 1.6.27\r\n");
 });

@@ -74,3 +74,19 @@ export function frame(...args: readonly string[]): string {
   const bulks = args.map((text) => `$${Buffer.byteLength(text, "latin1")}\r\n${text}\r\n`);
   return `*${args.length}\r\n${bulks.join("")}`;
 }
+
+/** The place that `serve` prints as `host:port` or as a path. */
+export function placeOf(text: string | undefined): Place {
+  if (text === undefined) throw new Error("it does not listen");
+  return text.startsWith("/")
+    ? { path: text }
+    : { port: Number(text.slice(text.lastIndexOf(":") + 1)) };
+}
+
+/** One command on a connection of its own, and what came back until its end. */
+export async function ask(place: Place, ...args: readonly string[]): Promise<string> {
+  const client = await RawClient.open(place);
+  client.send(frame(...args) + frame("QUIT"));
+  const received = await client.untilClosed();
+  return received.replace(/\+OK\r\n$/, "");
+}

@@ -3,7 +3,7 @@
  * Redis would, whatever happens to the key, on this node or on another.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type FrontDoor, openTwoDoors } from "./front-door.js";
+import { type FrontDoor, openTwoDoors } from "../kit/front-door.js";
 import { frame, RawClient } from "./raw-client.js";
 
 let doors: [FrontDoor, FrontDoor];

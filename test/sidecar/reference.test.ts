@@ -7,8 +7,8 @@ import { describe, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../apps/sidecar/src/config/keys.js";
 import { loadConfig } from "../../apps/sidecar/src/config/load.js";
 import { registerDoorMetrics } from "../../apps/sidecar/src/door-metrics.js";
+import { openDoor } from "../kit/front-door.js";
 import { ROOT } from "../tidy/sources.js";
-import { openDoor } from "./front-door.js";
 
 const guide = readFileSync(join(ROOT, "docs/SIDECAR.md"), "utf8");
 

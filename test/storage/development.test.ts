@@ -1,25 +1,12 @@
 /** Sessions on a developer's machine: kept over a restart without an option, and nowhere else. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import {
-  appendFile,
-  cp,
-  mkdir,
-  mkdtemp,
-  readdir,
-  rm,
-  stat,
-  symlink,
-  writeFile,
-} from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { appendFile, cp, mkdir, readdir, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { checkOptions } from "../../packages/session-mesh/src/options.js";
 import { openDevelopmentStorage } from "../../packages/session-mesh/src/storage/development-storage.js";
-import { startNode, whenOver } from "../kit/index.js";
+import { Browser, type Program, runNode, startNode, tempFolder, whenOver } from "../kit/index.js";
 
 const REPOSITORY = fileURLToPath(new URL("../..", import.meta.url));
 const CACHE = "node_modules/.cache/session-mesh";
@@ -28,12 +15,11 @@ const home = process.cwd();
 let folder = "";
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "session-mesh-"));
+  folder = tempFolder();
   await mkdir(join(folder, "node_modules"));
-  whenOver(async () => {
+  whenOver(() => {
     process.chdir(home);
     vi.unstubAllEnvs();
-    await rm(folder, { recursive: true, force: true });
   });
 });
 
@@ -42,22 +28,20 @@ const kept = (): Promise<string[]> => readdir(join(folder, CACHE)).catch(() => [
 
 describe("an app", () => {
   const port = 26_000 + (process.pid % 500) * 2;
-  let cookie = "";
+  let browser: Browser;
 
   /** Starts the app as a developer does; `args` are node's. */
-  async function start(
-    args: readonly string[],
-    env: NodeJS.ProcessEnv = {},
-  ): Promise<ChildProcess> {
+  async function start(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Program> {
     const packages = join(REPOSITORY, "packages/session-mesh");
     await symlink(packages, join(folder, "node_modules/session-mesh")).catch(() => {});
     const express = join(packages, "node_modules/express");
     await symlink(express, join(folder, "node_modules/express")).catch(() => {});
     await writeFile(join(folder, "package.json"), '{ "type": "module" }');
     await cp(join(REPOSITORY, "test/storage/watched-app.js"), join(folder, "app.js"));
-    const app = spawn(process.execPath, [...args, "app.js"], {
+    return runNode([...args, "app.js"], {
       cwd: folder,
-      stdio: "ignore",
+      // `--watch` starts a child, which must end too.
+      detached: true,
       env: {
         ...process.env,
         NODE_ENV: "",
@@ -66,23 +50,20 @@ describe("an app", () => {
         ...env,
       },
     });
-    whenOver(() => void app.kill("SIGTERM"));
-    return app;
   }
 
   /** Visits until a process answers that is not `last`. */
   async function visit(last = ""): Promise<{ node: string; visits: string }> {
     return vi.waitFor(async () => {
-      const response = await fetch(`http://127.0.0.1:${port}/`, { headers: { cookie } });
+      const response = await browser.fetch(`http://127.0.0.1:${port}/`);
       const [node = "", visits = ""] = (await response.text()).split(" ");
       if (node === last) throw new Error("it has not restarted yet");
-      cookie ||= response.headers.getSetCookie()[0]?.split(";")[0] ?? "";
       return { node, visits };
     });
   }
 
   beforeEach(() => {
-    cookie = "";
+    browser = new Browser();
   });
 
   test("under node --watch keeps its user logged in when a file is saved", async () => {
@@ -98,8 +79,7 @@ describe("an app", () => {
     const app = await start([], { NODE_ENV: "development" });
     await visit();
     expect((await visit()).visits).toBe("2");
-    app.kill("SIGKILL");
-    await once(app, "exit");
+    await app.stop();
     await start([], { NODE_ENV: "development" });
     expect((await visit()).visits).toBe("3");
   });

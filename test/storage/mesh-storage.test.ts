@@ -1,6 +1,5 @@
 /** A mesh with storage: what it takes back, what it refuses, and what it does when the disk fails. */
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
   createMemoryStorage,
@@ -11,13 +10,7 @@ import {
 } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test } from "vitest";
-import { startNode, whenOver } from "../kit/index.js";
-
-async function temporary(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), "session-mesh-"));
-  whenOver(() => rm(directory, { recursive: true, force: true }));
-  return directory;
-}
+import { startNode, tempFolder } from "../kit/index.js";
 
 async function write(mesh: Mesh, value: Record<string, unknown>) {
   const session = mesh.sessions.create();
@@ -158,7 +151,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
   });
 
   test("when another node of the process has it open", async () => {
-    const dataDir = await temporary();
+    const dataDir = tempFolder();
     await startNode({ storage: createLmdbStorage({ dataDir }) });
     await expect(createMesh({ storage: createLmdbStorage({ dataDir }) })).rejects.toMatchObject({
       code: "storage",
@@ -175,7 +168,7 @@ test("a node that fails to start releases its storage", async () => {
 });
 
 test("P12: no raw id reaches the disk", async () => {
-  const dataDir = await temporary();
+  const dataDir = tempFolder();
   const mesh = await startNode({ storage: createLmdbStorage({ dataDir }) });
   const { id } = await write(mesh, { user: "ada" });
   await mesh.close({ drain: false });

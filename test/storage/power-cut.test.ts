@@ -1,19 +1,11 @@
 /** P10 with real processes, real disks and kill -9. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { whenOver } from "../kit/index.js";
+import { tempFolder, whenOver } from "../kit/index.js";
 import { type StoredNode, startStoredNode } from "./stored-nodes.js";
 
 const NAMES = ["a", "b", "c"];
-
-async function dataDirectory(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), "session-mesh-"));
-  whenOver(() => rm(directory, { recursive: true, force: true }));
-  return directory;
-}
 
 async function start(options: Parameters<typeof startStoredNode>[0]): Promise<StoredNode> {
   const node = await startStoredNode(options);
@@ -46,7 +38,7 @@ async function use(nodes: readonly StoredNode[], acknowledged: Map<string, strin
 }
 
 test("P10: three nodes are killed at once while they write; all that was acknowledged is there", async () => {
-  const directory = await dataDirectory();
+  const directory = tempFolder();
   const before = await startAll(directory);
   await sleep(500);
   const acknowledged = new Map<string, string[]>();
@@ -65,7 +57,7 @@ test("P10: three nodes are killed at once while they write; all that was acknowl
 }, 60_000);
 
 test("P9, P10: the first node to restart asks non-seed members before reporting a session absent", async () => {
-  const directory = await dataDirectory();
+  const directory = tempFolder();
   const begin = (node: string, options: Partial<Parameters<typeof start>[0]> = {}) =>
     start({ dataDir: join(directory, node), node, ...options });
   const [a, b] = [await begin("a"), await begin("b")];
@@ -87,7 +79,7 @@ test("P9, P10: the first node to restart asks non-seed members before reporting 
 }, 60_000);
 
 test("a directory that another process uses is refused, and free again when that is killed", async () => {
-  const dataDir = await dataDirectory();
+  const dataDir = tempFolder();
   const first = await start({ dataDir, node: "a" });
   expect(await startStoredNode({ dataDir, node: "b" })).toMatch(/is in use by another node/);
   const { id } = await first.write({ key: "mine" });

@@ -1,14 +1,11 @@
 /** A data directory that is deleted under a running node. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rmSync } from "node:fs";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test, vi } from "vitest";
-import { startNode, whenOver } from "../kit/index.js";
+import { startNode, tempFolder } from "../kit/index.js";
 
 test("P10: a write to a deleted directory is logged, does not count as stored, and a restart works", async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-"));
-  whenOver(() => rmSync(dataDir, { recursive: true, force: true }));
+  const dataDir = tempFolder();
   const lines: string[] = [];
   const start = () =>
     startNode({ storage: createLmdbStorage({ dataDir }), log: (line) => void lines.push(line) });

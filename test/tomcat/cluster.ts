@@ -2,7 +2,7 @@
  * Three sidecars in a mesh, with a Tomcat each: two that run version 1 of the application, and one that
  * runs version 2 and keeps what cannot be carried to itself.
  */
-import { type Sidecar, startSidecars } from "../interop/sidecars.js";
+import { type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { type Release, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 /** What the suites run against. */
@@ -21,7 +21,7 @@ export interface Cluster {
 const PATIENT = { ackDeadlineMs: 5_000 };
 
 /** Starts all of it. */
-export async function startCluster(release: Release): Promise<Cluster> {
+export async function startTomcats(release: Release): Promise<Cluster> {
   const factory = new TomcatFactory(release);
   const sidecars: Sidecar[] = [];
   const stop = async (): Promise<void> => {

@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mkdtempSync, rmSync } from "node:fs";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { RespConnection } from "../interop/resp-connection.js";
-import { type Sidecar, type SidecarConfig, startSidecars } from "../interop/sidecars.js";
 import { freePort } from "../kit/index.js";
+import { RespConnection } from "../kit/resp-connection.js";
+import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars.js";
 import { Browser } from "./browser.js";
 import { type Cluster, whilePaused } from "./cluster.js";
 

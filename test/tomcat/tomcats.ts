@@ -2,8 +2,7 @@
  * Tomcats under test: compiles the manager and the application for a release, and runs each Tomcat as a
  * process of its own, so that it can be killed.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import {
   cpSync,
   existsSync,
@@ -18,6 +17,7 @@ import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
+import { Program } from "../kit/program.js";
 
 const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");
 const START_DEADLINE_MS = 60_000;
@@ -58,7 +58,7 @@ export interface Tomcat {
   kill(): Promise<void>;
 }
 
-/** Compiled little and soon: a test makes few requests. */
+/** Favours start-up time, because a test makes few requests. */
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-Xmx192m", "-XX:+UseSerialGC"];
 
 /** As people run it. */
@@ -177,26 +177,18 @@ export class TomcatFactory {
     const path = [join(this.#directory, "server"), this.jar, ...jarsOf(this.#release)];
     const scan = "-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar";
     const main = [scan, "-cp", path.join(":"), "server.Server", ...words];
-    const child = spawn("java", [...java, ...main], { stdio: ["pipe", "pipe", "pipe"] });
-    let said = "";
-    child.stderr.on("data", (chunk: Buffer) => (said = (said + chunk.toString()).slice(-65_536)));
-    const end = async (how: () => void): Promise<void> => {
-      if (child.exitCode !== null || child.signalCode !== null) return;
-      how();
-      await once(child, "exit");
+    const program = new Program("java", [...java, ...main]);
+    const port = await program.untilPrinted(/^port (\d+)\n/m, START_DEADLINE_MS);
+    return {
+      url: `http://127.0.0.1:${port}`,
+      child: program.child,
+      log: () => program.stderr,
+      stop: async () => {
+        program.child.stdin?.end();
+        await program.exited;
+      },
+      kill: async () => void (await program.stop()),
     };
-    try {
-      return {
-        url: `http://127.0.0.1:${await portOf(child)}`,
-        child,
-        log: () => said,
-        stop: () => end(() => child.stdin.end()),
-        kill: () => end(() => child.kill("SIGKILL")),
-      };
-    } catch (error) {
-      child.kill("SIGKILL");
-      throw new Error(`${(error as Error).message}\n${said}`, { cause: error });
-    }
   }
 
   #compileApp(version: AppVersion): void {
@@ -223,7 +215,8 @@ export class TomcatFactory {
     const out = join(this.#directory, to);
     mkdirSync(out, { recursive: true });
     const path = jarsOf(this.#release).join(":");
-    const javac = spawnSync("javac", ["-nowarn", "-d", out, "-cp", path, ...files], {
+    const quickly = QUICK_START.map((flag) => `-J${flag}`);
+    const javac = spawnSync("javac", [...quickly, "-nowarn", "-d", out, "-cp", path, ...files], {
       encoding: "utf8",
     });
     if (javac.status !== 0) throw new Error(javac.stderr);
@@ -237,19 +230,4 @@ function contextOf(port: number, manager: ManagerOptions, valves = ""): string {
   return `<Context>
   <Manager className="sessionmesh.tomcat.MeshManager" ${text.join(" ")}/>${valves}
 </Context>`;
-}
-
-function portOf(child: ChildProcess): Promise<number> {
-  let said = "";
-  return new Promise((resolve, reject) => {
-    const late = setTimeout(reject, START_DEADLINE_MS, new Error("a Tomcat does not start"));
-    child.once("exit", (code) => reject(new Error(`a Tomcat ended with ${code}`)));
-    child.stdout?.on("data", (chunk: Buffer) => {
-      said += chunk.toString();
-      const port = /^port (\d+)$/m.exec(said)?.[1];
-      if (port === undefined) return;
-      clearTimeout(late);
-      resolve(Number(port));
-    });
-  });
 }

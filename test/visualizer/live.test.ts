@@ -2,14 +2,14 @@
  * The visualizer's live source on real app servers, each a process of its own: it begins with one of
  * them, finds the others, and sees what happens to them.
  */
-import { type ChildProcess, fork } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import manifest from "session-mesh/package.json" with { type: "json" };
 import type { Fact } from "../../apps/visualizer/src/model/fact.js";
 import { live } from "../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../apps/visualizer/src/sources/live-address.js";
-import { until, whenOver } from "../kit/index.js";
+import { Browser, runNode, until, whenOver } from "../kit/index.js";
 
 const APP_SERVER = fileURLToPath(new URL("../../apps/demo/dist/app-server.js", import.meta.url));
 const TOKEN = "the-token-of-every-admin-in-this-test";
@@ -33,20 +33,16 @@ async function startAppServer(
   more: readonly string[] = [],
 ): Promise<AppServer> {
   const args = ["--node", node, "--port", "0", "--admin-port", "0", ...more];
-  const process = fork(APP_SERVER, [...args, ...seeds.flatMap((seed) => ["--seed", seed])], {
-    env: { ...globalThis.process.env, ADMIN_TOKEN: TOKEN, COOKIE_SECRET: "a secret of this test" },
-    stdio: ["ignore", "ignore", "ignore", "ipc"],
-    // As built, not with the conditions under which tests read sources.
-    execArgv: [],
+  const program = runNode([APP_SERVER, ...args, ...seeds.flatMap((seed) => ["--seed", seed])], {
+    env: { ...process.env, ADMIN_TOKEN: TOKEN, COOKIE_SECRET: "a secret of this test" },
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
-  whenOver(() => process.kill("SIGKILL"));
-  const places = await new Promise<Places>((resolve, reject) => {
-    process.once("exit", (code) => reject(new Error(`${node} ended with ${code}`)));
-    process.on("message", (said: Places & { readonly type: string }) => {
-      if (said.type === "listening") resolve(said);
-    });
+  let listening: Places | undefined;
+  program.child.on("message", (message: Places & { readonly type: string }) => {
+    if (message.type === "listening") listening = message;
   });
-  return { ...places, process, node, origin: `http://127.0.0.1:${places.port}` };
+  const places = await program.until(`${node} listens`, () => listening);
+  return { ...places, process: program.child, node, origin: `http://127.0.0.1:${places.port}` };
 }
 
 async function startThree(more: readonly string[] = []): Promise<AppServer[]> {
@@ -73,15 +69,10 @@ const startedIn = (facts: readonly Fact[]): string[] =>
 
 /** Logs in, and puts something into a cart: two sessions begin and one ends. */
 async function shop(origin: string): Promise<string> {
-  const post = (path: string, body: string, cookie = ""): Promise<Response> => {
-    const headers = { "content-type": "application/x-www-form-urlencoded", cookie };
-    return fetch(origin + path, { method: "POST", redirect: "manual", headers, body });
-  };
-  const login = await post("/login", "user=plaintext-user");
-  const cookies = login.headers.getSetCookie().map((line) => line.split(";", 1)[0]);
-  await post("/cart", "item=plaintext-item", cookies.join("; "));
-  const cookie = cookies.find((each) => each?.startsWith("shop.sid=")) ?? "";
-  return decodeURIComponent(cookie.slice("shop.sid=".length));
+  const browser = new Browser();
+  await browser.post(`${origin}/login`, new URLSearchParams({ user: "plaintext-user" }));
+  await browser.post(`${origin}/cart`, new URLSearchParams({ item: "plaintext-item" }));
+  return decodeURIComponent(browser.cookies.get("shop.sid") ?? "");
 }
 
 test("the live view discovers all nodes from one, and notices any killed node within 2 s", async () => {

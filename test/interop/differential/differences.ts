@@ -4,7 +4,7 @@
  * Each is a sentence for users, in docs/REDIS.md too, and must be met by the streams of CI: what no
  * longer happens is to be removed.
  */
-import type { Frame } from "../resp-frame.js";
+import type { Frame } from "../../kit/resp-frame.js";
 import type { CommandStep } from "../transcript.js";
 import { nameOf } from "./comparison.js";
 import { ABSENT } from "./other-commands.js";

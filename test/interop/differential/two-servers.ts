@@ -5,8 +5,8 @@
  * Both begin empty.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { type Address, RespConnection } from "../resp-connection.js";
-import { encodeFrame, type Frame } from "../resp-frame.js";
+import { type Address, RespConnection } from "../../kit/resp-connection.js";
+import { encodeFrame, type Frame } from "../../kit/resp-frame.js";
 import { type CommandStep, encodeStep, printStep, quoted, type Step } from "../transcript.js";
 import { isSame } from "./comparison.js";
 import { DIFFERENCES, type Difference } from "./differences.js";

@@ -8,7 +8,7 @@ import {
   type RedisSettings,
 } from "../../apps/sidecar/src/resp/redis-settings.js";
 import { type Connection, RedisServer } from "../../apps/sidecar/src/resp/server.js";
-import { untilLinked } from "../kit/links.js";
+import { untilLinked } from "./links.js";
 
 /** An open front door. */
 export interface FrontDoor {

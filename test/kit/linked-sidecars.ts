@@ -2,10 +2,10 @@
  * Sidecars that reach one another by ways that can be cut.
  */
 import { vi } from "vitest";
-import { freePort } from "../kit/ports.js";
-import { TcpLink } from "../kit/tcp-link.js";
+import { freePort } from "./ports.js";
 import { RespConnection } from "./resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "./sidecars.js";
+import { TcpLink } from "./tcp-link.js";
 
 /** Notices a cut soon, and compares often with the others. */
 const LIMITS = { heartbeatIntervalMs: 200, suspectFloorMs: 800, auditIntervalMs: 500 };

@@ -1,0 +1,125 @@
+/** `session-mesh serve` as a process, alone or in a mesh. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ServingPlaces } from "../../apps/sidecar/src/serve.js";
+import { ROOT } from "../tidy/sources.js";
+import { bundled } from "./bundled.js";
+import { scratchDirectory } from "./folders.js";
+import { Program } from "./program.js";
+import { type Address, RespConnection } from "./resp-connection.js";
+import { until } from "./until.js";
+
+/** A sidecar that is ready. */
+export interface Sidecar {
+  /** Where Redis clients connect. */
+  readonly address: Address;
+  /** NaN unless `memcached` is configured. */
+  readonly memcachedPort: number;
+  /** Where other sidecars dial it. */
+  readonly mesh: string;
+  /** Where the admin answers, where it is configured. */
+  readonly admin: string | undefined;
+  readonly pid: number;
+  stop(): Promise<void>;
+}
+
+/** Further keys of their configuration. */
+export type SidecarConfig = Readonly<Record<string, unknown>>;
+
+/** Writes wait for their acknowledgements even on a busy machine. */
+const PATIENT: SidecarConfig = { listen: { port: 0 }, ackDeadlineMs: 10_000 };
+
+/** Node's arguments for the output of `npm run build`. */
+export const BUILT: readonly string[] = [join(ROOT, "apps/sidecar/dist/main.js")];
+
+export interface SidecarStart {
+  /** The content of the configuration file. */
+  readonly config?: object | string;
+  readonly flags?: readonly string[];
+  readonly environment?: NodeJS.ProcessEnv;
+  /** A file descriptor that takes all output. */
+  readonly output?: number;
+  /** Where the file is written, and where the sidecar runs. */
+  readonly directory: string;
+  /** Node's arguments. By default it runs the current sources. */
+  readonly program?: readonly string[] | undefined;
+}
+
+/** A sidecar that is starting, and may refuse to. */
+export class SidecarProcess extends Program {
+  constructor({ config = {}, flags = [], environment, output, directory, program }: SidecarStart) {
+    const file = join(directory, "sidecar.json");
+    writeFileSync(file, typeof config === "string" ? config : JSON.stringify(config));
+    const main = program ?? [bundled("apps/sidecar", "src/main.ts")];
+    super(process.execPath, [...main, "serve", "--config", file, ...flags], {
+      cwd: directory,
+      env: { PATH: process.env["PATH"], ...environment },
+      stdio: ["ignore", output ?? "pipe", output ?? "pipe"],
+    });
+  }
+
+  /** Waits until it listens, and returns the addresses that it prints. */
+  async places(): Promise<ServingPlaces> {
+    return JSON.parse(await this.untilPrinted(/^.*\n/)) as ServingPlaces;
+  }
+}
+
+/** Starts `count` sidecars, and waits until each is linked to all others. */
+export async function startSidecars(
+  count: number,
+  config: SidecarConfig = {},
+  program?: readonly string[],
+): Promise<Sidecar[]> {
+  const started: Sidecar[] = [];
+  try {
+    while (started.length < count) {
+      const seeds = started.map(({ mesh }) => mesh);
+      started.push(await startSidecar({ ...PATIENT, seeds, ...config }, program));
+    }
+    const { password } = (config.redis ?? {}) as { password?: string };
+    for (const { address } of started) await linked(address, count - 1, password);
+  } catch (error) {
+    for (const sidecar of started) await sidecar.stop();
+    throw error;
+  }
+  return started;
+}
+
+async function startSidecar(config: SidecarConfig, program?: readonly string[]): Promise<Sidecar> {
+  const { path: directory, remove } = scratchDirectory();
+  const sidecar = new SidecarProcess({
+    config: { redis: { listen: "127.0.0.1:0" }, ...config },
+    environment: process.env,
+    directory,
+    program,
+  });
+  void sidecar.exited.then(remove);
+  const { mesh, redis, memcached, admin } = await sidecar.places();
+  const portIn = (places?: readonly string[]) => Number(places?.[0]?.split(":").at(-1));
+  return {
+    address: { port: portIn(redis) },
+    memcachedPort: portIn(memcached),
+    mesh,
+    admin,
+    pid: sidecar.child.pid as number,
+    stop: async () => void (await sidecar.stop()),
+  };
+}
+
+async function linked(address: Address, peers: number, password?: string): Promise<void> {
+  await until(
+    `a sidecar has ${peers} peers`,
+    async () => (await peersOf(address, password)) >= peers,
+  );
+}
+
+async function peersOf(address: Address, password?: string): Promise<number> {
+  const connection = await RespConnection.open(address);
+  try {
+    if (password !== undefined) await connection.call("AUTH", password);
+    const info = (await connection.call("MESH.INFO")) as unknown[];
+    return Number(info[info.indexOf("peers") + 1]);
+  } finally {
+    connection.close();
+  }
+}
