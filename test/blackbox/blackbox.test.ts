@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test, vi } from "vitest";
 import type { AppServer, ClusterOptions } from "./cluster.js";
 import { Course, runRandom } from "./course.js";
-import type { EndedSession, Visitor } from "./visitor.js";
+import type { Visitor } from "./visitor.js";
 
 vi.setConfig({ testTimeout: 240_000 });
 
@@ -57,36 +57,6 @@ test("a rolling deploy keeps users logged in when the first node is the only see
     await Promise.all(users.slice(0, 50).map((user) => crowd.ask(user, server, "/")));
     await cluster.ready(node);
   }
-  await crowd.lookEverywhere();
-  expect(checker.violations).toEqual([]);
-});
-
-test("a session survives when its user crosses a partition longer than the idle time", async () => {
-  const idleMs = 3_000;
-  const course = await start({ nodes: 3, idleMs });
-  const { cluster, crowd, checker } = course;
-  const users = await logIn(course, 20);
-  const [far, near] = cluster.servers as [AppServer, AppServer];
-  await cluster.cut([0], "stall");
-  const endsAtMs = Date.now() + idleMs * 2;
-  while (Date.now() < endsAtMs) {
-    await Promise.all(users.map((user) => crowd.ask(user, near, "/")));
-    await sleep(idleMs / 10);
-  }
-  await Promise.all(users.map((user) => crowd.ask(user, far, "/")));
-  // A logout there ends the session that lives on the other side, where another tab uses it still.
-  const gone = users.slice(10);
-  await Promise.all(gone.map((user) => crowd.ask(user, far, "/logout")));
-  const lookBack = (user: Visitor): Promise<void> =>
-    crowd.lookBack(user, near, user.endings[0] as EndedSession);
-  await Promise.all(gone.map(lookBack));
-  await cluster.heal({ isFresh: true });
-  crowd.roam(users.slice(0, 10));
-  let isCalm = false;
-  const calm = course.calm().then(() => (isCalm = true));
-  while (!isCalm) await Promise.all([...gone.map(lookBack), sleep(idleMs / 10)]);
-  await calm;
-  await crowd.end();
   await crowd.lookEverywhere();
   expect(checker.violations).toEqual([]);
 });

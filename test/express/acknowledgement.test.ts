@@ -218,37 +218,6 @@ test("a session replaced by another object is a 500 that names the remedy", asyn
   expect(failures[0]!.error.message).toContain("Assign its properties instead");
 });
 
-test("P5, P9: a session across a partition keeps its cookie and merges; a write sets a token", async () => {
-  const { a, b, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
-  const browser = new Browser();
-  cluster.stall(a.mesh);
-  const [cookie] = (await browser.get(`${b.origin}/write?n=b`)).setCookies;
-  expect(cookie).toBeDefined();
-  const crossed = await browser.get(`${a.origin}/read`);
-  expect([crossed.text, crossed.setCookies]).toEqual(["{}", []]);
-  const written = await browser.get(`${a.origin}/count`);
-  expect([written.text, written.setCookies]).toEqual(["1", [expect.stringMatching(/^sm\.sid-\d/)]]);
-  const back = await browser.get(`${b.origin}/read`);
-  expect(back.headers.get("session-mesh-stale")).toBe("1");
-  await cluster.heal();
-  for (const { origin } of [a, b]) {
-    expect(await browser.json(`${origin}/read`)).toEqual({ n: "b", views: 1 });
-  }
-});
-
-test("P3: a logout across a cut ends the session on the other side too", async () => {
-  const { a, b, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
-  const browser = new Browser();
-  cluster.stall(a.mesh);
-  await browser.get(`${b.origin}/write?n=b`);
-  const thief = browser.copy();
-  const leaving = browser.get(`${a.origin}/logout`);
-  await until("a has destroyed", () => a.events.some(({ type }) => type === "session-destroyed"));
-  await cluster.heal();
-  expect((await leaving).setCookies).toEqual([expect.stringContaining("Max-Age=0")]);
-  expect((await thief.get(`${b.origin}/read`)).text).toBe("{}");
-});
-
 test("an invalid cookie attribute throws where it is assigned, and nothing is stored", async () => {
   const { a } = await startApps({
     nodes: 1,

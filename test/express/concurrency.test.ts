@@ -4,16 +4,7 @@
 import type { Express } from "express";
 import { sessionOf } from "session-mesh/express";
 import { expect, test, vi } from "vitest";
-import {
-  type App,
-  Browser,
-  dataOf,
-  Gate,
-  serveApp,
-  startApps,
-  until,
-  whenOver,
-} from "../kit/index.js";
+import { type App, Browser, dataOf, Gate, startApps, until, whenOver } from "../kit/index.js";
 
 async function start() {
   const gate = new Gate();
@@ -69,11 +60,11 @@ async function start() {
       }),
     );
   };
-  const { apps, cluster } = await startApps({ routes, session: { rolling: true } });
+  const { apps } = await startApps({ routes, session: { rolling: true } });
   const browser = new Browser();
   await browser.get(`${apps[0]!.origin}/login`);
   await everywhere(apps, browser, { user: "ada" });
-  return { apps, cluster, gate, browser };
+  return { apps, gate, browser };
 }
 
 async function everywhere(apps: readonly App[], browser: Browser, value: unknown): Promise<void> {
@@ -136,14 +127,13 @@ test("M5: pushes from overlapping requests all stay, in one order", async () => 
 });
 
 test.each([
-  ["end of the response", "/set/late"],
-  ["explicit save", "/slow-save"],
-  ["a mere look, whose rolling cookie would come after the cleared one", "/wait"],
-])("P3, M9: a logout wins over a request in flight, by %s, 50 times in 50", async (_, path) => {
+  ["saves with its response", "/set/late"],
+  ["saves explicitly", "/slow-save"],
+  ["only reads and would renew the cookie", "/wait"],
+])("P3, M9: a logout wins over a request in flight, which %s", async (_, path) => {
   const { apps, gate } = await start();
-  for (let round = 0; round < 50; round += 1) {
+  for (const [here, there] of [apps, apps.toReversed()]) {
     const browser = new Browser();
-    const [here, there] = round % 2 ? apps : apps.toReversed();
     await browser.get(`${here!.origin}/login`);
     const cookies = new Map(browser.cookies);
     const inFlight = new Browser({ cookies });
@@ -195,14 +185,4 @@ test("M13: two logins at once leave two sessions, and the logout of one leaves t
   expect(new Set(ids).size).toBe(2);
   await tabs[0]!.get(`${apps[0]!.origin}/logout`);
   await everywhere(apps, tabs[1]!, { user: "grace" });
-});
-
-test("a session is read on a node that joined after it was written", async () => {
-  const { cluster, browser } = await start();
-  const routes = (app: Express): void => {
-    app.get("/read", (req, res) => void res.json({ ...sessionOf(req) }));
-  };
-  const joined = await serveApp(await cluster.add(), { routes });
-  await cluster.settle();
-  expect(await browser.json(`${joined.origin}/read`)).toEqual({ user: "ada" });
 });

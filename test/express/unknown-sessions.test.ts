@@ -146,6 +146,8 @@ describe.each([
       await browser.get(`${a.origin}/set/here`);
       const old = browser.copy();
       expect((await browser.get(b.origin + path)).status).toBe(200);
+      // express-session leaves its cookie in place at a logout.
+      if (isMarking) expect(sidOf(browser)).not.toBe(sidOf(old));
       expect(await keysAt(old, a)).toEqual(["here"]);
       await cluster.heal();
       await expectShown(old, [a, b], "");

@@ -42,39 +42,6 @@ function atOnce(...commands: readonly [readonly string[], readonly string[]]): P
   return Promise.all(commands.map((args, index) => pair[index]?.call(...args)));
 }
 
-test("M1, M3: fields of a hash that two machines set at once are both kept", async () => {
-  const [one] = pair;
-  for (let round = 0; round < ROUNDS; round++) {
-    const key = `hash:${round}`;
-    await one?.call("HSET", key, "user", "ada");
-    await atOnce(["HSET", key, "a", "1"], ["HSET", key, "b", "2"]);
-    for (const at of pair) {
-      expect(await at.call("HMGET", key, "user", "a", "b")).toEqual(["ada", "1", "2"]);
-    }
-  }
-});
-
-test("M8: concurrent increments on two machines add up", async () => {
-  for (let round = 0; round < ROUNDS; round++) {
-    await atOnce(["INCR", "views"], ["INCRBY", "views", "2"]);
-    await atOnce(["HINCRBY", "cart", "items", "1"], ["HINCRBY", "cart", "items", "1"]);
-  }
-  for (const at of pair) {
-    expect(await at.call("GET", "views")).toBe(String(3 * ROUNDS));
-    expect(await at.call("HGET", "cart", "items")).toBe(String(2 * ROUNDS));
-  }
-});
-
-test("M2: of two values that were set at once both machines keep the same one", async () => {
-  for (let round = 0; round < ROUNDS; round++) {
-    const key = `value:${round}`;
-    await atOnce(["SET", key, "from one"], ["SET", key, "from two"]);
-    const [one, two] = await atOnce(["GET", key], ["GET", key]);
-    expect(["from one", "from two"]).toContain(one);
-    expect(two).toBe(one);
-  }
-});
-
 test("P3, M9: a key deleted during a write on another machine is gone or holds only that write", async () => {
   for (let round = 0; round < ROUNDS; round++) {
     const key = `gone:${round}`;

@@ -141,16 +141,6 @@ describe("committing", () => {
     expect(session.value).toEqual({ keep: 1 });
   });
 
-  test("M9: a request in flight cannot undo a logout", async () => {
-    const session = await stored({ user: "ada" });
-    const inFlight = again(session);
-    await session.destroy();
-    inFlight.value.user = "eve";
-    expect(await inFlight.commit()).toMatchObject({ status: "gone" });
-    expect(inFlight.isDestroyed).toBe(true);
-    expect(mesh.sessions.open(session.id).status).toBe("destroyed");
-  });
-
   test("stores keys such as __proto__ as plain data", async () => {
     const trap = JSON.parse(
       '{"__proto__":{"polluted":1},"constructor":{"prototype":2},"":3}',

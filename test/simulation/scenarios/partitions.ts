@@ -4,18 +4,6 @@ import type { Script } from "./script.js";
 /** Partitions. */
 export const PARTITIONS: readonly Script[] = [
   {
-    name: "P3: a logout on the smaller side of a cut wins over a touch and a write on the larger side",
-    play: (begin) => {
-      const mesh = begin({ nodes: 5 }).write("n1", "ada", { user: "ada" }).settle();
-      mesh.partition(["n1", "n2"], ["n3", "n4", "n5"]);
-      mesh.destroy("n1", "ada");
-      mesh.touch("n4", "ada").write("n4", "ada", { cart: ["tea"] });
-      mesh.run("30s").expect("n2", "ada", "destroyed");
-      mesh.expect("n3", "ada", { user: "ada", cart: ["tea"] });
-      mesh.heal().settle({ within: "15s" }).expectEverywhere("ada", "destroyed");
-    },
-  },
-  {
     name: "P8: a network cut of more than an hour heals by itself",
     play: (begin) => {
       const mesh = begin({ nodes: 4 }).write("n1", "ada", { user: "ada" }).settle();

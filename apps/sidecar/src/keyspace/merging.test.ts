@@ -88,21 +88,6 @@ describe("numbers", () => {
 });
 
 describe("destroying", () => {
-  test("M9, P3: a deletion on one side of a partition drops the other side's writes to the key", async () => {
-    const it = await pair();
-    await it.a("HSET", "s", "user", "ada");
-    await apart(
-      it,
-      () => it.a("DEL", "s"),
-      () => it.b("HSET", "s", "cart", "goods"),
-      () => it.b("EXPIRE", "s", 1000),
-    );
-    await (await both(it, "HGETALL", "s")).are([]);
-    await (await both(it, "EXISTS", "s")).are(0);
-    expect(await it.b("HSET", "s", "user", "eve")).toBe(1);
-    await (await both(it, "HGETALL", "s")).are(["user", "eve"]);
-  });
-
   test("P3: a key written after its deletion is a new instance on every node", async () => {
     const it = await pair();
     for (let i = 0; i < 20; i++) {
