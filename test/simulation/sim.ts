@@ -1,12 +1,11 @@
 /**
  * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries and
- * mutants, measures membership.
+ * measures membership.
  */
 import { UsageError, USAGE, type Wish, wishOf } from "./arguments.js";
 import { compareBuilds } from "./comparison/compare.js";
 import { huntAll } from "./run-canaries.js";
 import { measureMembership } from "./run-membership.js";
-import { huntMutants } from "./run-mutants.js";
 import { playScenario, replay } from "./run-one.js";
 import { runSeeds } from "./run-seeds.js";
 
@@ -26,8 +25,6 @@ async function grant(wish: Wish): Promise<boolean> {
     }
     case "canaries":
       return huntAll();
-    case "mutants":
-      return huntMutants(wish);
     case "membership":
       return measureMembership(wish.sizes);
     case "help":
