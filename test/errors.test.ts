@@ -65,7 +65,7 @@ test("every error has a problem and a remedy of one sentence each", () => {
   expect(texts.filter((text) => !text.endsWith(".") || text.includes(". "))).toEqual([]);
 });
 
-test("the code uses every id", () => {
+test("every defined id is used in the source", () => {
   const used = new Set(CODE.flatMap(({ text }) => text.match(/SM_\w+/g) ?? []));
   expect(MESSAGES.filter(({ id }) => !used.has(id))).toEqual([]);
 });

@@ -1,6 +1,5 @@
 /**
- * How long tests wait for something to become true: long enough for a machine that is busy with other
- * tests, where vitest's own second is not. Who waits for a thing that must not take long says so.
+ * Raises the default timeout of `vi.waitFor`, because one second is too short on a busy machine.
  */
 import { vi } from "vitest";
 

@@ -80,7 +80,7 @@ describe("style", () => {
 });
 
 describe("documents", () => {
-  test("links lead somewhere", () => {
+  test("link only to files that exist", () => {
     const broken = sources(".md").flatMap(({ path, text }) =>
       [...text.matchAll(/\]\((?!https?:|#|mailto:)([^)#\s]+)[^)]*\)/g)]
         .map((match) => match[1] ?? "")
@@ -90,7 +90,7 @@ describe("documents", () => {
     expect(broken).toEqual([]);
   });
 
-  test("links to a heading find it", () => {
+  test("link only to headings that exist", () => {
     const anchors = (text: string): string[] =>
       [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
         heading

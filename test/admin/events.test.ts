@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { startCluster, startNode, until, whenOver } from "../kit/index.js";
 import { ask, follow, samples, startAdmin } from "./reader.js";
 
-/** Each is one event, and work for nobody. */
+/** Each causes one event and no other work. */
 async function makeEvents(mesh: Mesh, count: number): Promise<void> {
   for (let n = 0; n < count; n += 1) await mesh.sessions.load("an-id-that-nobody-has");
 }

@@ -1,4 +1,4 @@
-/** Where visitors of a room meet at a node: who may come, how many, and how much they may say. */
+/** A node as the relay of a room: access, and limits on visitors and messages. */
 import { once } from "node:events";
 import type { AdminOptions } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * Clusters as people set them up, seen from outside: Express processes whose only seed is the first
- * node, behind links that can be cut. For longer runs see run.ts.
+ * Typical clusters, tested from outside: Express processes whose only seed is the first node,
+ * behind links that can be cut. run.ts makes longer runs.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test, vi } from "vitest";
@@ -84,7 +84,7 @@ test.each([
     const { cluster, crowd, checker } = course;
     const users = await logIn(course, 10);
     const isOver = sleep(idleMs * 1.05 + 1_100);
-    // Nobody remembers these sessions, and one who might cannot be asked.
+    // No running node has these sessions, and the node that might have them is down.
     await Promise.all(cluster.nodes.map((node) => cluster.kill(node)));
     await cluster.startAll();
     await isOver;
@@ -128,7 +128,7 @@ test.each([
   { seed: 4, nodes: 3 },
   { seed: 3, nodes: 2, isStore: true },
   { seed: 1, nodes: 5, hasStorage: true },
-])("random misfortunes break no promise: %o", async (options) => {
+])("random faults break no promise: %o", async (options) => {
   const say = (line: string): void => void log.push(line);
   const random = { ...options, project, log: say, idleMs: 4_000, seconds: 5, users: 12 };
   expect((await runRandom(random)).violations).toEqual([]);

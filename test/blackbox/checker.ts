@@ -22,7 +22,7 @@ const LEAVING_MS_MAX = 27_000;
 /** A node that leaves answers whatever reaches it in the time that balancers have to notice. */
 const NOTICE_MS = 300;
 
-/** One request: what was asked, of whom, and who could confirm it. */
+/** One request, its server, and the nodes that could acknowledge it. */
 export interface Asked {
   readonly path: "/" | "/cart" | "/login" | "/logout";
   readonly item: string | undefined;
@@ -157,7 +157,7 @@ export class Checker implements ClusterListener {
     visitor.leave();
   }
 
-  /** Somebody came with the cookies of a session that its user has ended. */
+  /** Checks a request with the cookies of a session that its user has ended. */
   cameBack(visitor: Visitor, ended: EndedSession, { server, reply }: Answered): void {
     const { page } = reply;
     if (!ended.logout.isSureAt(server.copy)) return;

@@ -1,6 +1,6 @@
 /**
- * App servers as people deploy them: a process each, at ports that stay, all with the same first node
- * as their only seed. They are started, stopped and killed here, and asked for their readiness.
+ * Starts, stops, kills and probes app servers. Each is a process with fixed ports, and has the
+ * first node as its only seed.
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";

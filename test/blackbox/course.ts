@@ -74,7 +74,7 @@ export interface RandomOptions extends ClusterOptions {
   readonly users: number;
 }
 
-/** Lets users roam and misfortunes happen until the time is over, or a promise is broken. */
+/** Lets users roam and faults happen until the time is over, or a promise is broken. */
 export async function runRandom(
   options: RandomOptions,
 ): Promise<{ violations: readonly string[]; summary: string }> {
@@ -87,7 +87,7 @@ export async function runRandom(
     crowd.roam(crowd.invite(users));
     const endsAtMs = Date.now() + seconds * 1_000;
     while (Date.now() < endsAtMs && !course.isBroken) {
-      // Some misfortunes come alone, some in a row.
+      // Some faults come alone, some in a row.
       if (chance.isSo(0.6)) await course.calm();
       else await sleep(chance.between(0, 2_000));
       if (!course.isBroken) await nemesis.strike();

@@ -36,7 +36,7 @@ export class Crowd {
 
   /** Lets users do what they like until {@link Crowd.end}. */
   roam(visitors: readonly Visitor[]): void {
-    // Every other user's balancer asks /readyz; the others take who accepts connections.
+    // Half of the users go only to ready servers; the others to any that listens.
     const lives = visitors.map((visitor, index) => {
       return this.#live(visitor, { asksReadiness: index % 2 === 0 });
     });
@@ -48,7 +48,7 @@ export class Crowd {
     await Promise.all(this.#lives);
   }
 
-  /** Each user whose session lives looks at every server; his old sessions must be gone there. */
+  /** Reads each live session on every server, and checks that ended ones are gone. */
   async lookEverywhere(): Promise<void> {
     const looks = this.#checker.visitors.map(async (visitor) => {
       for (const server of this.#cluster.servers) {
@@ -132,7 +132,7 @@ export class Crowd {
     return dice < 0.6 ? this.ask(visitor, server, "/cart", item) : this.ask(visitor, server, "/");
   }
 
-  /** With the cookies of a session that is over: to look, or, if he has no other, to begin anew. */
+  /** Uses the cookies of an ended session: to read, or to write if the user has no other. */
   async #comeBack(visitor: Visitor, server: AppServer): Promise<void> {
     if (visitor.endings.length === 0) return;
     // Mostly the same one: if its logout was undone somewhere, that keeps it alive.

@@ -1,6 +1,6 @@
 /**
- * What users were told, and who must still know it. The only module that says what may be lost: by
- * P1, what k nodes acknowledged survives k crashes; by P7 and P9, who leaves or joins hands over all.
+ * Tracks which nodes must hold each acknowledged change. A change on k other nodes survives k
+ * crashes (P1), and nodes that leave or join transfer everything (P7, P9).
  */
 import type { Copy } from "./cluster.js";
 
@@ -10,7 +10,7 @@ const UNDER_WAY_MS = 1_000;
 /** Something that a response told its user: a write, a logout, or that the session lives. */
 export class Fact {
   readonly atMs = Date.now();
-  /** Who has it for sure. */
+  /** The copies that are known to have it. */
   readonly #sure: Set<Copy>;
   /** Those of them whose session had expired there: they show it again once they are told of its use. */
   readonly #hiddenAt = new Set<Copy>();
@@ -46,7 +46,7 @@ export class Fact {
     }
   }
 
-  /** One that had it, or may have had it, made sure that all who stay have it too. */
+  /** A node that may have had it has replicated it to all remaining nodes. */
   handedOver(from: Copy, staying: readonly Copy[]): void {
     if (this.#sure.has(from)) this.spread(staying);
     if (!this.#others.delete(from)) return;

@@ -13,7 +13,7 @@ export class Nemesis {
     this.#chance = chance;
   }
 
-  /** One misfortune from its beginning to its end; every node runs afterwards. */
+  /** One fault from its beginning to its end; every node runs afterwards. */
   async strike(): Promise<void> {
     const kinds = [this.#crash, this.#deploy, this.#rollingDeploy, this.#crashAfterDeploy];
     kinds.push(this.#cut, this.#longCut, this.#crashInCut, this.#deployInCut);

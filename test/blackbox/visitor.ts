@@ -1,4 +1,4 @@
-/** A user and all that he was told: what the checker compares the next response with. */
+/** A user and the responses so far, which the checker compares with the next one. */
 import { Browser } from "./browser.js";
 import type { Fact } from "./facts.js";
 
@@ -7,7 +7,7 @@ export interface KnownSession {
   readonly id: string;
   /** By item of the page. */
   readonly items: Map<string, Fact>;
-  /** When it was used lately, and who knows of it. */
+  /** Its recent uses, and the copies that know of them. */
   uses: readonly { readonly fact: Fact; readonly atMs: number }[];
 }
 
@@ -28,13 +28,13 @@ export class Visitor {
   readonly name: string;
   browser = new Browser();
   session: KnownSession | undefined;
-  /** When he last asked for anything; his session may have been touched until then. */
+  /** The time of the last request, which may have touched the session. */
   askedAtMs = 0;
-  /** The latest sessions that he ended, by a logout or a new login. */
+  /** The latest sessions that the user ended by a logout or a new login. */
   readonly endings: EndedSession[] = [];
   /** Items of sessions that are over: no page may show them again. */
   readonly past = new Set<string>();
-  /** His latest requests and what came of them, for people. */
+  /** The latest requests and their results, for failure reports. */
   readonly history: string[] = [];
   #itemCount = 0;
 
@@ -47,7 +47,7 @@ export class Visitor {
     if (this.endings.length > ENDINGS_MAX) this.endings.shift();
   }
 
-  /** He throws his cookies away. */
+  /** Discards the user's cookies. */
   leave(): void {
     this.browser = new Browser();
   }

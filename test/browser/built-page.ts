@@ -7,7 +7,6 @@ import { build, preview } from "vite";
 
 const ROOT = fileURLToPath(new URL("../../apps/visualizer", import.meta.url));
 
-/** See the file's comment. */
 export interface BuiltPage {
   readonly url: string;
   /** Stops serving, and deletes what was built. */

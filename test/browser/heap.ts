@@ -1,15 +1,13 @@
 /** What a page and its worker still hold, once what is unreachable has been collected. */
 import type { CDPSession, Page } from "playwright-core";
 
-/** See the file's comment. */
 export interface Heap {
   /** Compiled code is a part of it, and grows for as long as something is done for the first time. */
   readonly bytes: number;
-  /** Whoever is still listened to holds some: a leak shows in them long before it shows in bytes. */
+  /** Leaked listeners show in this count long before they show in bytes. */
   readonly functions: number;
 }
 
-/** See the file's comment. */
 export interface Heaps {
   readonly page: Heap;
   readonly worker: Heap;

@@ -1,4 +1,4 @@
-/** A room of several browsers and a Node process, who meet at a node of somebody's cluster. */
+/** Several browsers and a Node process share a room through a relay node. */
 import { sessionIdOf } from "@session-mesh/sim";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";

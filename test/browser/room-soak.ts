@@ -1,6 +1,6 @@
 /**
- * Visitors of a room who come and go at random, write, log out and are muted, each in a tab of one
- * browser; and what is left of them when they are gone.
+ * Tabs join and leave a room at random, write, log out and are muted. Measures the memory that
+ * remains afterwards.
  */
 import { createPrng, type Millis } from "@session-mesh/core";
 import type { BrowserContext, Page } from "playwright-core";
@@ -70,10 +70,10 @@ export async function soakRoom(context: BrowserContext, soak: Soak): Promise<Rem
   return { done, complaints, copies, heaps, connections };
 }
 
-/** Waits until nothing is left of the others; or as long as anybody would. */
+/** Waits, up to a deadline, until the other visitors are forgotten. */
 async function settle(tab: Page): Promise<void> {
   await seeAll([tab], ALONE);
-  // A call to one who has just left takes some seconds to fail.
+  // A connection attempt to a visitor that has just left takes some seconds to fail.
   await tab.waitForFunction("openConnections() === 0").catch(() => undefined);
 }
 

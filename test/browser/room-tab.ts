@@ -1,7 +1,4 @@
-/**
- * One tab of a room, as a visitor uses it who is in a hurry: by script, so that a busy machine has
- * less to do than with a pointer.
- */
+/** One tab of a room. It is driven by script, which costs less than a pointer. */
 import type { BrowserContext, Page } from "playwright-core";
 import { noteComplaints } from "./visit.js";
 

@@ -13,7 +13,7 @@ export type Order =
   | (Audience & { readonly do: "hear"; readonly from: string; readonly signal: string })
   | { readonly do: "settle" | "end" };
 
-/** Who hears what the page signals when it does what it is told. */
+/** Receives the signals that the page sends while it runs a command. */
 interface Audience {
   readonly listening: readonly string[];
 }

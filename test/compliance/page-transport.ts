@@ -24,7 +24,7 @@ export class PageTransport implements Transport {
   readonly #frameBytesMax: number;
   readonly #dials = new Map<number, Dial>();
   readonly #links = new Map<number, PageLink>();
-  /** Who waits for the page to say that it listens, did all it was told, or closed everything. */
+  /** Callbacks that wait until the page listens, has run all commands, or has closed. */
   readonly #waiting: Partial<Record<Report["of"], (report: Report) => void>> = {};
   #page: WebSocket | undefined;
   #accept: Accept | undefined;

@@ -17,7 +17,7 @@ export class Pages {
   readonly #server: Server;
   readonly #sockets: WebSocketServer;
   readonly #awaited = new Map<string, (socket: WebSocket) => void>();
-  /** Pages that nobody needs now: to open one takes longer than most tests. */
+  /** Idle pages are reused, because opening one takes longer than most tests. */
   readonly #idle: WebSocket[] = [];
   #count = 0;
 

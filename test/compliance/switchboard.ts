@@ -1,7 +1,7 @@
 /** Signalling inside one process: every end hears what is sent to its name. */
 import type { Signalling } from "session-mesh/webrtc";
 
-/** One end, which also knows who hears it. */
+/** One end and its listener. */
 export interface SwitchboardEnd extends Signalling {
   /** The names of all ends that listen. */
   readonly listening: readonly string[];

@@ -79,7 +79,7 @@ describe("seeds by DNS name", () => {
     dns.set("mesh.test", "127.0.0.1");
     const a = await startPod("127.0.0.1", { onEvent });
     await vi.waitFor(() => expect(dns.questionsAbout("mesh.test")).toBeGreaterThan(4));
-    // It knows no name: only who looks up again finds it.
+    // It has no seeds, so the others find it only by repeating the lookup.
     const b = await startPod("127.0.0.2", { seeds: [] });
     expect(peersOf(a)).toEqual([]);
     dns.set("mesh.test", "127.0.0.1", "127.0.0.2");

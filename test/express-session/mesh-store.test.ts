@@ -304,7 +304,7 @@ test("fresh reads find what any peer has written, however its push is held up", 
     const writer = nodes[n % 3]!;
     const shown = await load(writer, "one");
     shown.n = n;
-    // Not awaited: whoever reads next is only as far as the write itself.
+    // Not awaited, so the next read follows the write immediately.
     shown.save();
     expect(await attributesAt(nodes[(n + 1) % 3]!, "one")).toEqual({ n });
   }

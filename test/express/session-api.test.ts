@@ -1,7 +1,4 @@
-/**
- * The `req.session` that people know from express-session, on Express 5, Express 4 and bare
- * node:http, each as two nodes behind no balancer at all.
- */
+/** express-session's `req.session` API on Express 5, Express 4 and node:http, each on two nodes. */
 import { createRequire } from "node:module";
 import { get, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
 import express5 from "express";

@@ -1,7 +1,6 @@
 /**
- * The five things that a session shared through one blob in a database loses, over two real processes
- * whose links are slow: a write, an increment, one of two, a logout, and what was written before a
- * redirect.
+ * Five races in which a store of whole sessions loses data, over two processes with slow links:
+ * many writes, increments, pairs of writes, a logout and a redirect.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { Browser, until } from "../kit/index.js";

@@ -1,6 +1,6 @@
 /**
- * Members that know the secret and send what no honest member sends: sealed as they should be, and
- * hostile within. Thrown out, they come back.
+ * Members that know the secret and send correctly sealed frames with malformed content. They
+ * reconnect whenever the node closes the link.
  */
 import {
   createPrng,
@@ -34,7 +34,7 @@ export class Saboteur {
   #requestLast = 1_000_000;
   /** How often a link of its own was opened. */
   linkCount = 0;
-  /** What it sent last, for whoever has to find out. */
+  /** The last frame sent, for failure reports. */
   last: Uint8Array = new Uint8Array();
 
   constructor(name: string, address: string, { secret, seed }: { secret: string; seed: number }) {

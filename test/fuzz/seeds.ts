@@ -6,7 +6,6 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** See the file's comment. */
 export function fuzzSeeds(): number[] {
   const path = fileURLToPath(new URL("seeds.txt", import.meta.url));
   const lines = readFileSync(path, "utf8").split("\n");

@@ -1,7 +1,4 @@
-/**
- * Strangers at a mesh port: each opens a connection, sends what no member sends, and waits to be
- * thrown out, or hangs up. What they send is a function of a seed.
- */
+/** Clients without the secret that send seeded, malformed bytes to a mesh port. */
 import { connect } from "node:net";
 import type { Prng } from "@session-mesh/core";
 import {
@@ -15,13 +12,13 @@ const UPGRADE =
   "GET /session-mesh HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" +
   "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
 
-/** What anyone can send who knows the name of the cluster. */
+/** An opening frame, which needs only the name of the cluster. */
 const OPEN = new Handshake(
   "dialer",
   createCredentials("default", ["not the secret of the mesh"], nodeCrypto),
 ).start() as Uint8Array;
 
-/** How long a stranger stays who is not thrown out: some keep to the handshake for as long. */
+/** The client closes the connection after this time if the node has not. */
 const PATIENCE_MS = 25;
 
 /** Sends `count` malformed frames to the port, a few connections at a time. */
@@ -63,7 +60,7 @@ function handshakeFrame(random: Prng): Uint8Array {
   return Buffer.of(random.range(0, 8), ...noise(random, 120));
 }
 
-/** Resolves once the connection is over, whoever ended it. */
+/** Resolves when either side has closed the connection. */
 function knock(port: number, bytes: Buffer): Promise<void> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1");

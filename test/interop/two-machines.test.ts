@@ -1,7 +1,4 @@
-/**
- * What two sidecars make of writes that meet, and what one does when the other is gone, seen through
- * Redis clients only.
- */
+/** Two sidecar processes as Redis clients see them: a race, a crash and a join. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { RespConnection } from "../kit/resp-connection.js";
 import { type Sidecar, startSidecars } from "../kit/sidecars.js";

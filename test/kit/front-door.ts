@@ -30,7 +30,7 @@ export async function openDoor(
   return openDoorOf(mesh, { settings, extra });
 }
 
-/** Opens the doors of two nodes that are linked; a busy machine is no reason to answer too early. */
+/** Opens the doors of two linked nodes, which wait for acknowledgements even on a busy machine. */
 export async function openTwoDoors(
   network: { transport(name: string): Transport } = createMemoryNetwork(),
 ): Promise<[FrontDoor, FrontDoor]> {

@@ -1,6 +1,4 @@
-/**
- * Sidecars that reach one another by ways that can be cut.
- */
+/** Sidecars that reach each other through links that can be cut. */
 import { vi } from "vitest";
 import { freePort } from "./ports.js";
 import { RespConnection } from "./resp-connection.js";
@@ -15,7 +13,6 @@ export const COMPARED_MS: number = 4 * LIMITS.auditIntervalMs;
 
 const LINKED_DEADLINE_MS = 20_000;
 
-/** See the file's comment. */
 export class LinkedSidecars {
   readonly #links: TcpLink[] = [];
   readonly #running: Sidecar[] = [];

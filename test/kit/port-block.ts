@@ -1,6 +1,6 @@
 /**
- * Ports that stay a test's own while its processes come and go: below 32768, where the system gives
- * none to others, and under the protection of one that is listened on all the time.
+ * Ports that stay reserved while processes restart. They are below the range that the system
+ * assigns, and a listener on the first one locks the block.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";

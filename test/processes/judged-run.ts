@@ -1,6 +1,6 @@
 /**
- * A run of the simulator's users on real processes, judged by the simulator's checkers: users and
- * faults together, then heal and quiet, after which all nodes must be equal and owe nobody anything.
+ * Runs the simulator's users and checkers on real processes. After the faults have ended, all nodes
+ * must be equal and their queues empty.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Limits } from "@session-mesh/core";

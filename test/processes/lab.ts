@@ -123,7 +123,7 @@ export class Lab {
     });
   }
 
-  /** Resolves when somebody has given somebody up. */
+  /** Resolves when any node has given up a member. */
   async untilSomeoneIsDown(): Promise<void> {
     await until(
       "a node is regarded as down",

@@ -1,7 +1,6 @@
 /**
- * Two nodes behind routers that let nothing in reach each other, with one public node as signaller, and
- * find each other again after a cut; and by a TURN server where the routers let nobody be told of a port.
- * Left out, with the reason printed, where there are no namespaces, or no TURN server.
+ * Two nodes behind NAT routers connect through a public signalling node, or through TURN if the NAT
+ * is symmetric. Skipped without network namespaces or a TURN server.
  */
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";

@@ -26,7 +26,7 @@ const rulesOf = (ports: string): string => `
 
 /** How a router names what is behind it. */
 export interface Nat {
-  /** It takes another port for everyone who is spoken to, so that nobody can tell it to others. */
+  /** The router uses a new port for each destination, which defeats STUN. */
   readonly isSymmetric: boolean;
 }
 

@@ -44,7 +44,7 @@ interface Answer {
   readonly problem?: string;
 }
 
-/** Who hears of what a node says. */
+/** Receives the reports of a node. */
 export interface NodeListener {
   /** A step reaches a node that ran on until now. */
   held(node: ProbedNode): void;
@@ -140,7 +140,7 @@ export class ProbedNode implements NodePort {
   /** Takes in what it said; what it answered later is given out by {@link ProbedNode.answered}. */
   hear(): void {
     this.#unheard.push(...(this.#files.lines() as Line[]));
-    // Who hears of a line may ask, and more lines come with the answer: those wait their turn.
+    // A listener may query the node. Lines that arrive with the answer are queued.
     if (this.#isHearing) return;
     this.#isHearing = true;
     try {
@@ -170,7 +170,7 @@ export class ProbedNode implements NodePort {
     await ended(this.#child);
   }
 
-  /** It ended, whoever ended it. */
+  /** The process has ended, for any reason. */
   ended(): void {
     this.#isAlive = false;
   }

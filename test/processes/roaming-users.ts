@@ -1,9 +1,6 @@
 /**
- * Users who carry their sessions from process to process, write, read and log out, with a ledger of
- * what was acknowledged to them; and what of it is not kept.
- *
- * What is owed follows from what responses said alone, since nobody sees which process confirmed a
- * write: one that k peers confirmed is owed while no more than k processes were killed (P1).
+ * Users who write, read and log out across processes, with a ledger of acknowledged writes. A write
+ * that k peers confirmed must survive the loss of k processes (P1).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng, SessionId } from "@session-mesh/core";

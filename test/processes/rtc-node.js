@@ -17,7 +17,7 @@ const XOR_MAPPED_ADDRESS = 0x0020;
 
 const { mesh: options, stunHost, iceServers } = JSON.parse(process.argv[2]);
 
-// RFC 8489: who asks is told the address and port that his question came from.
+// RFC 8489: the response contains the address and port that the request came from.
 function answerStun() {
   const socket = createSocket("udp4");
   socket.on("message", (request, { address, port }) => {

@@ -1,19 +1,7 @@
 /**
- * The simulator's users, its ledger and its checkers (packages/sim) on real processes and real networks:
- * each process on a machine of its own, cut off, killed, stopped, on a lossy line.
- *
- * In force, as in the simulation: P1 with what each acknowledgement was worth when it left, P3, P4, P5, P8,
- * P9, P13, P14, the laws M1 to M13 against the model, equal digests mean equal sessions, kept sums equal
- * fresh ones, bounds, clocks monotone, no exception escapes, and that equal nodes exchange no sessions.
- * A step of a user or a checker stops the processes that it reaches at one moment of their clocks, so
- * verdicts on lifetimes are exact here too.
- *
- * Not in force, since it needs a world that only the simulator has: the cost of repairs and the size of
- * frames (every frame of every node would have to pass the test), clocks that jump (here each is off by
- * its own part of a second), and that waits end in time (a busy machine is late). Elsewhere: what a disk
- * may lose (P10: test/storage), a next version (P11: test/versions), and drains (P7: deploy.test.ts).
- *
- * Left out, with the reason printed, where the machine lets no test have namespaces.
+ * The simulator's users and checkers on real processes, each in its own network namespace. A step
+ * freezes the clocks of the processes that it reaches, so checks of lifetimes are exact. Skipped
+ * without network namespaces.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";

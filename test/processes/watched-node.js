@@ -75,7 +75,7 @@ SystemRuntime.prototype.attach = function (attached) {
   runtime = this;
   replica = attached;
   attach.call(this, attached);
-  // Before it dials anybody: nobody may hear of a node that the test does not know yet.
+  // Before the first dial, so that the test knows the node before its peers do.
   process.send("born");
   standStill();
 };

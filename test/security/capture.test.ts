@@ -1,7 +1,4 @@
-/**
- * P12: what someone sees who captures all traffic between nodes, while sessions are written, read
- * from other nodes, repaired and destroyed.
- */
+/** P12: what captured traffic reveals while sessions are written, read, repaired and destroyed. */
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Mesh } from "session-mesh";
 import { deriveNamingKeys } from "../../packages/session-mesh/src/naming-keys.js";

@@ -6,7 +6,7 @@ import { freePort, peersOf, startNode, untilLinked } from "../kit/index.js";
 const OLD = "the secret of last year";
 const NEW = "the secret of this year";
 
-/** Users who keep clicking on whichever node is up, each in a session of his own. */
+/** Users with a session each, who keep sending requests to the running nodes. */
 class Users {
   readonly #nodes: Mesh[];
   readonly #clicks: Map<string, number>;

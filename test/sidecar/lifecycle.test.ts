@@ -24,7 +24,7 @@ function serve(start: Omit<SidecarStart, "directory">): SidecarProcess {
   return serving;
 }
 
-describe("starting", PATIENCE, () => {
+describe("a starting sidecar", PATIENCE, () => {
   test("listens on the configured TCP port and unix socket, with the requested mode", async () => {
     const path = join(directory, "redis.sock");
     const serving = serve({
@@ -91,8 +91,8 @@ describe("starting", PATIENCE, () => {
   });
 });
 
-describe("the sidecar exits 78 with the key and the remedy, and opens nothing", PATIENCE, () => {
-  test("when the configuration file is invalid", async () => {
+describe("a misconfigured sidecar", PATIENCE, () => {
+  test("exits 78 with the reason when the configuration file is invalid", async () => {
     const serving = serve({ config: { redis: { clientsMax: 0, listen: "nowhere" }, foo: 1 } });
     expect(await serving.exited).toBe(78);
     expect(serving.stderr.split("\n").filter(Boolean)).toEqual([
@@ -104,13 +104,13 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
     ]);
   });
 
-  test("when mesh or admin settings are invalid", async () => {
+  test("exits 78 with the reason when mesh or admin settings are invalid", async () => {
     const serving = serve({ config: { ...ANY, admin: { host: "0.0.0.0", port: 0 } } });
     expect(await serving.exited).toBe(78);
     expect(serving.stderr).toContain("The admin server needs a `token` to listen on 0.0.0.0.");
   });
 
-  test("when a secret is given on the command line", async () => {
+  test("exits 78 with the reason when a secret is given on the command line", async () => {
     const serving = serve({ flags: ["--redis.password", "sesame"] });
     expect(await serving.exited).toBe(78);
     expect(serving.stderr).toMatch(
@@ -118,7 +118,7 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
     );
   });
 
-  test("when a flag is given twice", async () => {
+  test("exits 78 with the reason when a flag is given twice", async () => {
     const serving = serve({ flags: ["--redis.listen", "127.0.0.1:1", "--redis.listen", "/a"] });
     expect(await serving.exited).toBe(78);
     expect(serving.stderr).toContain(
@@ -126,14 +126,14 @@ describe("the sidecar exits 78 with the key and the remedy, and opens nothing", 
     );
   });
 
-  test("when a flag or command is unknown", async () => {
+  test("exits 78 with the reason when a flag or command is unknown", async () => {
     const serving = serve({ flags: ["--redis.pasword", "sesame"] });
     expect(await serving.exited).toBe(78);
     expect(serving.stderr).toContain("unknown option '--redis.pasword'");
   });
 });
 
-describe("leaving on SIGTERM", PATIENCE, () => {
+describe("a sidecar that gets SIGTERM", PATIENCE, () => {
   test("P7: replicates unshared sessions and answers all clients before exiting 0", async () => {
     const staying = serve({ config: { ...ANY } });
     const stays = await staying.places();

@@ -1,4 +1,4 @@
-/** What the command is asked, and what it answers to those who ask for what cannot be. */
+/** The simulator's command line, and its usage errors. */
 import { expect, test } from "vitest";
 import { wishOf } from "./arguments.js";
 

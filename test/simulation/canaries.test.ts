@@ -73,7 +73,12 @@ describe("a patch", () => {
     expect(patched("tea for two", "b.ts", canary)).toBe("tea for two");
   });
 
-  test.each(["tea for one", "two for two"])("is refused where %s", (source) => {
-    expect(() => patched(source, "a.ts", canary)).toThrow(/canary tea: its text occurs [02] times/);
-  });
+  test.each(["tea for one", "two for two"])(
+    "is refused when its text does not occur exactly once in %j",
+    (source) => {
+      expect(() => patched(source, "a.ts", canary)).toThrow(
+        /canary tea: its text occurs [02] times/,
+      );
+    },
+  );
 });

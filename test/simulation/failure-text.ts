@@ -1,7 +1,4 @@
-/**
- * What a failing seed says to people: what broke, when, on which node, for which session, and how to
- * see it again.
- */
+/** The report of a failed seed: the promise, time, node, session and a command to repeat it. */
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
 import { suiteAddress } from "../../apps/visualizer/src/sources/suite-address.js";

@@ -104,7 +104,7 @@ export class Pool implements AsyncDisposable {
     } finally {
       over.abort();
       answered.catch(() => {
-        // Aborted: nobody waits any more.
+        // Aborted: the run has timed out.
       });
     }
   }

@@ -1,6 +1,4 @@
-/**
- * A run as lines of JSON, for whoever shows it again: a header, then what happens, in order.
- */
+/** Records a run as lines of JSON: a header, then the events in order. */
 import { closeSync, openSync, writeSync } from "node:fs";
 import type { Recorder } from "@session-mesh/sim";
 

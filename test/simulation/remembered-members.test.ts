@@ -1,6 +1,6 @@
 /**
- * P9 after a power cut: whom a node knew when it last ran is on its disk, so it knows whom to ask, and
- * does not wait for ever for who will not be back.
+ * P9 after a power cut: a node asks the members that it has stored, and gives up on those that do
+ * not return.
  */
 import { scenario, type Scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";

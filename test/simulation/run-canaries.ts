@@ -1,4 +1,4 @@
-/** Hunts canaries for people, and prints the table that docs/SIMULATOR.md keeps. */
+/** Runs all canaries, and prints the table for docs/SIMULATOR.md. */
 import { availableParallelism } from "node:os";
 import { UsageError } from "./arguments.js";
 import { bundleSimulation } from "./bundle.js";

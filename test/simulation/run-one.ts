@@ -73,7 +73,7 @@ function build(): string | undefined {
   }
 }
 
-/** Lines for people, gathered, since a trace has tens of thousands. */
+/** Buffers output, because a trace has tens of thousands of lines. */
 class Lines implements Disposable {
   #lines: string[] = [];
 

@@ -1,4 +1,4 @@
-/** Runs many seeds for people: says how it goes, what broke, and how to see it smaller. */
+/** Runs many seeds, and prints progress, failures and a smaller run for each failure. */
 import { writeFileSync } from "node:fs";
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import type { Wish } from "./arguments.js";

@@ -6,7 +6,7 @@ import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
 import type { Simulation } from "./bundle.js";
 
-/** How many lines people read. */
+/** How many lines a report shows. */
 const LINES_MAX = 24;
 
 const WIDTH_MAX = 160;

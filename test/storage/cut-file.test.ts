@@ -1,4 +1,4 @@
-/** A node whose file was cut short while it was away: it says so, and its process does not end. */
+/** A node reports a truncated storage file without crashing its process. */
 import { cpSync, mkdtempSync, rmSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

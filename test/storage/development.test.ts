@@ -66,7 +66,7 @@ describe("an app", () => {
     browser = new Browser();
   });
 
-  test("under node --watch keeps its user logged in when a file is saved", async () => {
+  test("keeps its user logged in when node --watch restarts it", async () => {
     await start(["--watch"]);
     const first = await visit();
     expect(first.visits).toBe("1");
@@ -75,7 +75,7 @@ describe("an app", () => {
     expect((await stat(join(folder, CACHE))).mode & 0o777).toBe(0o700);
   });
 
-  test("with NODE_ENV=development keeps an answered write when it is killed at once", async () => {
+  test("keeps an answered write through a kill when NODE_ENV is development", async () => {
     const app = await start([], { NODE_ENV: "development" });
     await visit();
     expect((await visit()).visits).toBe("2");
@@ -84,7 +84,7 @@ describe("an app", () => {
     expect((await visit()).visits).toBe("3");
   });
 
-  test("outside development writes no files", async () => {
+  test("writes no files outside development", async () => {
     await start([]);
     expect((await visit()).visits).toBe("1");
     expect(await kept()).toEqual([]);
@@ -111,12 +111,12 @@ describe("a node", () => {
     lines.length = 0;
   });
 
-  test("with its own storage writes no development file", async () => {
+  test("writes no development file when it has its own storage", async () => {
     await write(await start({ storage: createMemoryStorage() }));
     expect(await kept()).toEqual([]);
   });
 
-  test("with peers on other machines writes no development file", async () => {
+  test("writes no development file when it has peers on other machines", async () => {
     process.chdir(folder);
     vi.stubEnv("NODE_ENV", "development");
     const owner = { cluster: "default", idKey: new Uint8Array(32) };

@@ -125,11 +125,11 @@ describe("a disk that fails", () => {
   });
 });
 
-describe("storage that is not for this node is refused, and left as it is", () => {
+describe("storage", () => {
   test.each([
     [{ cluster: "other" }, /belongs to the cluster "default", not "other"/],
     [{ idKey: "another key of ids" }, /was written with another `idKey`/],
-  ])("when it was written with %j", async (options, remedy) => {
+  ])("is refused when it was written with %j", async (options, remedy) => {
     const storage = createMemoryStorage();
     const first = await startNode({ storage });
     const { id } = await write(first, { n: 1 });
@@ -138,7 +138,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
     expect(valueOf(await startNode({ storage }), id)).toEqual({ n: 1 });
   });
 
-  test("when it has a later format or belongs to another program", async () => {
+  test("is refused when it has a later format or belongs to another program", async () => {
     const storage = createMemoryStorage();
     const open = await storage.open();
     const later = { format: 2, cluster: "default", key: "?" };
@@ -150,7 +150,7 @@ describe("storage that is not for this node is refused, and left as it is", () =
     await expect(createMesh({ storage })).rejects.toThrow(/were not written by session-mesh/);
   });
 
-  test("when another node of the process has it open", async () => {
+  test("is refused when another node of the process has it open", async () => {
     const dataDir = tempFolder();
     await startNode({ storage: createLmdbStorage({ dataDir }) });
     await expect(createMesh({ storage: createLmdbStorage({ dataDir }) })).rejects.toMatchObject({

@@ -1,4 +1,4 @@
-/** P5 and nodes that join: who writes knows of them before anybody can land there. */
+/** P5: writers know of a joining node before any request can reach it. */
 import { scenario } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { Reader, revisionsOn } from "./reader.js";

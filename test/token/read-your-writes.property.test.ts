@@ -1,7 +1,6 @@
 /**
- * P5 on three nodes with random delays, and with cuts: readers that roam with what they were given to
- * take along never see less than before, unless it is said, and it is said only when nobody who could
- * be asked had it.
+ * P5 on three nodes with random delays and cuts. A reader with tokens sees older data only if the
+ * read is marked stale and no reachable node has the write.
  */
 import { beyond, createPrng, type Prng, type VersionVector } from "@session-mesh/core";
 import { scenario, type Scenario } from "@session-mesh/sim";
@@ -25,7 +24,7 @@ function start(seed: number, random: Prng): Scenario {
   return scenario({ nodes: 3, seed, network });
 }
 
-/** A request of a reader: waits for what he takes along, reads or writes, and is answered. */
+/** One request: waits for the reader's tokens, then reads or writes. */
 function request(mesh: Scenario, random: Prng, reader: Reader, counts: Counts): boolean {
   const node = random.pick(NODES);
   let isStale = false;
@@ -48,7 +47,7 @@ function request(mesh: Scenario, random: Prng, reader: Reader, counts: Counts): 
   return isStale;
 }
 
-/** What those hold whom `node` can ask. */
+/** What the peers that `node` can reach hold. */
 function heldAround(mesh: Scenario, node: string): VersionVector[] {
   const run = mesh.cluster.runOn(node);
   return mesh.status(node).members.flatMap(({ node: name, isLinked }) => {

@@ -55,9 +55,9 @@ export function revisionsOn(mesh: Scenario, node: string, session: string): Vers
 
 /** One user's memory. */
 export class Reader {
-  /** All that he was ever shown. */
+  /** Everything that the reader has seen. */
   seen: VersionVector = [];
-  /** What he takes along: of what he was shown, what other nodes may lack. */
+  /** The reader's tokens: the writes it has seen that other nodes may lack. */
   token: VersionVector = [];
 
   /** Takes along what a response of `node` shows of its session. */
@@ -70,7 +70,7 @@ export class Reader {
     this.token = joinVectors(this.token, unshared?.revisions ?? []);
   }
 
-  /** What he has seen that `node` does not show. */
+  /** What the reader has seen and `node` does not show. */
   missingOn(mesh: Scenario, node: string, session: string): VersionVector {
     return beyond(this.seen, revisionsOn(mesh, node, session));
   }

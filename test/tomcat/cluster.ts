@@ -51,7 +51,7 @@ export function portOf({ address }: Sidecar): number {
   return (address as { readonly port: number }).port;
 }
 
-/** Stops sidecars from running, without anybody being told, while `run` runs. */
+/** Suspends the sidecars while `run` runs. */
 export async function whilePaused<T>(
   sidecars: readonly Sidecar[],
   run: () => Promise<T>,

@@ -61,7 +61,7 @@ export interface Tomcat {
 /** Favours start-up time, because a test makes few requests. */
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-Xmx192m", "-XX:+UseSerialGC"];
 
-/** As people run it. */
+/** Production settings, for benchmarks. */
 const FAST = ["-Xms256m", "-Xmx256m", "-XX:+UseSerialGC"];
 
 interface HowToStart {

@@ -114,7 +114,7 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       await machines.kill(dead);
     });
 
-    /** Somebody who comes back when his session has expired on all machines that are left. */
+    /** A user whose session has expired on all remaining machines. */
     async function returning(): Promise<Browser> {
       const user = new Browser();
       await user.get(first, "set?name=old&value=1");

@@ -89,7 +89,7 @@ test("the live view discovers all nodes from one, and notices any killed node wi
     await until(`${killed.node} is seen to be gone`, () => facts.some(isSeen));
     expect(performance.now() - killedAtMs).toBeLessThan(2_000);
   }
-  // Who comes later is found through who is left.
+  // A later node is discovered through the remaining one.
   await startAppServer("d", [c!.meshAddress]);
   await until("the new one is followed", () => startedIn(facts).join() === "a,b,c,d");
 });
@@ -121,7 +121,7 @@ test("P12: the live view shows fingerprints converging, but no ids or values", a
   const looks = await source.look(session!);
   expect(looks.map(({ status }) => status)).toEqual(["hidden", "hidden", "hidden"]);
 
-  // Whoever begins to watch now sees what is held already.
+  // A new observer sees the existing sessions.
   const later = watch(a!);
   const isHeld = ({ facts: heardLater }: { facts: Fact[] }): boolean =>
     heardLater.filter((f) => f.type === "event" && f.event.type === "session-touched").length >= 3;

@@ -41,7 +41,7 @@ test("each node's displayed sessions and peers match its gauges", () => {
   agree();
 });
 
-test("when a run of the suite has converged, nothing that is shown differs", () => {
+test("the visualizer shows no difference once a simulated run has converged", () => {
   for (const seed of [3, 4, 7, 14, 20]) {
     const painter = new Painter();
     const { failure } = runSeed(seed, { record: (fact) => painter.hear(fact) });

@@ -72,12 +72,12 @@ describe("a recorded failure of a planted defect", () => {
 });
 
 describe("a recording", () => {
-  test("of a higher version is refused, with where to open it", async () => {
+  test("is refused with a hint where to open it when its version is higher", async () => {
     const reading = readRecording(blob(`${header({ version: 2, build: "3fa9c1e" })}\n{}\n`));
     await expect(reading).rejects.toThrow(/version 2.*up to 1.*3fa9c1e/);
   });
 
-  test("in another format is refused", async () => {
+  test("is refused when it has another format", async () => {
     for (const text of ["", "hello", '{"a":1}\n', `${header({ version: 1 })}\nnonsense\n`]) {
       await expect(readRecording(blob(text))).rejects.toThrow(RecordingError);
     }

@@ -1,4 +1,4 @@
-/** Whoever may signal cannot crash a node with an offer, whatever is in it. */
+/** No WebRTC offer can crash a node. */
 import wrtc from "@roamhq/wrtc";
 import { createPrng } from "@session-mesh/core";
 import type { Connection, Transport } from "session-mesh";

@@ -1,4 +1,4 @@
-/** A room whose visitors meet at a node of somebody's cluster, and what that node gets to see. */
+/** A room that uses a relay node, and what that node can see. */
 import { once } from "node:events";
 import { sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
@@ -34,7 +34,7 @@ test("visitors converge after a partition, and the relay node sees no value, key
   const noted = { ...born, note: "written-on-b" };
   const parted = [{ ...born, city: "written-on-a" }, noted];
   await expect.poll(values, PATIENCE).toEqual(parted);
-  // Whoever comes now gets it from b, and a would have by then, were it not cut off.
+  // Once a new visitor has the write from b, a would have it too without the cut.
   const c = await enterRoom("c-1", room);
   const valueOnC = async () => (await c.look(SESSION))[0]?.value;
   await expect.poll(valueOnC, PATIENCE).toEqual(noted);

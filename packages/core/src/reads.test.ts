@@ -154,7 +154,7 @@ describe("P9: a pull", () => {
     ]);
   });
 
-  test("from a peer is answered with the local copy", () => {
+  test("is answered with the local copy when a peer sends it", () => {
     const node = trio();
     arrive(node, 1);
     node.hear("c", { type: "pull", request: 7, session: S });

@@ -146,7 +146,7 @@ describe("a frame of a known type", () => {
       "introduces itself with more sums than any table has",
       [1, 1, 1, 1, "c", member, 5, 5, Array<number>(1_025).fill(1)],
     ],
-  ])("that %s is malformed", (_, wire) => {
+  ])("is malformed when it %s", (_, wire) => {
     expect(decodeFrame(pack(wire))).toMatchObject({ type: "decode-error", unknownType: undefined });
   });
 

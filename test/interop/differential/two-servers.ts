@@ -60,7 +60,7 @@ export async function compare(servers: TwoServers, steps: readonly Step[]): Prom
   }
 }
 
-/** A failing stream as people read it, up to what failed. */
+/** A failing stream as text, up to the failure. */
 export function printFailure(steps: readonly Step[], failure: Failure): string {
   const lines = steps.slice(0, failure.at + 1).map(printStep);
   return [

@@ -1,4 +1,4 @@
-/** What users meet on their next request, in clusters that are set up as people set them up. */
+/** What users see on their next request in typically configured clusters. */
 import { isSafeEnd, type Scenario } from "@session-mesh/sim";
 import type { Script } from "./script.js";
 

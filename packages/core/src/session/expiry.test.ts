@@ -44,7 +44,7 @@ describe("a session", () => {
     fc.assert(property, { numRuns: 200 });
   });
 
-  test("that is touched lives its idle time from then, and one quantum longer at most", () => {
+  test("lives for its idle time after a touch, and at most one quantum longer", () => {
     const times = fc.integer({ min: 20, max: 1e9 });
     const property = fc.property(
       ENVELOPE,

@@ -14,7 +14,7 @@ test("M12: the kind with the latest live entry shows, and the next write clears 
   expect(counts.overlaps).toBeGreaterThan(0);
 });
 
-test("M12: within list elements too", () => {
+test("M12: the kind with the latest live entry shows within list elements", () => {
   const actions = ["push", "set", "setObject", "setList", "remove", "edit", "delete"] as const;
   checkLaw({ actions, runs, steps: 80 });
 });

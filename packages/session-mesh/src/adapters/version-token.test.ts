@@ -59,7 +59,7 @@ describe("a version token", () => {
     }
   });
 
-  test("of arbitrary text causes no exception and fails verification", () => {
+  test("fails verification without an exception when it is arbitrary text", () => {
     fc.assert(
       fc.property(
         fc.oneof(fc.string(), fc.base64String(), fc.string({ unit: "binary" })),

@@ -19,12 +19,15 @@ const SAMPLES: readonly [BlobFormat, string, string[]][] = [
 ];
 
 describe("a blob", () => {
-  test.each(SAMPLES)("in %s is split into its fields: %s", (format, text, names) => {
-    const bytes = Buffer.from(text, "latin1");
-    const fields = splitBlob(bytes, format);
-    expect([...(fields?.keys() ?? ["none"])]).toEqual(names);
-    expect(fields && joinBlob(fields, format)).toEqual(bytes);
-  });
+  test.each(SAMPLES)(
+    "is split into its fields when the format is %s: %s",
+    (format, text, names) => {
+      const bytes = Buffer.from(text, "latin1");
+      const fields = splitBlob(bytes, format);
+      expect([...(fields?.keys() ?? ["none"])]).toEqual(names);
+      expect(fields && joinBlob(fields, format)).toEqual(bytes);
+    },
+  );
 
   test.each<[BlobFormat, string]>([
     ["json", '{ "a": 1 }'],
@@ -48,7 +51,7 @@ describe("a blob", () => {
     expect(splitBlob(Buffer.from(text, "latin1"), format)).toBeUndefined();
   });
 
-  test("of random bytes causes no exception", () => {
+  test("causes no exception when it holds random bytes", () => {
     const formats = fc.constantFrom<BlobFormat>("json", "php", "php_serialize", "msgpack");
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), formats, (bytes, format) => {
       const fields = splitBlob(bytes, format);
@@ -57,7 +60,7 @@ describe("a blob", () => {
     fc.assert(property, { numRuns: 2_000 });
   });
 
-  test("of any JSON object is unchanged after splitting and joining", () => {
+  test("is unchanged after splitting and joining, for any JSON object", () => {
     const property = fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
       const bytes = Buffer.from(JSON.stringify(value));
       const fields = splitBlob(bytes, "json");
