@@ -130,6 +130,7 @@ describe("the repository's rules", () => {
     ["freePort", 'createServer().listen(0, "127.0.0.1");'],
     ["startNode", "const mesh = await createMesh();"],
     ["startChild", "fork(APP, [JSON.stringify(options)]);"],
+    ["Program", 'spawn("java", args);'],
     ["Browser", "readonly #cookies = new Map<string, string>();"],
     ["TcpLink", "createServer((near) => { const far = connect(port); });"],
   ])("a private copy of %s is reported outside the kit: %s", (name, text) => {

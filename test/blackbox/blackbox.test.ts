@@ -3,31 +3,30 @@
  * behind links that can be cut. run.ts makes longer runs.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, type TestContext, vi } from "vitest";
 import type { AppServer, ClusterOptions } from "./cluster.js";
 import { Course, runRandom } from "./course.js";
 import type { Visitor } from "./visitor.js";
 
-vi.setConfig({ testTimeout: 240_000 });
+// The tests mostly wait for readiness and timeouts, so two of them overlap.
+vi.setConfig({ testTimeout: 240_000, maxConcurrency: 2 });
 
 const LONG_IDLE_MS = 600_000;
 
 /** The checkout whose build is tested; by default this one. */
 const project = process.env["BLACKBOX_PROJECT"];
 
-const log: string[] = [];
-let running: Course | undefined;
+/** Collects what happens in a cluster, and prints it if the test fails. */
+function logOf({ onTestFailed }: TestContext): (line: string) => void {
+  const lines: string[] = [];
+  onTestFailed(() => console.error(lines.join("\n")));
+  return (line) => void lines.push(line);
+}
 
-afterEach(async ({ task }) => {
-  await running?.end();
-  running = undefined;
-  if (task.result?.state === "fail") console.error(log.join("\n"));
-  log.length = 0;
-});
-
-async function start(options: Omit<ClusterOptions, "log" | "project">): Promise<Course> {
-  running = await Course.start({ ...options, project, log: (line) => log.push(line) });
-  return running;
+async function start(context: TestContext, options: ClusterOptions): Promise<Course> {
+  const course = await Course.start({ ...options, project, log: logOf(context) });
+  context.onTestFinished(() => course.end());
+  return course;
 }
 
 /** Users who are logged in and have something in their carts, each by way of two servers. */
@@ -43,8 +42,8 @@ async function logIn({ crowd, cluster }: Course, count: number): Promise<Visitor
   return users;
 }
 
-test("a rolling deploy keeps users logged in when the first node is the only seed", async () => {
-  const course = await start({ nodes: 3, idleMs: LONG_IDLE_MS });
+test.concurrent("a rolling deploy keeps users logged in when the first node is the only seed", async (context) => {
+  const course = await start(context, { nodes: 3, idleMs: LONG_IDLE_MS });
   const { cluster, crowd, checker } = course;
   const users = await logIn(course, 60);
   await Promise.all(
@@ -61,8 +60,8 @@ test("a rolling deploy keeps users logged in when the first node is the only see
   expect(checker.violations).toEqual([]);
 });
 
-test("a node that is ready after its deploy holds all sessions when the other one is killed", async () => {
-  const course = await start({ nodes: 2, idleMs: LONG_IDLE_MS });
+test.concurrent("a node that is ready after its deploy holds all sessions when the other one is killed", async (context) => {
+  const course = await start(context, { nodes: 2, idleMs: LONG_IDLE_MS });
   const { cluster, crowd, checker } = course;
   const users = await logIn(course, 400);
   expect(await cluster.stop(0)).toBe(0);
@@ -73,14 +72,14 @@ test("a node that is ready after its deploy holds all sessions when the other on
   expect(checker.violations).toEqual([]);
 });
 
-test.each([
+test.concurrent.for([
   { app: "meshSession", isStore: false },
   { app: "MeshStore", isStore: true },
 ])(
   "an old cookie, while a machine is dead, leads to an ordinary session of $app",
-  async ({ isStore }) => {
+  async ({ isStore }, context) => {
     const idleMs = 2_000;
-    const course = await start({ nodes: 2, idleMs, isStore, isRolling: true });
+    const course = await start(context, { nodes: 2, idleMs, isStore, isRolling: true });
     const { cluster, crowd, checker } = course;
     const users = await logIn(course, 10);
     const isOver = sleep(idleMs * 1.05 + 1_100);
@@ -106,10 +105,10 @@ test.each([
   },
 );
 
-test.each([1, 3])(
+test.concurrent.for([1, 3])(
   "%i nodes with storage stop at once, exit 0, and bring all sessions back",
-  async (nodes) => {
-    const course = await start({
+  async (nodes, context) => {
+    const course = await start(context, {
       nodes,
       idleMs: LONG_IDLE_MS,
       hasStorage: true,
@@ -124,12 +123,11 @@ test.each([1, 3])(
   },
 );
 
-test.each([
+test.concurrent.for([
   { seed: 4, nodes: 3 },
   { seed: 3, nodes: 2, isStore: true },
   { seed: 1, nodes: 5, hasStorage: true },
-])("random faults break no promise: %o", async (options) => {
-  const say = (line: string): void => void log.push(line);
-  const random = { ...options, project, log: say, idleMs: 4_000, seconds: 5, users: 12 };
+])("random faults break no promise: %o", async (options, context) => {
+  const random = { ...options, project, log: logOf(context), idleMs: 4_000, seconds: 5, users: 12 };
   expect((await runRandom(random)).violations).toEqual([]);
 });

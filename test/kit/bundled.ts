@@ -1,6 +1,6 @@
 /** Programs of this repository as single files, which start several times faster than their sources. */
 import { renameSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join, parse } from "node:path";
 import { buildSync } from "esbuild";
 import { ROOT } from "../tidy/sources.js";
 
@@ -9,7 +9,7 @@ const built = new Set<string>();
 /** Bundles `entry` of the workspace package in `folder` from the current sources, once in a process. */
 export function bundled(folder: string, entry: string): string {
   // Within the package, the bundle finds the dependencies that it loads at run time.
-  const path = join(ROOT, folder, "node_modules/.cache", `${basename(entry, ".ts")}.mjs`);
+  const path = join(ROOT, folder, "node_modules/.cache", `${parse(entry).name}.mjs`);
   if (built.has(path)) return path;
   // Another test file may be starting the same bundle, so it is replaced in one step.
   const outfile = `${path}.${process.pid}`;

@@ -121,4 +121,11 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     replace: "RELATIVE_SECONDS_MAX ? 0 : 0",
     tests: ["test/sidecar/memcached.test.ts"],
   },
+  {
+    name: "one local key more than localKeysMax is accepted",
+    file: "apps/sidecar/src/keyspace/local-keys.ts",
+    find: "size < this.#keysMax",
+    replace: "size <= this.#keysMax",
+    tests: ["apps/sidecar/src/keyspace/refusals.test.ts"],
+  },
 ];

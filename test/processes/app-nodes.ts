@@ -2,8 +2,8 @@
  * App servers as processes, for tests that stop, kill and cut them.
  */
 import type { ChildProcess } from "node:child_process";
-import { fileURLToPath } from "node:url";
 import type { MeshOptions } from "session-mesh";
+import { bundled } from "../kit/bundled.js";
 import {
   Browser,
   exitCodeOf,
@@ -41,7 +41,7 @@ interface Listening {
 }
 
 /** The program. */
-export const APP_NODE = fileURLToPath(new URL("app-node.js", import.meta.url));
+export const APP_NODE = bundled("test", "processes/app-node.js");
 
 /** A running app server. */
 export class AppNode {

@@ -5,7 +5,8 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { tempFolder, whenOver } from "../kit/cleanup.js";
-import { SidecarProcess, type SidecarStart } from "../kit/sidecars.js";
+import { SidecarProcess, type SidecarStart, startSidecars } from "../kit/sidecars.js";
+import { createAuthority } from "../security/certificates.js";
 import { ask, placeOf, RawClient } from "./raw-client.js";
 
 const PATIENCE = { timeout: 60_000 };
@@ -236,6 +237,27 @@ test("the sidecar reads secrets from files", PATIENCE, async () => {
   const { redis } = await serve({ config }).places();
   expect(await ask(placeOf(redis[0]), "AUTH", "sesame-open-sesame")).toBe("+OK\r\n");
   expect(await ask(placeOf(redis[0]), "AUTH", "sesame")).toMatch(/^-WRONGPASS/);
+});
+
+test("sidecars replicate over TLS when caFile names their own authority", async () => {
+  const authority = createAuthority("mesh authority");
+  const { key, cert } = authority.issue("127.0.0.1");
+  const fileOf = (name: string, pem: string): string => {
+    writeFileSync(join(directory, name), pem);
+    return join(directory, name);
+  };
+  const tls = {
+    keyFile: fileOf("key.pem", key),
+    certFile: fileOf("cert.pem", cert),
+    caFile: fileOf("ca.pem", authority.cert),
+    requestCert: true,
+  };
+  const sidecars = await startSidecars(2, { listen: { port: 0, tls } });
+  for (const { stop } of sidecars) whenOver(stop);
+  const [a, b] = sidecars;
+  expect(a!.mesh).toMatch(/^wss:/);
+  await ask(a!.address, "SET", "k", "v");
+  expect(await ask(b!.address, "GET", "k")).toBe("$1\r\nv\r\n");
 });
 
 async function membersOf(admin: string | undefined): Promise<number> {

@@ -23,6 +23,8 @@ export interface BundleOptions {
   /** A defect to build in. */
   readonly canary?: Defect | undefined;
   readonly plugin?: Plugin;
+  /** What it holds, from the root of the repository. @default entry.ts beside this file */
+  readonly entry?: string;
   /** For a browser: a script that sets `globalThis.simulation`. */
   readonly isForBrowser?: boolean;
 }
@@ -31,12 +33,12 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** Bundles core, sim and the scenarios from their sources. */
 export async function bundleSimulation(options: BundleOptions = {}): Promise<Bundle> {
-  const { canary, isForBrowser = false } = options;
+  const { canary, entry = "test/simulation/entry.ts", isForBrowser = false } = options;
   const folder = mkdtempSync(join(tmpdir(), "session-mesh-sim-"));
   const path = join(folder, isForBrowser ? "simulation.js" : "simulation.mjs");
   const patches = canary ? patchPlugin(canary) : undefined;
   await build({
-    entryPoints: [join(ROOT, "test/simulation/entry.ts")],
+    entryPoints: [join(ROOT, entry)],
     outfile: path,
     bundle: true,
     conditions: ["session-mesh-source"],

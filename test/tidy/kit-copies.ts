@@ -19,7 +19,11 @@ const COPIES: readonly Copy[] = [
   { pattern: /\b(function|const) whenOver\b/, use: "whenOver" },
   { pattern: /\bclass Gate\b/, use: "Gate" },
   { pattern: /\.listen\(0, "127\.0\.0\.1"/, use: "listenOnLoopback or freePort" },
-  { pattern: /\bfork\(\w+, \[JSON\.stringify/, use: "startChild" },
+  {
+    pattern: /(?<![.#])\b(fork|spawn)\([^)]/,
+    use: "startChild, runNode or Program",
+    except: /^test\/(package|versions)\//,
+  },
   {
     pattern: /(= await|return) createMesh\(/,
     use: "startCluster or startNode",

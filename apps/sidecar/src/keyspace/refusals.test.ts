@@ -35,3 +35,14 @@ test.each([
     expect(await client(...read)).toBe("old");
   },
 );
+
+test("P14: a new local key is refused at localKeysMax, and existing ones can still change", async () => {
+  const client = (await createRig(1, { localKeysMax: 1 })).client();
+  expect(await client("SET", "lock:a", "1")).toBe("OK");
+  expect(await client("SET", "lock:b", "1")).toEqual({
+    text: expect.stringMatching(/^OOM .*localKeysMax/),
+  });
+  expect(await client("SET", "lock:a", "2")).toBe("OK");
+  await client("DEL", "lock:a");
+  expect(await client("SET", "lock:b", "1")).toBe("OK");
+});
