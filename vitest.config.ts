@@ -7,6 +7,8 @@ const DETERMINISTIC = [
   "packages/core/src/**/*.test.ts",
   "packages/sim/src/**/*.test.ts",
   "test/simulation/**/*.test.ts",
+  "test/visualizer/{witness,metrics}.test.ts",
+  "test/token/{freshness,read-your-writes.property}.test.ts",
 ];
 
 /** These write the same packed files or use every core, so they run one after the other. */
@@ -39,6 +41,8 @@ export default defineConfig({
   test: {
     exclude: ["**/node_modules/**", ...(isExtended ? [] : EXTENDED)],
     setupFiles: ["test/property-seed.ts"],
+    // Node loads finished bundles itself. Vite would take seconds to transform each one.
+    server: { deps: { external: [/session-mesh-sim-.*\.mjs$/, /\/versions\/releases\/.*\.mjs$/] } },
     // Long enough for a property test on a machine that is busy with others.
     testTimeout: 60_000,
     // Most real-time tests wait for other processes, so two cores can run two of them.

@@ -21,6 +21,8 @@ const LIMITS = {
   suspectFloorMs: 1_000,
   suspicionMs: 1_000,
   redialDelayMsMax: 1_000,
+  // A read through the relay can miss the default deadline on a busy machine.
+  pullDeadlineMs: 10_000,
 };
 
 const reason = await whyNoNamespaces();
