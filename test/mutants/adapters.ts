@@ -47,7 +47,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {
     name: "a degraded write succeeds although onDegraded is fail",
     file: "packages/session-mesh/src/adapters/request-session.ts",
-    find: "if (this.#degraded) this.#requireAcks(this.#degraded);",
+    find: "this.#requireAcks(this.#pending?.degraded ?? acknowledged);",
     replace: "",
     tests: ["test/express/acknowledgement.test.ts"],
   },

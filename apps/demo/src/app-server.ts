@@ -14,7 +14,7 @@ import { createMesh, drainOnSignal, type Mesh } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { listenFrom } from "./free-port.js";
 import type { FromApp } from "./ipc.js";
-import { isSabotage, type Sabotage, sabotaged, sabotagedLimits } from "./sabotage.js";
+import { isSabotage, type Sabotage, applySabotage, sabotagedLimits } from "./sabotage.js";
 import { createShop } from "./shop.js";
 
 const STATUS_INTERVAL_MS = 250;
@@ -94,7 +94,8 @@ async function start(): Promise<void> {
     reveal: values.reveal,
   });
   adminServer.removeAllListeners("request").on("request", (...asked) => admin.handler(...asked));
-  const shop = createShop(sabotage ? sabotaged(mesh, sabotage) : mesh, cookieSecret);
+  if (sabotage) applySabotage(mesh, sabotage);
+  const shop = createShop(mesh, cookieSecret);
   const server = createServer(shop);
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   const port = await listenFrom(server, Number(values.port));

@@ -1,17 +1,12 @@
 /**
- * Promises broken on purpose, to show that a run notices: a test-only seam around the mesh's public
- * interface, in the demo's processes alone.
+ * Promises broken on purpose, to show that a run notices: test-only patches of the replica,
+ * in the demo's processes alone.
  *
  * Nothing of it is in the library, and without `--sabotage` nothing of it is called.
  */
-import type {
-  AckResult,
-  CommitOutcome,
-  Mesh,
-  MeshOptions,
-  SessionHandle,
-  Sessions,
-} from "session-mesh";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Replica } from "@session-mesh/core";
+import type { Mesh, MeshOptions } from "session-mesh";
 import { blindAudits } from "./blind-audits.js";
 
 /**
@@ -41,85 +36,50 @@ export function sabotagedLimits(
   return sabotage === "no-audit" ? { changeLogEntriesMax: 1, changeLogBytesMax: 1 } : {};
 }
 
-/** `mesh`, with a promise broken. */
-export function sabotaged(mesh: Mesh, sabotage: Sabotage): Mesh {
-  const { sessions } = mesh;
-  if (sabotage === "no-audit") {
-    blindAudits();
-    return mesh;
-  }
-  return replacing(mesh, { sessions: BREAK[sabotage](sessions) });
+/** Breaks a promise in this process, for good. */
+export function applySabotage(mesh: Mesh, sabotage: Sabotage): void {
+  BREAK[sabotage](mesh);
 }
 
-const BREAK = {
-  "early-ack": acknowledgingEarly,
-  "no-tombstone": keepingQuiet,
-  "no-token": forgetting,
-} as const satisfies Partial<Record<Sabotage, (sessions: Sessions) => Sessions>>;
+const BREAK: Record<Sabotage, (mesh: Mesh) => void> = {
+  "early-ack": acknowledgeEarly,
+  "no-tombstone": keepLogoutsLocal,
+  "no-audit": blindAudits,
+  "no-token": withholdTokens,
+};
 
-function forgetting(sessions: Sessions): Sessions {
-  return handing(sessions, (handle) =>
-    replacing(handle, { unshared: () => ({ ...handle.unshared(), revisions: [] }) }),
-  );
+function withholdTokens(): void {
+  const { unshared } = Replica.prototype;
+  Replica.prototype.unshared = function (...args) {
+    return { ...unshared.apply(this, args), revisions: [] };
+  };
 }
 
-function acknowledgingEarly(sessions: Sessions): Sessions {
-  const commit = (handle: SessionHandle, ...args: Parameters<SessionHandle["commit"]>) => {
+function acknowledgeEarly(mesh: Mesh): void {
+  const { commit } = Replica.prototype;
+  const delayed = new WeakSet<object>();
+  Replica.prototype.commit = function (session, change) {
     // A login is made at once, or its user could not even follow the redirect.
-    if (handle.isNew) return handle.commit(...args);
-    setTimeout(() => void handle.commit(...args).catch(() => {}), WRITE_DELAY_MS);
-    const outcome: CommitOutcome = { status: "committed", acks: 1, degraded: false };
-    return Promise.resolve(outcome);
+    if (change.birth || delayed.has(change)) return commit.call(this, session, change);
+    delayed.add(change);
+    sleep(WRITE_DELAY_MS)
+      .then(() => mesh.records.commit(session, change))
+      // The mesh has closed, and the write is lost.
+      .catch(() => {});
+    return { status: "unchanged" };
   };
-  const write = (handle: SessionHandle, ...args: Parameters<SessionHandle["write"]>) => {
-    if (handle.isNew || !handle.hasChanged()) return handle.write(...args);
-    return { status: "committed", acknowledged: commit(handle, ...args) } as const;
-  };
-  return handing(sessions, (handle) =>
-    replacing(handle, {
-      commit: (...args) => commit(handle, ...args),
-      write: (...args) => write(handle, ...args),
-    }),
-  );
 }
 
-function keepingQuiet(sessions: Sessions): Sessions {
+function keepLogoutsLocal(): void {
+  const { read } = Replica.prototype;
   const dropped = new Set<string>();
-  const drop = (id: string): Promise<AckResult> => {
-    dropped.add(id);
-    return Promise.resolve({ acks: 1, degraded: false });
+  Replica.prototype.destroy = (session) => {
+    dropped.add(session);
+    return { status: "unchanged" };
   };
-  const quiet = handing(sessions, (handle) =>
-    replacing(handle, { destroy: () => drop(handle.id) }),
-  );
-  const gone = { status: "destroyed", regeneratedAtMs: 0 } as const;
-  return replacing(quiet, {
-    open: (id) => (dropped.has(id) ? gone : quiet.open(id)),
-    load: (id, ...rest) => (dropped.has(id) ? Promise.resolve(gone) : quiet.load(id, ...rest)),
-    destroy: (id) => drop(id),
-  });
-}
-
-/** `sessions`, each handle of which passes through `change`. */
-function handing(sessions: Sessions, change: (handle: SessionHandle) => SessionHandle): Sessions {
-  const changed = <T extends { status: string }>(opened: T): T =>
-    "session" in opened ? { ...opened, session: change(opened.session as SessionHandle) } : opened;
-  return replacing(sessions, {
-    create: <Value extends object>(...args: Parameters<Sessions["create"]>) =>
-      change(sessions.create(...args)) as SessionHandle<Value>,
-    open: (...args) => changed(sessions.open(...args)),
-    load: async (...args) => changed(await sessions.load(...args)),
-  });
-}
-
-/** `target` with some of its members replaced; everything else is the target's own. */
-function replacing<T extends object>(target: T, members: Partial<T>): T {
-  return new Proxy(target, {
-    get: (_target, name) => {
-      if (Object.hasOwn(members, name)) return Reflect.get(members, name);
-      const value: unknown = Reflect.get(target, name, target);
-      return typeof value === "function" ? value.bind(target) : value;
-    },
-    set: (_target, name, value) => Reflect.set(target, name, value, target),
-  });
+  Replica.prototype.read = function (session) {
+    return dropped.has(session)
+      ? { status: "destroyed", regeneratedAtMs: 0 }
+      : read.call(this, session);
+  };
 }

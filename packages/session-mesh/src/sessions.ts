@@ -1,14 +1,16 @@
 /**
- * Sessions as an application uses them. {@link Sessions} finds one by its raw id and returns a
- * {@link SessionHandle}: a private copy as plain data.
+ * Reading and writing sessions.
  *
- *   open / load ─▶ value.x = 1 ─▶ commit / write: diff ─▶ replica.commit ─▶ replica.awaitAcks
+ *   open / load ─▶ value.x = 1 ─▶ difference ─▶ commit ─▶ awaitAcks
  *
- * Only the difference is written, so the changes of concurrent requests merge.
+ * A read returns plain data and a {@link Baseline}. Only the difference between the two is written,
+ * so the changes of concurrent requests merge. `req.session` calls these functions directly, and so
+ * does {@link SessionHandle}, which serves code outside a request.
  */
 import {
   type AckOutcome,
   advance,
+  type Base,
   beyond,
   type CommitResult,
   diff,
@@ -27,7 +29,6 @@ import {
   type Unshared,
   UnsupportedValueError,
   type VersionVector,
-  type WantedAcks,
 } from "@session-mesh/core";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { errorText, meshError } from "./mesh-error.js";
@@ -149,14 +150,18 @@ export class Sessions {
     this.#runtime = context.runtime;
   }
 
+  /** @internal For the adapters of this package. */
+  get context(): SessionContext {
+    return this.#context;
+  }
+
   /** A new session under a new random id; nothing is stored before its first commit. */
   create<Value extends object = SessionValue>(
     options: { readonly idleMs?: Millis; readonly absoluteMs?: Millis } = {},
   ): SessionHandle<Value> {
     checkLifetimes(options);
     this.#context.users?.checkLifetime(options.absoluteMs);
-    const id = this.createId();
-    return new SessionHandle(this.#context, id, this.nameOf(id), { status: "new", birth: options });
+    return new SessionHandle(blank(this.#context, this.createId(), options));
   }
 
   /**
@@ -185,7 +190,7 @@ export class Sessions {
     const isUsed = (): boolean =>
       this.#runtime.run((replica) => replica.describe(this.nameOf(id))) !== undefined;
     const birth = { ...lifetimes, isStandIn: !isNew || isUsed() };
-    return new SessionHandle(this.#context, id, this.nameOf(id), { status: "new", birth });
+    return new SessionHandle(blank(this.#context, id, birth));
   }
 
   /** Whether this cluster made an id. */
@@ -200,12 +205,7 @@ export class Sessions {
 
   /** Reads this node's copy synchronously. If the status is `unknown`, `load` can ask the peers. */
   open<Value extends object = SessionValue>(id: string): LoadResult<Value> {
-    if (!isRawId(id)) return { status: "absent" };
-    const name = this.nameOf(id);
-    const result = read(this.#context, name);
-    const isUnknown =
-      isMiss(result) && this.#runtime.run((replica) => replica.existence(name)) === "unknown";
-    return isUnknown ? { status: "unknown" } : this.#handOut(id, name, result);
+    return withHandle(open(this.#context, id));
   }
 
   /**
@@ -218,11 +218,7 @@ export class Sessions {
   ): Promise<LoadResult<Value>> {
     const { signal } = options;
     signal?.throwIfAborted();
-    if (!isRawId(id)) return { status: "absent" };
-    const name = this.nameOf(id);
-    const { result, staleness } = await abortable(find(this.#context, id, options), signal);
-    const opened = this.#handOut<Value>(id, name, result);
-    return staleness === undefined ? opened : { ...opened, staleness };
+    return withHandle(await abortable(load(this.#context, id, options), signal));
   }
 
   /**
@@ -232,7 +228,7 @@ export class Sessions {
   async refresh<Value extends object = SessionValue>(id: string): Promise<OpenResult<Value>> {
     if (!isRawId(id)) return { status: "absent" };
     const { result } = await pull(this.#context, id, { thorough: true });
-    return this.#handOut(id, this.nameOf(id), result);
+    return withHandle(admit(this.#context, id, this.nameOf(id), result));
   }
 
   /** Whether any peer is linked that could be asked. */
@@ -297,21 +293,13 @@ export class Sessions {
     if (users) return users;
     throw meshError("SM_USER_ATTRIBUTE_REQUIRED", {});
   }
+}
 
-  /** Wraps a live session in a handle. */
-  #handOut<Value extends object>(id: string, name: SessionId, result: Lookup): LoadResult<Value> {
-    if (result.status !== "found") return result;
-    if (this.#context.users?.isCutOff(name, result) === true) {
-      this.#runtime.run((replica) => replica.destroy(name));
-      return { status: "destroyed", regeneratedAtMs: 0 };
-    }
-    const session = new SessionHandle<Value>(this.#context, id, name, result);
-    // A stand-in may lack what the user has seen of the original on an unreachable node.
-    if (result.isStandIn && this.#runtime.run((replica) => replica.isAnyoneMissing)) {
-      return { status: "found", session, staleness: { missing: [], lost: [] } };
-    }
-    return { status: "found", session };
-  }
+function withHandle<Value extends object>(reading: Reading): LoadResult<Value> {
+  if (reading.status !== "found") return reading;
+  const { status, staleness } = reading;
+  const session = new SessionHandle<Value>(reading);
+  return staleness ? { status, session, staleness } : { status, session };
 }
 
 /** The result of {@link SessionHandle.commit}. */
@@ -353,113 +341,84 @@ export interface SessionBirth {
   readonly isStandIn?: boolean;
 }
 
-type Found = Extract<ReadResult, { status: "found" }>;
-type Root = Snapshot["base"]["root"];
-
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 
 /** What a session holds, unless its reader says otherwise. */
 export type SessionValue = Record<string, unknown>;
 
-/** A session, held by one request. `Value` says what it holds; nothing checks that. */
+/** A private copy of a session. `Value` says what it holds; nothing checks that. */
 export class SessionHandle<Value extends object = SessionValue> {
   /** The raw id, which leaves this process only in its user's cookie. */
   readonly id: string;
-  readonly #context: SessionContext;
-  readonly #name: SessionId;
-  /** The user as of the last read or commit. */
-  #user: string | undefined;
-  #snapshot: Snapshot;
-  /** Created by the first rebase. */
-  #handedOut: HandedOut | undefined;
-  #lifetimes: Lifetimes;
-  #revisions: VersionVector;
-  /** How the session is to be created; undefined once it is stored. */
-  #birth: SessionBirth | undefined;
-  #isDestroyed = false;
+  readonly #baseline: Baseline;
+  #value: SessionValue;
 
   /** Applications get handles from {@link Sessions}. */
-  constructor(
-    context: SessionContext,
-    id: string,
-    name: SessionId,
-    origin: Found | { readonly status: "new"; readonly birth: SessionBirth },
-  ) {
-    this.#context = context;
-    this.id = id;
-    this.#name = name;
-    if (origin.status === "found") {
-      this.#snapshot = origin;
-      this.#lifetimes = origin;
-      this.#revisions = origin.revisions;
-    } else {
-      this.#birth = origin.birth;
-      this.#snapshot = context.runtime.run((replica) => replica.blank());
-      this.#lifetimes = lifetimesAtBirth(origin.birth, context);
-      this.#revisions = [];
-    }
-    this.#user = this.#context.users?.userIn(this.value);
+  constructor({ baseline, value }: Copy) {
+    this.id = baseline.id;
+    this.#baseline = baseline;
+    this.#value = value;
   }
 
   /** Nothing of it is stored yet: the first commit creates it. */
   get isNew(): boolean {
-    return this.#birth !== undefined;
+    return this.#baseline.birth !== undefined;
   }
 
   /** It was destroyed through this handle, or a commit or reload found that it is gone. */
   get isDestroyed(): boolean {
-    return this.#isDestroyed;
+    return this.#baseline.isDestroyed;
   }
 
   /** The session as plain data: change it in place, or assign another object. */
   get value(): Value {
-    return this.#snapshot.value as Value;
+    return this.#value as Value;
   }
 
   set value(value: Value) {
-    this.#snapshot = { base: this.#snapshot.base, value: value as Snapshot["value"] };
+    this.#value = value as SessionValue;
   }
 
   /** As of the last read or commit; of a new session, as if it were committed now. */
   get createdAtMs(): Millis {
-    return this.#lifetimes.createdAtMs;
+    return this.#baseline.lifetimes.createdAtMs;
   }
 
   get expiresAtMs(): Millis {
-    return this.#lifetimes.expiresAtMs;
+    return this.#baseline.lifetimes.expiresAtMs;
   }
 
   get absoluteExpiresAtMs(): Millis {
-    return this.#lifetimes.absoluteExpiresAtMs;
+    return this.#baseline.lifetimes.absoluteExpiresAtMs;
   }
 
   get idleMs(): Millis {
-    return this.#lifetimes.idleMs;
+    return this.#baseline.lifetimes.idleMs;
   }
 
   /** Each writer's commits in it, as of the last read or commit. */
   get revisions(): VersionVector {
-    return this.#revisions;
+    return this.#baseline.revisions;
   }
 
   /** The revisions that some member may lack. They go into the user's version cookies. */
   unshared(): Unshared {
-    return this.#context.runtime.run((replica) => replica.unshared(this.#name, this.#revisions));
+    return unsharedOf(this.#baseline);
   }
 
   /** Waits until every unsuspected peer holds this node's change of that number. */
   share({ seq }: Unshared): Promise<AckResult> {
-    return this.#awaitAcks(seq, { acks: "all" });
+    return awaitAcks(this.#baseline.context, seq, { acks: "all" });
   }
 
   /** Whether a commit would write. Throws UnsupportedValueError for what a session cannot hold. */
   hasChanged(): boolean {
-    return this.#difference().length > 0;
+    return difference(this.#baseline, this.#value).length > 0;
   }
 
   /** A counter at a path of property names: increments on several nodes add up (M8). */
   counter(...path: readonly string[]): CounterHandle {
-    return counterAt(path, () => this.#snapshot);
+    return counterAt(path, () => snapshotOf(this.#baseline, this.#value));
   }
 
   /**
@@ -467,11 +426,14 @@ export class SessionHandle<Value extends object = SessionValue> {
    * Rejects with UnsupportedValueError, nothing changed, for what a session cannot hold; with a
    * MeshError when the mesh is closed. May be called again.
    */
-  async commit(options: CommitOptions = {}): Promise<CommitOutcome> {
-    const result = this.#commit(options, "rebase");
-    if (result.status !== "committed") return { ...NO_ACKS, ...result };
-    const { acks, degraded } = await this.#awaitAcks(result.seq, options);
-    return { status: "committed", acks, degraded };
+  commit(options: CommitOptions = {}): Promise<CommitOutcome> {
+    try {
+      const committed = commit(this.#baseline, this.#value, options, "rebase");
+      this.#value = committed.value;
+      return outcomeOf(this.#baseline.context, committed.result, options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /**
@@ -479,115 +441,58 @@ export class SessionHandle<Value extends object = SessionValue> {
    * of other requests neither appear in it nor are undone by a later write.
    */
   write(options: CommitOptions = {}): Written {
-    const result = this.#commit(options, "advance");
-    if (result.status === "full") return { ...result, acknowledged: undefined };
-    const { acks, isStorageAwaited } = this.#context;
-    const isAwaited =
-      result.status === "committed" && ((options.acks ?? acks) !== 0 || isStorageAwaited);
-    return {
-      status: result.status,
-      acknowledged: isAwaited ? this.#awaitAcks(result.seq, options) : undefined,
-    };
+    return write(this.#baseline, this.#value, options);
   }
 
   /** Restarts the idle time. Peers are told in the background. */
   touch(): void {
-    if (this.isNew || this.#isDestroyed) return;
-    this.#context.runtime.run((replica) => {
-      const { status } = replica.touch(this.#name);
-      if (status === "gone") this.#isDestroyed = true;
-      if (status === "committed") this.#lifetimes = replica.describe(this.#name) ?? this.#lifetimes;
-    });
+    touch(this.#baseline);
   }
 
   /** Reads again and drops what was not committed. False when the session is not found any more. */
   async reload(): Promise<boolean> {
-    const { result } = await find(this.#context, this.id, {});
-    if (result.status === "destroyed") this.#isDestroyed = true;
-    if (result.status !== "found") return false;
-    this.#hold(result, result);
-    this.#birth = undefined;
-    this.#handedOut = undefined;
-    return true;
+    const value = reset(this.#baseline, await load(this.#baseline.context, this.id, {}));
+    if (value) this.#value = value;
+    return value !== undefined;
   }
 
   /** Ends the session for good on every node (M9), and waits for all unsuspected peers. */
   async destroy(options: DestroyOptions = {}): Promise<AckResult> {
-    const wasNew = this.isNew;
-    this.#isDestroyed = true;
-    if (wasNew) return NO_ACKS;
-    return destroy(this.#context, this.#name, options);
-  }
-
-  #difference(): Operation[] {
-    const { base, value } = this.#snapshot;
-    try {
-      return diff(base, value, { bytesMax: this.#context.limits.sessionBytesMax });
-    } catch (error) {
-      const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
-      const refusal = { type: "limit-refused", limit: "sessionBytesMax" } as const;
-      if (size !== undefined) this.#context.emit({ ...refusal, value: size });
-      throw error;
-    }
-  }
-
-  /**
-   * Hands the difference to the replica, then sets the base of the next difference. Other requests may
-   * have written since the read: `rebase` brings their changes into `value`, `advance` leaves it alone.
-   */
-  #commit(options: CommitOptions, mode: "rebase" | "advance"): CommitResult {
-    if (this.#isDestroyed) return { status: "gone" };
-    const { runtime, users } = this.#context;
-    const { idleMs } = options;
-    const operations = this.#difference();
-    const isForced = options.onlyIfChanged !== true && (this.isNew || idleMs !== undefined);
-    if (operations.length === 0 && !isForced) {
-      if (options.touch === true) this.touch();
-      return { status: this.#isDestroyed ? "gone" : "unchanged" };
-    }
-    const change = {
-      operations,
-      isShrinking: operations.every(({ kind }) => kind === "clear"),
-      idleMs,
-      fields: users?.fieldsFor(this.#name, this.#user, this),
-      birth: this.#birth && idleMs !== undefined ? { ...this.#birth, idleMs } : this.#birth,
-    };
-    const { result, fresh } = runtime.run((replica) => {
-      const result = replica.commit(this.#name, change);
-      return {
-        result,
-        fresh: result.status === "committed" ? replica.look(this.#name) : undefined,
-      };
-    });
-    if (result.status === "gone") this.#isDestroyed = true;
-    if (result.status === "committed") this.#birth = undefined;
-    if (fresh?.status === "held") {
-      const snapshot = this.#snapshot;
-      let base = keepBase(snapshot, operations, fresh.root);
-      if (mode === "advance") base ??= advance(snapshot, fresh.root);
-      this.#hold(base ? { value: snapshot.value, base } : this.#rebase(fresh.root), fresh);
-    }
-    return result;
-  }
-
-  #rebase(root: Root): Snapshot {
-    this.#handedOut ??= new Set(this.#snapshot.base.handedOut);
-    const held = { snapshot: this.#snapshot, handedOut: this.#handedOut };
-    return rebase(held, readSnapshot(root));
-  }
-
-  #hold(snapshot: Snapshot, found: Lifetimes & Pick<Found, "revisions">): void {
-    this.#snapshot = snapshot;
-    this.#lifetimes = found;
-    this.#revisions = found.revisions;
-    this.#user = this.#context.users?.userIn(this.value);
-  }
-
-  #awaitAcks(seq: number, options: CommitOptions): Promise<AckResult> {
-    const { acks = this.#context.acks, deadlineMs } = options;
-    return awaitAcks(this.#context, { seq, acks, deadlineMs });
+    const baseline = this.#baseline;
+    baseline.isDestroyed = true;
+    return this.isNew ? NO_ACKS : destroy(baseline.context, baseline.name, options);
   }
 }
+
+// Reading
+
+/** What the mesh had at the last read or commit. The next difference is taken against it. */
+export interface Baseline {
+  readonly context: SessionContext;
+  readonly id: string;
+  readonly name: SessionId;
+  base: Base;
+  lifetimes: Lifetimes;
+  revisions: VersionVector;
+  user: string | undefined;
+  /** How the session is to be created; undefined once it is stored. */
+  birth: SessionBirth | undefined;
+  isDestroyed: boolean;
+  /** Created by the first rebase. */
+  handedOut: HandedOut | undefined;
+}
+
+/** Attributes that the application may change, and their baseline. */
+export interface Copy {
+  readonly value: SessionValue;
+  readonly baseline: Baseline;
+}
+
+/** A copy, or the reason why there is none. */
+export type Reading = (
+  | (Copy & { readonly status: "found" })
+  | Exclude<OpenResult, { status: "found" }>
+) & { readonly staleness?: Staleness };
 
 /** A read, or the admission that an unreachable member may hold the session. */
 type Lookup = ReadResult | { readonly status: "unknown" };
@@ -595,6 +500,77 @@ type Lookup = ReadResult | { readonly status: "unknown" };
 /** Reads this node's copy. Every other way to get a session ends here. */
 function read({ runtime }: SessionContext, name: SessionId): ReadResult {
   return runtime.run((replica) => replica.read(name));
+}
+
+/** Reads without asking the peers. */
+export function open(context: SessionContext, id: string): Reading {
+  if (!isRawId(id)) return { status: "absent" };
+  const name = context.nameOf(id);
+  const result = read(context, name);
+  const isUnknown =
+    isMiss(result) && context.runtime.run((replica) => replica.existence(name)) === "unknown";
+  return isUnknown ? { status: "unknown" } : admit(context, id, name, result);
+}
+
+/** Reads once the peers have supplied what is missing here. */
+export async function load(context: SessionContext, id: string, seen: Seen): Promise<Reading> {
+  if (!isRawId(id)) return { status: "absent" };
+  const { result, staleness } = await find(context, id, seen);
+  const reading = admit(context, id, context.nameOf(id), result);
+  return staleness ? { ...reading, staleness } : reading;
+}
+
+/** Gives a live session its baseline, unless its user was logged out everywhere (P13). */
+function admit(context: SessionContext, id: string, name: SessionId, result: Lookup): Reading {
+  if (result.status !== "found") return result;
+  const { runtime, users } = context;
+  if (users?.isCutOff(name, result) === true) {
+    runtime.run((replica) => replica.destroy(name));
+    return { status: "destroyed", regeneratedAtMs: 0 };
+  }
+  const { status, value } = result;
+  const baseline = baselineOf(context, id, name, result);
+  // A stand-in may lack what the user has seen of the original on an unreachable node.
+  return result.isStandIn && runtime.run((replica) => replica.isAnyoneMissing)
+    ? { status, value, baseline, staleness: { missing: [], lost: [] } }
+    : { status, value, baseline };
+}
+
+/** An empty session, which its first commit creates. */
+export function blank(context: SessionContext, id: string, birth: SessionBirth): Copy {
+  const { value, base } = context.runtime.run((replica) => replica.blank());
+  const empty = { value, base, revisions: [], ...lifetimesAtBirth(birth, context) };
+  const baseline = baselineOf(context, id, context.nameOf(id), empty);
+  baseline.birth = birth;
+  return { value, baseline };
+}
+
+function baselineOf(
+  context: SessionContext,
+  id: string,
+  name: SessionId,
+  source: Snapshot & Lifetimes & { readonly revisions: VersionVector },
+): Baseline {
+  return {
+    context,
+    id,
+    name,
+    base: source.base,
+    lifetimes: source,
+    revisions: source.revisions,
+    user: context.users?.userIn(source.value),
+    birth: undefined,
+    isDestroyed: false,
+    handedOut: undefined,
+  };
+}
+
+/** Moves a baseline to a later reading. Returns the attributes if the session was found. */
+export function reset(baseline: Baseline, reading: Reading): SessionValue | undefined {
+  if (reading.status === "destroyed") baseline.isDestroyed = true;
+  if (reading.status !== "found") return undefined;
+  Object.assign(baseline, reading.baseline, { isDestroyed: baseline.isDestroyed });
+  return reading.value;
 }
 
 function isMiss({ status }: ReadResult): boolean {
@@ -649,6 +625,106 @@ async function find(
   return { result: (await readOrPull()).result, staleness };
 }
 
+// Writing
+
+/** Commits at once and leaves `value` alone. This is how a response saves its session. */
+export function write(baseline: Baseline, value: SessionValue, options: CommitOptions): Written {
+  const { result } = commit(baseline, value, options, "advance");
+  if (result.status === "full") return { ...result, acknowledged: undefined };
+  const { context } = baseline;
+  const isAwaited =
+    result.status === "committed" &&
+    ((options.acks ?? context.acks) !== 0 || context.isStorageAwaited);
+  return {
+    status: result.status,
+    acknowledged: isAwaited ? awaitAcks(context, result.seq, options) : undefined,
+  };
+}
+
+/** The replica's answer to a commit, and the attributes to continue with. */
+interface Committed {
+  readonly result: CommitResult;
+  readonly value: SessionValue;
+}
+
+/**
+ * Hands the difference to the replica, then moves the baseline. Other requests may have written
+ * since the read: `rebase` brings their changes into the value, `advance` leaves it alone.
+ */
+export function commit(
+  baseline: Baseline,
+  value: SessionValue,
+  options: CommitOptions,
+  mode: "rebase" | "advance",
+  operations: readonly Operation[] = baseline.isDestroyed ? [] : difference(baseline, value),
+): Committed {
+  if (baseline.isDestroyed) return { result: { status: "gone" }, value };
+  const { name, birth } = baseline;
+  const { runtime, users } = baseline.context;
+  const { idleMs } = options;
+  const isForced = options.onlyIfChanged !== true && (birth !== undefined || idleMs !== undefined);
+  if (operations.length === 0 && !isForced) {
+    if (options.touch === true) touch(baseline);
+    return { result: { status: baseline.isDestroyed ? "gone" : "unchanged" }, value };
+  }
+  const { createdAtMs } = baseline.lifetimes;
+  const change = {
+    operations,
+    isShrinking: operations.every(({ kind }) => kind === "clear"),
+    idleMs,
+    fields: users?.fieldsFor(name, baseline.user, { value, createdAtMs }),
+    birth: birth && idleMs !== undefined ? { ...birth, idleMs } : birth,
+  };
+  const { result, fresh } = runtime.run((replica) => {
+    const result = replica.commit(name, change);
+    return { result, fresh: result.status === "committed" ? replica.look(name) : undefined };
+  });
+  if (result.status === "gone") baseline.isDestroyed = true;
+  if (result.status === "committed") baseline.birth = undefined;
+  if (fresh?.status !== "held") return { result, value };
+
+  let snapshot = snapshotOf(baseline, value);
+  let base = keepBase(snapshot, operations, fresh.root);
+  if (mode === "advance") base ??= advance(snapshot, fresh.root);
+  if (!base) {
+    const handedOut = (baseline.handedOut ??= new Set(baseline.base.handedOut));
+    snapshot = rebase({ snapshot, handedOut }, readSnapshot(fresh.root));
+  }
+  baseline.base = base ?? snapshot.base;
+  baseline.lifetimes = fresh;
+  baseline.revisions = fresh.revisions;
+  baseline.user = users?.userIn(snapshot.value);
+  return { result, value: snapshot.value };
+}
+
+/** What changed since the baseline. Throws UnsupportedValueError for what cannot be stored. */
+export function difference({ context, base }: Baseline, value: SessionValue): Operation[] {
+  try {
+    return diff(base, value, { bytesMax: context.limits.sessionBytesMax });
+  } catch (error) {
+    const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
+    if (size !== undefined)
+      context.emit({ type: "limit-refused", limit: "sessionBytesMax", value: size });
+    throw error;
+  }
+}
+
+/** A value and its baseline, in the form that core takes. */
+export function snapshotOf({ base }: Baseline, value: object): Snapshot {
+  return { value: value as Snapshot["value"], base };
+}
+
+/** Restarts the idle time of a stored session. */
+export function touch(baseline: Baseline): void {
+  if (baseline.birth || baseline.isDestroyed) return;
+  baseline.context.runtime.run((replica) => {
+    const { status } = replica.touch(baseline.name);
+    if (status === "gone") baseline.isDestroyed = true;
+    if (status === "committed")
+      baseline.lifetimes = replica.describe(baseline.name) ?? baseline.lifetimes;
+  });
+}
+
 async function destroy(
   context: SessionContext,
   name: SessionId,
@@ -662,7 +738,35 @@ async function destroy(
   return awaitAll(context, seq, deadlineMs);
 }
 
-function awaitAcks({ runtime }: SessionContext, wanted: WantedAcks): Promise<AckResult> {
+// Waiting for peers
+
+/** The revisions that some member may lack. */
+export function unsharedOf({ context, name, revisions }: Baseline): Unshared {
+  return context.runtime.run((replica) => replica.unshared(name, revisions));
+}
+
+/** Waits for the acknowledgements of a commit, if it wrote anything. */
+export function outcomeOf(
+  context: SessionContext,
+  result: CommitResult,
+  options: CommitOptions,
+): Promise<CommitOutcome> {
+  return result.status === "committed"
+    ? awaitAcks(context, result.seq, options).then(asCommitted)
+    : Promise.resolve({ ...NO_ACKS, ...result });
+}
+
+function asCommitted({ acks, degraded }: AckResult): CommitOutcome {
+  return { status: "committed", acks, degraded };
+}
+
+/** Waits until enough peers hold this node's change number `seq`. */
+export function awaitAcks(
+  { runtime, acks }: SessionContext,
+  seq: number,
+  options: Pick<CommitOptions, "acks"> & { readonly deadlineMs?: Millis | undefined },
+): Promise<AckResult> {
+  const wanted = { seq, acks: options.acks ?? acks, deadlineMs: options.deadlineMs };
   return runtime.ask<AckOutcome>("acks", (replica, ticket) => replica.awaitAcks(ticket, wanted));
 }
 
@@ -672,7 +776,7 @@ async function awaitAll(
   seq: number,
   deadlineMs: Millis | undefined,
 ): Promise<AckResult> {
-  const { acks, degraded } = await awaitAcks(context, { seq, acks: "all", deadlineMs });
+  const { acks, degraded } = await awaitAcks(context, seq, { acks: "all", deadlineMs });
   if (acks > 0 || degraded) return { acks, degraded };
   const members = context.runtime.run((replica) => replica.members);
   return { acks, degraded: members.some(isStaying) };

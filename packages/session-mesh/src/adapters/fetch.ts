@@ -9,12 +9,7 @@ import { errorText } from "../mesh-error.js";
 import type { Mesh } from "../mesh.js";
 import { type CookieJar, cookiesIn, setIn } from "./cookie-jar.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
-import {
-  type HeadVerdict,
-  HttpSession,
-  type Session,
-  type SessionHost,
-} from "./request-session.js";
+import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
 import {
   SessionAdapter,
   type SessionFailure,
@@ -104,17 +99,17 @@ export function meshSession(mesh: Mesh, options: MeshSessionOptions): WithSessio
   const open = async (request: SessionRequest): Promise<OpenSession> => {
     if (!isRequest(request)) throw new TypeError(errorText("SM_NO_REQUEST", {}));
     const visit = visitOf(adapter, request);
-    const exchange = new HttpSession(adapter, visit);
-    await exchange.load();
+    const { session, loading } = Session.load(adapter, visit);
+    await loading;
     return {
-      session: visit.published() as RequestSession,
+      session,
       async finish(headers) {
-        const verdict = await visit.finish(exchange, headers);
+        const verdict = await visit.finish(session, headers);
         if (!verdict.send) return verdict.answer;
         visit.addFields(headers, verdict.setCookies);
         return undefined;
       },
-      abandon: () => exchange.leave(),
+      abandon: () => Session.leave(session),
     };
   };
   return Object.assign(withSession, { open }) as WithSession;
@@ -175,9 +170,9 @@ class Visit implements SessionHost {
     this.isStale = true;
   }
 
-  async finish(exchange: HttpSession, fields?: ResponseFields): Promise<HeadVerdict> {
+  async finish(session: Session, fields?: ResponseFields): Promise<HeadVerdict> {
     this.#fields = fields;
-    const verdict = await exchange.beforeHead();
+    const verdict = await Session.beforeHead(session);
     this.#isOver = true;
     return verdict;
   }
@@ -208,30 +203,26 @@ async function serveRequest(
   handle: Handle,
 ): Promise<Response> {
   const visit = visitOf(adapter, request);
-  const exchange = new HttpSession(adapter, visit);
-  await exchange.load();
+  const { session, loading } = Session.load(adapter, visit);
+  await loading;
   let response: unknown;
   try {
-    response = await handle(visit.published() as RequestSession);
+    response = await handle(session);
     if (!isResponse(response)) {
       throw new TypeError(errorText("SM_NO_RESPONSE", {}));
     }
   } catch (thrown) {
     // React Router's handlers may throw their redirects.
-    if (isResponse(thrown)) throw await answered(exchange, visit, thrown);
-    await exchange.leave();
+    if (isResponse(thrown)) throw await answered(session, visit, thrown);
+    await Session.leave(session);
     throw thrown;
   }
-  return answered(exchange, visit, response);
+  return answered(session, visit, response);
 }
 
 /** `response` with its cookies, or what takes its place when the session could not be written. */
-async function answered(
-  exchange: HttpSession,
-  visit: Visit,
-  response: Response,
-): Promise<Response> {
-  const verdict = await visit.finish(exchange, response.headers);
+async function answered(session: Session, visit: Visit, response: Response): Promise<Response> {
+  const verdict = await visit.finish(session, response.headers);
   if (!verdict.send) {
     await response.body?.cancel();
     const { status, headers, body } = verdict.answer;
@@ -268,19 +259,19 @@ async function serveJar(
     isSecure: () => isSecure,
     answerTo: (failed) => adapter.answerTo((failure = failed), jar),
   });
-  const exchange = new HttpSession(adapter, visit);
-  await exchange.load();
+  const { session, loading } = Session.load(adapter, visit);
+  await loading;
   let result: unknown;
   let thrown: { readonly error: unknown } | undefined;
   try {
-    result = await handle(visit.published() as RequestSession);
+    result = await handle(session);
   } catch (error) {
     // Next's `redirect()` throws, and its response has the cookies that were set before.
     thrown = { error };
   }
-  const verdict = await visit.finish(exchange);
+  const verdict = await visit.finish(session);
   if (!verdict.send) throw failure?.error;
-  setAll(jar, verdict.setCookies, exchange.hasChanged);
+  setAll(jar, verdict.setCookies, Session.hasChanged(session));
   if (thrown !== undefined) throw thrown.error;
   return result;
 }

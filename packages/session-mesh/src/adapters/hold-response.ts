@@ -11,7 +11,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { errorText } from "../mesh-error.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
-import { type HeadVerdict, HttpSession, type SessionHost } from "./request-session.js";
+import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
 import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";
 
 /** What is left to the framework. */
@@ -34,7 +34,7 @@ export function serveSession(
   host: FrameworkHost,
 ): undefined | Promise<void> {
   const { req, res } = host;
-  const session = new HttpSession(adapter, {
+  const { session, loading } = Session.load(adapter, {
     cookies: requestCookies(req.headers.cookie, adapter.settings.name),
     isSecure: () =>
       adapter.isSecure({
@@ -49,9 +49,12 @@ export function serveSession(
     markStale: () => markStale(res),
     answerTo: host.answerTo,
   });
-  const loading = session.load();
-  if (loading !== undefined) return loading.then(() => holdResponse(res, session));
-  holdResponse(res, session);
+  const gates = {
+    beforeHead: () => Session.beforeHead(session),
+    beforeEnd: () => Session.beforeEnd(session),
+  };
+  if (loading !== undefined) return loading.then(() => holdResponse(res, gates));
+  holdResponse(res, gates);
   return undefined;
 }
 
@@ -63,7 +66,11 @@ function markStale(res: Partial<Pick<ServerResponse, "setHeader">>): void {
 /** Held bytes from which on `write` returns false; what is written in spite of it is kept, as Node does. */
 const HELD_BYTES_MAX = 65_536;
 
-type ResponseGates = Pick<HttpSession, "beforeHead" | "beforeEnd">;
+interface ResponseGates {
+  beforeHead(): HeadVerdict | Promise<HeadVerdict>;
+  beforeEnd(): undefined | Promise<void>;
+}
+
 type Method = "writeHead" | "write" | "flushHeaders" | "end";
 type AnyMethod = (...args: readonly unknown[]) => unknown;
 

@@ -1,25 +1,38 @@
 /**
  * The session of one HTTP request, in any framework.
  *
- *   load        the cookie ─▶ sessions.open ─▶ attributes on `req.session`
+ *   load        the cookie ─▶ open ─▶ attributes on `req.session`
  *   handler     `req.session.x = 1` sets a plain property; nothing else happens yet
- *   beforeHead  attributes ─▶ handle.write ─▶ acknowledgements ─▶ Set-Cookie
+ *   beforeHead  attributes ─▶ write ─▶ acknowledgements ─▶ Set-Cookie
  *   beforeEnd   commits what changed after the headers
  *
- * {@link HttpSession} has all state and logic. {@link Session} is what the handler sees. It is a
- * separate object because every property name on it belongs to the application.
+ * {@link Session} is `req.session` itself. Its property names belong to the application, so its
+ * state is in private fields, and the steps that adapters call are static methods.
  */
-import type { VersionVector } from "@session-mesh/core";
-import { type CounterHandle, setOwn } from "../counter-handle.js";
+import type { Operation, VersionVector } from "@session-mesh/core";
+import { counterAt, type CounterHandle, setOwn } from "../counter-handle.js";
 import { errorText } from "../mesh-error.js";
-import type {
-  AckResult,
-  CommitOptions,
-  CommitOutcome,
-  LoadResult,
-  SessionHandle,
-  Sessions,
-  SessionValue,
+import {
+  type AckResult,
+  awaitAcks,
+  type Baseline,
+  blank,
+  commit,
+  type CommitOptions,
+  type CommitOutcome,
+  type Copy,
+  difference,
+  load,
+  open,
+  outcomeOf,
+  type Reading,
+  reset,
+  type SessionBirth,
+  type SessionValue,
+  snapshotOf,
+  touch,
+  unsharedOf,
+  write,
 } from "../sessions.js";
 import {
   isForSharedCaches,
@@ -85,21 +98,42 @@ type Status = "stored" | "new" | "unknown" | "retired";
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 const GONE: CommitOutcome = { status: "gone", acks: 0, degraded: false };
 
-/** One request's session, from the cookie that came to the cookies that are set. */
-export class HttpSession {
-  readonly #adapter: Omit<SessionAdapter<never>, "answerTo">;
-  readonly #sessions: Sessions;
+/** Called when done, with the error if there was one. */
+export type Callback = (error?: unknown) => void;
+
+/** The members of `Session`. Stored attributes with these names are kept but hidden. */
+const RESERVED: ReadonlySet<string> = new Set([
+  "id",
+  "cookie",
+  "touch",
+  "resetMaxAge",
+  "save",
+  "reload",
+  "destroy",
+  "regenerate",
+  "counter",
+]);
+
+type Adapter = Omit<SessionAdapter<never>, "answerTo">;
+
+/** The session of one request. Its own enumerable properties are the attributes. */
+export class Session {
+  readonly #adapter: Adapter;
   readonly #host: SessionHost;
   readonly #tokens: VersionTokens;
 
-  // The current session. `load` sets these, and `regenerate` replaces them.
-  #session: Session | undefined;
-  #handle!: SessionHandle;
+  // `#begin` sets these for each id.
+  #baseline!: Baseline;
   #status: Status = "new";
   #cookie!: SessionCookie;
   #cookieRead!: CookieAttributes;
   #hasWritten = false;
+  /** Stored attributes with reserved names. */
+  #hidden: SessionValue | undefined;
+  /** What the counters of this id change. */
+  #counted: { attributes: object } | undefined;
 
+  // These outlast `regenerate`.
   /** The id in the request's cookie. */
   #incoming: VerifiedId | undefined;
   #isIncomingDestroyed = false;
@@ -107,23 +141,33 @@ export class HttpSession {
   #lost: VersionVector = [];
   /** The cookie of a session that this request ended. */
   #endedCookie: SessionCookie | undefined;
-  /** Saves and logouts that the response waits for. */
-  #pending: Set<Promise<unknown>> | undefined;
-  #degraded: AckResult | undefined;
-  /** A logout that failed must not be answered as a success. */
-  #logoutError: unknown;
+  #pending: PendingWrites | undefined;
 
-  constructor(adapter: Omit<SessionAdapter<never>, "answerTo">, host: SessionHost) {
+  // Under Express, a handler can keep an ended session. It must not reach the next one.
+  #ended: Promise<AckResult> | undefined;
+  #successor: Session | undefined;
+
+  private constructor(adapter: Adapter, host: SessionHost, tokens: VersionTokens) {
     this.#adapter = adapter;
-    this.#sessions = adapter.mesh.sessions;
     this.#host = host;
-    const { secrets } = adapter.settings;
-    const slots = host.slots ?? adapter.slots;
-    this.#tokens = new VersionTokens(host.cookies.tokens, { secrets, slots });
+    this.#tokens = tokens;
   }
 
-  /** Finds and publishes the session. Returns a promise only if peers have to be asked. */
-  load(): void | Promise<void> {
+  // From the cookie to the handler
+
+  /** Finds and publishes the session. `loading` is a promise only if peers have to be asked. */
+  static load(
+    adapter: Adapter,
+    host: SessionHost,
+  ): { session: Session; loading: void | Promise<void> } {
+    const { secrets } = adapter.settings;
+    const slots = host.slots ?? adapter.slots;
+    const tokens = new VersionTokens(host.cookies.tokens, { secrets, slots });
+    const session = new Session(adapter, host, tokens);
+    return { session, loading: session.#find() };
+  }
+
+  #find(): void | Promise<void> {
     const candidates: VerifiedId[] = [];
     for (const value of this.#host.cookies.sessions) {
       const verified = this.#adapter.ids.verify(value);
@@ -132,10 +176,10 @@ export class HttpSession {
     if (candidates.length === 0) return this.#beginNew();
     // After `domain` or `path` was changed, a browser sends the old cookie too, and sends it first.
     for (const candidate of candidates) {
-      const here = this.#sessions.open(candidate.id);
+      const here = open(this.#adapter.mesh.sessions.context, candidate.id);
       if (here.status !== "found" && candidates.length > 1) continue;
       if (here.status === "destroyed") return this.#adopt(candidate, here);
-      const revisions = here.status === "found" ? here.session.revisions : [];
+      const revisions = here.status === "found" ? here.baseline.revisions : [];
       const isMiss = here.status === "unknown" || here.status === "expired";
       const isBehind =
         this.#tokens.hasSeenMore || this.#tokens.seenBeyond(candidate.id, revisions).length > 0;
@@ -147,20 +191,22 @@ export class HttpSession {
   }
 
   async #fetch(candidates: readonly VerifiedId[], revisions: VersionVector): Promise<void> {
+    const { context } = this.#adapter.mesh.sessions;
     const { hasSeenMore } = this.#tokens;
     const loading = candidates.map(async (candidate) => {
       const seen = this.#tokens.seenBeyond(candidate.id, revisions);
-      return { candidate, result: await this.#sessions.load(candidate.id, { seen, hasSeenMore }) };
+      return { candidate, result: await load(context, candidate.id, { seen, hasSeenMore }) };
     });
     const loaded = await Promise.all(loading);
-    const withStatus = (status: LoadResult["status"]) =>
+    const withStatus = (status: Reading["status"]) =>
       loaded.find(({ result }) => result.status === status);
     const chosen = withStatus("found") ?? withStatus("unknown") ?? loaded[0];
     if (chosen) this.#adopt(chosen.candidate, chosen.result);
   }
 
-  #adopt(incoming: VerifiedId, result: LoadResult): void {
+  #adopt(incoming: VerifiedId, result: Reading): void {
     const { id } = incoming;
+    const { sessions } = this.#adapter.mesh;
     this.#incoming = incoming;
     if (result.staleness !== undefined || result.status === "unknown") {
       this.#lost = result.staleness?.lost ?? [];
@@ -169,66 +215,66 @@ export class HttpSession {
     }
     switch (result.status) {
       case "found":
-        return this.#begin(result.session, "stored");
+        return this.#begin(result, "stored");
       case "unknown":
         this.#adapter.mesh.note("miss-incomplete", id);
-        return this.#begin(this.#sessions.createUnder(id, this.#lifetime()), "unknown");
+        return this.#begin(blank(sessions.context, id, this.#birth(true)), "unknown");
       case "destroyed": {
         this.#isIncomingDestroyed = true;
         // The cookie is not cleared: a slow response must not wipe that of a newer login.
         const { regeneratedAtMs: atMs } = result;
         const ageMs = this.#adapter.mesh.nowMs() - atMs;
-        const isRetired = atMs > 0 && ageMs < this.#sessions.regenerateGraceMs;
-        return isRetired ? this.#begin(this.#sessions.create(), "retired") : this.#beginNew();
+        const isRetired = atMs > 0 && ageMs < sessions.regenerateGraceMs;
+        return this.#beginNew(isRetired ? "retired" : "new");
       }
       default:
         return this.#beginNew();
     }
   }
 
-  #beginNew(): void {
-    this.#begin(this.#sessions.create(this.#lifetime()), "new");
+  #beginNew(status: Status = "new"): void {
+    const { sessions } = this.#adapter.mesh;
+    this.#begin(blank(sessions.context, sessions.createId(), this.#birth(false)), status);
   }
 
-  #lifetime(): { readonly idleMs?: number } {
+  #birth(isStandIn: boolean): SessionBirth {
     const { maxAge } = this.#adapter.settings.cookie;
-    return maxAge === null ? {} : { idleMs: maxAge };
+    return maxAge === null ? { isStandIn } : { isStandIn, idleMs: maxAge };
   }
 
-  #begin(handle: SessionHandle, status: Status): void {
-    this.#handle = handle;
+  #begin({ baseline, value }: Copy, status: Status): void {
+    this.#baseline = baseline;
     this.#status = status;
     this.#hasWritten = false;
+    this.#counted = undefined;
+    this.#hidden = setAttributes(this, value);
     this.#readCookie();
-    if (this.#session) showAttributes(this.#session, handle.value);
-    else this.#session = new Session(this, handle.value);
-    this.#host.publish(this.#session);
+    this.#host.publish(this);
   }
 
   #readCookie(): void {
-    this.#cookie = cookieFromStored(this.#handle.value.cookie, this.#adapter.settings.cookie);
+    this.#cookie = cookieFromStored(this.#hidden?.cookie, this.#adapter.settings.cookie);
     this.#cookieRead = this.#cookie.attributes();
   }
+
+  // From the handler to the response
 
   /**
    * Writes the handler's changes. Call it once, before the first byte of the response, and hold the
    * response while the result is pending (P1). Never throws or rejects.
    */
-  beforeHead(): HeadVerdict | Promise<HeadVerdict> {
+  static beforeHead(loaded: Session): HeadVerdict | Promise<HeadVerdict> {
+    const session = loaded.#latest();
+    const refuse = (error: unknown): HeadVerdict => session.#refuse(error);
+    const decide = (acknowledged?: AckResult) => session.#latest().#verdict(acknowledged);
     try {
-      const writing = this.#isPublished() ? this.#write() : undefined;
-      const refuse = (error: unknown): HeadVerdict => this.#refuse(error);
-      if (this.#pending?.size) {
-        if (writing) void this.#track(writing);
-        return Promise.all(this.#pending).then(() => this.#verdict(), refuse);
-      }
-      if (!writing) return this.#verdict();
-      return writing.then((result) => {
-        if (result.degraded) this.#degraded = result;
-        return this.#verdict();
-      }, refuse);
+      const writing = session.#isPublished() ? session.#write() : undefined;
+      const pending = session.#pending;
+      if (!pending?.running.size) return writing ? writing.then(decide, refuse) : decide();
+      if (writing) void pending.add(writing);
+      return Promise.all(pending.running).then(() => decide(), refuse);
     } catch (error) {
-      return this.#refuse(error);
+      return refuse(error);
     }
   }
 
@@ -237,34 +283,31 @@ export class HttpSession {
     if (this.#status === "retired") return undefined;
     if (this.#cookie.isOver) {
       // A lifetime of zero is a logout.
-      void this.destroy();
+      void this.#end(false);
       return undefined;
     }
     const isForced = this.#status !== "stored" && this.#adapter.settings.saveUninitialized;
     if (!isForced && this.#isBlank()) return undefined;
-    this.#collect();
-    const written = this.#handle.write(this.#commitOptions(!isForced));
-    this.#noteCommit(this.#handle, written);
+    const written = write(this.#baseline, this.#value(), this.#commitOptions(!isForced));
+    this.#noteCommit(written);
     return written.acknowledged;
   }
 
   /** Whether the session is new and has no attribute. A changed cookie alone creates no session. */
   #isBlank(): boolean {
     return (
-      this.#handle.isNew && Object.values(this.#session ?? {}).every((value) => value === undefined)
+      this.#baseline.birth !== undefined &&
+      Object.values(this).every((value) => value === undefined)
     );
   }
 
-  /** Hands the attributes of `req.session`, and its cookie, to the handle. */
-  #collect(): void {
-    const before = this.#handle.value;
-    const value: SessionValue = { ...this.#session };
-    for (const name in before) {
-      if (name !== "cookie" && RESERVED.has(name)) value[name] = before[name];
-    }
-    const cookie = storedFromCookie(this.#cookie, before.cookie, this.#adapter.settings.cookie);
+  /** What is to be stored: the attributes, and the cookie where it differs from the app's. */
+  #value(): SessionValue {
+    const value: SessionValue = { ...(this as object), ...this.#hidden };
+    const cookie = storedFromCookie(this.#cookie, value.cookie, this.#adapter.settings.cookie);
     if (cookie !== undefined) value.cookie = cookie;
-    this.#handle.value = value;
+    else if (this.#hidden) delete value.cookie;
+    return value;
   }
 
   #commitOptions(onlyIfChanged: boolean): CommitOptions {
@@ -282,28 +325,27 @@ export class HttpSession {
     if (maxAge === null)
       return this.#cookieRead.maxAge === null ? undefined : this.#adapter.mesh.limits.idleMs;
     const idleMs = Math.max(1, Math.round(maxAge));
-    return idleMs === this.#handle.idleMs ? undefined : idleMs;
+    return idleMs === this.#baseline.lifetimes.idleMs ? undefined : idleMs;
   }
 
-  #noteCommit(handle: SessionHandle, outcome: Pick<CommitOutcome, "status" | "limit">): void {
+  #noteCommit(outcome: Pick<CommitOutcome, "status" | "limit">): void {
     if (outcome.status === "full") throw SessionWriteError.full(outcome.limit ?? "sessionsMax");
-    // The handler may have regenerated the session while a save was pending.
-    if (outcome.status !== "committed" || handle !== this.#handle) return;
+    if (outcome.status !== "committed") return;
     this.#hasWritten = true;
     this.#status = "stored";
   }
 
   /** Decides on the response once everything is acknowledged. */
-  #verdict(): HeadVerdict | Promise<HeadVerdict> {
+  #verdict(acknowledged = NO_ACKS): HeadVerdict | Promise<HeadVerdict> {
     try {
-      if (this.#logoutError !== undefined) throw this.#logoutError;
-      if (this.#degraded) this.#requireAcks(this.#degraded);
+      if (this.#pending?.logoutError !== undefined) throw this.#pending.logoutError;
+      this.#requireAcks(this.#pending?.degraded ?? acknowledged);
       const isPublished = this.#isPublished();
       const cookies = this.#sessionCookies(isPublished);
       if (!isPublished) return { send: true, setCookies: cookies };
       if (cookies.length > 0 && this.#canDeferCookies()) return { send: true, setCookies: [] };
       const hasCookie = this.id === this.#incoming?.id || cookies.length > 0;
-      const isLive = this.#status === "stored" && !this.#handle.isDestroyed;
+      const isLive = this.#status === "stored" && !this.#baseline.isDestroyed;
       return isLive && hasCookie ? this.#withTokens(cookies) : { send: true, setCookies: cookies };
     } catch (error) {
       return this.#refuse(error);
@@ -332,7 +374,7 @@ export class HttpSession {
   }
 
   #isCookieDue(): boolean {
-    if (this.#status === "new" || this.#status === "retired" || this.#handle.isDestroyed)
+    if (this.#status === "new" || this.#status === "retired" || this.#baseline.isDestroyed)
       return false;
     const incoming = this.#incoming;
     if (this.id !== incoming?.id || incoming.isStale || this.#adapter.settings.rolling) return true;
@@ -343,18 +385,17 @@ export class HttpSession {
 
   /** A response for shared caches stays cacheable if its request changed nothing. */
   #canDeferCookies(): boolean {
-    if (this.hasChanged || this.id !== this.#incoming?.id) return false;
+    if (Session.hasChanged(this) || this.id !== this.#incoming?.id) return false;
     return isForSharedCaches(this.#host.fields());
   }
 
   /** Adds version cookies for what other nodes may lack. Without a free one, waits for those nodes. */
   #withTokens(setCookies: string[]): HeadVerdict | Promise<HeadVerdict> {
     const verdict: HeadVerdict = { send: true, setCookies };
-    const handle = this.#handle;
-    const unshared = handle.unshared();
+    const unshared = unsharedOf(this.#baseline);
     if (unshared.revisions.length === 0 || this.#canDeferCookies()) return verdict;
-    const { revisions } = handle;
-    const issued = this.#tokens.issue(handle.id, { unshared, revisions, lost: this.#lost });
+    const { context, id, revisions } = this.#baseline;
+    const issued = this.#tokens.issue(id, { unshared, revisions, lost: this.#lost });
     const lifeMs = unshared.isCut ? this.#adapter.mesh.limits.goneAfterMs : TOKEN_LIFE_MS;
     const add = (token: TokenCookie): void => {
       const isSecure = this.#host.isSecure();
@@ -362,8 +403,7 @@ export class HttpSession {
     };
     issued.cookies.forEach(add);
     if (issued.isWhole) return verdict;
-    return handle
-      .share(unshared)
+    return awaitAcks(context, unshared.seq, { acks: "all" })
       .then(({ degraded }) => {
         if (degraded) add(this.#tokens.more);
         return verdict;
@@ -375,245 +415,67 @@ export class HttpSession {
    * Commits what changed after the headers. Call it when such a response ends or its client leaves,
    * and hold the end while the result is pending. Never throws or rejects.
    */
-  beforeEnd(): undefined | Promise<void> {
+  static beforeEnd(loaded: Session): undefined | Promise<void> {
+    const session = loaded.#latest();
     try {
-      if (this.#hasUnsavedChanges()) {
-        this.#adapter.mesh.note("changed-after-headers", this.id);
-        this.#track(this.#commit()).catch((error: unknown) => this.#reportLate(error));
+      const operations = session.#unsaved();
+      if (operations.length > 0) {
+        session.#adapter.mesh.note("changed-after-headers", session.id);
+        session.#track(session.#commit(operations)).catch((error) => session.#reportLate(error));
       }
     } catch (error) {
-      this.#reportLate(error);
+      session.#reportLate(error);
     }
-    return this.#pending?.size ? Promise.allSettled(this.#pending).then(() => {}) : undefined;
+    const running = session.#pending?.running;
+    return running?.size ? Promise.allSettled(running).then(() => {}) : undefined;
   }
 
   /**
    * For a failed handler whose response cannot carry cookies: saves a stored session and waits for
    * every peer. A new session is dropped, because its user could not return to it.
    */
-  async leave(): Promise<void> {
+  static async leave(loaded: Session): Promise<void> {
+    const session = loaded.#latest();
     try {
-      if (this.#isPublished() && this.#status === "stored") {
-        if (this.#hasUnsavedChanges()) await this.#track(this.#commit());
-        await this.#handle.share(this.#handle.unshared());
+      if (session.#isPublished() && session.#status === "stored") {
+        const operations = session.#unsaved();
+        if (operations.length > 0) await session.#track(session.#commit(operations));
+        const baseline = session.#baseline;
+        await awaitAcks(baseline.context, unsharedOf(baseline).seq, { acks: "all" });
       }
     } catch (error) {
-      this.#reportLate(error);
+      session.#reportLate(error);
     }
-    await Promise.allSettled(this.#pending ?? []);
+    await Promise.allSettled(session.#pending?.running ?? []);
+  }
+
+  #unsaved(): Operation[] {
+    if (!this.#isPublished() || this.#status === "retired" || this.#isBlank()) return [];
+    return difference(this.#baseline, this.#value());
   }
 
   /** Whether the request wrote or ended its session, so that the client must get the cookies. */
-  get hasChanged(): boolean {
-    return this.#endedCookie !== undefined || this.#hasWritten;
+  static hasChanged(loaded: Session): boolean {
+    const session = loaded.#latest();
+    return session.#endedCookie !== undefined || session.#hasWritten;
   }
 
-  // The members from here to `#end` implement those of `Session`.
-
-  get id(): string {
-    return this.#handle.id;
-  }
-
-  get cookie(): SessionCookie {
-    return this.#cookie;
-  }
-
-  touch(): void {
-    this.#cookie.renew();
-    if (this.#status === "stored") this.#handle.touch();
-  }
-
-  async save(): Promise<CommitOutcome> {
-    const outcome = await this.#track(this.#commit());
-    this.#requireAcks(outcome);
-    return outcome;
-  }
-
-  async reload(): Promise<void> {
-    const handle = this.#handle;
-    const isFound = await handle.reload();
-    const session = handle === this.#handle && !handle.isDestroyed ? this.#session : undefined;
-    if (!session || !(isFound || this.#status === "unknown")) throw goneError();
-    if (isFound) this.#status = "stored";
-    else handle.value = {};
-    this.#readCookie();
-    showAttributes(session, handle.value);
-  }
-
-  counter(path: readonly string[]): CounterHandle {
-    const handle = this.#handle;
-    const counter = handle.counter(...path);
-    const [name = ""] = path;
-    const inStep = <T>(step: () => T): T => {
-      const session = this.#session;
-      if (!session || handle !== this.#handle) return step();
-      this.#collect();
-      const result = step();
-      if (Object.hasOwn(handle.value, name)) showAttribute(session, name, handle.value[name]);
-      return result;
-    };
-    return {
-      increment: (by?: number) => inStep(() => counter.increment(by)),
-      decrement: (by?: number) => inStep(() => counter.decrement(by)),
-      reset: () => inStep(() => counter.reset()),
-      get value(): number {
-        return inStep(() => counter.value);
-      },
-    };
-  }
-
-  destroy(): Promise<AckResult> {
-    return this.#end(false);
-  }
-
-  async regenerate(): Promise<AckResult> {
-    if (this.#host.isHeadOpen()) return this.#end(true);
-    const error = new Error(errorText("SM_REGENERATE_TOO_LATE", {}));
-    this.#reportLate(error);
-    throw error;
-  }
-
-  /** Ends this session, and whatever else may live under the cookie's id on any node (P3). */
-  #end(regenerated: boolean): Promise<AckResult> {
-    const ids = new Set<string>();
-    if (!this.#handle.isNew) ids.add(this.id);
-    if (this.#incoming && !this.#isIncomingDestroyed) ids.add(this.#incoming.id);
-    this.#isIncomingDestroyed = true;
-    if (this.#status !== "retired" && this.#host.cookies.sessions.length > 0) {
-      this.#endedCookie = this.#cookie;
-    }
-    // Peers acknowledge in order, so the last acknowledgement covers the earlier ones.
-    let ended = Promise.resolve(NO_ACKS);
-    for (const id of ids) {
-      ended = this.#track(this.#sessions.destroy(id, { regenerated }));
-      ended.catch((error: unknown) => (this.#logoutError = error));
-    }
-    if (this.#session && !this.#host.isOneObject) {
-      Session.detach(this.#session, endedSession(this.#handle, this.#cookie, ended));
-      this.#session = undefined;
-    }
-    if (regenerated || this.#host.isOneObject) this.#beginNew();
-    else this.#host.publish(undefined);
-    return ended;
-  }
-
-  /** Commits while the handler is running, and shows it what other requests have written. */
-  async #commit(): Promise<CommitOutcome> {
-    if (this.#status === "retired" || !this.#session) return GONE;
-    const handle = this.#handle;
-    this.#collect();
-    const committing = handle.commit(this.#commitOptions(false));
-    showAttributes(this.#session, handle.value);
-    const outcome = await committing;
-    this.#noteCommit(handle, outcome);
-    return outcome;
-  }
-
-  #hasUnsavedChanges(): boolean {
-    if (!this.#isPublished() || this.#status === "retired" || this.#isBlank()) return false;
-    this.#collect();
-    return this.#handle.hasChanged();
-  }
-
-  /** False if the handler destroyed its session, deleted it or set it to null. */
-  #isPublished(): boolean {
-    const published = this.#host.published();
-    if (published === undefined || published === null) return false;
-    if (published === this.#session) return true;
-    throw new TypeError(errorText("SM_SESSION_REPLACED", {}));
-  }
-
-  /** Makes the response wait for `work`. */
-  #track<T extends AckResult>(work: Promise<T>): Promise<T> {
-    const tracked = work.then((result) => {
-      if (result.degraded) this.#degraded = result;
-      return result;
-    });
-    const pending = (this.#pending ??= new Set()).add(tracked);
-    const done = (): void => void pending.delete(tracked);
-    tracked.then(done, done);
-    return tracked;
-  }
-
-  #refuse(error: unknown): HeadVerdict {
-    return { send: false, answer: this.#host.answerTo(failureOf(error, false)) };
-  }
-
-  #reportLate(error: unknown): void {
-    this.#host.answerTo(failureOf(error, true));
-  }
-}
-
-type SessionMethods = Pick<
-  HttpSession,
-  "id" | "cookie" | "touch" | "save" | "reload" | "destroy" | "regenerate" | "counter"
->;
-
-/** A handler can keep its old `req.session` after a logout. That object must not reach the next session. */
-function endedSession(
-  handle: SessionHandle,
-  cookie: SessionCookie,
-  ended: Promise<AckResult>,
-): SessionMethods {
-  return {
-    id: handle.id,
-    cookie,
-    touch: () => cookie.renew(),
-    save: () => Promise.resolve(GONE),
-    reload: () => Promise.reject(goneError()),
-    destroy: () => ended,
-    regenerate: () => ended,
-    counter: (path) => handle.counter(...path),
-  };
-}
-
-function goneError(): Error {
-  return new Error(errorText("SM_SESSION_GONE", {}));
-}
-
-/** Called when done, with the error if there was one. */
-export type Callback = (error?: unknown) => void;
-
-/** The members of `Session`. Stored attributes with these names are kept but hidden. */
-const RESERVED: ReadonlySet<string> = new Set([
-  "id",
-  "cookie",
-  "touch",
-  "resetMaxAge",
-  "save",
-  "reload",
-  "destroy",
-  "regenerate",
-  "counter",
-]);
-
-/** One session as a request sees it. Its own enumerable properties are the attributes. */
-export class Session {
-  #methods: SessionMethods;
-
-  constructor(methods: SessionMethods, value: SessionValue) {
-    this.#methods = methods;
-    for (const name of Object.keys(value)) showAttribute(this, name, value[name]);
-  }
-
-  /** Separates an ended session from its request. */
-  static detach(session: Session, methods: SessionMethods): void {
-    session.#methods = methods;
-  }
+  // What the handler calls
 
   /** The raw id. It is the user's key: don't log it. */
   get id(): string {
-    return this.#methods.id;
+    return this.#baseline.id;
   }
 
   /** The cookie's attributes; `cookie.maxAge` is the session's idle time too. */
   get cookie(): SessionCookie {
-    return this.#methods.cookie;
+    return this.#cookie;
   }
 
   /** Counts the idle time from now; done by itself for every request that has the session. */
   touch(): this {
-    this.#methods.touch();
+    this.#cookie.renew();
+    touch(this.#baseline);
     return this;
   }
 
@@ -630,21 +492,21 @@ export class Session {
   save(): Promise<CommitOutcome>;
   save(callback: Callback): this;
   save(callback?: Callback): this | Promise<CommitOutcome> {
-    return this.#answer(this.#methods.save(), callback);
+    return this.#answer(this.#save(), callback);
   }
 
   /** Reads the session again and drops what was not saved. Fails when it is gone. */
   reload(): Promise<void>;
   reload(callback: Callback): this;
   reload(callback?: Callback): this | Promise<void> {
-    return this.#answer(this.#methods.reload(), callback);
+    return this.#answer(this.#reload(), callback);
   }
 
   /** Ends the session on every node, for good (P3), waits until they know, and clears the cookie. */
   destroy(): Promise<AckResult>;
   destroy(callback: Callback): this;
   destroy(callback?: Callback): this | Promise<AckResult> {
-    return this.#answer(this.#methods.destroy(), callback);
+    return this.#answer(this.#end(false), callback);
   }
 
   /**
@@ -654,7 +516,7 @@ export class Session {
   regenerate(): Promise<AckResult>;
   regenerate(callback: Callback): this;
   regenerate(callback?: Callback): this | Promise<AckResult> {
-    return this.#answer(this.#methods.regenerate(), callback);
+    return this.#answer(this.#regenerate(), callback);
   }
 
   /**
@@ -662,7 +524,12 @@ export class Session {
    * `req.session.counter("views").increment()`.
    */
   counter(...path: string[]): CounterHandle {
-    return this.#methods.counter(path);
+    const baseline = this.#baseline;
+    const counted = (this.#counted ??= { attributes: this });
+    return counterAt(path, () => {
+      const isHidden = RESERVED.has(path[0] ?? "") && baseline === this.#baseline;
+      return snapshotOf(baseline, isHidden ? (this.#hidden ??= {}) : counted.attributes);
+    });
   }
 
   #answer<T>(work: Promise<T>, callback: Callback | undefined): this | Promise<T> {
@@ -676,6 +543,125 @@ export class Session {
       (error: unknown) => process.nextTick(callback, error),
     );
     return this;
+  }
+
+  async #save(): Promise<CommitOutcome> {
+    if (this.#status === "retired" || this.#ended) return GONE;
+    const outcome = await this.#track(this.#commit());
+    this.#requireAcks(outcome);
+    return outcome;
+  }
+
+  /** Commits while the handler is running, and shows it what other requests have written. */
+  async #commit(operations?: Operation[]): Promise<CommitOutcome> {
+    const options = this.#commitOptions(false);
+    const { result, value } = commit(this.#baseline, this.#value(), options, "rebase", operations);
+    this.#hidden = setAttributes(this, value);
+    this.#noteCommit(result);
+    return outcomeOf(this.#baseline.context, result, options);
+  }
+
+  async #reload(): Promise<void> {
+    const baseline = this.#baseline;
+    const value = baseline.isDestroyed
+      ? undefined
+      : reset(baseline, await load(baseline.context, baseline.id, {}));
+    if (baseline.isDestroyed || (!value && this.#status !== "unknown"))
+      throw new Error(errorText("SM_SESSION_GONE", {}));
+    if (value) this.#status = "stored";
+    this.#hidden = setAttributes(this, value ?? {});
+    this.#readCookie();
+  }
+
+  async #regenerate(): Promise<AckResult> {
+    if (this.#ended || this.#host.isHeadOpen()) return this.#end(true);
+    const error = new Error(errorText("SM_REGENERATE_TOO_LATE", {}));
+    this.#reportLate(error);
+    throw error;
+  }
+
+  /** Ends this session, and whatever else may live under the cookie's id on any node (P3). */
+  #end(regenerated: boolean): Promise<AckResult> {
+    if (this.#ended) return this.#ended;
+    const ids = new Set<string>();
+    if (!this.#baseline.birth) ids.add(this.id);
+    if (this.#incoming && !this.#isIncomingDestroyed) ids.add(this.#incoming.id);
+    this.#isIncomingDestroyed = true;
+    if (this.#status !== "retired" && this.#host.cookies.sessions.length > 0) {
+      this.#endedCookie = this.#cookie;
+    }
+    // Peers acknowledge in order, so the last acknowledgement covers the earlier ones.
+    let ended = Promise.resolve(NO_ACKS);
+    const pending = (this.#pending ??= new PendingWrites());
+    for (const id of ids) {
+      ended = pending.add(this.#adapter.mesh.sessions.destroy(id, { regenerated }));
+      ended.catch((error: unknown) => (pending.logoutError = error));
+    }
+    this.#baseline.isDestroyed = true;
+    if (this.#counted) this.#counted.attributes = { ...this };
+    if (this.#host.isOneObject) this.#beginNew();
+    else {
+      this.#ended = ended;
+      if (regenerated) this.#beginSuccessor();
+      else this.#host.publish(undefined);
+    }
+    return ended;
+  }
+
+  /** Hands the request over to a new `req.session`, as express-session does. */
+  #beginSuccessor(): void {
+    const next = new Session(this.#adapter, this.#host, this.#tokens);
+    next.#incoming = this.#incoming;
+    next.#isIncomingDestroyed = true;
+    next.#lost = this.#lost;
+    next.#endedCookie = this.#endedCookie;
+    next.#pending = this.#pending;
+    next.#beginNew();
+    this.#successor = next;
+  }
+
+  #latest(): Session {
+    return this.#successor ? this.#successor.#latest() : this;
+  }
+
+  /** False if the handler destroyed its session, deleted it or set it to null. */
+  #isPublished(): boolean {
+    const published = this.#host.published();
+    if (published === undefined || published === null) return false;
+    if (published === this && !this.#ended) return true;
+    throw new TypeError(errorText("SM_SESSION_REPLACED", {}));
+  }
+
+  /** Makes the response wait for `work`. */
+  #track<T extends AckResult>(work: Promise<T>): Promise<T> {
+    return (this.#pending ??= new PendingWrites()).add(work);
+  }
+
+  #refuse(error: unknown): HeadVerdict {
+    return { send: false, answer: this.#host.answerTo(failureOf(error, false)) };
+  }
+
+  #reportLate(error: unknown): void {
+    this.#host.answerTo(failureOf(error, true));
+  }
+}
+
+/** Saves and logouts that a handler started. The response waits for them. */
+class PendingWrites {
+  readonly running: Set<Promise<unknown>> = new Set();
+  degraded: AckResult | undefined;
+  /** A logout that failed must not be answered as a success. */
+  logoutError: unknown;
+
+  add<T extends AckResult>(work: Promise<T>): Promise<T> {
+    const tracked = work.then((result) => {
+      if (result.degraded) this.degraded = result;
+      return result;
+    });
+    this.running.add(tracked);
+    const done = (): void => void this.running.delete(tracked);
+    tracked.then(done, done);
+    return tracked;
   }
 }
 
@@ -693,12 +679,18 @@ for (const name of RESERVED) {
   });
 }
 
-/** Makes the attributes of `session` those of `value`, except the ones whose names are methods. */
-function showAttributes(session: Session, value: SessionValue): void {
+/** Makes the attributes of `session` those of `value`. Returns the ones with reserved names. */
+function setAttributes(session: Session, value: SessionValue): SessionValue | undefined {
   for (const name of Object.keys(session)) {
     if (!Object.hasOwn(value, name)) Reflect.deleteProperty(session, name);
   }
-  for (const name of Object.keys(value)) showAttribute(session, name, value[name]);
+  let hidden: SessionValue | undefined;
+  for (const name of Object.keys(value)) {
+    if (!(name in session)) (session as unknown as SessionValue)[name] = value[name];
+    else if (RESERVED.has(name)) (hidden ??= {})[name] = value[name];
+    else setOwn(session, name, value[name]);
+  }
+  return hidden;
 }
 
 /** Gives `session` the attributes of `value` in place of its own. A name that is taken is a TypeError. */
@@ -707,10 +699,5 @@ export function replaceAttributes(session: Session, value: object): void {
   if (taken !== undefined) {
     throw new TypeError(errorText("SM_RESERVED_ATTRIBUTE", { name: taken }));
   }
-  showAttributes(session, value as SessionValue);
-}
-
-function showAttribute(session: Session, name: string, value: unknown): void {
-  if (!(name in session)) (session as unknown as SessionValue)[name] = value;
-  else if (!RESERVED.has(name)) setOwn(session, name, value);
+  setAttributes(session, value as SessionValue);
 }
