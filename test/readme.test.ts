@@ -19,7 +19,7 @@ vi.setConfig({ maxConcurrency: 3 });
 
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
-  ["README.md", "Use it"],
+  ["README.md", "session-mesh"],
   ["docs/CLUSTER.md", "Write the app"],
   ["docs/EXPRESS.md", "Without Express"],
   ["docs/FASTIFY.md", "Sessions in Fastify"],
