@@ -7,8 +7,8 @@ import Koa from "koa";
 import koaSession from "koa-session";
 import type { Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
-import { expect, test } from "vitest";
-import { Browser, listen, startNode, until, untilJoined, whenOver } from "../kit/index.js";
+import { expect, test, vi } from "vitest";
+import { Browser, listen, opened, startNode, until, untilJoined, whenOver } from "../kit/index.js";
 
 const SECRET = "a secret that has at least 32 characters";
 const DAY_MS = 86_400_000;
@@ -19,7 +19,7 @@ type Serve = (store: MeshStore, hold: () => Promise<void>) => Promise<Server>;
 const serveFastify: Serve = async (store, hold) => {
   const app = fastify();
   await app.register(fastifyCookie);
-  const options = { secret: SECRET, store: store as never, cookie: { secure: false } };
+  const options = { secret: SECRET, store, cookie: { secure: false } };
   await app.register(fastifySession, options);
   app.get<{ Params: { name: string } }>("/set/:name", async (request) => {
     const { name } = request.params;
@@ -38,15 +38,18 @@ const serveFastify: Serve = async (store, hold) => {
 const serveKoa: Serve = async (store, hold) => {
   const app = new Koa();
   app.keys = [SECRET];
-  app.use(koaSession({ store: store as never, maxAge: DAY_MS }, app as never) as never);
+  app.use(koaSession({ store, maxAge: DAY_MS }, app as never) as never);
   app.use(async (ctx: Koa.Context & { session?: Record<string, unknown> | null }) => {
     const [, action, name = ""] = ctx.path.split("/");
     if (action === "set") {
       const { session } = ctx;
       await hold();
       if (session) session[name] = 1;
+    } else if (action === "assign") {
+      await hold();
+      ctx.session = { [name]: 1 };
     } else if (action === "out") ctx.session = null;
-    ctx.body = ctx.session ?? {};
+    ctx.body = action === "length" ? ctx.session?.length : (ctx.session ?? {});
   });
   return createServer(app.callback());
 };
@@ -118,4 +121,63 @@ test("koa-session: a session idles for the maxAge that the library gives", async
   const sid = browser.cookies.get("koa.sess") ?? "";
   const opened = meshes[0]!.sessions.open(`sess:${sid}`);
   expect(opened.status === "found" && opened.session.idleMs).toBe(DAY_MS + 10_000);
+});
+
+/** A Fastify app whose one route answers with the session's id. */
+async function fastifyWith(mesh: Mesh, cookie: { expires?: Date; maxAge?: number }) {
+  const app = fastify();
+  await app.register(fastifyCookie);
+  const store = new MeshStore(mesh);
+  await app.register(fastifySession, {
+    secret: SECRET,
+    store,
+    cookie: { secure: false, ...cookie },
+  });
+  app.get("/", (request) => Reflect.get(request.session, "sessionId") as string);
+  whenOver(() => app.close());
+  const first = await app.inject("/");
+  const headers = { cookie: String(first.headers["set-cookie"]) };
+  return { id: first.body, visit: () => app.inject({ url: "/", headers }) };
+}
+
+test("@fastify/session: use does not extend a session with a fixed expiry date", async () => {
+  vi.useFakeTimers({ toFake: ["Date"] });
+  whenOver(() => void vi.useRealTimers());
+  const expires = new Date(Date.now() + 60_000);
+  const { id, visit } = await fastifyWith(await startNode(), { expires });
+  vi.setSystemTime(Date.now() + 40_000);
+  const before = await visit();
+  expect(before.body).toBe(id);
+  expect(before.headers["set-cookie"]).toContain(expires.toUTCString());
+  vi.setSystemTime(Date.now() + 40_000);
+  expect((await visit()).body).not.toBe(id);
+});
+
+test("@fastify/session: a request that changes nothing writes nothing", async () => {
+  const mesh = await startNode();
+  const { id, visit } = await fastifyWith(mesh, { maxAge: DAY_MS });
+  const { value } = opened(mesh, `sess:${id}`);
+  await visit();
+  expect(opened(mesh, `sess:${id}`).value).toEqual(value);
+});
+
+test("a session is not stored if its cookie expired at a time given as a number", async () => {
+  const store = new MeshStore(await startNode());
+  await store.set("old", { cookie: { expires: Date.now() - 1 } } as never);
+  expect(await store.get("old")).toBeNull();
+});
+
+test("koa-session: a session that was read counts only the app's attributes", async () => {
+  const { origins, browser } = await start(serveKoa);
+  await browser.get(`${origins[0]}/set/user`);
+  expect(await browser.json(`${origins[1]}/length`)).toBe(1);
+});
+
+test("koa-session: assigning a new object keeps the writes of an overlapping request", async () => {
+  const { origins, underWay, browser } = await start(serveKoa);
+  await browser.get(`${origins[0]}/set/old`);
+  const finish = await underWay(() => [browser.get(`${origins[1]}/assign/fresh`)]);
+  await browser.get(`${origins[0]}/set/other`);
+  await finish();
+  expect(await browser.json(`${origins[0]}/get`)).toEqual({ fresh: 1, other: 1 });
 });

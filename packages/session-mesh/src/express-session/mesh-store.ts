@@ -33,12 +33,17 @@ import {
   type StoreSettings,
   storeSettings,
 } from "./store-options.js";
-import { COOKIE, isOfStore, toSessionData } from "./stored-session.js";
+import { COOKIE, hasLapsed, isOfStore, toSessionData } from "./stored-session.js";
 
 export { MeshStoreError, type MeshStoreErrorCode, type MeshStoreOptions } from "./store-options.js";
 
 /** How many sessions are looked at before other work has its turn. */
 const NAMES_A_TURN = 500;
+
+/** koa-session's last argument to `get`, `set` and `destroy`. */
+interface KoaCall {
+  readonly ctx?: object;
+}
 
 /** The store. Every method takes a callback or returns a promise. */
 export class MeshStore<T extends SessionData = SessionData> extends session.Store {
@@ -46,7 +51,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
   readonly #writer: SessionWriter;
-  /** By session object, or by the mark of what it is a copy of. */
+  /** By session object, by the mark of what it is a copy of, or by Koa's context. */
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
@@ -69,8 +74,12 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
    */
   override get(sid: string): Promise<T | null>;
   override get(sid: string, callback: (error: unknown, session?: T | null) => void): void;
-  override get(sid: string, callback?: Answer<T | null>): Promise<T | null> | undefined {
-    return answer(() => this.#get(sid), callback);
+  override get(
+    sid: string,
+    callback?: Answer<T | null>,
+    koa?: KoaCall,
+  ): Promise<T | null> | undefined {
+    return answer(() => this.#get(sid, koa?.ctx), callback);
   }
 
   /**
@@ -86,9 +95,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     sid: string,
     session: SessionData,
     last?: Answer<void> | number,
+    koa?: KoaCall,
   ): Promise<void> | undefined {
     const maxAge = typeof last === "number" && last > 0 ? last : null;
-    return answer(() => this.#set(sid, session, maxAge), last);
+    return answer(() => this.#set(sid, session, maxAge, koa?.ctx), last);
   }
 
   /** Puts a session's expiry off, a write only now and then; keeps a changed cookie, no attributes. */
@@ -109,6 +119,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     sid: string | readonly string[],
     callback?: Answer<void>,
   ): Promise<void> | undefined {
+    const ctx = (callback as KoaCall | undefined)?.ctx;
+    if (ctx && this.#sources.get(ctx)?.sid === sid) this.#sources.delete(ctx);
     return answer(() => this.#destroy([sid].flat()), callback);
   }
 
@@ -138,7 +150,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ids(callback?: Answer<string[]>): Promise<string[]> | undefined {
     const isAlive = (sid: string): boolean => {
       const rawId = rawIdOf(sid, this.#settings);
-      return rawId !== undefined && this.#sessions.open(rawId).status === "found";
+      const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
+      return opened?.status === "found" && !hasLapsed(opened.session.value);
     };
     return answer(() => this.#seen.all().filter(isAlive), callback);
   }
@@ -183,6 +196,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ): Session & SessionData {
     const created = super.createSession(req, data);
     clearMark(created);
+    // express-session would drop a fixed date that comes without an age.
+    if (created.cookie.expires) created.cookie.originalMaxAge ??= created.cookie.maxAge ?? null;
     const { id: sid } = created;
     const handle = markOf(data)?.handleFor(this, sid);
     if (handle !== undefined) {
@@ -193,39 +208,48 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return created;
   }
 
-  #get(sid: string): T | null | Promise<T | null> {
+  #get(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
     const rawId = rawIdOf(sid, this.#settings);
     if (rawId === undefined) return null;
     if (this.#settings.freshReads && this.#sessions.hasPeers) {
-      return this.#sessions.refresh(rawId).then((opened) => this.#handOut(sid, rawId, opened));
+      return this.#sessions.refresh(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
     }
     const here = this.#sessions.open(rawId);
     const isMissHere = here.status === "unknown" || here.status === "expired";
     if (isMissHere && (here.status === "unknown" || this.#sessions.hasPeers)) {
-      return this.#sessions.load(rawId).then((opened) => this.#handOut(sid, rawId, opened));
+      return this.#sessions.load(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
     }
-    return this.#handOut(sid, rawId, here);
+    return this.#handOut(sid, rawId, here, ctx);
   }
 
-  #handOut(sid: string, rawId: string, opened: OpenResult): T | null {
+  #handOut(sid: string, rawId: string, opened: OpenResult, ctx: object | undefined): T | null {
     if (opened.status !== "found" && opened.status !== "unknown") return null;
     const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
-    const data = toSessionData(
-      handle.value,
-      handle.expiresAtMs - this.#mesh.nowMs(),
-      new MarkedData(new ReadMark(this, sid, handle)),
-    );
+    if (hasLapsed(handle.value)) return null;
+    // koa-session would count a mark in `session.length`, so its context identifies the read.
+    const data = ctx ? {} : new MarkedData(new ReadMark(this, sid, handle));
+    if (ctx) {
+      if (handle.isNew) handle.value[COOKIE] = null;
+      this.#sources.set(ctx, sourceOfCopy(sid, handle));
+    }
+    toSessionData(handle.value, handle.expiresAtMs - this.#mesh.nowMs(), data);
     this.#seen.add(sid);
     return data as unknown as T;
   }
 
-  #set(sid: string, data: SessionData, maxAge: Millis | null): void | Promise<void> {
+  #set(
+    sid: string,
+    data: SessionData,
+    maxAge: Millis | null,
+    ctx: object | undefined,
+  ): void | Promise<void> {
     const rawId = rawIdOf(sid, this.#settings);
     if (rawId === undefined) throw badIdError(this.#settings);
     this.#seen.add(sid);
     this.#generated.stored(sid);
-    const source = this.#sourceOf(sid, data);
-    if (source) return this.#note(data, this.#writer.save(source, data, maxAge));
+    const owner = ctx && !markOf(data) ? ctx : data;
+    const source = this.#sourceOf(sid, owner);
+    if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));
     if (isGenerated(data, sid)) return this.#note(data, this.#writer.create(sid, data));
     const here = this.#sessions.open(rawId);
     const saved = this.#writer.replace(sid, here, data, maxAge);
@@ -276,7 +300,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       if (from > 0) await new Promise((turn) => setImmediate(turn));
       for (const name of names.slice(from, from + NAMES_A_TURN)) {
         const found = this.#sessions.peek(name);
-        if (found && isOfStore(found.value, this.#settings.prefix)) visit(name);
+        if (found && isOfStore(found.value, this.#settings.prefix) && !hasLapsed(found.value))
+          visit(name);
       }
     }
   }
@@ -319,7 +344,7 @@ class ReadMark {
 
 /**
  * What `get` returns. It looks like a plain object, but inherits its mark as an enumerable property.
- * @fastify/session and koa-session copy it with `for … in`, so their copies carry the mark too.
+ * @fastify/session copies it with `for … in`, so its copy carries the mark too.
  */
 class MarkedData {
   [name: string]: unknown;

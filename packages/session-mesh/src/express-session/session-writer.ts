@@ -88,7 +88,7 @@ export class SessionWriter {
       stored === null ? unknownOrNone(handle.value) : withChanges(stored, changes),
       this.#settings.prefix,
     );
-    const isIdleNew = handle.isNew || maxAge !== null || "originalMaxAge" in changes;
+    const isIdleNew = handle.isNew || maxAge !== null || changesLifetime(changes);
     const { acknowledged } = this.#write(handle, isIdleNew ? lifeMs : undefined);
     return { source: { ...source, cookie }, acknowledged };
   }
@@ -135,7 +135,7 @@ export class SessionWriter {
     }
     if (isPast(data.cookie, lifeMs)) return end(handle);
     handle.value.cookie = withChanges(stored, changes);
-    const { acknowledged } = this.#write(handle, "originalMaxAge" in changes ? lifeMs : undefined);
+    const { acknowledged } = this.#write(handle, changesLifetime(changes) ? lifeMs : undefined);
     return { source: source && { ...source, cookie }, acknowledged };
   }
 
@@ -156,6 +156,10 @@ export class SessionWriter {
   #blank(sid: string, options = { isNew: false }): SessionHandle {
     return this.#sessions.createUnder(rawIdOf(sid, this.#settings) ?? "", options);
   }
+}
+
+function changesLifetime(changes: CookieFields): boolean {
+  return "originalMaxAge" in changes || "expires" in changes;
 }
 
 /** Null for a session that was stored without a cookie, undefined where that is not known. */

@@ -2,8 +2,8 @@
  * Converts between express-session's objects and stored sessions.
  *
  * A stored session has the attributes, `cookie`, and the prefix of its store. Methods are dropped,
- * as in JSON. Each cookie attribute merges on its own. `expires` is derived from the idle time,
- * because storing it would make every response a write.
+ * as in JSON. Each cookie attribute merges on its own. `expires` is stored only if it is a fixed
+ * date. Otherwise it is derived from the idle time, or every response would be a write.
  */
 import type { Millis } from "@session-mesh/core";
 import { setOwn } from "../counter-handle.js";
@@ -75,7 +75,7 @@ export function toStoredValue(
   return value;
 }
 
-/** A cookie's attributes, `expires` left out. */
+/** A cookie's attributes. Only a cookie without an age has `expires`. */
 export type CookieFields = Readonly<Record<string, unknown>>;
 
 /** express-session's own defaults, for a session of which only other attributes are known. */
@@ -97,15 +97,16 @@ export function cookieFieldsOf(cookie: unknown): CookieFields | undefined {
   const fields: Record<string, unknown> = {};
   for (const name of Object.keys(data as object)) {
     const value = (data as CookieFields)[name];
-    if (name !== "expires" && value !== undefined && typeof value !== "function")
-      put(fields, name, value);
+    // @fastify/session repeats the date that it read as `originalExpires`.
+    const isDate = name === "expires" || name === "originalExpires";
+    if (!isDate && value !== undefined && typeof value !== "function") put(fields, name, value);
   }
   const { originalMaxAge, maxAge } = fields;
   if (typeof originalMaxAge === "number" || typeof maxAge === "number") return fields;
   const expiresAtMs = timeOf((data as { expires?: unknown }).expires);
   return expiresAtMs === undefined
     ? fields
-    : { ...fields, originalMaxAge: expiresAtMs - Date.now() };
+    : { ...fields, expires: new Date(expiresAtMs).toISOString() };
 }
 
 /** The attributes that are others in `after`; those it lacks are undefined. */
@@ -135,9 +136,17 @@ export function withChanges(stored: CookieFields, changes: CookieFields): Cookie
 
 /** How long a session with this cookie lives when idle; null where the cookie does not say. */
 export function lifetimeMs(fields: CookieFields | undefined): Millis | null {
-  const { originalMaxAge, maxAge } = fields ?? {};
+  const { originalMaxAge, maxAge, expires } = fields ?? {};
   if (typeof originalMaxAge === "number") return originalMaxAge;
-  return typeof maxAge === "number" ? maxAge : null;
+  if (typeof maxAge === "number") return maxAge;
+  const expiresAtMs = timeOf(expires);
+  return expiresAtMs === undefined ? null : expiresAtMs - Date.now();
+}
+
+/** Whether a stored cookie's fixed date has passed. Use can keep the session itself for longer. */
+export function hasLapsed(value: StoredValue): boolean {
+  const cookie = storedCookie(value);
+  return cookie?.expires !== undefined && (lifetimeMs(cookie) ?? 1) <= 0;
 }
 
 /** Whether the cookie had expired when it was handed over: its session is over. */
@@ -153,8 +162,9 @@ export function isPast(cookie: unknown, lifeMs: Millis | null): boolean {
  * most one quantum after, the moment at which the cookie expires.
  */
 function cookieToShow(fields: CookieFields, leftMs: Millis): Record<string, unknown> {
-  const { originalMaxAge } = fields;
-  if (typeof originalMaxAge !== "number") return { ...fields };
+  const { originalMaxAge, expires } = fields;
+  if (typeof originalMaxAge !== "number")
+    return typeof expires === "string" ? { ...fields, expires: new Date(expires) } : { ...fields };
   return { ...fields, expires: new Date(Date.now() + Math.min(leftMs, originalMaxAge)) };
 }
 
@@ -166,7 +176,8 @@ function isDrift(before: unknown, after: unknown): boolean {
 }
 
 function timeOf(expires: unknown): Millis | undefined {
-  if (!(expires instanceof Date) && typeof expires !== "string") return undefined;
+  if (!(expires instanceof Date) && typeof expires !== "string" && typeof expires !== "number")
+    return undefined;
   const timeMs = new Date(expires).getTime();
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }
