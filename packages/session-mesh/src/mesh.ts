@@ -331,7 +331,7 @@ export class Mesh {
 
   #emit(body: EventBody, atMs: Millis): void {
     this.#log.hear(body);
-    this.inspector.hear(body);
+    if (body.type === "persist-failed" || body.type === "peer-refused") this.inspector.hear(body);
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
     // Not a copy: copying would compute `digest`, which few listeners read.

@@ -115,7 +115,7 @@ export class Inspector {
   }
 
   /** Keeps what the replica's status does not say. */
-  hear(event: EventBody): void {
+  hear(event: Extract<EventBody, { type: "persist-failed" | "peer-refused" }>): void {
     if (event.type === "persist-failed") this.#diskError = event.reason;
     if (event.type === "peer-refused") this.#lastRefusalAtMs = performance.now();
     if (event.type === "peer-refused" && event.code === "proof" && !event.byPeer) {
