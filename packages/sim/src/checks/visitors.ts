@@ -129,11 +129,13 @@ export class Visitors {
     return isLong && (!known || known.state === "gone" || known.state === "left");
   }
 
-  /** Whether a node was told of members, and none of those it is linked to knows another one either. */
+  /** Whether a node was told of members, and none of its peers counts `other` as one either. */
   #isNews(run: NodePort, other: NodePort): boolean {
     const linked = this.#cluster.runs().filter((each) => isLinked(run, each));
     const knows = (each: NodePort): boolean =>
-      each.replica.status().members.some(({ node }) => node === other.node);
+      each.replica
+        .status()
+        .members.some(({ node, state }) => node === other.node && state !== "gone");
     return this.#linkedSinceMs.has(run) && !linked.some(knows);
   }
 
