@@ -134,7 +134,7 @@ describe("a misconfigured sidecar", PATIENCE, () => {
   });
 });
 
-describe("a sidecar that gets SIGTERM", PATIENCE, () => {
+describe("a sidecar that is stopped", PATIENCE, () => {
   test("P7: replicates unshared sessions and answers all clients before exiting 0", async () => {
     const staying = serve({ config: { ...ANY } });
     const stays = await staying.places();
@@ -218,8 +218,10 @@ describe("a sidecar that gets SIGTERM", PATIENCE, () => {
     expect(serving.stderr).toContain("Received SIGTERM again");
   });
 
-  test("P10: with storage a node that was killed alone has its keys again", async () => {
-    const config = { ...ANY, node: "a", storage: { dataDir: join(directory, "data") } };
+  test("P10: restores its keys from storage after a kill", async () => {
+    const storage = { dataDir: join(directory, "data") };
+    // After the deadline the reply no longer waits for the disk, and a busy disk misses the default.
+    const config = { ...ANY, node: "a", storage, ackDeadlineMs: 20_000 };
     const first = serve({ config });
     const place = placeOf((await first.places()).redis[0]);
     expect(await ask(place, "SET", "k", "v")).toBe("+OK\r\n");
