@@ -1,11 +1,12 @@
 /**
  * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries and
- * measures membership.
+ * mutants, measures membership.
  */
 import { UsageError, USAGE, type Wish, wishOf } from "./arguments.js";
 import { compareBuilds } from "./comparison/compare.js";
 import { huntAll } from "./run-canaries.js";
 import { measureMembership } from "./run-membership.js";
+import { huntMutants } from "./run-mutants.js";
 import { playScenario, replay } from "./run-one.js";
 import { runSeeds } from "./run-seeds.js";
 
@@ -25,6 +26,8 @@ async function grant(wish: Wish): Promise<boolean> {
     }
     case "canaries":
       return huntAll();
+    case "mutants":
+      return huntMutants(wish);
     case "membership":
       return measureMembership(wish.sizes);
     case "help":

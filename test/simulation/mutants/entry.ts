@@ -1,0 +1,16 @@
+/** What a mutant is put to: seeds as always, and as seed 0 all scenarios. */
+import { type Report, runSeed as run, scenario } from "@session-mesh/sim";
+import { SCENARIOS } from "../scenarios/list.js";
+
+/** Runs a seed, or the scenarios. */
+export function runSeed(seed: number, options: Parameters<typeof run>[1]): Partial<Report> {
+  if (seed !== 0) return run(seed, options);
+  for (const { name, play } of Object.values(SCENARIOS).flat()) {
+    try {
+      play(scenario);
+    } catch (error) {
+      return { seed, failure: { checker: `"${name}"`, detail: String(error), atMs: 0 } };
+    }
+  }
+  return { seed, failure: undefined };
+}
