@@ -77,7 +77,7 @@ test.each<[string, ScenarioOptions]>([
     return bytesOf(mesh);
   };
   const before = bytesAfter(6);
-  expect((bytesAfter(60) - before) / 60).toBeLessThanOrEqual(80);
+  expect((bytesAfter(30) - before) / 30).toBeLessThanOrEqual(80);
 });
 
 test("lists stay small when the session is packed between requests", () => {

@@ -9,7 +9,6 @@ import * as b2f7650 from "./releases/b2f7650.mjs";
 /** What proves membership, and signs cookies. */
 export const SECRET = "a secret of this test that is long enough";
 
-/** See the file's comment. `close` it. */
 export interface TwoVersions {
   readonly first: Mesh;
   readonly second: Mesh;

@@ -365,3 +365,22 @@ test("a node is not caught up after a pause of its own, or while a peer is silen
   a.pass(4_000);
   expect(a.replica.isCaughtUp).toBe(false);
 });
+
+test("a periodic round skips a changed session until auditGraceMs has passed", () => {
+  const { a, pass, periodic } = pair(0, { auditGraceMs: 500 });
+  a.write(1, { user: "ada" });
+  pass(400);
+  expect(syncedOf(periodic())).toHaveLength(0);
+  pass(200);
+  expect(syncedOf(periodic())).toHaveLength(1);
+});
+
+test("an unanswered round is abandoned after auditDeadlineMs", () => {
+  const { a, periodic } = pair(0, { auditDeadlineMs: 600 });
+  const ends = () => a.events.filter(({ type }) => type === "audit-finished");
+  periodic(dropping("audit"));
+  a.pass(500);
+  expect(ends()).toEqual([]);
+  a.pass(500);
+  expect(ends()).toMatchObject([{ outcome: "abandoned" }]);
+});
