@@ -31,13 +31,16 @@ async function heapOf(send: Send): Promise<Heap> {
   const { usedSize = 0 } = await send("Runtime.getHeapUsage", {});
   const objectGroup = "functions";
   const { result } = await send("Runtime.evaluate", {
-    ...{ expression: "Function.prototype", objectGroup },
+    expression: "Function.prototype",
+    objectGroup,
   });
   const { objects } = await send("Runtime.queryObjects", {
-    ...{ prototypeObjectId: result?.objectId, objectGroup },
+    prototypeObjectId: result?.objectId,
+    objectGroup,
   });
   const count = await send("Runtime.callFunctionOn", {
-    ...{ objectId: objects?.objectId, functionDeclaration: "function () { return this.length; }" },
+    objectId: objects?.objectId,
+    functionDeclaration: "function () { return this.length; }",
   });
   await send("Runtime.releaseObjectGroup", { objectGroup });
   return { bytes: usedSize, functions: count.result?.value ?? Number.NaN };

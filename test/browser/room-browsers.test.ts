@@ -19,7 +19,8 @@ describe.skipIf(!hasChromium)("a room of several browsers", { timeout: TIMEOUT_M
     const { browser, url } = await startVisit();
     const mesh = await startNode();
     const { origin: via } = await startAdmin(mesh, {
-      ...{ rooms: true, origins: [new URL(url).origin] },
+      rooms: true,
+      origins: [new URL(url).origin],
     });
     const captured: string[] = [];
     const open = async (): Promise<Page> => {

@@ -36,7 +36,11 @@ export class Pages {
   static async serve(browser: Browser, entry: string): Promise<Pages> {
     const bundle = await build({
       entryPoints: [entry],
-      ...{ bundle: true, write: false, platform: "browser", format: "iife", target: "es2023" },
+      bundle: true,
+      write: false,
+      platform: "browser",
+      format: "iife",
+      target: "es2023",
       conditions: ["session-mesh-source"],
     });
     const pages = new Pages(browser, bundle.outputFiles[0]?.text ?? "");

@@ -28,9 +28,20 @@ const LIMITS = {
 };
 
 const LASTING: WorkloadOptions = {
-  ...{ users: 6, tabs: 2, pauseMs: 100, thinkMs: 20, acks: 1, roamRate: 0.5 },
-  ...{ viewRate: 0.15, touchRate: 0.05, logoutRate: 0.03, regenerateRate: 0.03 },
-  ...{ retiredAfterWrites: 60, idleChangeRate: 0, draftsRate: 0.05, burstRate: 0.01 },
+  users: 6,
+  tabs: 2,
+  pauseMs: 100,
+  thinkMs: 20,
+  acks: 1,
+  roamRate: 0.5,
+  viewRate: 0.15,
+  touchRate: 0.05,
+  logoutRate: 0.03,
+  regenerateRate: 0.03,
+  retiredAfterWrites: 60,
+  idleChangeRate: 0,
+  draftsRate: 0.05,
+  burstRate: 0.01,
   ...{
     burstCommits: 10,
     unknownWriteRate: 0.3,
@@ -41,19 +52,43 @@ const LASTING: WorkloadOptions = {
     accounts: 3,
     revokeRate: 0.03,
   },
-  ...{ companionRate: 0.2, tokensMax: 6, fieldsRate: 0.1, areNeighbours: false },
-  ...{ idleMs: DAY_MS, absoluteMs: 30 * DAY_MS, blobBytesMax: 1_000, modelRate: 1 },
+  companionRate: 0.2,
+  tokensMax: 6,
+  fieldsRate: 0.1,
+  areNeighbours: false,
+  idleMs: DAY_MS,
+  absoluteMs: 30 * DAY_MS,
+  blobBytesMax: 1_000,
+  modelRate: 1,
   activities: {
-    ...{ mark: 4, push: 2, increment: 2, thing: 2, scratch: 2, visit: 1, shape: 1, whole: 1 },
-    ...{ same: 1, hostile: 1, tree: 1, blob: 1, overwrite: 1 },
+    mark: 4,
+    push: 2,
+    increment: 2,
+    thing: 2,
+    scratch: 2,
+    visit: 1,
+    shape: 1,
+    whole: 1,
+    same: 1,
+    hostile: 1,
+    tree: 1,
+    blob: 1,
+    overwrite: 1,
   },
 };
 
 /** Users come back when their sessions are about to end, or have just ended. */
 const SHORT_LIVED: WorkloadOptions = {
   ...LASTING,
-  ...{ idleMs: 2_500, absoluteMs: 9_000, boundaryRate: 0.4, touchRate: 0.15 },
-  ...{ idleChangeRate: 0.12, revokeRate: 0.08, accounts: 5, users: 14, tabs: 1 },
+  idleMs: 2_500,
+  absoluteMs: 9_000,
+  boundaryRate: 0.4,
+  touchRate: 0.15,
+  idleChangeRate: 0.12,
+  revokeRate: 0.08,
+  accounts: 5,
+  users: 14,
+  tabs: 1,
 };
 
 describe.skipIf(reason !== undefined)("the simulator's users on four real machines", () => {

@@ -90,7 +90,9 @@ describe("P12: nodes that speak TLS", () => {
     const tls = { ...authority.issue("127.0.0.1"), ca, requestCert: true };
     const port = 25_000 + (process.pid % 900);
     const options = {
-      ...{ node: "web", secret: SECRET, advertise: `127.0.0.1:${port}` },
+      node: "web",
+      secret: SECRET,
+      advertise: `127.0.0.1:${port}`,
       listen: { host: "0.0.0.0", port, tls },
     };
     const [a, b] = [await startNode(options), await startNode(options)];

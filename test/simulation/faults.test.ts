@@ -17,7 +17,10 @@ function alone(seed: number, fault: string) {
   const limits = { suspicionMs: 500, goneAfterMs: 1_500 };
   return runSeed(seed, {
     override: {
-      ...{ nodes: 5, faultsMs: 8_000, limits, clockErrorMsMax: 50 },
+      nodes: 5,
+      faultsMs: 8_000,
+      limits,
+      clockErrorMsMax: 50,
       disks: { durability: "disk", latencyMs: 1, jitterMs: 1, failureRate: 0 },
       nemesis: { ...nemesis, jumpMsMax: 50, weights: { ...off, ...helper, [fault]: 1 } },
       workload: { users: 3, pauseMs: 600, idleMs: 86_400_000, absoluteMs: 30 * 86_400_000 },

@@ -168,7 +168,9 @@ test("records from a newer version are preserved and reported", () => {
   disk.replace(new Map([[session, newer]]));
   script.restart("n1").run("10s").expect("n1", "s", "absent");
   expect(script.events.find(({ event }) => event.type === "restored")?.event).toMatchObject({
-    ...{ newer: 1, damaged: 0, sessions: 0 },
+    newer: 1,
+    damaged: 0,
+    sessions: 0,
   });
   expect(disk.recordCount).toBe(1);
 });

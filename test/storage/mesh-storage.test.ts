@@ -89,8 +89,10 @@ describe("a disk that fails", () => {
     const lines: string[] = [];
     const limits = { persistRetryMs: 50, ackDeadlineMs: 1_000 };
     const mesh = await startNode({
-      ...{ storage: place.storage, log: (line) => lines.push(line), limits },
-      ...{ acks: 0 },
+      storage: place.storage,
+      log: (line) => lines.push(line),
+      limits,
+      acks: 0,
     });
     expect(await write(mesh, { n: 1 })).toMatchObject({ status: "committed", degraded: false });
     place.problem = "no space left on device";

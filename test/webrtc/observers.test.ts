@@ -32,7 +32,9 @@ beforeEach(async () => {
     tokens: [TOKEN, OTHER_TOKEN, "known-to-the-hub-alone"],
   });
   observers = await createObservers(hidden, {
-    ...{ tokens: [TOKEN, OTHER_TOKEN], wrtc, streamBytesMax: 65_536 },
+    tokens: [TOKEN, OTHER_TOKEN],
+    wrtc,
+    streamBytesMax: 65_536,
   });
   const server = createServer(desk.handler);
   await listenOnLoopback(server);

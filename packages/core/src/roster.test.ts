@@ -364,7 +364,8 @@ describe("dissemination", () => {
     const from = new Node("from", facts);
     from.sent.length = 0;
     from.dissemination.greet(1 as LinkId, {
-      ...{ node: "to" as NodeId, outdated: [] },
+      node: "to" as NodeId,
+      outdated: [],
       sums: from.roster.sums(),
     });
     expect(from.sent).toEqual([{ link: 1, members: [] }]);

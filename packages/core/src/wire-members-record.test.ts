@@ -15,8 +15,12 @@ import {
 const KEY: RecordKey = [11, 22];
 
 const MEMBERS: readonly MemberFact[] = ["a", "b"].map((node, i) => ({
-  ...{ node: node as NodeId, writer: (i + 1) as WriterId, address: `ws://${node}:7946` },
-  ...{ incarnation: i, state: "alive", draining: false },
+  node: node as NodeId,
+  writer: (i + 1) as WriterId,
+  address: `ws://${node}:7946`,
+  incarnation: i,
+  state: "alive",
+  draining: false,
 }));
 
 test("members come back as they were stored", () => {

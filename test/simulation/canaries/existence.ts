@@ -6,15 +6,26 @@ const CORE = "packages/core/src";
 /** Cuts that outlast sessions, and users who change sides. */
 const CUTS: NonNullable<Canary["override"]> = {
   faultsMs: 14_000,
-  ...{ clockErrorMsMax: 0, driftMax: 0 },
+  clockErrorMsMax: 0,
+  driftMax: 0,
   limits: { clockMarginMs: 200, collectIntervalMs: 200, goneAfterMs: 60_000 },
   nemesis: {
-    ...{ weights: { halves: 4, isolation: 4 }, pauseMs: 1_500, spellMsMax: 8_000 },
-    ...{ jumpMsMax: 0, areClocksWild: false },
+    weights: { halves: 4, isolation: 4 },
+    pauseMs: 1_500,
+    spellMsMax: 8_000,
+    jumpMsMax: 0,
+    areClocksWild: false,
   },
   workload: {
-    ...{ users: 4, tabs: 1, pauseMs: 400, companionRate: 0.3, roamRate: 0.15, idleMs: 1_500 },
-    ...{ absoluteMs: 2_592_000_000, unknownWriteRate: 1, datedIdRate: 0 },
+    users: 4,
+    tabs: 1,
+    pauseMs: 400,
+    companionRate: 0.3,
+    roamRate: 0.15,
+    idleMs: 1_500,
+    absoluteMs: 2_592_000_000,
+    unknownWriteRate: 1,
+    datedIdRate: 0,
   },
 };
 
@@ -40,7 +51,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     checkers: ["no user with a live session is given another id", "P9"],
     seedsMax: 120,
     override: {
-      ...{ nodes: 3, seeding: "first", isReadinessIgnored: true },
+      nodes: 3,
+      seeding: "first",
+      isReadinessIgnored: true,
       nemesis: { weights: { deploy: 4, halves: 2 }, pauseMs: 500 },
       workload: { pauseMs: 100, datedIdRate: 0 },
     },

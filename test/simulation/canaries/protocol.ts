@@ -61,7 +61,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     override: {
       disks: { durability: "disk", latencyMs: 2, jitterMs: 0, failureRate: 0 },
-      ...{ nodes: 4, seedsMax: 1 },
+      nodes: 4,
+      seedsMax: 1,
       nemesis: { weights: { "power-cut": 2, isolation: 2 }, pauseMs: 500, spellMsMax: 2_000 },
       workload: { pauseMs: 50 },
     },
@@ -222,8 +223,16 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
         spellMsMax: 3_000,
       },
       workload: {
-        ...{ users: 4, tabs: 1, companionRate: 1, pauseMs: 150, roamRate: 1, viewRate: 0.5 },
-        ...{ logoutRate: 0, accounts: 0, idleMs: 86_400_000, absoluteMs: 2_592_000_000 },
+        users: 4,
+        tabs: 1,
+        companionRate: 1,
+        pauseMs: 150,
+        roamRate: 1,
+        viewRate: 0.5,
+        logoutRate: 0,
+        accounts: 0,
+        idleMs: 86_400_000,
+        absoluteMs: 2_592_000_000,
       },
     },
     edits: [

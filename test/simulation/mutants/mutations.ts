@@ -40,8 +40,16 @@ const CASTS = ["TSAsExpression", "TSNonNullExpression", "TSSatisfiesExpression"]
 const BOUNDARIES: Readonly<Record<string, string>> = { "<": "<=", "<=": "<", ">": ">=", ">=": ">" };
 
 const OTHERS: Readonly<Record<string, string>> = {
-  ...{ "===": "!==", "!==": "===", "+": "-", "-": "+", "+=": "-=", "-=": "+=" },
-  ...{ min: "max", max: "min", true: "false", false: "true" },
+  "===": "!==",
+  "!==": "===",
+  "+": "-",
+  "-": "+",
+  "+=": "-=",
+  "-=": "+=",
+  min: "max",
+  max: "min",
+  true: "false",
+  false: "true",
 };
 
 /** All mutations of a TypeScript source, in the order of the text. */

@@ -27,10 +27,15 @@ function plain({ nodes, links, sessions, ...rest }: Picture): unknown {
     nodes: [...nodes.values()].map((node) => ({ ...node, seenBy: [...node.seenBy].sort() })),
     links: links.map(({ a, b, isOpen, isCut, frames }) => ({ a, b, isOpen, isCut, frames })),
     sessions: [...sessions.values()].map(({ id, copies, isDiverged, writes, merges }) => ({
-      ...{ id, isDiverged, writes, merges },
+      id,
+      isDiverged,
+      writes,
+      merges,
       copies: [...copies].sort(),
     })),
-    ...{ nowMs: rest.nowMs, divergedCount: rest.divergedCount, violation: rest.violation },
+    nowMs: rest.nowMs,
+    divergedCount: rest.divergedCount,
+    violation: rest.violation,
   });
 }
 

@@ -15,7 +15,10 @@ const START_MS = Date.UTC(2026, 0, 1) + 1;
 const DAY_MS = 86_400_000;
 const stampAt = (ms: number) => ({ hlc: hlcFromMillis(START_MS + ms), writer: 7 as WriterId });
 const LONG = createEnvelope({
-  ...{ nowMs: START_MS, idleMs: 30 * DAY_MS, absoluteMs: 300 * DAY_MS, stamp: stampAt(0) },
+  nowMs: START_MS,
+  idleMs: 30 * DAY_MS,
+  absoluteMs: 300 * DAY_MS,
+  stamp: stampAt(0),
 });
 const shortened = (envelope: Envelope, atMs: number, idleMs: number): Envelope =>
   withChange(envelope, { idleMs, nowMs: START_MS + atMs, stamp: stampAt(atMs) }).envelope;

@@ -23,7 +23,10 @@ const IDLE_MS = 1_000;
 const stampAt = (ms: number) => ({ hlc: hlcFromMillis(START_MS + ms), writer: 7 as WriterId });
 
 const ORIGINAL = createEnvelope({
-  ...{ nowMs: START_MS, idleMs: IDLE_MS, absoluteMs: 1e9, stamp: stampAt(0) },
+  nowMs: START_MS,
+  idleMs: IDLE_MS,
+  absoluteMs: 1e9,
+  stamp: stampAt(0),
 });
 
 /** The copy of a node that begins a stand-in, of `known` or of nothing. */
