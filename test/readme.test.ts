@@ -8,10 +8,12 @@ import { ROOT } from "./tidy/sources.js";
 
 const started: Program[] = [];
 const written: string[] = [];
+const blocks: PortBlock[] = [];
 
 afterAll(async () => {
   await Promise.all(started.map((app) => app.stop()));
   for (const path of written) rmSync(path);
+  for (const block of blocks) block.release();
 }, 30_000);
 
 // Each test spends most of its time in the default readiness delay of a shutdown.
@@ -69,10 +71,10 @@ async function start(
 
 test.concurrent.for(PAGES)(
   "the code of %s runs on two ports, and users of one carry on at the other",
-  async ([page, heading], { expect, onTestFinished }) => {
+  async ([page, heading], { expect }) => {
     const block = codeOf(page, heading);
     const ports = await PortBlock.take();
-    onTestFinished(() => ports.release());
+    blocks.push(ports);
     const [one, two, meshOne, meshTwo] = [ports.next(), ports.next(), ports.next(), ports.next()];
     const [leaving] = await Promise.all([
       start(block, { web: one, mesh: meshOne, seed: meshTwo }),
