@@ -45,6 +45,9 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
 /** How far hearsay may raise an incarnation. At the largest number, a member could not refute. */
 const LEAP_MAX = 2 ** 20;
 
+/** Leaves room to outbid it. Peers reject every roster that holds a number above 2^53 - 1. */
+const HELLO_INCARNATION_MAX = 2 ** 52;
+
 /** Ten full exchanges of the roster. They repeat a report for as long as it is true. */
 const DISBELIEF_MS: Millis = 300_000;
 
@@ -221,8 +224,9 @@ export class Roster {
 
   /** A member said hello. Returns undefined at `membersMax`. */
   meet(fact: MemberFact): Member | undefined {
-    const { node, writer, address, incarnation } = fact;
-    const alive: MemberFact = { ...fact, state: "alive" };
+    const { node, writer, address } = fact;
+    const incarnation = Math.min(fact.incarnation, HELLO_INCARNATION_MAX);
+    const alive: MemberFact = { ...fact, incarnation, state: "alive" };
     const member = this.get(node) ?? this.#add(alive, "said hello");
     if (member) {
       member.greetedAtMs = this.#context.elapsedMs();
