@@ -66,6 +66,14 @@ describe("the roster", () => {
     expect(roster.get("other" as NodeId)?.fact.state).toBe("down");
   });
 
+  test("P12: outbids a hello at the highest possible incarnation with a valid one", () => {
+    const roster = createRoster();
+    roster.meet(fact({ incarnation: Number.MAX_SAFE_INTEGER }));
+    const next = roster.meet(fact({ writer: 9 as WriterId }));
+    expect(next?.fact.writer).toBe(9);
+    expect(next?.fact.incarnation).toBeLessThanOrEqual(Number.MAX_SAFE_INTEGER);
+  });
+
   test("treats a changed fact as news, and ignores a repeated one", () => {
     const roster = createRoster();
     roster.hear(fact());
