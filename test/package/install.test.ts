@@ -67,7 +67,7 @@ beforeAll(async () => {
   url = `git+file://${ROOT.replace(/\/$/, "")}#${commit}`;
 }, 5 * MINUTES);
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }), MINUTES);
+afterAll(() => rmSync(folder, { recursive: true, force: true }), 5 * MINUTES);
 
 /** An empty app, into which `install` brings the package. */
 async function installed(name: string, install: readonly string[]): Promise<string> {
