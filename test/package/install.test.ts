@@ -2,7 +2,7 @@
  * The package as people install it: by each package manager, from a packed file and by git URL, into an
  * empty folder outside this checkout. The main job runs there without a warning.
  */
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import {
   cpSync,
   existsSync,
@@ -18,7 +18,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 import { repositoryFields } from "../../packages/session-mesh/repository-fields.js";
-import { Browser, freePort, stopChild, until } from "../kit/index.js";
+import { Browser, freePort, Program } from "../kit/index.js";
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -94,15 +94,15 @@ async function serveTwice(
   const serve = async (mesh: number, seed: number): Promise<string> => {
     const web = await freePort();
     const env = { ...NEXT_ENV, MESH_PORT: String(mesh), MESH_SEEDS: `127.0.0.1:${seed}` };
-    const child = spawn("node", argumentsFor({ web, mesh, seed }), { cwd, env, stdio: "ignore" });
-    onTestFinished(async () => void (await stopChild(child)));
+    const app = new Program("node", argumentsFor({ web, mesh, seed }), { cwd, env });
+    onTestFinished(async () => void (await app.stop()));
     const origin = `http://127.0.0.1:${web}`;
     const isReady = (): Promise<boolean> =>
       fetch(`${origin}/readyz`).then(
         ({ ok }) => ok,
         () => false,
       );
-    await until(`${origin} is ready`, isReady, 2 * MINUTES);
+    await app.until(`${origin} is ready`, isReady, 2 * MINUTES);
     return origin;
   };
   // The second node is ready only when it has joined the first.

@@ -1,5 +1,5 @@
 /**
- * Users who write, read and log out across processes, with a ledger of acknowledged writes. A write
+ * Sends writes, reads and logouts to several processes, and records acknowledged writes. A write
  * that k peers confirmed must survive the loss of k processes (P1).
  */
 import { setTimeout as sleep } from "node:timers/promises";

@@ -6,7 +6,7 @@ import { freePort, peersOf, startNode, untilLinked } from "../kit/index.js";
 const OLD = "the secret of last year";
 const NEW = "the secret of this year";
 
-/** Users with a session each, who keep sending requests to the running nodes. */
+/** Keeps sending requests to the running nodes, with one session for each user. */
 class Users {
   readonly #nodes: Mesh[];
   readonly #clicks: Map<string, number>;
