@@ -380,8 +380,7 @@ class Folding {
 
   /** A checkpoint stays until it is used, since under load the latest change is always in flight. */
   afterCommit(session: Session, hlc: Hlc, fold: FoldRule | undefined): void {
-    const { checkpoint, pushedSeq: seq, stateVector } = session;
-    const { foldedHlc, hasRemovals } = session.document();
+    const { checkpoint, pushedSeq: seq, stateVector, foldedHlc, hasRemovals } = session.open();
     if (checkpoint && fold?.within && foldedHlc === hlc) {
       this.#pusher.foldedSeq = Math.max(this.#pusher.foldedSeq, checkpoint.seq);
     }

@@ -77,8 +77,8 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/session.ts`,
-        find: "return since === undefined ? this.document().root",
-        replace: "return since === undefined || since > 0 ? this.document().root",
+        find: "return since === undefined ? this.open().root",
+        replace: "return since === undefined || since > 0 ? this.open().root",
       },
     ],
   },

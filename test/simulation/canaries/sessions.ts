@@ -106,7 +106,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
       },
       {
         file: `${CORE}/session/document.ts`,
-        find: `    assert(stamp.hlc > this.#hlcMax, "a commit is not above the clocks that it saw", stamp.hlc);\n`,
+        find: `    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);\n`,
         replace: "",
       },
     ],
@@ -138,12 +138,12 @@ export const SESSION_CANARIES: readonly Canary[] = [
       },
       {
         file: `${CORE}/session/entries.ts`,
-        find: "        const cells = (counter.cells ??= new Map<WriterId, Entry>());\n",
+        find: "      const cells = (counter.cells ??= new Map<WriterId, Entry>());\n",
         replace: `        const cells = (counter.cells ??= new Map<WriterId, Entry>());
-        const again = cells.get(last.writer);
+        const again = cells.get(step.writer);
         if (again?.clock === entry.clock) {
           const leaf = { ...entry.leaf, plus: (again.leaf as never)["plus"] + (entry.leaf as never)["plus"] };
-          cells.set(last.writer, { ...entry, raw: entry.raw, leaf: leaf as never });
+          cells.set(step.writer, { ...entry, raw: entry.raw, leaf: leaf as never });
           return true;
         }
 `,
@@ -242,8 +242,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/entries.ts`,
-        find: "      if (!isRemoval) return false;\n",
-        replace: "      if (!isRemoval && compareEntries(entry, place.own) < 0) return false;\n",
+        find: "element.isRemoved === isRemoval ? isLater : isRemoval",
+        replace: "element.isRemoved === isRemoval ? isLater : isRemoval || isLater",
       },
     ],
   },

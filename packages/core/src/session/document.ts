@@ -29,7 +29,6 @@ import {
   encodeParts,
   parseUpdate,
   rawClock,
-  type StoredEntry,
   type UpdateFormat,
 } from "./update.js";
 import {
@@ -65,56 +64,75 @@ interface ApplyResult {
 /** How many merges one update reports. */
 const MERGES_MAX = 16;
 
-/** A document in memory. */
+/** A document in memory: a map from key to entry, the ready value that they show, and a vector. */
 export class SessionDocument {
+  /** How many entries of each writer have arrived, including superseded ones. */
+  stateVector: VersionVector = EMPTY_VECTOR;
   /** The clock of the last commit that wrote removal ranges, since the document was loaded. */
   foldedHlc: Hlc = HLC_ZERO;
-  readonly #entries = new Entries();
-  #stateVector: VersionVector = EMPTY_VECTOR;
-  #hlcMax: Hlc = HLC_ZERO;
+  /** The highest clock of any entry or commit. */
+  protected documentHlcMax: Hlc = HLC_ZERO;
+  /** Undefined while the document is not loaded. */
+  #entries: Entries | undefined;
   /** The results of `root`, `encode` and `rootSince`, until the next change. */
   #root: View | undefined;
   #encoded: Uint8Array | undefined;
   #recent: { readonly since: Hlc; readonly root: View | undefined } | undefined;
 
-  private constructor() {}
+  protected constructor() {}
 
   /** An empty document. */
   static create(): SessionDocument {
-    return new SessionDocument();
+    return new SessionDocument().load(undefined, []);
   }
 
   /** Loads the result of `encode` and the deltas that followed. Malformed updates are skipped. */
   static hydrate(bytes: Uint8Array, deltas: readonly Uint8Array[] = []): SessionDocument {
-    const document = new SessionDocument();
-    document.apply(bytes, 2);
-    if (document.#entries.droppedCount === 0) document.#encoded = bytes;
-    for (const delta of deltas) document.apply(delta, 1);
-    return document;
+    return new SessionDocument().load(bytes, deltas);
   }
 
-  /** How many entries of each writer have arrived, including superseded ones. */
-  get stateVector(): VersionVector {
-    return this.#stateVector;
+  protected load(base: Uint8Array | undefined, deltas: readonly Uint8Array[]): this {
+    this.#entries = new Entries();
+    this.stateVector = EMPTY_VECTOR;
+    this.foldedHlc = HLC_ZERO;
+    if (base) this.apply(base, 2);
+    if (this.#entries.droppedCount === 0) this.#encoded = base;
+    for (const delta of deltas) this.apply(delta, 1);
+    return this;
+  }
+
+  /** Releases the entries and the value. The vector and the clock stay. */
+  protected unload(): void {
+    this.#entries = this.#root = this.#encoded = this.#recent = undefined;
+  }
+
+  /** Whether the entries are in memory. Reading, writing and encoding need them. */
+  get isHot(): boolean {
+    return this.#entries !== undefined;
+  }
+
+  get #loaded(): Entries {
+    assert(this.#entries !== undefined, "a document is used while it is packed");
+    return this.#entries;
   }
 
   /** An estimate of the document's memory, without its values. */
   get overheadBytes(): Bytes {
-    return this.#entries.overheadBytes;
+    return this.#loaded.overheadBytes;
   }
 
   get hasRemovals(): boolean {
-    return this.#entries.hasRemovals;
+    return this.#loaded.hasRemovals;
   }
 
-  /** The highest clock of any entry since the document was loaded. */
+  /** The next commit must be above this clock. */
   get hlcMax(): Hlc {
-    return this.#hlcMax;
+    return this.documentHlcMax;
   }
 
   /** What the session shows, or undefined if it is empty. */
   get root(): View | undefined {
-    return (this.#root ??= this.#entries.view());
+    return (this.#root ??= this.#loaded.view());
   }
 
   /** The session as plain data, and the base for a later `diff`. */
@@ -126,7 +144,7 @@ export class SessionDocument {
   rootSince(since: Hlc): View | undefined {
     if (this.#recent?.since !== since) {
       const recent = new Entries();
-      for (const entry of this.#entries.list()) if (rawClock(entry.raw) >= since) recent.add(entry);
+      for (const entry of this.#loaded.list()) if (rawClock(entry.raw) >= since) recent.add(entry);
       this.#recent = { since, root: recent.view() };
     }
     return this.#recent.root;
@@ -145,31 +163,29 @@ export class SessionDocument {
     counterWriter: WriterId = stamp.writer,
     fold?: FoldRule,
   ): Uint8Array | undefined {
-    assert(stamp.hlc > this.#hlcMax, "a commit is not above the clocks that it saw", stamp.hlc);
-    const { writer } = stamp;
-    const clock = versionOf(this.#stateVector, writer);
-    const builder = new CommitBuilder(this.#entries, stamp, clock, counterWriter);
+    const { hlc, writer } = stamp;
+    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);
+    const existing = this.#loaded;
+    const clock = versionOf(this.stateVector, writer);
+    const builder = new CommitBuilder(existing, stamp, clock, counterWriter);
     for (const operation of operations) builder.write(operation);
     const { entries } = builder;
     if (entries.length === 0) return undefined;
     const context = { writer, rev, seen: EMPTY_VECTOR };
     for (let i = 0; i < entries.length; i++) {
-      this.#add({ writer, clock: clock + i, raw: entries[i] }, context);
+      existing.add({ writer, clock: clock + i, raw: entries[i] }, context);
     }
     if (fold) {
       for (const list of changedLists(entries)) {
-        const removed = this.#entries.foldRemovals(list, writer, fold);
+        const removed = existing.foldRemovals(list, writer, fold);
         if (!removed) continue;
-        const raw: RawEntry = [
-          slotKey(list, rangesSlotId(writer)),
-          stamp.hlc,
-          rangesPayload(removed),
-        ];
-        this.#add({ writer, clock: clock + entries.length, raw }, context);
+        const raw: RawEntry = [slotKey(list, rangesSlotId(writer)), hlc, rangesPayload(removed)];
+        existing.add({ writer, clock: clock + entries.length, raw }, context);
         entries.push(raw);
-        this.foldedHlc = stamp.hlc;
+        this.foldedHlc = hlc;
       }
     }
+    this.raiseHlc(hlc);
     this.#advance(writer, clock + entries.length);
     return encodeAppended({ writer, clock, entries });
   }
@@ -181,16 +197,17 @@ export class SessionDocument {
     if (!parsed) return { verdict: "rejected", merges };
     let isNews = false;
     for (const { writer, fromInclusive, toExclusive } of parsed) {
-      const known = versionOf(this.#stateVector, writer);
+      const known = versionOf(this.stateVector, writer);
       if (fromInclusive > known) return { verdict: "gap", merges };
       if (toExclusive > known) isNews = true;
     }
     if (!isNews) return { verdict: "known", merges };
     for (const { writer, toExclusive, entries } of parsed) {
-      const known = versionOf(this.#stateVector, writer);
+      const known = versionOf(this.stateVector, writer);
       for (const entry of entries) {
         if (entry.clock < known) continue;
-        const merge = this.#add(entry, context?.writer === writer ? context : undefined);
+        this.raiseHlc(rawClock(entry.raw));
+        const merge = this.#loaded.add(entry, context?.writer === writer ? context : undefined);
         if (merge && merges.length < MERGES_MAX) merges.push(merge);
       }
       this.#advance(writer, toExclusive);
@@ -200,22 +217,20 @@ export class SessionDocument {
 
   /** The whole document, in format 2. */
   encode(): Uint8Array {
-    return (this.#encoded ??= encodeDocument(this.#entries.list(), this.#stateVector));
+    return (this.#encoded ??= encodeDocument(this.#loaded.list(), this.stateVector));
   }
 
   /** The whole document as updates of about `bytesMax` each. */
   encodeParts(bytesMax: Bytes): DocumentPart[] {
-    return encodeParts(this.#entries.list(), this.#stateVector, bytesMax);
+    return encodeParts(this.#loaded.list(), this.stateVector, bytesMax);
   }
 
-  #add(entry: StoredEntry, context: UpdateContext | undefined): Merge | undefined {
-    const hlc = rawClock(entry.raw);
-    if (hlc > this.#hlcMax) this.#hlcMax = hlc;
-    return this.#entries.add(entry, context);
+  protected raiseHlc(hlc: Hlc): void {
+    if (hlc > this.documentHlcMax) this.documentHlcMax = hlc;
   }
 
   #advance(writer: WriterId, count: number): void {
-    this.#stateVector = withVersion(this.#stateVector, writer, count);
+    this.stateVector = withVersion(this.stateVector, writer, count);
     this.#root = this.#encoded = this.#recent = undefined;
   }
 }
@@ -223,8 +238,13 @@ export class SessionDocument {
 type RawEntry = readonly [key: string, hlc: Hlc, payload?: unknown];
 
 /** The keys of the lists in which `entries` insert, move or remove an element. */
-function changedLists(entries: readonly RawEntry[]): Set<string> {
-  return new Set(entries.flatMap(([key]) => listKeyOf(key) ?? []));
+function changedLists(entries: readonly RawEntry[]): Iterable<string> {
+  let lists: Set<string> | undefined;
+  for (const entry of entries) {
+    const list = listKeyOf(entry[0]);
+    if (list !== undefined) (lists ??= new Set()).add(list);
+  }
+  return lists ?? [];
 }
 
 /**

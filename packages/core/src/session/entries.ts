@@ -1,5 +1,6 @@
 /**
- * The merge rules: which entries of a document are kept, and which of those are shown.
+ * A document's map from key to entry, and the merge rules: which entries are kept, and which of
+ * those are shown.
  *
  * An entry supersedes other entries with the same key. The later one wins (M2, M3), except that the
  * removal of a list element always wins and takes everything beneath it along (M6), and that the
@@ -53,33 +54,39 @@ const NO_ITEMS: readonly View[] = [];
 /** With more changed attributes than this, an object's view is rebuilt instead of patched. */
 const STALE_FIELDS_MAX = 8;
 
-/**
- * An entry in memory. Most attributes are one scalar with nothing beneath it, and then the entry
- * also serves as the attribute's view.
- */
+/** An entry in memory. If it is a scalar attribute with nothing beneath it, it is its own view. */
 class ParsedEntry {
   readonly key: string;
+  /** The name of its attribute, or the id of its list element. */
+  readonly name: string;
   readonly hlc: Hlc;
   readonly writer: WriterId;
   readonly clock: number;
   readonly leaf: Leaf;
-  readonly context: UpdateContext | undefined;
   memo: View["memo"];
+  readonly #rev: number;
+  readonly #seen: VersionVector | undefined;
   /** Undefined if the other fields reproduce it. */
   readonly #raw: unknown;
 
-  constructor(path: Path, stored: StoredEntry, context: UpdateContext | undefined) {
+  constructor(key: string, step: Step, stored: StoredEntry, context: UpdateContext | undefined) {
     const raw = stored.raw as readonly unknown[];
-    const leaf = leafOf(raw[2], path.steps[path.steps.length - 1] as Step);
-    this.key = path.key;
+    const leaf = leafOf(raw[2], step);
+    this.key = key;
+    this.name = nameOf(step);
     this.hlc = raw[1] as Hlc;
     this.writer = stored.writer;
     this.clock = stored.clock;
     this.leaf = leaf;
-    this.context = context;
+    this.#rev = context?.rev ?? 0;
+    this.#seen = context?.seen;
     const isExact =
       raw.length === 2 || (raw.length === 3 && equalWholes(leafPayload(leaf), raw[2]));
     this.#raw = isExact ? undefined : raw;
+  }
+
+  get context(): UpdateContext | undefined {
+    return this.#seen && { writer: this.writer, rev: this.#rev, seen: this.#seen };
   }
 
   get raw(): unknown {
@@ -110,66 +117,58 @@ class ParsedEntry {
   }
 }
 
-/**
- * An attribute, a list element or the session itself. It links to its parent and children, because
- * a removal and the kind that is shown depend on everything beneath a key (M6, M12).
- */
-class Place {
-  readonly key: string;
-  readonly parent: Place | undefined;
-  /** The step from the parent. */
-  readonly step: Step | undefined;
-  /** The winning entry with exactly this key. It may be a deletion. */
-  own: ParsedEntry | undefined;
-  children: Children | undefined;
-  view: View | undefined;
-  /** True if an entry here or beneath has changed since `view` was built. */
-  isStale = false;
-
-  constructor(key: string, parent?: Place, step?: Step) {
-    this.key = key;
-    this.parent = parent;
-    this.step = step;
-  }
-
-  /** The attribute's name or the element's id. */
-  get name(): string {
-    const { step } = this;
-    return step?.kind === "field" ? step.name : step?.kind === "slot" ? step.id : "";
-  }
-
-  get isElement(): boolean {
-    return this.step?.kind === "slot";
-  }
-
-  /** Whether this is a removed list element. A removal is final. */
-  get isRemoved(): boolean {
-    return this.isElement && this.own?.leaf.kind === "cleared";
-  }
-
-  /** Whether `step` leads to an element that a range has removed. */
-  hasRangeOver(step: Step): boolean {
-    const ranges = this.children?.ranges;
-    if (!ranges || step.kind !== "slot") return false;
-    return ranges.some(({ removed }) => removed.has(step.id));
-  }
+function nameOf(step: Step): string {
+  return step.kind === "field" ? step.name : step.kind === "slot" ? step.id : "";
 }
 
-/** Everything beneath a place. Concurrent writes can leave attributes, elements and a counter. */
-class Children {
-  fields: Place[] | undefined;
-  slots: Place[] | undefined;
-  /** Removed elements that have no place in `slots`. None of these sets contains another. */
+/**
+ * What lies beneath a key: of the session, an object, a list, a list element or a counter. A removal
+ * and the kind that is shown depend on all of it (M6, M12). Concurrent writes can leave attributes,
+ * elements and a counter beneath one key. A scalar attribute has no branch.
+ */
+class Branch {
+  readonly key: string;
+  readonly parent: Branch | undefined;
+  /** The name of its attribute, or the id of its list element. */
+  readonly name: string;
+  readonly isElement: boolean;
+  /** It is a list element that was removed. A removal is final. */
+  isRemoved = false;
+
+  /** The keys of its attributes. */
+  fields: string[] | undefined;
+  slots: Branch[] | undefined;
+  /** Removed elements that are not in `slots`. None of these sets contains another. */
   ranges: readonly { readonly entry: Entry; readonly removed: SlotRanges }[] | undefined;
   start: Entry | undefined;
   cells: Map<WriterId, Entry> | undefined;
   floors: Map<WriterId, readonly Entry[]> | undefined;
-  /** The views of `fields` as last built, and those that have changed since. */
-  fieldViews: Fields | undefined;
-  staleFields: Place[] | undefined;
   /** The attribute or element that a known commit wrote last. Only merge reports use it. */
   lastWritten: Entry | undefined;
+
+  view: View | undefined;
+  /** True if an entry here or beneath has changed since `view` was built. */
+  isStale = false;
+  /** The views of `fields` as last built, and the attributes that have changed since. */
+  fieldViews: Fields | undefined;
+  staleFields: Attribute[] | undefined;
+
+  constructor(key: string, parent?: Branch, step?: Step) {
+    this.key = key;
+    this.parent = parent;
+    this.name = step ? nameOf(step) : "";
+    this.isElement = step?.kind === "slot";
+  }
+
+  /** Whether `step` leads to an element that a range has removed. */
+  hasRangeOver(step: Step): boolean {
+    if (!this.ranges || step.kind !== "slot") return false;
+    return this.ranges.some(({ removed }) => removed.has(step.id));
+  }
 }
+
+/** An attribute's branch or, if it has none, its entry. */
+type Attribute = Branch | ParsedEntry;
 
 /** Which single removals from a list become ranges. */
 export interface FoldRule {
@@ -181,18 +180,17 @@ export interface FoldRule {
   readonly ownFromClock?: number | undefined;
 }
 
-/** The entries of one document that have not been superseded. */
-export class Entries {
+/** The winning entry of each attribute and list element, by key. It may be a deletion. */
+export class Entries extends Map<string, ParsedEntry> {
   /** How many entries were superseded. */
   droppedCount = 0;
   /** Whether any list element was removed by an entry of its own. */
   hasRemovals = false;
   #keptCount = 0;
-  /** How many places began with something other than a scalar. Some may be gone since. */
   #branchCount = 0;
-  /** Every attribute and element by its key, except what lies beneath a removal or in a range. */
-  readonly #places = new Map<string, Place>();
-  readonly #root = new Place(ROOT_KEY);
+  readonly #root = new Branch(ROOT_KEY);
+  /** Undefined in a session of scalars. */
+  #branches: Map<string, Branch> | undefined;
   /** Entries that this version does not understand. They are kept and never shown (P11). */
   #unknown: StoredEntry[] | undefined;
 
@@ -210,38 +208,36 @@ export class Entries {
       (this.#unknown ??= []).push(stored);
       return undefined;
     }
-    const entry = new ParsedEntry(path, stored, context);
-    const last = path.steps[path.steps.length - 1] as Step;
-    // Most entries overwrite an attribute, and need no walk along their path.
-    const known = last.kind === "field" ? this.#places.get(path.key) : undefined;
-    let place = known ?? this.#root;
-    for (let i = 0; !known && i < path.steps.length; i++) {
-      const step = path.steps[i] as Step;
-      if (place.isRemoved) {
-        this.#drop(1);
-        return mergeOf(entry, last, place, place.own);
-      }
-      if (step === last && this.#addRanges(place, last, entry)) return undefined;
-      if (place.hasRangeOver(step)) {
-        this.#drop(1);
-        return undefined;
-      }
-      place = this.#descend(place, step, path.keys[i] as string);
+    const { key, steps, keys } = path;
+    const last = steps[steps.length - 1] as Step;
+    const entry = new ParsedEntry(key, last, stored, context);
+    let parent = this.#root;
+    for (let i = 0; i < steps.length - 1; i++) {
+      const step = steps[i] as Step;
+      if (parent.hasRangeOver(step)) return this.#drop(1);
+      parent = this.#branchAt(keys[i] as string, parent, step);
+      if (!parent.isRemoved) continue;
+      this.#drop(1);
+      if (last.kind !== "field" && last.kind !== "slot") return undefined;
+      return mergeOf(this, entry, parent.parent as Branch, parent, this.get(parent.key));
     }
-    const rival = place.own;
-    if (!rival && place.step === last && entry.leaf.kind !== "scalar") this.#branchCount += 1;
-    if (this.#settle(place, last, entry)) markStale(place);
-    return mergeOf(entry, last, place, rival);
+    if (last.kind === "field") return this.#addAttribute(entry, parent, last);
+    if (last.kind === "slot") return this.#addElement(entry, parent, last);
+    if (this.#addToCounter(entry, parent, last)) markStale(parent);
+    const cell = concurrentCell(parent, entry);
+    return cell && report("M8", entry, cell);
   }
 
   /** What the entries show, or undefined if they show nothing. */
   view(): View | undefined {
-    return viewOf(this.#root);
+    return this.#viewOf(this.#root);
   }
 
   /** All kept entries, in no particular order. */
   list(): StoredEntry[] {
-    return collectBeneath(this.#root, this.#unknown?.slice() ?? []);
+    const entries: StoredEntry[] = [...this.values(), ...(this.#unknown ?? [])];
+    for (const branch of this.#branches?.values() ?? []) addPartsOf(branch, entries);
+    return entries;
   }
 
   /** Whether `key` is that of a removed list element, or lies beneath one. */
@@ -251,8 +247,8 @@ export class Entries {
 
   /** The cell of `writer` in the counter at `key`, or "removed" inside a removed list element. */
   cell(key: string, writer: WriterId): Leaf | "removed" | undefined {
-    const place = this.#find(key);
-    return place === "removed" ? place : place?.children?.cells?.get(writer)?.leaf;
+    const counter = this.#find(key);
+    return counter === "removed" ? counter : counter?.cells?.get(writer)?.leaf;
   }
 
   /**
@@ -268,21 +264,22 @@ export class Entries {
     { removalsMax, within, ownFromClock }: FoldRule,
   ): SlotRanges | undefined {
     const list = this.#find(key);
-    if (list === "removed" || !list?.children?.slots) return undefined;
+    if (list === "removed" || !list?.slots) return undefined;
     const removals: { writer: WriterId; clock: number }[] = [];
     const keptClocks: number[] = [];
     const prefix = ownFromClock === undefined ? "" : slotPrefixOf(writer);
     const isDue = ({ clock }: { clock: number }, removal: Entry): boolean =>
       clock >= (ownFromClock ?? 0) &&
       (!within || removal.clock < versionOf(within, removal.writer));
-    for (const element of list.children.slots) {
+    for (const element of list.slots) {
       const id = element.name;
       const slot = id.startsWith(prefix) ? parseSlotId(id) : undefined;
-      if (slot && element.isRemoved && isDue(slot, element.own as Entry)) removals.push(slot);
+      const removal = element.isRemoved ? this.get(element.key) : undefined;
+      if (slot && removal && isDue(slot, removal)) removals.push(slot);
       else if (slot?.writer === writer) keptClocks.push(slot.clock);
     }
     const folded = new SlotRanges();
-    for (const { removed } of list.children.ranges ?? []) folded.addAll(removed);
+    for (const { removed } of list.ranges ?? []) folded.addAll(removed);
     if (removals.length + folded.closeGaps(writer, keptClocks) <= removalsMax) return undefined;
     for (const slot of removals) folded.add(slot.writer, slot.clock, slot.clock + 1);
     // When a later process removes the remaining elements, this writer's ranges then join into one.
@@ -291,47 +288,72 @@ export class Entries {
     return folded;
   }
 
-  #find(key: string): Place | "removed" | undefined {
-    let place: Place | undefined = this.#root;
+  #find(key: string): Branch | "removed" | undefined {
+    let branch: Branch | undefined = this.#root;
     const { steps = [], keys = [] } = parseKey(key) ?? {};
     for (const [i, step] of steps.entries()) {
-      if (place.hasRangeOver(step)) return "removed";
+      if (branch.hasRangeOver(step)) return "removed";
       if (step.kind === "field" || step.kind === "slot")
-        place = this.#places.get(keys[i] as string);
-      if (!place) return undefined;
-      if (place.isRemoved) return "removed";
+        branch = this.#branches?.get(keys[i] as string);
+      if (!branch) return undefined;
+      if (branch.isRemoved) return "removed";
     }
-    return place;
+    return branch;
   }
 
-  /** Finds or creates the place at `key`. A counter's parts stay in `parent`. */
-  #descend(parent: Place, step: Step, key: string): Place {
-    const children = (parent.children ??= new Children());
-    if (step.kind !== "field" && step.kind !== "slot") return parent;
-    let place = this.#places.get(key);
-    if (!place) {
-      place = new Place(key, parent, step);
-      this.#places.set(key, place);
-      if (step.kind === "field") (children.fields ??= []).push(place);
-      else (children.slots ??= []).push(place);
-    }
-    return place;
+  /** Finds or creates the branch of an attribute or a list element. */
+  #branchAt(key: string, parent: Branch, step: Step): Branch {
+    const branches = (this.#branches ??= new Map<string, Branch>());
+    let branch = branches.get(key);
+    if (branch) return branch;
+    branches.set(key, (branch = new Branch(key, parent, step)));
+    if (branch.isElement) (parent.slots ??= []).push(branch);
+    else if (!this.has(key)) (parent.fields ??= []).push(key);
+    return branch;
   }
 
-  #forgetBeneath({ children }: Place): void {
-    for (const child of [...(children?.fields ?? []), ...(children?.slots ?? [])]) {
-      this.#places.delete(child.key);
-      this.#forgetBeneath(child);
+  // Merging
+
+  #addAttribute(entry: ParsedEntry, parent: Branch, step: Step): Merge | undefined {
+    const { key, leaf } = entry;
+    const rival = this.get(key);
+    let branch = this.#branches?.get(key);
+    if (!rival && !branch && leaf.kind !== "scalar") this.#branchCount += 1;
+    if (this.#keepLater(entry, rival) === entry) {
+      const isBranch = leaf.kind === "object" || leaf.kind === "list" || leaf.kind === "atomic";
+      if (isBranch) branch ??= this.#branchAt(key, parent, step);
+      else if (!rival && !branch) (parent.fields ??= []).push(key);
+      this.set(key, entry);
+      if (!branch) markFieldStale(parent, entry);
+      markStale(branch ?? parent);
     }
+    return mergeOf(this, entry, parent, branch, rival);
+  }
+
+  #addElement(entry: ParsedEntry, list: Branch, step: Step): Merge | undefined {
+    if (this.#addRanges(entry, list)) return undefined;
+    if (list.hasRangeOver(step)) return this.#drop(1);
+    if (!this.#branches?.has(entry.key)) this.#branchCount += 1;
+    const element = this.#branchAt(entry.key, list, step);
+    const rival = this.get(entry.key);
+    const isRemoval = entry.leaf.kind === "cleared";
+    this.hasRemovals ||= isRemoval;
+    const isLater = this.#keepLater(entry, rival) === entry;
+    if (element.isRemoved === isRemoval ? isLater : isRemoval) {
+      this.set(entry.key, entry);
+      element.isRemoved = isRemoval;
+      if (isRemoval) this.#dropBeneath(element);
+      markStale(element);
+    }
+    return mergeOf(this, entry, list, element, rival);
   }
 
   /** Merges `entry` into `list` if it holds removal ranges. Returns whether it does. */
-  #addRanges(list: Place, last: Step, entry: ParsedEntry): boolean {
-    if (last.kind !== "slot" || entry.leaf.kind !== "unknown") return false;
+  #addRanges(entry: ParsedEntry, list: Branch): boolean {
+    if (entry.leaf.kind !== "unknown") return false;
     const removed = rangesOfPayload((entry.raw as unknown[])[2]);
-    if (!removed || last.id !== rangesSlotId(entry.writer)) return false;
-    const children = (list.children ??= new Children());
-    const others = children.ranges ?? [];
+    if (!removed || entry.name !== rangesSlotId(entry.writer)) return false;
+    const others = list.ranges ?? [];
     const isSuperseded = others.some((other) => {
       const isNewerTwin = compareEntries(entry, other.entry) > 0 && removed.contains(other.removed);
       return !isNewerTwin && other.removed.contains(removed);
@@ -342,66 +364,35 @@ export class Entries {
     }
     const kept = others.filter((other) => !removed.contains(other.removed));
     this.#drop(others.length - kept.length);
-    children.ranges = [...kept, { entry, removed }];
-    children.slots = children.slots?.filter((element) => {
+    list.ranges = [...kept, { entry, removed }];
+    list.slots = list.slots?.filter((element) => {
       if (!removed.has(element.name)) return true;
-      this.#drop(collectBeneath(element, element.own ? [element.own] : []).length);
-      this.#places.delete(element.key);
-      this.#forgetBeneath(element);
+      this.#dropAt(element.key);
       return false;
     });
     markStale(list);
     return true;
   }
 
-  /** Stores `entry` unless it is superseded. Returns whether it was stored. */
-  #settle(place: Place, last: Step, entry: ParsedEntry): boolean {
-    const counter = place.children as Children;
-    switch (last.kind) {
-      case "field":
-        place.own = this.#keepLater(entry, place.own);
-        return place.own === entry;
-      case "slot":
-        return this.#settleElement(place, entry);
-      case "start":
-        counter.start = this.#keepLater(entry, counter.start);
-        return counter.start === entry;
-      case "cell": {
-        const cells = (counter.cells ??= new Map<WriterId, Entry>());
-        const cell = this.#keepLater(entry, cells.get(last.writer));
-        cells.set(last.writer, cell);
-        return cell === entry;
-      }
-      case "floor": {
-        const floors = (counter.floors ??= new Map<WriterId, readonly Entry[]>());
-        const others = floors.get(last.writer) ?? [];
-        const isKept = !others.some((other) => isBelow(entry, other));
-        const kept = isKept ? [...others.filter((other) => !isBelow(other, entry)), entry] : others;
-        this.#drop(others.length + 1 - kept.length);
-        floors.set(last.writer, kept);
-        return isKept;
-      }
+  /** Returns whether `entry` was kept. */
+  #addToCounter(entry: ParsedEntry, counter: Branch, step: Step): boolean {
+    if (step.kind !== "cell" && step.kind !== "floor") {
+      counter.start = this.#keepLater(entry, counter.start);
+      return counter.start === entry;
     }
-  }
-
-  #settleElement(place: Place, entry: ParsedEntry): boolean {
-    const isRemoval = entry.leaf.kind === "cleared";
-    this.hasRemovals ||= isRemoval;
-    if (place.own && place.isRemoved !== isRemoval) {
-      this.#drop(1);
-      if (!isRemoval) return false;
-      place.own = entry;
-    } else {
-      place.own = this.#keepLater(entry, place.own);
+    if (step.kind === "cell") {
+      const cells = (counter.cells ??= new Map<WriterId, Entry>());
+      const cell = this.#keepLater(entry, cells.get(step.writer));
+      cells.set(step.writer, cell);
+      return cell === entry;
     }
-    if (isRemoval && place.children) {
-      this.#drop(collectBeneath(place, []).length);
-      this.#forgetBeneath(place);
-      const { lastWritten } = place.children;
-      place.children = new Children();
-      place.children.lastWritten = lastWritten;
-    }
-    return place.own === entry;
+    const floors = (counter.floors ??= new Map<WriterId, readonly Entry[]>());
+    const others = floors.get(step.writer) ?? [];
+    const isKept = !others.some((other) => isBelow(entry, other));
+    const kept = isKept ? [...others.filter((other) => !isBelow(other, entry)), entry] : others;
+    this.#drop(others.length + 1 - kept.length);
+    floors.set(step.writer, kept);
+    return isKept;
   }
 
   #keepLater<E extends Entry>(entry: E, rival: E | undefined): E {
@@ -410,9 +401,100 @@ export class Entries {
     return compareEntries(entry, rival) < 0 ? rival : entry;
   }
 
-  #drop(count: number): void {
+  /** Drops the entry at `key`, and everything beneath it. */
+  #dropAt(key: string): void {
+    if (this.delete(key)) this.#drop(1);
+    const branch = this.#branches?.get(key);
+    if (branch) this.#dropBeneath(branch);
+    this.#branches?.delete(key);
+  }
+
+  #dropBeneath(branch: Branch): void {
+    for (const key of branch.fields ?? []) this.#dropAt(key);
+    for (const { key } of branch.slots ?? []) this.#dropAt(key);
+    this.#drop(addPartsOf(branch, []).length);
+    branch.fields = branch.slots = branch.ranges = undefined;
+    branch.start = branch.cells = branch.floors = undefined;
+    branch.fieldViews = branch.staleFields = undefined;
+  }
+
+  #drop(count: number): undefined {
     this.#keptCount -= count;
     this.droppedCount += count;
+  }
+
+  // What is shown
+  //
+  // A path can hold a scalar and, from concurrent writes, attributes, elements or increments beneath
+  // it. The kind with the latest live entry is shown (M12). An entry is live unless it is a deletion,
+  // is inside a removed element, or is a cell that is not above its floor.
+
+  #viewOf(attribute: Attribute): View | undefined {
+    if (attribute instanceof ParsedEntry)
+      return attribute.leaf.kind === "scalar" ? attribute : undefined;
+    if (attribute.isStale) {
+      attribute.view = this.#buildView(attribute);
+      attribute.isStale = false;
+    }
+    return attribute.view;
+  }
+
+  #buildView(branch: Branch): View | undefined {
+    const { key } = branch;
+    const entry = branch.parent && this.get(key);
+    let own = entry?.leaf;
+    let rank: string | undefined;
+    if (branch.isElement) {
+      if (own?.kind !== "slot") return undefined;
+      rank = rankOf(own.position, branch.name);
+      own = own.content;
+    }
+    if (own?.kind === "cleared" || own?.kind === "unknown") own = undefined;
+    const fields = this.#fieldViews(branch);
+    const items = branch.slots ? this.#itemViews(branch.slots) : NO_ITEMS;
+    const counter = counterView(branch);
+    const inList = latestOf(items);
+    const inCounter = counter && latestOfCounter(branch, counter);
+    const latest = laterEntry(
+      laterEntry(own && entry, fields.latest),
+      laterEntry(inList, inCounter),
+    );
+    if (!latest) return undefined;
+    let shown: Kind = "object";
+    if (latest === entry) shown = own?.kind as Kind;
+    else if (latest === inList) shown = "list";
+    else if (latest === inCounter) shown = "counter";
+    return { key, shown, own, rank, fields, items, counter, latest, memo: undefined };
+  }
+
+  #fieldViews(branch: Branch): Fields {
+    const { fields, staleFields } = branch;
+    if (!fields) return Fields.EMPTY;
+    let views = branch.fieldViews;
+    if (!views) {
+      const live = fields
+        .map((key) => (this.#branches?.get(key) ?? this.get(key)) as Attribute)
+        .filter((attribute) => this.#viewOf(attribute))
+        .sort((a, b) => (a.name < b.name ? -1 : 1));
+      views = Fields.of(
+        live.map(({ name }) => name),
+        live.map((attribute) => this.#viewOf(attribute) as View),
+      );
+    } else if (staleFields) {
+      for (const stale of staleFields) views = views.with(stale.name, this.#viewOf(stale));
+    }
+    branch.staleFields = undefined;
+    branch.fieldViews = views;
+    return views;
+  }
+
+  #itemViews(slots: readonly Branch[]): readonly View[] {
+    const items: View[] = [];
+    for (const slot of slots) {
+      const view = this.#viewOf(slot);
+      if (view) items.push(view);
+    }
+    return items.sort((a, b) => ((a.rank as string) < (b.rank as string) ? -1 : 1));
   }
 }
 
@@ -428,18 +510,12 @@ function pathOf({ raw, writer }: StoredEntry): Path | undefined {
   return last?.kind === "cell" && !isCounterWriter(last.writer, { writer, hlc }) ? undefined : path;
 }
 
-function collectBeneath({ children }: Place, entries: StoredEntry[]): StoredEntry[] {
-  if (!children) return entries;
-  const collect = (child: Place): void => {
-    if (child.own) entries.push(child.own);
-    collectBeneath(child, entries);
-  };
-  if (children.start) entries.push(children.start);
-  children.cells?.forEach((cell) => entries.push(cell));
-  children.floors?.forEach((floors) => entries.push(...floors));
-  children.ranges?.forEach(({ entry }) => entries.push(entry));
-  children.fields?.forEach(collect);
-  children.slots?.forEach(collect);
+/** Adds the entries that a branch holds itself: the parts of its counter, and its ranges. */
+function addPartsOf(branch: Branch, entries: StoredEntry[]): StoredEntry[] {
+  if (branch.start) entries.push(branch.start);
+  branch.cells?.forEach((cell) => entries.push(cell));
+  branch.floors?.forEach((floors) => entries.push(...floors));
+  branch.ranges?.forEach(({ entry }) => entries.push(entry));
   return entries;
 }
 
@@ -451,107 +527,49 @@ function isBelow(a: Entry, b: Entry): boolean {
   return a.leaf.plus <= b.leaf.plus && a.leaf.minus <= b.leaf.minus;
 }
 
-// What is shown
-//
-// A path can hold a scalar and, from concurrent writes, attributes, elements or increments beneath
-// it. The kind with the latest live entry is shown (M12). An entry is live unless it is a deletion,
-// is inside a removed element, or is a cell that is not above its floor.
-
-function markStale(changed: Place): void {
-  for (let place: Place | undefined = changed; place; place = place.parent) {
-    if (place.isStale) continue;
-    place.isStale = true;
-    place.view = undefined;
-    const siblings = place.parent?.children;
-    if (!siblings?.fieldViews || place.step?.kind !== "field") continue;
-    if (!siblings.staleFields) siblings.staleFields = [place];
-    else if (siblings.staleFields.push(place) > STALE_FIELDS_MAX) {
-      siblings.fieldViews = siblings.staleFields = undefined;
-    }
+function markStale(changed: Branch): void {
+  for (let branch: Branch | undefined = changed; branch; branch = branch.parent) {
+    if (branch.isStale) continue;
+    branch.isStale = true;
+    branch.view = undefined;
+    if (branch.parent && !branch.isElement) markFieldStale(branch.parent, branch);
   }
 }
 
-function viewOf(place: Place): View | undefined {
-  if (place.isStale) {
-    place.view = buildView(place);
-    place.isStale = false;
+function markFieldStale(object: Branch, attribute: Attribute): void {
+  if (!object.fieldViews) return;
+  const stale = object.staleFields;
+  const at = stale ? stale.findIndex(({ key }) => key === attribute.key) : -1;
+  if (!stale) object.staleFields = [attribute];
+  else if (at >= 0) stale[at] = attribute;
+  else if (stale.push(attribute) > STALE_FIELDS_MAX) {
+    object.fieldViews = object.staleFields = undefined;
   }
-  return place.view;
 }
 
-function buildView({ key, step, own: entry, children }: Place): View | undefined {
-  let own = entry?.leaf;
-  let rank: string | undefined;
-  if (step?.kind === "slot") {
-    if (own?.kind !== "slot") return undefined;
-    rank = rankOf(own.position, step.id);
-    own = own.content;
-  } else if (!children && own?.kind === "scalar") {
-    return entry;
-  }
-  if (own?.kind === "cleared" || own?.kind === "unknown") own = undefined;
-  const fields = children ? fieldViews(children) : Fields.EMPTY;
-  const items = children?.slots ? itemViews(children.slots) : NO_ITEMS;
-  const counter = children && counterView(children);
-  const inList = latestOf(items);
-  const inCounter = children && counter && latestOfCounter(children, counter);
-  const latest = laterEntry(laterEntry(own && entry, fields.latest), laterEntry(inList, inCounter));
-  if (!latest) return undefined;
-  let shown: Kind = "object";
-  if (latest === entry) shown = own?.kind as Kind;
-  else if (latest === inList) shown = "list";
-  else if (latest === inCounter) shown = "counter";
-  return { key, shown, own, rank, fields, items, counter, latest, memo: undefined };
-}
-
-function fieldViews(children: Children): Fields {
-  const { fields, staleFields } = children;
-  if (!fields) return Fields.EMPTY;
-  let views = children.fieldViews;
-  if (!views) {
-    const live = fields.filter(viewOf).sort((a, b) => (a.name < b.name ? -1 : 1));
-    views = Fields.of(
-      live.map(({ name }) => name),
-      live.map(viewOf) as View[],
-    );
-  } else if (staleFields) {
-    for (const place of staleFields) views = views.with(place.name, viewOf(place));
-  }
-  children.staleFields = undefined;
-  children.fieldViews = views;
-  return views;
-}
-
-function itemViews(slots: readonly Place[]): readonly View[] {
-  const items: View[] = [];
-  for (const slot of slots) {
-    const view = viewOf(slot);
-    if (view) items.push(view);
-  }
-  return items.sort((a, b) => ((a.rank as string) < (b.rank as string) ? -1 : 1));
-}
+// Counters
 
 /** The counter, if it has a start value or a cell above its floor. */
-function counterView(children: Children): CounterView | undefined {
-  const isStarted = children.start?.leaf.kind === "scalar";
-  if (!isStarted && !children.cells) return undefined;
+function counterView(branch: Branch): CounterView | undefined {
+  const isStarted = branch.start?.leaf.kind === "scalar";
+  if (!isStarted && !branch.cells) return undefined;
   const cells: CellView[] = [];
-  let value = startOf(children);
+  let value = startOf(branch);
   // Floating-point sums depend on their order, so every node adds in the order of the writers.
-  for (const writer of [...(children.cells?.keys() ?? [])].sort((a, b) => a - b)) {
-    const leaf = children.cells?.get(writer)?.leaf;
+  for (const writer of [...(branch.cells?.keys() ?? [])].sort((a, b) => a - b)) {
+    const leaf = branch.cells?.get(writer)?.leaf;
     if (leaf?.kind !== "totals") continue;
-    const floor = floorOf(children, writer);
+    const floor = floorOf(branch, writer);
     if (leaf.plus <= floor.plus && leaf.minus <= floor.minus) continue;
     cells.push({ writer, plus: leaf.plus, minus: leaf.minus });
     value += Math.max(0, leaf.plus - floor.plus) - Math.max(0, leaf.minus - floor.minus);
   }
   if (!isStarted && cells.length === 0) return undefined;
-  return { start: isStarted ? children.start : undefined, cells, value: finite(value) };
+  return { start: isStarted ? branch.start : undefined, cells, value: finite(value) };
 }
 
-function startOf(children: Children): number {
-  return children.start?.leaf.kind === "scalar" ? (children.start.leaf.value as number) : 0;
+function startOf(branch: Branch): number {
+  return branch.start?.leaf.kind === "scalar" ? (branch.start.leaf.value as number) : 0;
 }
 
 function finite(value: number): number {
@@ -559,10 +577,10 @@ function finite(value: number): number {
   return Math.min(Math.max(value, -Number.MAX_VALUE), Number.MAX_VALUE) + 0;
 }
 
-function floorOf(children: Children, writer: WriterId): { plus: number; minus: number } {
+function floorOf(branch: Branch, writer: WriterId): { plus: number; minus: number } {
   let plus = 0;
   let minus = 0;
-  for (const { leaf } of children.floors?.get(writer) ?? []) {
+  for (const { leaf } of branch.floors?.get(writer) ?? []) {
     if (leaf.kind !== "totals") continue;
     plus = Math.max(plus, leaf.plus);
     minus = Math.max(minus, leaf.minus);
@@ -570,9 +588,9 @@ function floorOf(children: Children, writer: WriterId): { plus: number; minus: n
   return { plus, minus };
 }
 
-function latestOfCounter(children: Children, counter: CounterView): Entry | undefined {
+function latestOfCounter(branch: Branch, counter: CounterView): Entry | undefined {
   let latest = counter.start;
-  for (const { writer } of counter.cells) latest = laterEntry(latest, children.cells?.get(writer));
+  for (const { writer } of counter.cells) latest = laterEntry(latest, branch.cells?.get(writer));
   return latest;
 }
 
@@ -590,37 +608,38 @@ export interface Merge {
   readonly loser: Stamp;
 }
 
-/** Call once for each new entry, after it is settled. `rival` was the place's own entry before. */
+/**
+ * Call once for each new attribute or element, after it is merged. `branch` is the one at its key,
+ * or the removed element that it lies in. `rival` was the entry there before.
+ */
 function mergeOf(
+  entries: Entries,
   entry: ParsedEntry,
-  last: Step,
-  place: Place,
+  parent: Branch,
+  branch: Branch | undefined,
   rival: Entry | undefined,
 ): Merge | undefined {
   if (!entry.context) return undefined;
-  if (last.kind !== "field" && last.kind !== "slot") {
-    const cell = concurrentCell(place, entry);
-    return cell && report("M8", entry, cell);
-  }
-  const siblings = place.parent?.children as Children;
-  const sibling = siblings.lastWritten;
-  siblings.lastWritten = entry;
+  const sibling = parent.lastWritten;
+  parent.lastWritten = entry;
+  const isElement = branch?.isElement === true;
   if (rival && areConcurrent(entry, rival)) {
-    return report(lawOfOneKey(place, entry.leaf, rival.leaf), entry, rival, place.own === entry);
+    const law = lawOfOneKey(isElement, entry.leaf, rival.leaf);
+    return report(law, entry, rival, entries.get(entry.key) === entry);
   }
   if (entry.leaf.kind === "cleared") {
-    const child = place.children?.lastWritten;
+    const child = branch?.lastWritten;
     const isMet = child && child.leaf.kind !== "cleared" && areConcurrent(entry, child);
     return isMet ? report("M4", entry, child) : undefined;
   }
   if (rival) return undefined;
-  const deletion = concurrentDeletion(place, entry);
+  const deletion = concurrentDeletion(entries, parent, entry);
   if (deletion) return report("M4", entry, deletion);
   if (!sibling || sibling.leaf.kind === "cleared" || !areConcurrent(entry, sibling)) {
     return undefined;
   }
-  if (last.kind === "slot") return report("M5", entry, sibling);
-  return place.parent?.isElement ? report("M7", entry, sibling) : undefined;
+  if (isElement) return report("M5", entry, sibling);
+  return parent.isElement ? report("M7", entry, sibling) : undefined;
 }
 
 function report(
@@ -640,23 +659,23 @@ function areConcurrent(entry: Entry, other: Entry): boolean {
   return other.context.rev > seen && entry.context.rev > seenByOther;
 }
 
-function lawOfOneKey(place: Place, a: Leaf, b: Leaf): Law {
-  if (place.isElement) return a.kind === b.kind ? "M2" : "M6";
+function lawOfOneKey(isElement: boolean, a: Leaf, b: Leaf): Law {
+  if (isElement) return a.kind === b.kind ? "M2" : "M6";
   if (a.kind === "cleared" || b.kind === "cleared") return a.kind === b.kind ? "M2" : "M3";
   if (a.kind !== b.kind) return "M12";
   if (a.kind === "object") return "M1";
   return a.kind === "list" ? "M5" : "M2";
 }
 
-function concurrentCell(place: Place, entry: Entry): Entry | undefined {
-  for (const cell of place.children?.cells?.values() ?? [])
-    if (areConcurrent(entry, cell)) return cell;
+function concurrentCell(counter: Branch, entry: Entry): Entry | undefined {
+  for (const cell of counter.cells?.values() ?? []) if (areConcurrent(entry, cell)) return cell;
   return undefined;
 }
 
-function concurrentDeletion(place: Place, entry: Entry): Entry | undefined {
-  for (let at = place.parent; at; at = at.parent) {
-    if (at.own?.leaf.kind === "cleared" && areConcurrent(entry, at.own)) return at.own;
+function concurrentDeletion(entries: Entries, parent: Branch, entry: Entry): Entry | undefined {
+  for (let branch = parent; branch.parent; branch = branch.parent) {
+    const own = entries.get(branch.key);
+    if (own?.leaf.kind === "cleared" && areConcurrent(entry, own)) return own;
   }
   return undefined;
 }

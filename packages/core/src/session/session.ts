@@ -1,19 +1,13 @@
 /**
  * One session as an object, and its conversion to and from a record of bytes.
  *
- * A hot session has its document open. A cold one keeps it packed and only appends the deltas of
- * peers, so a node that never reads a session rarely has to decode it.
+ * A hot session is its document: a map from key to entry, a ready value and the state vector. A cold
+ * one keeps the entries packed and only appends the deltas of peers, so a node that never reads a
+ * session rarely has to decode it.
  */
 import * as Y from "yjs";
 import { assert } from "../errors.js";
-import {
-  type Bytes,
-  type Hlc,
-  HLC_ZERO,
-  type Millis,
-  type SessionId,
-  type WriterId,
-} from "../ids.js";
+import { type Bytes, type Hlc, type Millis, type SessionId, type WriterId } from "../ids.js";
 import type {
   Commit,
   DeltaItem,
@@ -84,18 +78,17 @@ const COLD_ADDED_BYTES = 1_024;
 const HOT_ADDED_BYTES = 4_096;
 const NO_WRITER = 0 as WriterId;
 
-/** A session on this node. It has the parts of an `Envelope`, but they change in place. */
-export class Session {
+/** A session on this node: its document, and the parts of an `Envelope`, which change in place. */
+export class Session extends SessionDocument {
   readonly id: SessionId;
-  createdAtMs: Millis;
-  absoluteExpiresAtMs: Millis;
-  idleMs: Millis;
+  // Numbers start as numbers. If one were undefined first, V8 would allocate for each assignment.
+  createdAtMs: Millis = 0;
+  absoluteExpiresAtMs: Millis = 0;
+  idleMs: Millis = 0;
+  touchedAtMs: Millis = 0;
   idleStamp: Envelope["idleStamp"];
-  touchedAtMs: Millis;
   revisions: VersionVector;
   unknown: Envelope["unknown"];
-  /** How many entries of each writer the document has. */
-  stateVector: VersionVector = EMPTY_VECTOR;
   /** When anything last changed, on the monotonic clock. */
   changedAtMs: Millis = 0;
   /** When a revision last arrived from a peer, on the monotonic clock. */
@@ -125,10 +118,8 @@ export class Session {
   /** Its record is up to date, so evicting it writes nothing. */
   isRecorded = false;
 
-  #document: SessionDocument | undefined;
   /** The document while the session is cold, and until its first change after that. */
   #packed: PackedDocument | undefined;
-  #documentHlcMax: Hlc = HLC_ZERO;
   /** The packed size of the document when it was last encoded, and of the updates since. */
   #measuredBytes: Bytes = 0;
   #addedBytes: Bytes = 0;
@@ -139,6 +130,7 @@ export class Session {
   #fieldsDigest: RecordedFields | undefined;
 
   constructor(id: SessionId, envelope: Envelope, digester: SessionDigester) {
+    super();
     this.id = id;
     this.createdAtMs = envelope.createdAtMs;
     this.absoluteExpiresAtMs = envelope.absoluteExpiresAtMs;
@@ -166,12 +158,12 @@ export class Session {
   /** The visible content. A stand-in shows only what was written since it began. */
   get shown(): View | undefined {
     const since = shownSince(this);
-    return since === undefined ? this.document().root : this.document().rootSince(since);
+    return since === undefined ? this.open().root : this.open().rootSince(since);
   }
 
   /** The highest clock in the document and the envelope. The next commit must be above it. */
-  get hlcMax(): Hlc {
-    return Math.max(this.#documentHlcMax, envelopeHlcMax(this)) as Hlc;
+  override get hlcMax(): Hlc {
+    return Math.max(this.documentHlcMax, envelopeHlcMax(this)) as Hlc;
   }
 
   /** The memory that the session takes when cold. Recent updates count in full. */
@@ -182,21 +174,15 @@ export class Session {
   // Local changes
 
   /** Commits a local change and returns the delta for the peers. */
-  commit(change: LocalChange): DeltaItem & { readonly commit: Commit } {
+  write(change: LocalChange): DeltaItem & { readonly commit: Commit } {
     const { stamp } = change;
     const isFirst = this.revisions.length === 0;
     const rev = versionOf(this.revisions, stamp.writer) + 1;
-    const document = this.document();
-    const update = document.commit(
-      change.operations,
-      stamp,
-      rev,
-      change.counterWriter,
-      change.fold,
-    );
-    if (update) this.#documentChanged(document, update.length);
+    const { operations, counterWriter, fold } = change;
+    const update = this.open().commit(operations, stamp, rev, counterWriter, fold);
+    if (update) this.#documentChanged(update.length);
     // The next commit must be above this one even if it left no entry.
-    this.#raiseHlc(stamp.hlc);
+    this.raiseHlc(stamp.hlc);
     const { envelope, changed } = withChange(this, change, rev);
     this.advance(envelope);
     this.revisions = withVersion(this.revisions, stamp.writer, rev);
@@ -260,16 +246,15 @@ export class Session {
     const revisions = withVersion(this.revisions, author, rev);
     const isGap = !isNext || !dominates(revisions, commit.seen);
     if (isGap) return OUTCOMES.gap;
-    const document = this.#document;
     let result = OUTCOMES.applied;
-    if (update && document) {
-      result = document.apply(update, 1, { writer: author, rev, seen, hlc });
-      if (result.verdict === "applied") this.#documentChanged(document, update.length);
+    if (update && this.isHot) {
+      result = this.apply(update, 1, { writer: author, rev, seen, hlc });
+      if (result.verdict === "applied") this.#documentChanged(update.length);
     } else if (update) {
       result = this.#appendPacked(update, 1, hlc);
     }
     if (result.verdict === "gap" || result.verdict === "rejected") return result;
-    this.#raiseHlc(hlc);
+    this.raiseHlc(hlc);
     this.revisions = revisions;
     return result.verdict === "known" ? OUTCOMES.applied : result;
   }
@@ -279,15 +264,14 @@ export class Session {
     const wasHot = this.isHot;
     let result: Applied;
     if (wasHot || this.#packed) {
-      const document = this.document();
       const context = { writer: NO_WRITER, rev: 0, seen: EMPTY_VECTOR, hlc: hlcMax };
-      result = document.apply(update, 2, context);
-      if (result.verdict === "applied") this.#documentChanged(document, update.length);
+      result = this.open().apply(update, 2, context);
+      if (result.verdict === "applied") this.#documentChanged(update.length);
       if (!wasHot) this.close();
     } else {
       result = this.#appendPacked(update, 2, hlcMax);
     }
-    if (result.verdict === "applied" || result.verdict === "known") this.#raiseHlc(hlcMax);
+    if (result.verdict === "applied" || result.verdict === "known") this.raiseHlc(hlcMax);
     return result;
   }
 
@@ -322,7 +306,7 @@ export class Session {
   /** A whole copy. Opens the document if it has deltas to fold. */
   toState(): StateItem {
     const base = this.#packed?.deltaCount === 0 ? this.#packed.unpack().base : undefined;
-    const update = base ?? this.document().encode();
+    const update = base ?? this.open().encode();
     const { id, envelope, hlcMax } = this;
     return { kind: "state", session: id, envelope, hlcMax, update };
   }
@@ -330,7 +314,7 @@ export class Session {
   /** A whole copy in parts. Each claims only the revisions of writers that are complete with it. */
   toParts(bytesMax: Bytes): StateItem[] {
     const { id, envelope, revisions, hlcMax } = this;
-    const parts = this.document().encodeParts(bytesMax);
+    const parts = this.open().encodeParts(bytesMax);
     const complete = new Set<WriterId>();
     return parts.map(({ update, whole }, i) => {
       for (const writer of whole) complete.add(writer);
@@ -373,39 +357,31 @@ export class Session {
 
   // Hot and cold
 
-  get isHot(): boolean {
-    return this.#document !== undefined;
-  }
-
   /** Whether so many deltas wait that the document is better opened. More are likely to come. */
   shouldTurnHot(deltasMax: number): boolean {
     const deltaCount = this.#packed?.deltaCount ?? 0;
     return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
   }
 
-  /** The document, which this opens if necessary. */
-  document(): SessionDocument {
-    return this.#document ?? this.#open();
-  }
-
-  /** Packs the document if it is open. */
-  close(): void {
-    if (this.#document && !this.#packed) this.#pack(this.#document.encode());
-    this.#document = undefined;
-  }
-
-  #open(): SessionDocument {
+  /** Unpacks the document if it is packed. */
+  open(): this {
+    if (this.isHot) return this;
+    const writerCount = this.stateVector.length;
     const { base, deltas = [] } = this.#packed?.unpack() ?? {};
-    const document = base ? SessionDocument.hydrate(base, deltas) : SessionDocument.create();
-    if (!base) for (const delta of deltas) document.apply(delta, 1);
-    this.#document = document;
-    this.#documentChanged(document, 0);
+    this.load(base, deltas);
+    assert(this.stateVector.length >= writerCount, "a session forgot a writer", this.id);
     if (deltas.length > 0) {
       // The folded document replaces the record, so that the next reader need not fold again.
       this.#packed = undefined;
       this.isRecorded = false;
     }
-    return document;
+    return this;
+  }
+
+  /** Packs the document if it is open. */
+  close(): void {
+    if (this.isHot && !this.#packed) this.#pack(this.encode());
+    this.unload();
   }
 
   #pack(encoded: Uint8Array): void {
@@ -414,26 +390,17 @@ export class Session {
     this.#addedBytes = 0;
   }
 
-  #documentChanged(document: SessionDocument, addedBytes: Bytes): void {
-    this.#raiseHlc(document.hlcMax);
-    const vector = document.stateVector;
-    assert(vector.length >= this.stateVector.length, "a session forgot a writer", this.id);
-    this.stateVector = vector;
-    if (addedBytes === 0) return;
+  #documentChanged(addedBytes: Bytes): void {
     this.#packed = undefined;
     this.#addedBytes += addedBytes;
     if (!this.#hasGrownBy(HOT_ADDED_BYTES)) return;
     // Encoding leaves out overwritten entries, so they stop counting against the limits.
-    this.#measuredBytes = PackedDocument.lengthOf(document.encode());
+    this.#measuredBytes = PackedDocument.lengthOf(this.encode());
     this.#addedBytes = 0;
   }
 
   #hasGrownBy(bytesMin: Bytes): boolean {
     return this.#addedBytes > Math.max(bytesMin, this.#measuredBytes);
-  }
-
-  #raiseHlc(hlc: Hlc): void {
-    if (hlc > this.#documentHlcMax) this.#documentHlcMax = hlc;
   }
 
   // Records
@@ -445,7 +412,7 @@ export class Session {
    * object, because it is large or has a field that a record would not return unchanged.
    */
   toRecord(): Uint8Array | undefined {
-    assert(!this.#document, "a hot session cannot become a record", this.id);
+    assert(!this.isHot, "a hot session cannot become a record", this.id);
     if (this.#measuredBytes + this.#addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
     const { digest, idleStamp, revisions, stateVector } = this;
     const fields: RecordedFields = this.#digester.ofFields(this.unknown, this.#fieldsDigest);
@@ -468,7 +435,7 @@ export class Session {
     out.number(fieldBytes.length);
     if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
     if (hasExactUse(this.unknown)) out.float(this.touchedAtMs);
-    out.number(this.#documentHlcMax - idleStamp.hlc).number(this.heardAtMs);
+    out.number(this.documentHlcMax - idleStamp.hlc).number(this.heardAtMs);
     out.number(this.pushedSeq).below(this.pushedSeq, this.firstSeq);
     const { checkpoint } = this;
     out.number(this.foldFromClock).number(checkpoint?.seq ?? 0);
@@ -511,7 +478,7 @@ export class Session {
       { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, revisions, unknown },
       digester,
     );
-    session.#documentHlcMax = (hlc + reader.number()) as Hlc;
+    session.documentHlcMax = (hlc + reader.number()) as Hlc;
     session.heardAtMs = reader.number();
     session.pushedSeq = reader.number();
     session.firstSeq = reader.below(session.pushedSeq);

@@ -235,7 +235,7 @@ export class SessionTable {
 
   /** Commits a local change and returns the delta to push. */
   commit(session: Session, change: LocalChange): DeltaItem {
-    const item = this.use(session).commit(change);
+    const item = this.use(session).write(change);
     this.#changed(session);
     this.#context.emit(
       session.withDigest({
@@ -592,7 +592,7 @@ export class SessionTable {
 
   /** Updates the memory of a hot session, and evicts others if it no longer fits. */
   #weigh(session: Session): void {
-    const bytes = session.document().overheadBytes + session.takenBytes;
+    const bytes = session.open().overheadBytes + session.takenBytes;
     this.#hotBytes += bytes - session.hotBytes;
     session.hotBytes = bytes;
     const { hotBytesMax, hotSessionsMax } = this.#context.limits;

@@ -61,7 +61,7 @@ export class TableNode {
   ): DeltaItem {
     const known = this.table.get(session);
     const stored = known ?? this.#create(session, options);
-    const { value, base } = this.table.use(stored).document().read();
+    const { value, base } = this.table.use(stored).open().read();
     change(value as Record<string, unknown>);
     const hlc = hlcAfter(this.nowMs, this.#hlc, stored.hlcMax);
     this.#hlc = hlc;
@@ -107,7 +107,7 @@ export class TableNode {
   /** What a user sees of a session. */
   read(session: SessionId): unknown {
     if (this.table.tombstone(session)) return "destroyed";
-    return this.table.get(session)?.document().read().value;
+    return this.table.get(session)?.open().read().value;
   }
 
   /** The sums made afresh from everything held. */
