@@ -401,3 +401,9 @@ export function itemBytes(item: Item): Bytes {
   }
   return bytes;
 }
+
+/** Whether a change leaves the envelope alone, revisions aside. Most do. */
+export function hasNoFields(fields: DeltaItem["fields"]): boolean {
+  for (const _ in fields) return false;
+  return true;
+}

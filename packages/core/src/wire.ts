@@ -10,6 +10,7 @@ import { type KeyPrints, LIFE_MS_MAX } from "./config.js";
 import { assert } from "./errors.js";
 import type { MemberState, RefusalCode } from "./events.js";
 import {
+  type Bytes,
   type Hlc,
   isHlc,
   isNodeId,
@@ -17,6 +18,7 @@ import {
   isWriterId,
   type NodeId,
   PARTITION_COUNT,
+  SESSION_ID_LENGTH,
   type SessionId,
   type Stamp,
   type WriterId,
@@ -29,11 +31,14 @@ import {
   type DeltaItem,
   type DigestEntry,
   type Envelope,
+  hasNoFields,
   type Item,
+  itemBytes,
   type Join,
   type ListMessage,
   type MemberFact,
   type Message,
+  type PushMessage,
   type ReadableItem,
   SIGNAL_LENGTH_MAX,
   type StateItem,
@@ -95,12 +100,15 @@ const pushUnpackr = new Unpackr({ useRecords: false, copyBuffers: false });
 // Encoding
 
 export function encodeMessage(message: Message): Uint8Array {
+  if (message.type === "push") return encodePush(message);
+  if (message.type === "ack")
+    return frames.begin().array(2).number(MESSAGE_CODES.ack).number(message.seq).end();
   const frame = packr.pack([MESSAGE_CODES[message.type], ...fieldsOf(message)]);
   assert(frame.length > 0, "a message encoded to nothing", message.type);
   return frame;
 }
 
-function fieldsOf(message: Message): Wire {
+function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
   switch (message.type) {
     case "hello": {
       const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
@@ -123,9 +131,6 @@ function fieldsOf(message: Message): Wire {
       return [message.node];
     case "probe-result":
       return [message.node, message.isReached];
-    case "push":
-      return [message.fromSeqExclusive, message.toSeqInclusive, message.items.map(itemToWire)];
-    case "ack":
     case "integrated":
       return [message.seq];
     case "audit":
@@ -201,7 +206,7 @@ export function packItem(item: Item): Uint8Array {
 
 /** Local changes as one block of the change log. */
 export function packItems(items: readonly Item[]): Uint8Array {
-  return new Uint8Array(packr.pack(items.map(itemToWire)));
+  return writeItems(frames.begin(), items).end().slice();
 }
 
 export function unpackItems(block: Uint8Array): Item[] {
@@ -212,7 +217,7 @@ const EMPTY: Wire = [];
 
 function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>): Wire {
   // Most changes move nothing in the envelope but its revisions, which stand with the commit.
-  if (Object.keys(fields).length === 0) return EMPTY;
+  if (hasNoFields(fields)) return EMPTY;
   return withoutTail([
     fields.createdAtMs ?? null,
     fields.absoluteExpiresAtMs ?? null,
@@ -241,6 +246,130 @@ function unknownToWire(unknown: Envelope["unknown"]): Wire {
 
 function commitToWire(commit: Commit): Wire {
   return [commit.author, commit.rev, commit.seen, commit.hlc, commit.update ?? null];
+}
+
+// Pushes and acknowledgements
+//
+// Every write causes one of each. Writing their commits by hand gives the bytes of msgpackr in a
+// quarter of the time, because no arrays have to be built first.
+
+const FRAME_POOL_BYTES: Bytes = 16_384;
+/** The longest head of a value, or the longest number. */
+const HEAD_BYTES_MAX: Bytes = 9;
+
+/** Writes MessagePack. Small frames share a buffer, which is never written over. */
+class FrameWriter {
+  #bytes = new Uint8Array(0);
+  #view = new DataView(this.#bytes.buffer);
+  #start = 0;
+  #at = 0;
+
+  /** Begins a frame. With a good estimate of its size, a large one is copied only once. */
+  begin(expectedBytes: Bytes = 0): this {
+    this.#at = this.#start;
+    return this.#reserve(expectedBytes);
+  }
+
+  #reserve(count: Bytes): this {
+    if (this.#at + count <= this.#bytes.length) return this;
+    const written = this.#bytes.subarray(this.#start, this.#at);
+    this.#bytes = new Uint8Array(Math.max(FRAME_POOL_BYTES, 2 * written.length + count));
+    this.#view = new DataView(this.#bytes.buffer);
+    this.#bytes.set(written);
+    this.#start = 0;
+    this.#at = written.length;
+    return this;
+  }
+
+  end(): Uint8Array {
+    const frame = new Uint8Array(this.#bytes.buffer, this.#start, this.#at - this.#start);
+    this.#start = this.#at;
+    // The rest of a large buffer is not used, or small frames would keep it alive.
+    if (this.#bytes.length > FRAME_POOL_BYTES)
+      this.#bytes = new Uint8Array((this.#start = this.#at = 0));
+    return frame;
+  }
+
+  array(length: number): this {
+    if (length < 0x10) return this.#head(0x90 | length, 0, 0);
+    return length < 0x1_0000 ? this.#head(0xdc, 2, length) : this.#head(0xdd, 4, length);
+  }
+
+  /** `value` must not be negative. */
+  number(value: number): this {
+    if (value >>> 0 !== value) return this.#head(0xcb, 8, value);
+    if (value < 0x80) return this.#head(value, 0, 0);
+    if (value < 0x100) return this.#head(0xcc, 1, value);
+    return value < 0x1_0000 ? this.#head(0xcd, 2, value) : this.#head(0xce, 4, value);
+  }
+
+  session(id: SessionId): this {
+    this.#head(0xa0 | SESSION_ID_LENGTH, 0, 0).#reserve(SESSION_ID_LENGTH);
+    for (let i = 0; i < SESSION_ID_LENGTH; i++) this.#bytes[this.#at + i] = id.charCodeAt(i);
+    this.#at += SESSION_ID_LENGTH;
+    return this;
+  }
+
+  binary(bytes: Uint8Array): this {
+    const { length } = bytes;
+    if (length < 0x100) this.#head(0xc4, 1, length);
+    else if (length < 0x1_0000) this.#head(0xc5, 2, length);
+    else this.#head(0xc6, 4, length);
+    return this.#raw(bytes);
+  }
+
+  /** Any other value, through msgpackr. */
+  value(value: unknown): this {
+    return this.#raw(packr.pack(value));
+  }
+
+  #raw(bytes: Uint8Array): this {
+    this.#reserve(bytes.length).#bytes.set(bytes, this.#at);
+    this.#at += bytes.length;
+    return this;
+  }
+
+  #head(code: number, size: 0 | 1 | 2 | 4 | 8, value: number): this {
+    const at = this.#reserve(HEAD_BYTES_MAX).#at + 1;
+    this.#bytes[at - 1] = code;
+    if (size === 1) this.#bytes[at] = value;
+    else if (size === 2) this.#view.setUint16(at, value);
+    else if (size === 4) this.#view.setUint32(at, value);
+    else if (size === 8) this.#view.setFloat64(at, value);
+    this.#at = at + size;
+    return this;
+  }
+}
+
+const frames = new FrameWriter();
+
+function encodePush({ fromSeqExclusive, toSeqInclusive, items }: PushMessage): Uint8Array {
+  let bytes = 0;
+  for (const item of items) bytes += itemBytes(item);
+  frames
+    .begin(2 * HEAD_BYTES_MAX + bytes)
+    .array(4)
+    .number(MESSAGE_CODES.push);
+  return writeItems(frames.number(fromSeqExclusive).number(toSeqInclusive), items).end();
+}
+
+function writeItems(out: FrameWriter, items: readonly Item[]): FrameWriter {
+  out.array(items.length);
+  for (const item of items) {
+    if (item.kind !== "delta" || !item.commit?.update) {
+      out.value(itemToWire(item));
+      continue;
+    }
+    const { author, rev, seen, hlc, update } = item.commit;
+    out.array(4).session(item.session).number(ITEM_CODES.delta);
+    const envelope = envelopeToWire(item.fields);
+    if (envelope === EMPTY) out.array(0);
+    else out.value(envelope);
+    out.array(5).number(author).number(rev).array(seen.length);
+    for (let i = 0; i < seen.length; i++) out.number(seen[i] as number);
+    out.number(hlc).binary(update);
+  }
+  return out;
 }
 
 // Decoding. Each `read…` returns a value of its type, or throws `Malformed`.

@@ -13,14 +13,15 @@ import {
   type Stamp,
   type WriterId,
 } from "../ids.js";
-import type {
-  ChangedFields,
-  Commit,
-  DeltaItem,
-  Envelope,
-  ShellFields,
-  UnknownField,
-  VersionVector,
+import {
+  type ChangedFields,
+  type Commit,
+  type DeltaItem,
+  type Envelope,
+  hasNoFields,
+  type ShellFields,
+  type UnknownField,
+  type VersionVector,
 } from "../messages.js";
 
 type Fields = Envelope["unknown"];
@@ -277,7 +278,7 @@ export function envelopeOfBirth(fields: DeltaItem["fields"]): Envelope | undefin
 
 /** The envelope after a peer's delta, revisions aside. */
 export function withFields(envelope: Envelope, fields: DeltaItem["fields"]): Envelope {
-  if (isEmpty(fields)) return envelope;
+  if (hasNoFields(fields)) return envelope;
   const changed = replaced(envelope, fields);
   if (!hasLives(envelope.unknown)) return joinEnvelopes(envelope, changed);
   const { touchedAtMs, unknown = NO_FIELDS } = fields;
@@ -285,11 +286,6 @@ export function withFields(envelope: Envelope, fields: DeltaItem["fields"]): Env
   const isOfFirst = touchedAtMs !== undefined && !hasLives(unknown);
   const theirs = isOfFirst ? unknown : joinFields(envelope.unknown, unknown);
   return joinEnvelopes(envelope, replaced(changed, { unknown: theirs }));
-}
-
-function isEmpty(fields: DeltaItem["fields"]): boolean {
-  for (const _ in fields) return false;
-  return true;
 }
 
 /** Joins two copies. Commutative, associative and idempotent. */
