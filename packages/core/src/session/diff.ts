@@ -18,6 +18,7 @@ import {
   type Leaf,
   sizeOfContent,
   sizeOfName,
+  sizeOfScalar,
   UnsupportedValueError,
   wholeOfContent,
 } from "./values.js";
@@ -76,6 +77,9 @@ export type Operation =
 export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[] {
   const depthMax = limits.depthMax ?? DEPTH_MAX;
   assert(depthMax <= DEPTH_MAX, "depthMax is above what documents hold", depthMax);
+  const overwrites = overwritesOf(base, value, limits);
+  base.hasOnlyOverwrites = overwrites !== undefined;
+  if (overwrites) return overwrites;
   const touched = touchedFields(base, value, limits);
   if (!touched) return [];
   const views = base.root?.fields ?? Fields.EMPTY;
@@ -83,6 +87,44 @@ export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[
   differ.fields(ROOT_KEY, views, touched);
   if (differ.operations.length > 0) refuseGrowth(views, touched, limits);
   return differ.operations;
+}
+
+/** Unlike `Object.hasOwn`, this costs nothing inside a `for … in` that V8 has optimized. */
+const { hasOwnProperty } = Object.prototype;
+
+/**
+ * The operations of the common request, which at most replaces primitive attributes with primitives.
+ * Undefined for any other request.
+ */
+function overwritesOf(base: Base, value: unknown, limits: DiffLimits): Operation[] | undefined {
+  if (!base.root || base.intents || !isPlainObject(value)) return undefined;
+  const { fields } = base.root;
+  if (!isNestedUntouched(base.identities, fields, value)) return undefined;
+  const { names, primitives } = fields;
+  const operations: Operation[] = [];
+  let count = 0;
+  let growth = 0;
+  for (const name in value) {
+    const at = names[count] === name ? count : fields.indexOf(name);
+    if (at < 0 || !hasOwnProperty.call(value, name)) return undefined;
+    count += 1;
+    const before = primitives[at];
+    const after = value[name];
+    if (before === after || before === undefined) continue;
+    const view = fields.views[at] as View;
+    const hidesKinds = view.fields.size > 0 || view.items.length > 0 || view.counter !== undefined;
+    if (hidesKinds || !isPrimitive(after)) return undefined;
+    growth += sizeOfScalar(after) - sizeOfView(view);
+    operations.push({ kind: "set", key: view.key, content: { kind: "scalar", value: after } });
+  }
+  const isRefused = growth > 0 && fields.bytes + growth > limits.bytesMax;
+  return count === fields.size && !isRefused ? operations : undefined;
+}
+
+/** Whether a value is stored as it is. Minus zero and numbers that are not finite are converted. */
+function isPrimitive(value: unknown): value is string | number | boolean | null {
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  return typeof value === "string" || typeof value === "boolean" || value === null;
 }
 
 /** The attributes that are new or may have changed, and the names of the deleted ones. */
@@ -93,7 +135,7 @@ interface Touched {
 
 /** Most requests change one attribute or none, so only the ones that differ are copied. */
 function touchedFields(
-  { root, identities, intents }: Base,
+  { root, intents }: Base,
   value: unknown,
   limits: DiffLimits,
 ): Touched | undefined {
@@ -106,15 +148,11 @@ function touchedFields(
   const names = Object.keys(value);
   const values = Object.values(value);
   const touched: string[] = [];
-  const isNestedSame = isNestedUntouched(identities, fields, value);
   // Attributes are handed out in sorted order, and mostly stay in it.
   for (let i = 0, at = -1; i < names.length; i++) {
     const name = names[i] as string;
     if (++at >= sorted.length || sorted[at] !== name) at = fields.indexOf(name);
-    const isSame =
-      at >= 0 &&
-      ((isNestedSame && fields.primitives[at] === undefined) ||
-        isUntouchedField(fields, at, values[i]));
+    const isSame = at >= 0 && isUntouchedField(fields, at, values[i]);
     if (!isSame || intents?.parts?.has(name)) touched.push(name);
   }
   if (touched.length === 0 && names.length === fields.size) return undefined;
@@ -609,13 +647,15 @@ export function keepBase(
   for (const operation of operations) {
     if (operation.kind !== "set" || operation.content.kind !== "scalar") return undefined;
   }
-  if (!root || root.shown !== "object" || !isPlainObject(value)) return undefined;
-  if (Object.keys(value).length !== root.fields.size) return undefined;
+  if (!root || root.shown !== "object") return undefined;
   const { identities, handedOut } = base;
   const { fields } = root;
   const before = base.root?.fields ?? Fields.EMPTY;
-  const isNestedSame = isNestedUntouched(identities, fields, value);
   const isAligned = before.names === fields.names;
+  const isNestedSame =
+    base.hasOnlyOverwrites === true && isAligned && fields.hasLayout(before.layout);
+  if (!isNestedSame && (!isPlainObject(value) || Object.keys(value).length !== fields.size))
+    return undefined;
   const { names, views, primitives } = fields;
   for (let i = 0; i < views.length; i++) {
     const name = names[i] as string;
@@ -628,7 +668,7 @@ export function keepBase(
     if (isNestedSame || primitives[i] !== undefined || !holdsElements(view)) continue;
     if (!areKnown(view, value[name], identities)) return undefined;
   }
-  return { root, identities, handedOut, intents: undefined };
+  return { root, identities, handedOut, intents: undefined, hasOnlyOverwrites: false };
 }
 
 /** Whether there are list elements within `view` that are told apart by their identity. */

@@ -292,6 +292,8 @@ export interface Base {
   readonly handedOut: readonly unknown[];
   /** The counters that the request declared or reset. */
   intents: CounterIntents | undefined;
+  /** Set by each diff: it found nothing but primitives that replace others. */
+  hasOnlyOverwrites?: boolean;
 }
 
 /** One reading of a session. */
@@ -343,7 +345,9 @@ function layOut(rows: unknown[], view: View, parent: number, name: string | numb
 export function readSnapshot(root: View | undefined): Snapshot {
   const { layout } = root?.fields ?? Fields.EMPTY;
   const value = (root ? root.fields.toObject() : {}) as JsonObject;
-  const handedOut: unknown[] = [value];
+  // Of its exact size, because an array that grows takes room for sixteen more.
+  const handedOut = new Array<unknown>(layout.length / ROW + 1);
+  handedOut[0] = value;
   let wholes: JsonValue[] | undefined;
   for (let at = 0; at < layout.length; at += ROW) {
     const ready = layout[at] as object | undefined;
@@ -354,11 +358,14 @@ export function readSnapshot(root: View | undefined): Snapshot {
     else copy = Array.isArray(ready) ? ready.slice() : { ...ready };
     if (typeof name === "number") (parent as unknown[])[name] = copy;
     else setOwn(parent as object, name, copy);
-    handedOut.push(copy);
+    handedOut[at / ROW + 1] = copy;
   }
   if (wholes) for (const whole of wholes) noteParts(whole, handedOut);
   const identities = new Copies(layout, handedOut);
-  return { value, base: { root, identities, handedOut, intents: undefined } };
+  return {
+    value,
+    base: { root, identities, handedOut, intents: undefined, hasOnlyOverwrites: false },
+  };
 }
 
 function copyWhole({ shown, own }: View): JsonValue {
