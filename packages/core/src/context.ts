@@ -106,6 +106,8 @@ export interface Runtime {
   schedule(timer: Timer, delayMs: Millis): void;
   settle(ticket: Ticket, outcome: Outcome): void;
   emit(event: EventBody): void;
+  /** False while no reader of events needs their `digest`, which may then be left out. */
+  wantsDigests?(): boolean;
   /**
    * Stores a batch; `persisted` or `persistFailed` follows as an input, and no other batch comes
    * before. Never called with the durability `none`.
@@ -153,6 +155,7 @@ export function createContext(config: ReplicaConfig, runtime: Runtime): Context 
     schedule: (timer, delayMs) => runtime.schedule(timer, delayMs),
     settle: (ticket, outcome) => runtime.settle(ticket, outcome),
     emit: (event) => runtime.emit(event),
+    wantsDigests: () => runtime.wantsDigests?.() ?? true,
     persist: (batch) => runtime.persist(batch),
     signalled: (from, signal) => runtime.signalled?.(from, signal),
   };

@@ -33,7 +33,7 @@ test("a clock converts back to its millisecond, even from a fractional time", ()
 });
 
 test("the next clock is the smallest one above all clocks seen", () => {
-  const property = fc.property(wall, fc.array(clock, { maxLength: 4 }), (ms, seen) => {
+  const property = fc.property(wall, fc.array(clock, { maxLength: 2 }), (ms, seen) => {
     const next = hlcAfter(ms, ...seen);
     for (const each of seen) expect(next).toBeGreaterThan(each);
     expect(next).toBeGreaterThanOrEqual(hlcFromMillis(ms));

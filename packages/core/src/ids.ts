@@ -111,10 +111,9 @@ export function hlcToMillis(hlc: Hlc): Millis {
   return Math.floor(hlc / COUNTERS_PER_MS) + EPOCH_MS;
 }
 
-/** A clock above the wall clock's millisecond and above every one of `seen`. */
-export function hlcAfter(wallMs: Millis, ...seen: readonly Hlc[]): Hlc {
-  let next: number = hlcFromMillis(wallMs);
-  for (const hlc of seen) next = Math.max(next, hlc + 1);
+/** A clock above the wall clock's millisecond, and above those that were seen. */
+export function hlcAfter(wallMs: Millis, seen = -1, alsoSeen = -1): Hlc {
+  const next = Math.max(hlcFromMillis(wallMs), seen + 1, alsoSeen + 1);
   assert(Number.isSafeInteger(next), "the hybrid logical clock overflowed", next);
   return next as Hlc;
 }

@@ -60,8 +60,11 @@ export type {
   LocalCommit,
   LocalDestroy,
   LookResult,
+  ReadDepth,
   ReadResult,
   SessionDescription,
+  SessionLookup,
+  SessionState,
 } from "./local-sessions.js";
 export type { DialFailure, Refusal } from "./membership.js";
 export {

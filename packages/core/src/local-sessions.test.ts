@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Limits } from "./config.js";
 import { hlcFromMillis } from "./ids.js";
-import type { LocalCommit } from "./local-sessions.js";
+import { type LocalCommit, type SessionState, toReadResult } from "./local-sessions.js";
 import { TestRuntime } from "./model/node.suite.js";
 import { diff } from "./session/document.js";
 import { sessionId, START_MS, TableNode } from "./session/model/table.suite.js";
@@ -25,7 +25,7 @@ function bench(limits: Partial<Limits> = {}) {
     change: (value: Record<string, unknown>) => void,
     more: Partial<LocalCommit> = {},
   ) => {
-    const read = local.read(S);
+    const read = toReadResult(local.get(S, "live"));
     const { value, base } = read.status === "found" ? read : local.blank();
     change(value as Record<string, unknown>);
     const operations = diff(base, value, { bytesMax: 1e6 });
@@ -37,28 +37,34 @@ function bench(limits: Partial<Limits> = {}) {
 describe("reading a session", () => {
   test("returns the session, or the reason why it is missing", () => {
     const { local, node, write } = bench();
-    expect(local.read(S)).toEqual({ status: "absent" });
+    expect(toReadResult(local.get(S, "live"))).toEqual({ status: "absent" });
     expect(local.blank().value).toEqual({});
     write((value) => (value["n"] = 1));
-    const read = local.read(S);
+    const read = toReadResult(local.get(S, "live"));
     expect(read).toMatchObject({ status: "found", value: { n: 1 }, createdAtMs: START_MS });
     node.nowMs += DEFAULT_LIMITS.idleMs * 1.05;
-    expect(local.read(S)).toEqual({ status: "expired" });
+    expect(toReadResult(local.get(S, "live"))).toEqual({ status: "expired" });
     local.destroy(S, {});
-    expect(local.read(S)).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
+    expect(toReadResult(local.get(S, "live"))).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
     local.destroy(OTHER, { regenerated: true });
-    expect(local.read(OTHER)).toEqual({ status: "destroyed", regeneratedAtMs: node.nowMs });
+    expect(toReadResult(local.get(OTHER, "live"))).toEqual({
+      status: "destroyed",
+      regeneratedAtMs: node.nowMs,
+    });
   });
 
   test("P4: finds an idle-expired session again after a touch on any node", () => {
     const { local, node, write } = bench({ idleMs: 60_000 });
     write((value) => (value["n"] = 1));
     node.nowMs += 100_000;
-    expect(local.read(S).status).toBe("expired");
+    expect(toReadResult(local.get(S, "live")).status).toBe("expired");
     expect(local.touch(S)).toMatchObject({ status: "committed" });
-    expect(local.read(S).status).toBe("found");
+    expect(toReadResult(local.get(S, "live")).status).toBe("found");
     node.nowMs += 31 * DAY;
-    expect([local.read(S).status, local.touch(S).status]).toEqual(["expired", "gone"]);
+    expect([toReadResult(local.get(S, "live")).status, local.touch(S).status]).toEqual([
+      "expired",
+      "gone",
+    ]);
   });
 });
 
@@ -88,7 +94,7 @@ describe("a commit", () => {
     const clocks = ["ada", "bob", "eve"].map((value) => {
       const fields = new Map([["user", { join: "last", value }]] as const);
       expect(local.commit(S, { operations: [], fields }).status).toBe("committed");
-      return local.describe(S)?.fields.get("user")?.stamp.hlc ?? 0;
+      return (local.get(S, "envelope") as SessionState).fields.get("user")?.stamp.hlc ?? 0;
     });
     expect(node.table.get(S)?.hlcMax).toBe(clocks[2]);
     expect(new Set(clocks).size).toBe(3);
@@ -147,7 +153,7 @@ describe("limits", () => {
     write((value) => (value["n"] = 1));
     const full = { status: "full", limit: "sessionsMax" };
     expect(local.commit(OTHER, { operations: [], birth: {} })).toEqual(full);
-    expect(local.read(OTHER)).toEqual({ status: "absent" });
+    expect(toReadResult(local.get(OTHER, "live"))).toEqual({ status: "absent" });
     expect(write((value) => (value["n"] = 2))).toMatchObject({ status: "committed" });
     local.destroy(S, {});
     expect(local.commit(OTHER, { operations: [], birth: {} })).toMatchObject({
@@ -192,19 +198,19 @@ test("M13: a session that is not held can be destroyed for as long as it could h
 describe("looking up a session", () => {
   test("returns the local copy by reference with its agreed expiry, even if expired", () => {
     const { local, node, write } = bench();
-    expect(local.look(S)).toEqual({ status: "absent" });
+    expect(local.get(S, "content")).toEqual({ status: "absent" });
     const absoluteExpiresAtMs = START_MS + 50 * DAY;
     write((value) => (value["n"] = 1), { birth: { absoluteExpiresAtMs, idleMs: DAY } });
-    const look = local.look(S);
+    const look = local.get(S, "content");
     expect(look).toMatchObject({ status: "held", lifetime: "live", absoluteExpiresAtMs });
     node.nowMs += 2 * DAY;
-    const later = local.look(S);
+    const later = local.get(S, "content");
     expect(later).toMatchObject({ status: "held", lifetime: "idle-expired" });
     const roots = [look, later].map((each) => (each.status === "held" ? each.root : undefined));
     expect(roots[0]?.fields.get("n")?.own).toEqual({ kind: "scalar", value: 1 });
     expect(roots[1]).toBe(roots[0]);
     local.destroy(S, {});
-    expect(local.look(S)).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
+    expect(local.get(S, "content")).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
   });
 
   test("P3: shows a session destroyed without a copy as destroyed for its stated lifetime", () => {
@@ -221,7 +227,7 @@ describe("a stand-in for a locally expired session", () => {
     operations: [{ kind: "increment", key: "/n", by }],
   });
   const shown = ({ local }: ReturnType<typeof bench>): unknown => {
-    const read = local.read(S);
+    const read = toReadResult(local.get(S, "live"));
     return read.status === "found" && read.value;
   };
 

@@ -11,6 +11,7 @@ import { type Hlc, hlcAfter, type Millis, type SessionId, type WriterId } from "
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { Pusher } from "./replication.js";
+import { withLazyDigest } from "./session/digests.js";
 import {
   type FoldRule,
   type Operation,
@@ -83,6 +84,95 @@ export type LookResult =
   | { readonly status: "absent" }
   | { readonly status: "destroyed"; readonly regeneratedAtMs: Millis };
 
+/**
+ * How much of a session to read. Content has to be unpacked, so `live` leaves it out for a session
+ * that has expired, and `envelope` always does.
+ */
+export type ReadDepth = "envelope" | "live" | "content";
+
+/** A session at one moment, or the reason why there is none. */
+export type SessionLookup = SessionState | Exclude<LookResult, { status: "held" }>;
+
+/** A session at one moment, by reference. Later changes leave it as it is. */
+export class SessionState implements SessionDescription {
+  readonly status = "held" as const;
+  readonly lifetime: Lifetime;
+  readonly revisions: VersionVector;
+  readonly fields: Envelope["unknown"];
+  /** The visible content, if it was read and there is any. Do not change it or its bytes. */
+  readonly root: View | undefined;
+  readonly #session: Session;
+  readonly #envelope: Envelope;
+  readonly #stateVector: VersionVector;
+  #digest: SessionDigest | undefined;
+
+  /** @internal */
+  constructor(session: Session, lifetime: Lifetime, root: View | undefined) {
+    this.lifetime = lifetime;
+    this.revisions = session.revisions;
+    this.fields = session.unknown;
+    this.root = root;
+    this.#session = session;
+    this.#envelope = session.envelope;
+    this.#stateVector = session.stateVector;
+    this.#digest = session.knownDigest;
+  }
+
+  get createdAtMs(): Millis {
+    return this.#envelope.createdAtMs;
+  }
+
+  get expiresAtMs(): Millis {
+    return expiresAtMs(this.#envelope);
+  }
+
+  get absoluteExpiresAtMs(): Millis {
+    return this.#envelope.absoluteExpiresAtMs;
+  }
+
+  get idleMs(): Millis {
+    return this.#envelope.idleMs;
+  }
+
+  /** It stands in for one that may live on an unreachable member (P9). */
+  get isStandIn(): boolean {
+    return shownSince(this.#envelope) !== undefined;
+  }
+
+  get digest(): SessionDigest {
+    return (this.#digest ??= this.#session.digestOf(this.#stateVector, this.#envelope));
+  }
+}
+
+/** A live session as plain data. */
+export function toReadResult(state: SessionLookup): ReadResult {
+  if (state.status !== "held") return state;
+  if (state.lifetime !== "live") return { status: "expired" };
+  const { createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, isStandIn } = state;
+  const { value, base } = readSnapshot(state.root);
+  return {
+    status: "found",
+    value,
+    base,
+    createdAtMs,
+    expiresAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    revisions,
+    isStandIn,
+  };
+}
+
+/** A state as a plain object, which can be spread and serialized. */
+export function toDescription(state: SessionState): SessionDescription {
+  const { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields } =
+    state;
+  return withLazyDigest(
+    { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields },
+    () => state.digest,
+  );
+}
+
 /** How to create a session that does not exist here. */
 export interface Birth {
   readonly idleMs?: Millis;
@@ -151,54 +241,14 @@ export class LocalSessions {
     return SessionDocument.create().read();
   }
 
-  read(id: SessionId): ReadResult {
+  /** Every read of a session goes through here. */
+  get(id: SessionId, depth: ReadDepth): SessionLookup {
     const { table } = this.#sessions;
     const session = table.get(id);
     if (!session) return this.#missing(id);
-    if (lifetimeAt(session, this.#sessions.nowMs()) !== "live") return { status: "expired" };
-    const { value, base } = readSnapshot(table.use(session).shown);
-    return {
-      status: "found",
-      value,
-      base,
-      createdAtMs: session.createdAtMs,
-      expiresAtMs: expiresAtMs(session),
-      absoluteExpiresAtMs: session.absoluteExpiresAtMs,
-      idleMs: session.idleMs,
-      revisions: session.revisions,
-      isStandIn: shownSince(session) !== undefined,
-    };
-  }
-
-  describe(id: SessionId): SessionDescription | undefined {
-    const session = this.#sessions.table.get(id);
-    return session?.withDigest({
-      lifetime: lifetimeAt(session, this.#sessions.nowMs()),
-      createdAtMs: session.createdAtMs,
-      expiresAtMs: expiresAtMs(session),
-      absoluteExpiresAtMs: session.absoluteExpiresAtMs,
-      idleMs: session.idleMs,
-      revisions: session.revisions,
-      fields: session.unknown,
-    });
-  }
-
-  look(id: SessionId): LookResult {
-    const { table } = this.#sessions;
-    const session = table.get(id);
-    if (!session) return this.#missing(id);
-    // Spreading the result of `describe` would compute its digest.
-    return session.withDigest({
-      status: "held",
-      root: table.use(session).shown,
-      lifetime: lifetimeAt(session, this.#sessions.nowMs()),
-      createdAtMs: session.createdAtMs,
-      expiresAtMs: expiresAtMs(session),
-      absoluteExpiresAtMs: session.absoluteExpiresAtMs,
-      idleMs: session.idleMs,
-      revisions: session.revisions,
-      fields: session.unknown,
-    });
+    const lifetime = lifetimeAt(session, this.#sessions.nowMs());
+    const hasContent = depth === "content" || (depth === "live" && lifetime === "live");
+    return new SessionState(session, lifetime, hasContent ? table.use(session).shown : undefined);
   }
 
   commit(id: SessionId, change: LocalCommit): CommitResult {
@@ -292,7 +342,7 @@ export class LocalSessions {
     return versionOf(session.revisions, author) > 0 || this.#sessions.table.wasDropped(session);
   }
 
-  #missing(session: SessionId): Extract<LookResult, { status: "absent" | "destroyed" }> {
+  #missing(session: SessionId): SessionLookup {
     const tombstone = this.#sessions.table.tombstone(session);
     if (!tombstone) return { status: "absent" };
     return { status: "destroyed", regeneratedAtMs: tombstone.regeneratedAtMs };

@@ -27,8 +27,12 @@ import {
   type LocalDestroy,
   LocalSessions,
   type LookResult,
+  type ReadDepth,
   type ReadResult,
   type SessionDescription,
+  type SessionLookup,
+  toDescription,
+  toReadResult,
 } from "./local-sessions.js";
 import {
   CookieSecrets,
@@ -428,19 +432,27 @@ export class Replica {
     return this.#local.blank();
   }
 
+  /** Reads a session. The three methods after it give the same reading in their released forms. */
+  get(session: SessionId, depth: ReadDepth): SessionLookup {
+    return this.#local.get(session, depth);
+  }
+
   /** A copy of a live session, for the application to change. */
   read(session: SessionId): ReadResult {
-    return this.#local.read(session);
+    return toReadResult(this.#local.get(session, "live"));
   }
 
   /** A session by reference, expired or not. */
   look(session: SessionId): LookResult {
-    return this.#local.look(session);
+    const state = this.#local.get(session, "content");
+    if (state.status !== "held") return state;
+    return Object.assign(toDescription(state), { status: state.status, root: state.root });
   }
 
   /** A session's lifetimes and revisions, expired or not. Does not unpack its document. */
   describe(session: SessionId): SessionDescription | undefined {
-    return this.#local.describe(session);
+    const state = this.#local.get(session, "envelope");
+    return state.status === "held" ? toDescription(state) : undefined;
   }
 
   /** Commits a local change and pushes it. */

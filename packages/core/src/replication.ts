@@ -245,9 +245,10 @@ export class Pusher {
   /** The peers that a response may wait for. */
   ackers(): Acker[] {
     if (this.#isPendingStale) this.#updatePending();
-    const ackers: Acker[] = [];
-    for (const stream of this.#streams.values()) ackers.push(this.#ackerOf(stream));
-    for (const stream of this.#pending.values()) ackers.push(this.#ackerOf(stream));
+    const ackers = new Array<Acker>(this.#streams.size + this.#pending.size);
+    let count = 0;
+    for (const stream of this.#streams.values()) ackers[count++] = this.#ackerOf(stream);
+    for (const stream of this.#pending.values()) ackers[count++] = this.#ackerOf(stream);
     return ackers;
   }
 

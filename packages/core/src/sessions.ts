@@ -158,9 +158,8 @@ export class Sessions {
     if (changed) {
       const commit = isChange ? item.commit : undefined;
       const lagMs = commit ? Math.max(0, this.#context.wallMs() - hlcToMillis(commit.hlc)) : 0;
-      this.#context.emit(
-        changed.withDigest({ type: "session-integrated", session, origin: peer, path, lagMs }),
-      );
+      const event = { type: "session-integrated", session, origin: peer, path, lagMs } as const;
+      this.#context.emit(changed.withDigest(event, this.#context));
       const continued = this.replaced.takeIfLiveAt(session, changed.createdAtMs);
       if (continued) this.merge(peer, continued, "audit");
     }

@@ -125,6 +125,7 @@ export class Mesh {
           this.#users?.observe(event);
           this.#emit(event, atMs);
         },
+        wantsDigests: () => !this.#isStarted || this.#events.listenerCount("event") > 0,
         persist: (batch) => this.#stored.write(batch),
         signalled: (from, signal) => this.signalling.receive(from, signal),
         failed: (error) => this.#fail(error),

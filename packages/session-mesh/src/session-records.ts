@@ -16,10 +16,12 @@ import type {
   LookResult,
   Millis,
   PullOutcome,
+  ReadDepth,
   ReadResult,
   Replica,
   SessionDescription,
   SessionId,
+  SessionLookup,
   Unshared,
   VersionVector,
   WantedAcks,
@@ -73,17 +75,22 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.nowMs());
   }
 
-  /** This node's copy, expired or not. It must not be changed. */
+  /** This node's copy by reference, expired or not. Below `content`, a packed one may stay packed. */
+  get(session: SessionId, depth: ReadDepth = "content"): SessionLookup {
+    return this.#runtime.run((replica) => replica.get(session, depth));
+  }
+
+  /** `get` as a plain object. It must not be changed. */
   look(session: SessionId): LookResult {
     return this.#runtime.run((replica) => replica.look(session));
   }
 
-  /** This node's copy as plain data that the caller owns. */
+  /** `get` of a live session, as plain data that the caller owns. */
   read(session: SessionId): ReadResult {
     return this.#runtime.run((replica) => replica.read(session));
   }
 
-  /** The envelope alone. A packed session stays packed. */
+  /** `get` of the envelope, as a plain object. */
   describe(session: SessionId): SessionDescription | undefined {
     return this.#runtime.run((replica) => replica.describe(session));
   }
@@ -192,9 +199,9 @@ function itemsIn(frame: Uint8Array): readonly Item[] {
 
 /** False for the outdated copies that a peer sends in an audit while it is behind. */
 function mayChange(item: Item, replica: Replica): boolean {
-  const held = replica.describe(item.session);
-  if (!held) return replica.look(item.session).status !== "destroyed";
-  return item.kind !== "state" || beyond(item.envelope.revisions, held.revisions).length > 0;
+  const copy = replica.get(item.session, "envelope");
+  if (copy.status !== "held") return copy.status === "absent";
+  return item.kind !== "state" || beyond(item.envelope.revisions, copy.revisions).length > 0;
 }
 
 /** As many as 16 bits tell apart: 256 KiB, whatever the number of sessions. */

@@ -22,13 +22,16 @@ import {
   type Millis,
   type Operation,
   type PullOutcome,
+  type ReadDepth,
   type ReadResult,
   readSnapshot,
   type SessionId,
+  type SessionLookup,
   type Snapshot,
   type Unshared,
   UnsupportedValueError,
   type VersionVector,
+  type WantedAcks,
 } from "@session-mesh/core";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { errorText, meshError } from "./mesh-error.js";
@@ -187,8 +190,7 @@ export class Sessions {
   ): SessionHandle {
     const { isNew = false, ...lifetimes } = options;
     // An id that was given before must not show what has expired under it.
-    const isUsed = (): boolean =>
-      this.#runtime.run((replica) => replica.describe(this.nameOf(id))) !== undefined;
+    const isUsed = (): boolean => get(this.#context, this.nameOf(id), "envelope").status === "held";
     const birth = { ...lifetimes, isStandIn: !isNew || isUsed() };
     return new SessionHandle(blank(this.#context, id, birth));
   }
@@ -250,7 +252,7 @@ export class Sessions {
 
   /** Reads a live session on this node by name. The result cannot be committed. */
   peek(name: SessionId): Extract<ReadResult, { status: "found" }> | undefined {
-    const result = read(this.#context, name);
+    const result = this.#runtime.run((replica) => replica.read(name));
     return result.status === "found" ? result : undefined;
   }
 
@@ -494,19 +496,18 @@ export type Reading = (
   | Exclude<OpenResult, { status: "found" }>
 ) & { readonly staleness?: Staleness };
 
-/** A read, or the admission that an unreachable member may hold the session. */
-type Lookup = ReadResult | { readonly status: "unknown" };
+/** This node's copy, or the admission that an unreachable member may hold the session. */
+type Lookup = SessionLookup | { readonly status: "unknown" };
 
-/** Reads this node's copy. Every other way to get a session ends here. */
-function read({ runtime }: SessionContext, name: SessionId): ReadResult {
-  return runtime.run((replica) => replica.read(name));
+function get({ runtime }: SessionContext, name: SessionId, depth: ReadDepth): SessionLookup {
+  return runtime.run((replica) => replica.get(name, depth));
 }
 
 /** Reads without asking the peers. */
 export function open(context: SessionContext, id: string): Reading {
   if (!isRawId(id)) return { status: "absent" };
   const name = context.nameOf(id);
-  const result = read(context, name);
+  const result = get(context, name, "live");
   const isUnknown =
     isMiss(result) && context.runtime.run((replica) => replica.existence(name)) === "unknown";
   return isUnknown ? { status: "unknown" } : admit(context, id, name, result);
@@ -522,14 +523,17 @@ export async function load(context: SessionContext, id: string, seen: Seen): Pro
 
 /** Gives a live session its baseline, unless its user was logged out everywhere (P13). */
 function admit(context: SessionContext, id: string, name: SessionId, result: Lookup): Reading {
-  if (result.status !== "found") return result;
+  if (result.status !== "held") return result;
+  if (result.lifetime !== "live") return { status: "expired" };
   const { runtime, users } = context;
-  if (users?.isCutOff(name, result) === true) {
+  const snapshot = readSnapshot(result.root);
+  const { value } = snapshot;
+  if (users?.isCutOff(name, value, result.createdAtMs) === true) {
     runtime.run((replica) => replica.destroy(name));
     return { status: "destroyed", regeneratedAtMs: 0 };
   }
-  const { status, value } = result;
-  const baseline = baselineOf(context, id, name, result);
+  const status = "found";
+  const baseline = baselineOf(context, id, name, snapshot, result);
   // A stand-in may lack what the user has seen of the original on an unreachable node.
   return result.isStandIn && runtime.run((replica) => replica.isAnyoneMissing)
     ? { status, value, baseline, staleness: { missing: [], lost: [] } }
@@ -538,27 +542,28 @@ function admit(context: SessionContext, id: string, name: SessionId, result: Loo
 
 /** An empty session, which its first commit creates. */
 export function blank(context: SessionContext, id: string, birth: SessionBirth): Copy {
-  const { value, base } = context.runtime.run((replica) => replica.blank());
-  const empty = { value, base, revisions: [], ...lifetimesAtBirth(birth, context) };
-  const baseline = baselineOf(context, id, context.nameOf(id), empty);
+  const snapshot = context.runtime.run((replica) => replica.blank());
+  const state = { revisions: [], ...lifetimesAtBirth(birth, context) };
+  const baseline = baselineOf(context, id, context.nameOf(id), snapshot, state);
   baseline.birth = birth;
-  return { value, baseline };
+  return { value: snapshot.value, baseline };
 }
 
 function baselineOf(
   context: SessionContext,
   id: string,
   name: SessionId,
-  source: Snapshot & Lifetimes & { readonly revisions: VersionVector },
+  { value, base }: Snapshot,
+  state: Lifetimes & { readonly revisions: VersionVector },
 ): Baseline {
   return {
     context,
     id,
     name,
-    base: source.base,
-    lifetimes: source,
-    revisions: source.revisions,
-    user: context.users?.userIn(source.value),
+    base,
+    lifetimes: state,
+    revisions: state.revisions,
+    user: context.users?.userIn(value),
     birth: undefined,
     isDestroyed: false,
     handedOut: undefined,
@@ -573,8 +578,8 @@ export function reset(baseline: Baseline, reading: Reading): SessionValue | unde
   return reading.value;
 }
 
-function isMiss({ status }: ReadResult): boolean {
-  return status === "absent" || status === "expired";
+function isMiss(copy: SessionLookup): boolean {
+  return copy.status === "held" ? copy.lifetime !== "live" : copy.status === "absent";
 }
 
 /** Asks the peers until one has the session or, if `thorough`, until all have answered. Then reads. */
@@ -582,13 +587,13 @@ async function pull(
   context: SessionContext,
   id: string,
   { thorough }: { readonly thorough: boolean },
-): Promise<{ result: Lookup; copy: ReadResult }> {
+): Promise<{ result: Lookup; copy: SessionLookup }> {
   const name = context.nameOf(id);
   const bornAtMs = context.ids.bornAtMs(id);
   const { status } = await context.runtime.ask<PullOutcome>("pull", (replica, ticket) =>
     replica.pull(ticket, name, { thorough, bornAtMs }),
   );
-  const copy = read(context, name);
+  const copy = get(context, name, "live");
   return { result: isMiss(copy) && status !== "absent" ? { status: "unknown" } : copy, copy };
 }
 
@@ -601,7 +606,7 @@ async function find(
   const { runtime, limits } = context;
   const name = context.nameOf(id);
   const readOrPull = async (): ReturnType<typeof pull> => {
-    const copy = read(context, name);
+    const copy = get(context, name, "live");
     return isMiss(copy) ? pull(context, id, { thorough: false }) : { result: copy, copy };
   };
   let staleness: Staleness | undefined;
@@ -614,7 +619,7 @@ async function find(
   const deadlineAtMs = performance.now() + limits.tokenDeadlineMs;
   const { result, copy } = await readOrPull();
   if (copy.status === "absent" && seen.length > 0) staleness = { missing: seen, lost: [] };
-  if (copy.status !== "found" || beyond(seen, copy.revisions).length === 0)
+  if (copy.status !== "held" || isMiss(copy) || beyond(seen, copy.revisions).length === 0)
     return { result, staleness };
   const wanted = { revisions: seen, deadlineMs: Math.max(1, deadlineAtMs - performance.now()) };
   const { missing, lost } = await runtime.ask<FreshnessOutcome>("freshness", (replica, ticket) =>
@@ -677,7 +682,10 @@ export function commit(
   };
   const { result, fresh } = runtime.run((replica) => {
     const result = replica.commit(name, change);
-    return { result, fresh: result.status === "committed" ? replica.look(name) : undefined };
+    return {
+      result,
+      fresh: result.status === "committed" ? replica.get(name, "content") : undefined,
+    };
   });
   if (result.status === "gone") baseline.isDestroyed = true;
   if (result.status === "committed") baseline.birth = undefined;
@@ -720,8 +728,8 @@ export function touch(baseline: Baseline): void {
   baseline.context.runtime.run((replica) => {
     const { status } = replica.touch(baseline.name);
     if (status === "gone") baseline.isDestroyed = true;
-    if (status === "committed")
-      baseline.lifetimes = replica.describe(baseline.name) ?? baseline.lifetimes;
+    const state = status === "committed" ? replica.get(baseline.name, "envelope") : undefined;
+    if (state?.status === "held") baseline.lifetimes = state;
   });
 }
 
@@ -751,23 +759,34 @@ export function outcomeOf(
   result: CommitResult,
   options: CommitOptions,
 ): Promise<CommitOutcome> {
-  return result.status === "committed"
-    ? awaitAcks(context, result.seq, options).then(asCommitted)
-    : Promise.resolve({ ...NO_ACKS, ...result });
+  if (result.status !== "committed") return Promise.resolve({ ...NO_ACKS, ...result });
+  const wanted = wantedAcks(context, result.seq, options);
+  return new Promise((resolve, reject) => {
+    const settle = ({ acks, degraded }: AckOutcome): void =>
+      resolve({ status: "committed", acks, degraded });
+    context.runtime.request<AckOutcome>(
+      { kind: "acks", resolve: settle, reject },
+      (replica, ticket) => replica.awaitAcks(ticket, wanted),
+    );
+  });
 }
 
-function asCommitted({ acks, degraded }: AckResult): CommitOutcome {
-  return { status: "committed", acks, degraded };
+type AckOptions = Pick<CommitOptions, "acks"> & { readonly deadlineMs?: Millis | undefined };
+
+function wantedAcks({ acks }: SessionContext, seq: number, options: AckOptions): WantedAcks {
+  return { seq, acks: options.acks ?? acks, deadlineMs: options.deadlineMs };
 }
 
 /** Waits until enough peers hold this node's change number `seq`. */
 export function awaitAcks(
-  { runtime, acks }: SessionContext,
+  context: SessionContext,
   seq: number,
-  options: Pick<CommitOptions, "acks"> & { readonly deadlineMs?: Millis | undefined },
+  options: AckOptions,
 ): Promise<AckResult> {
-  const wanted = { seq, acks: options.acks ?? acks, deadlineMs: options.deadlineMs };
-  return runtime.ask<AckOutcome>("acks", (replica, ticket) => replica.awaitAcks(ticket, wanted));
+  const wanted = wantedAcks(context, seq, options);
+  return context.runtime.ask<AckOutcome>("acks", (replica, ticket) =>
+    replica.awaitAcks(ticket, wanted),
+  );
 }
 
 /** Waits for all unsuspected peers. Degraded if none confirmed although other members remain. */

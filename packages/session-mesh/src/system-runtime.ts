@@ -25,6 +25,9 @@ import { type Clock, soon, systemClock } from "./timers.js";
 /** The longest delay that a timer can take. */
 const TIMER_MS_MAX: Millis = 2_147_483_647;
 
+/** A longer array of pending outputs is released after its use. */
+const PENDING_KEPT_MAX = 16_384;
+
 /** Timers that a caller waits for. They keep the process alive. */
 const AWAITED: ReadonlySet<Timer["kind"]> = new Set([
   "ack-deadline",
@@ -39,6 +42,8 @@ export interface RuntimeOutputs {
   closeLink(link: LinkId, reason: string): void;
   dial(address: string): void;
   emit(event: EventBody, atMs: Millis): void;
+  /** False while no reader of events needs their `digest`. @default true */
+  wantsDigests?(): boolean;
   /** `persisted` or `persistFailed` must follow as an input. */
   persist(batch: StorageBatch): void;
   /** Another member sent a WebRTC signal. */
@@ -47,11 +52,15 @@ export interface RuntimeOutputs {
   failed(error: unknown): void;
 }
 
-interface Waiting {
-  readonly kind: Outcome["kind"];
-  resolve(outcome: Outcome): void;
+/** A call that waits for an answer. */
+export interface Waiting<T extends Outcome = Outcome> {
+  readonly kind: T["kind"];
+  resolve(outcome: T): void;
   reject(error: MeshError): void;
 }
+
+/** An output that waits for the end of its input is a function and its two arguments. */
+type Deliver<A, B> = (a: A, b: B) => void;
 
 /** The runtime of one replica. */
 export class SystemRuntime implements Runtime {
@@ -61,11 +70,13 @@ export class SystemRuntime implements Runtime {
   readonly #timers = new Set<() => void>();
   readonly #tickets = new Tickets<Waiting>();
   #replica: Replica | undefined;
-  #pending: (() => void)[] = [];
+  /** Three places for each output. The array is reused, because every input has a few outputs. */
+  #pending: unknown[] = [];
+  #pendingLength = 0;
   #isRunning = false;
   #isDelivering = false;
-  #wallMs: Millis;
-  #elapsedMs: Millis;
+  #wallMs: Millis = 0;
+  #elapsedMs: Millis = 0;
   /** Why no input is taken any more. */
   #ended: MeshError | undefined;
 
@@ -88,12 +99,15 @@ export class SystemRuntime implements Runtime {
     assert(!this.#isRunning, "an input must not arrive inside another one");
     assert(this.#replica !== undefined, "a replica must be attached before the first input");
     this.#isRunning = true;
+    const earlierLength = this.#pendingLength;
     this.#wallMs = this.clock.wallMs();
     this.#elapsedMs = this.clock.elapsedMs();
     let result: T;
     try {
       result = input(this.#replica);
     } catch (cause) {
+      // The outputs of an input that failed cannot be trusted.
+      this.#pendingLength = earlierLength;
       throw this.#fail(cause);
     } finally {
       this.#isRunning = false;
@@ -118,15 +132,21 @@ export class SystemRuntime implements Runtime {
     kind: T["kind"],
     input: (replica: Replica, ticket: Ticket) => void,
   ): Promise<T> {
-    return new Promise<T>((resolve, reject) => {
-      const ticket = this.#tickets.open({ kind, resolve: resolve as Waiting["resolve"], reject });
-      try {
-        this.run((replica) => input(replica, ticket));
-      } catch (error) {
-        // After a bug the ticket has already been rejected.
-        this.#tickets.take(ticket)?.reject(error as MeshError);
-      }
-    });
+    return new Promise<T>((resolve, reject) => this.request<T>({ kind, resolve, reject }, input));
+  }
+
+  /** Like `ask`, but calls back. The callbacks must not throw. */
+  request<T extends Outcome>(
+    waiting: Waiting<T>,
+    input: (replica: Replica, ticket: Ticket) => void,
+  ): void {
+    const ticket = this.#tickets.open(waiting);
+    try {
+      this.run((replica) => input(replica, ticket));
+    } catch (error) {
+      // After a bug the ticket has already been rejected.
+      this.#tickets.take(ticket)?.reject(error as MeshError);
+    }
   }
 
   /** Stops taking inputs, and rejects every pending call with `reason`. */
@@ -135,7 +155,7 @@ export class SystemRuntime implements Runtime {
     this.#ended = reason;
     for (const cancel of this.#timers) cancel();
     this.#timers.clear();
-    for (const { reject } of this.#tickets.takeAll()) reject(reason);
+    for (const waiting of this.#tickets.takeAll()) waiting.reject(reason);
   }
 
   wallMs(): Millis {
@@ -147,38 +167,35 @@ export class SystemRuntime implements Runtime {
   }
 
   send(link: LinkId, frame: Uint8Array): void {
-    this.#pending.push(() => this.#outputs.send(link, frame));
+    this.#defer(this.#send, link, frame);
   }
 
   closeLink(link: LinkId, reason: string): void {
-    this.#pending.push(() => this.#outputs.closeLink(link, reason));
+    this.#later(() => this.#outputs.closeLink(link, reason));
   }
 
   dial(address: string): void {
-    this.#pending.push(() => this.#outputs.dial(address));
+    this.#later(() => this.#outputs.dial(address));
   }
 
   emit(event: EventBody): void {
-    const atMs = this.#wallMs;
-    this.#pending.push(() => this.#outputs.emit(event, atMs));
+    this.#defer(this.#emit, event, this.#wallMs);
+  }
+
+  wantsDigests(): boolean {
+    return this.#outputs.wantsDigests?.() ?? true;
   }
 
   settle(ticket: Ticket, outcome: Outcome): void {
-    this.#pending.push(() => {
-      const waiting = this.#tickets.take(ticket);
-      if (!waiting) return;
-      const { kind } = waiting;
-      assert(outcome.kind === kind, "a ticket was settled with another outcome", outcome.kind);
-      waiting.resolve(outcome);
-    });
+    this.#defer(this.#settle, ticket, outcome);
   }
 
   persist(batch: StorageBatch): void {
-    this.#pending.push(() => this.#outputs.persist(batch));
+    this.#later(() => this.#outputs.persist(batch));
   }
 
   signalled(from: string, signal: string): void {
-    this.#pending.push(() => this.#outputs.signalled?.(from, signal));
+    this.#later(() => this.#outputs.signalled?.(from, signal));
   }
 
   schedule(timer: Timer, delayMs: Millis): void {
@@ -198,20 +215,51 @@ export class SystemRuntime implements Runtime {
     this.#timers.add(cancel);
   }
 
+  readonly #send: Deliver<LinkId, Uint8Array> = (link, frame) => this.#outputs.send(link, frame);
+
+  readonly #emit: Deliver<EventBody, Millis> = (event, atMs) => this.#outputs.emit(event, atMs);
+
+  readonly #settle: Deliver<Ticket, Outcome> = (ticket, outcome) => {
+    const waiting = this.#tickets.take(ticket);
+    if (!waiting) return;
+    assert(
+      outcome.kind === waiting.kind,
+      "a ticket was settled with another outcome",
+      outcome.kind,
+    );
+    waiting.resolve(outcome);
+  };
+
+  #later(output: () => void): void {
+    this.#defer(output, undefined, undefined);
+  }
+
+  #defer<A, B>(deliver: Deliver<A, B>, a: A, b: B): void {
+    const at = this.#pendingLength;
+    this.#pending[at] = deliver;
+    this.#pending[at + 1] = a;
+    this.#pending[at + 2] = b;
+    this.#pendingLength = at + 3;
+  }
+
   #deliver(): void {
-    if (this.#isDelivering) return;
+    if (this.#isDelivering || this.#pendingLength === 0) return;
     this.#isDelivering = true;
-    while (this.#pending.length > 0) {
-      const batch = this.#pending;
-      this.#pending = [];
-      for (const output of batch) output();
+    const pending = this.#pending;
+    for (let at = 0; at < this.#pendingLength; at += 3) {
+      const deliver = pending[at] as Deliver<unknown, unknown>;
+      const a = pending[at + 1];
+      const b = pending[at + 2];
+      pending[at] = pending[at + 1] = pending[at + 2] = undefined;
+      deliver(a, b);
     }
+    this.#pendingLength = 0;
+    if (pending.length > PENDING_KEPT_MAX) this.#pending = [];
     this.#isDelivering = false;
   }
 
   #fail(cause: unknown): MeshError {
     const error = meshError("SM_INTERNAL_ERROR", { reason: String(cause) }, { cause });
-    this.#pending = [];
     this.end(error);
     this.#outputs.failed(cause);
     return error;
@@ -224,44 +272,41 @@ const PLACES_MAX = 2 ** 20;
 /** Together with a place it fits into a number exactly. */
 const NUMBERS_MAX = 2 ** 32;
 
-interface OpenTicket<T> {
-  readonly ticket: Ticket;
-  readonly waiting: T;
-}
-
 /**
  * Pending calls by ticket. An array with reused places, because a Map with this turnover rebuilds
  * its table constantly and keeps finished requests in memory until a full collection.
  */
 export class Tickets<T> {
-  readonly #places: (OpenTicket<T> | undefined)[] = [];
+  readonly #places: (T | undefined)[] = [];
+  /** The ticket of each place. */
+  readonly #tickets: number[] = [];
   readonly #free: number[] = [];
   #last = 0;
 
   /** A new ticket for `waiting`. */
   open(waiting: T): Ticket {
-    this.#last = (this.#last + 1) % NUMBERS_MAX;
+    this.#last = this.#last + 1 === NUMBERS_MAX ? 0 : this.#last + 1;
     const place = this.#free.pop() ?? this.#places.length;
     assert(place < PLACES_MAX, "more wait than there are places for");
     const ticket = (this.#last * PLACES_MAX + place) as Ticket;
-    this.#places[place] = { ticket, waiting };
+    this.#places[place] = waiting;
+    this.#tickets[place] = ticket;
     return ticket;
   }
 
   /** Removes and returns the pending call of a ticket. */
   take(ticket: Ticket): T | undefined {
-    const place = ticket % PLACES_MAX;
-    const held = this.#places[place];
-    if (held?.ticket !== ticket) return undefined;
+    const place = ticket & (PLACES_MAX - 1);
+    const waiting = this.#places[place];
+    if (waiting === undefined || this.#tickets[place] !== ticket) return undefined;
     this.#places[place] = undefined;
     this.#free.push(place);
-    return held.waiting;
+    return waiting;
   }
 
   /** Removes and returns all pending calls, oldest first. */
   takeAll(): T[] {
-    const held = this.#places.filter((each) => each !== undefined);
-    held.sort((a, b) => a.ticket - b.ticket);
-    return held.flatMap(({ ticket }) => this.take(ticket) ?? []);
+    const tickets = this.#tickets.toSorted((a, b) => a - b) as Ticket[];
+    return tickets.flatMap((ticket) => this.take(ticket) ?? []);
   }
 }

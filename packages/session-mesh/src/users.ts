@@ -25,10 +25,10 @@ import {
   isSessionId,
   type Limits,
   type Millis,
-  type ReadResult,
   type Replica,
   type SessionDescription,
   type SessionId,
+  type SessionState,
   type ShellFields,
 } from "@session-mesh/core";
 import { errorText, meshError } from "./mesh-error.js";
@@ -100,14 +100,14 @@ export class Users {
   }
 
   /** Whether a cutoff covers a session that was written before `userAttribute` was set. */
-  isCutOff(session: SessionId, found: Extract<ReadResult, { status: "found" }>): boolean {
+  isCutOff(session: SessionId, value: object, createdAtMs: Millis): boolean {
     if (this.#index.cutoffCount === 0) return false;
-    const text = userAt(found.value, this.#parts.path);
+    const text = userAt(value, this.#parts.path);
     if (text === undefined) return false;
     const user = this.#names.nameOf(text);
     if (this.#index.cutoffOf(user) === undefined) return false;
     const marked = this.#parts.runtime.run((replica) => this.#loginOf(replica, session));
-    const sinceMs = marked?.user === user ? marked.sinceMs : found.createdAtMs;
+    const sinceMs = marked?.user === user ? marked.sinceMs : createdAtMs;
     return this.#index.isCutOff({ user, sinceMs });
   }
 
@@ -164,9 +164,9 @@ export class Users {
     const logins = this.#index.sessionsOf(this.#nameOf(user));
     const described = this.#parts.runtime.run((replica) =>
       logins.flatMap(([session, login]): UserLogin[] => {
-        const description = replica.describe(session);
-        if (description?.lifetime !== "live") return [];
-        const { createdAtMs, expiresAtMs } = description;
+        const state = replica.get(session, "envelope");
+        if (state.status !== "held" || state.lifetime !== "live") return [];
+        const { createdAtMs, expiresAtMs } = state;
         return [{ session, ...login, createdAtMs, expiresAtMs }];
       }),
     );
@@ -188,14 +188,14 @@ export class Users {
   /** Dates the login of an unmarked session to its creation. */
   #fieldsOfOld(session: SessionId, user: string, createdAtMs: Millis): ShellFields | undefined {
     const { runtime } = this.#parts;
-    const description = runtime.run((replica) => replica.describe(session));
-    if (!description || isMarked(description.fields)) return undefined;
+    const fields = runtime.run((replica) => fieldsOf(replica, session));
+    if (!fields || isMarked(fields)) return undefined;
     const sinceMs = Math.floor(createdAtMs);
     return fieldsOfLogin({ user: this.#names.nameOf(user), sinceMs });
   }
 
   #loginOf(replica: Replica, session: SessionId): Login | undefined {
-    const fields = replica.describe(session)?.fields;
+    const fields = fieldsOf(replica, session);
     return fields && loginIn(fields, this.#latestMs());
   }
 
@@ -209,7 +209,7 @@ export class Users {
   }
 
   #note(replica: Replica, session: SessionId): EventBody | undefined {
-    const fields = replica.describe(session)?.fields;
+    const fields = fieldsOf(replica, session);
     if (!fields) return undefined;
     const login = loginIn(fields, this.#latestMs());
     this.#index.place(session, login);
@@ -519,4 +519,9 @@ function asStored(part: unknown): unknown {
   if (part instanceof String || part instanceof Number) return part.valueOf();
   const toJson: unknown = (part as { toJSON?: unknown }).toJSON;
   return typeof toJson === "function" ? toJson.call(part, "") : part;
+}
+
+function fieldsOf(replica: Replica, session: SessionId): SessionState["fields"] | undefined {
+  const state = replica.get(session, "envelope");
+  return state.status === "held" ? state.fields : undefined;
 }

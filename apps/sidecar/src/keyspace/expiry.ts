@@ -7,7 +7,7 @@
  * command that writes anyway stores the exact end.
  */
 import type { Millis } from "session-mesh";
-import { EXACT_END, type LocalCommit, type LookResult } from "session-mesh/records";
+import { EXACT_END, type LocalCommit, type SessionState } from "session-mesh/records";
 import type { Expiry } from "./key.js";
 
 /** A step is this fraction of the time to live. */
@@ -20,7 +20,7 @@ const STEP_MS_MAX: Millis = 60_000;
 const ROOM = 1.1;
 
 /** This node's copy of a session. */
-export type Copy = Extract<LookResult, { status: "held" }>;
+export type Copy = SessionState;
 
 type Lifetimes = Pick<Copy, "fields" | "absoluteExpiresAtMs" | "lifetime">;
 

@@ -17,9 +17,9 @@
 import type { Mesh, Millis, SessionId } from "session-mesh";
 import {
   type LocalCommit,
-  type LookResult,
   type Operation,
   RecentMap,
+  type SessionLookup,
   type SessionRecords,
   sizeOfView,
 } from "session-mesh/records";
@@ -164,7 +164,7 @@ export class MeshKeys {
   }
 
   /** Within a transaction, a copy lives if it did when the transaction began. */
-  isLive(copy: Omit<Copy, "root" | "status">, nowMs: Millis): boolean {
+  isLive(copy: Copy, nowMs: Millis): boolean {
     if (this.isolation.nowMs === undefined || copy.lifetime === "over") return isLive(copy, nowMs);
     return nowMs < Math.min(endOf(copy) ?? Infinity, copy.expiresAtMs);
   }
@@ -172,8 +172,8 @@ export class MeshKeys {
   /** The live key that a session holds, if it is in that database. Undefined means all of Redis'. */
   keyIn(session: SessionId, db: number | undefined): KeyId | undefined {
     const nowMs = this.nowMs();
-    const copy = this.records.describe(session);
-    if (!copy || !this.isLive(copy, nowMs)) return undefined;
+    const copy = this.records.get(session, "envelope");
+    if (copy.status !== "held" || !this.isLive(copy, nowMs)) return undefined;
     const opened = this.names.open(copy.fields.get(NAME_FIELD)?.value);
     // A sealed name has only the low byte of its database. The session decides the rest.
     if (opened === undefined || (db !== undefined && dbOf(opened) !== db % 256)) return undefined;
@@ -266,8 +266,8 @@ export class MeshKey implements Key {
       if (this.#isDestroyed(instance.session)) {
         instance = this.#cacheInstance(window, this.#firstAfter(instance));
       }
-      const copy = this.#keys.records.describe(instance.session);
-      if (copy && this.#keys.isLive(copy, nowMs)) return instance.session;
+      const copy = this.#keys.records.get(instance.session, "envelope");
+      if (copy.status === "held" && this.#keys.isLive(copy, nowMs)) return instance.session;
     }
     return undefined;
   }
@@ -308,8 +308,8 @@ export class MeshKey implements Key {
     let latestMs = 0;
     for (const { window, n } of this.#instances()) {
       if (n === 0) continue;
-      const look = this.#keys.records.look(this.#sessionOf(window, n - 1));
-      if (look.status === "destroyed") latestMs = Math.max(latestMs, look.regeneratedAtMs);
+      const copy = this.#keys.records.get(this.#sessionOf(window, n - 1), "envelope");
+      if (copy.status === "destroyed") latestMs = Math.max(latestMs, copy.regeneratedAtMs);
     }
     return latestMs;
   }
@@ -339,8 +339,8 @@ export class MeshKey implements Key {
   }
 
   #refresh(): void {
-    const look = this.#keys.records.look(this.session);
-    this.#take(look.status === "held" ? look : undefined);
+    const copy = this.#keys.records.get(this.session);
+    this.#take(copy.status === "held" ? copy : undefined);
   }
 
   #take(copy: Copy | undefined): void {
@@ -361,23 +361,22 @@ export class MeshKey implements Key {
   /** Advances to the first instance of a window that is not destroyed, and returns its copy. */
   #copyIn(window: number): Copy | undefined {
     const cached = this.#cachedInstance(window);
-    let look = this.#look(cached.session);
-    while (look.status === "destroyed") {
-      look = this.#look(this.#cacheInstance(window, this.#firstAfter(cached)).session);
+    let copy = this.#get(cached.session);
+    while (copy.status === "destroyed") {
+      copy = this.#get(this.#cacheInstance(window, this.#firstAfter(cached)).session);
     }
-    return look.status === "held" ? look : undefined;
+    return copy.status === "held" ? copy : undefined;
   }
 
-  #look(session: SessionId): LookResult {
+  #get(session: SessionId): SessionLookup {
     const { isolation, records } = this.#keys;
     if (this.isSession) isolation.finishUsersOf(session);
     isolation.noteUse(session);
-    return records.look(session);
+    return records.get(session);
   }
 
   #isDestroyed(session: SessionId): boolean {
-    const { records } = this.#keys;
-    return !records.describe(session) && records.look(session).status === "destroyed";
+    return this.#keys.records.get(session, "envelope").status === "destroyed";
   }
 
   /** An exponential search: destroyed instances have no gaps. */
@@ -462,9 +461,9 @@ export class MeshKey implements Key {
     const { records } = this.#keys;
     const status = await records.pull(session, bornAtMs);
     if (status !== "found") return status === "absent";
-    const look = records.look(session);
+    const copy = records.get(session);
     // The envelope rounds the end up. A copy that has passed its exact end may be live elsewhere.
-    const hasEnded = look.status === "held" && !isLive(look, this.#keys.nowMs());
+    const hasEnded = copy.status === "held" && !isLive(copy, this.#keys.nowMs());
     return hasEnded ? records.pullAll(session) : true;
   }
 

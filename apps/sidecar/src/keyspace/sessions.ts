@@ -122,7 +122,7 @@ export class Sessions {
     const before = versionOf(copy);
     const fields = before === version ? undefined : [...key.fields()];
     const isUnshared = this.#records.unshared(key.session, copy.revisions).revisions.length > 0;
-    const isStale = isStandIn(copy) && this.#records.isAnyoneMissing;
+    const isStale = copy.isStandIn && this.#records.isAnyoneMissing;
     if (isTouch) key.expire(expiryOf(key, ttlMs));
     const after = key.writtenSeq === 0 ? before : versionOf(key.copy);
     const leaseMs = isUnshared ? 0 : this.#lease(key, load);
@@ -175,7 +175,8 @@ export class Sessions {
     // The session may have changed while the peers were awaited.
     const now = this.#keys.sessionKey(id);
     const isSame = now.session === key.session;
-    const revisions = (isSame ? now.copy : this.#records.describe(key.session))?.revisions ?? [];
+    const copy = isSame ? now.copy : this.#records.get(key.session, "envelope");
+    const revisions = copy?.status === "held" ? copy.revisions : [];
     const unshared = this.#records.unshared(key.session, revisions);
     if (unshared.revisions.length > 0) {
       const cookies = await this.#share(key.session, { unshared, revisions, lost: [] }, save);
@@ -202,8 +203,7 @@ export class Sessions {
   #lease(key: MeshKey, { lease, tokens }: Load | Save): Millis {
     if (!lease) return 0;
     const { copy, validity } = key;
-    if (!copy || !key.isLive || !validity || isStandIn(copy) || !this.#covers(key, tokens))
-      return 0;
+    if (!copy || !key.isLive || !validity || copy.isStandIn || !this.#covers(key, tokens)) return 0;
     const untilMs = Math.min(validity.untilMs, (key.expiresAtMs ?? Infinity) - copy.idleMs);
     return this.leases.grant(validity.sessions, lease, untilMs - key.nowMs);
   }
@@ -262,11 +262,6 @@ export class Sessions {
 
 function expiryOf({ nowMs }: MeshKey, ttlMs: Millis): Expiry {
   return ttlMs === 0 ? "never" : { atMs: nowMs + ttlMs, ttlMs, isRelative: true, isAtLeast: true };
-}
-
-/** Whether a copy stands in for a session that may be live on an unreachable member. */
-function isStandIn(copy: Copy): boolean {
-  return shownSince({ unknown: copy.fields }) !== undefined;
 }
 
 /** A text that changes whenever the visible content of a copy does. */

@@ -6,6 +6,7 @@
  * session rarely has to decode it.
  */
 import * as Y from "yjs";
+import type { Context } from "../context.js";
 import { assert } from "../errors.js";
 import { type Bytes, type Hlc, type Millis, type SessionId, type WriterId } from "../ids.js";
 import type {
@@ -111,6 +112,8 @@ export class Session extends SessionDocument {
   hotBytes: Bytes = 0;
   /** Its share of the table's `bytes`. */
   countedBytes: Bytes = 0;
+  /** Its digest, if that was computed since the last change. */
+  knownDigest: Digest | undefined;
   /** Its share of the partition sums. */
   summedDigest: Digest | undefined;
   /** It has changed and waits to be flushed. */
@@ -126,7 +129,6 @@ export class Session extends SessionDocument {
   /** The last touch that this node itself sent to its peers, or 0. */
   #sentTouchMs: Millis = 0;
   readonly #digester: SessionDigester;
-  #digest: Digest | undefined;
   #fieldsDigest: RecordedFields | undefined;
 
   constructor(id: SessionId, envelope: Envelope, digester: SessionDigester) {
@@ -331,26 +333,28 @@ export class Session extends SessionDocument {
   markChanged(elapsedMs: Millis): void {
     this.changedAtMs = elapsedMs;
     this.isRecorded = false;
-    this.#digest = undefined;
+    this.knownDigest = undefined;
   }
 
   /** Computed on the first read after a change. */
   get digest(): Digest {
-    return (this.#digest ??= this.#digestOf(this.stateVector, this.envelope));
+    return (this.knownDigest ??= this.digestOf(this.stateVector, this));
   }
 
-  /** Gives `target` the digest of this moment, without computing it unless it is read. */
-  withDigest<T extends object>(target: T): T & { readonly digest: Digest } {
-    if (this.#digest) {
-      const extended = target as T & { digest: Digest };
-      extended.digest = this.#digest;
-      return extended;
-    }
+  /** Gives an event the digest of this moment, without computing it unless it is read. */
+  withDigest<T extends object>(
+    event: T,
+    context: Pick<Context, "wantsDigests">,
+  ): T & { readonly digest: Digest } {
+    const extended = event as T & { digest: Digest };
+    if (this.knownDigest) extended.digest = this.knownDigest;
+    if (this.knownDigest || context.wantsDigests?.() === false) return extended;
     const { stateVector, envelope } = this;
-    return withLazyDigest(target, () => this.#digestOf(stateVector, envelope));
+    return withLazyDigest(event, () => this.digestOf(stateVector, envelope));
   }
 
-  #digestOf(stateVector: VersionVector, envelope: Envelope): Digest {
+  /** The digest of this session when it had this vector and envelope. */
+  digestOf(stateVector: VersionVector, envelope: Envelope): Digest {
     this.#fieldsDigest = this.#digester.ofFields(envelope.unknown, this.#fieldsDigest);
     return this.#digester.ofSession(this.id, stateVector, envelope, this.#fieldsDigest);
   }
@@ -490,7 +494,7 @@ export class Session extends SessionDocument {
     session.stateVector = stateVector;
     session.changedAtMs = changedAtMs;
     session.#fieldsDigest = fields;
-    session.#digest = digest;
+    session.knownDigest = digest;
     session.summedDigest = digest;
     session.countedBytes = session.takenBytes;
     session.isRecorded = true;

@@ -93,7 +93,7 @@ const UNPROVEN_MAX = 64;
 /** How many dropped sessions are remembered as written here. About 100 bytes each. */
 const DROPPED_SESSIONS_MAX = 16_384;
 
-export type TableContext = Pick<Context, "limits" | "elapsedMs" | "emit">;
+export type TableContext = Pick<Context, "limits" | "elapsedMs" | "emit" | "wantsDigests">;
 
 /** The outcome of a peer's item. */
 export interface Merged extends Applied {
@@ -229,7 +229,7 @@ export class SessionTable {
     this.#records.set(id, PLACEHOLDER);
     const session = this.use(new Session(id, envelope, this.digester));
     this.#changed(session);
-    this.#context.emit(session.withDigest({ type: "session-created", session: id }));
+    this.#context.emit(session.withDigest({ type: "session-created", session: id }, this.#context));
     return session;
   }
 
@@ -237,16 +237,15 @@ export class SessionTable {
   commit(session: Session, change: LocalChange): DeltaItem {
     const item = this.use(session).write(change);
     this.#changed(session);
-    this.#context.emit(
-      session.withDigest({
-        type: "session-committed",
-        session: session.id,
-        stamp: change.stamp,
-        rev: item.commit.rev,
-        operationCount: change.operations.length,
-        deltaBytes: item.commit.update?.length ?? 0,
-      }),
-    );
+    const event = {
+      type: "session-committed",
+      session: session.id,
+      stamp: change.stamp,
+      rev: item.commit.rev,
+      operationCount: change.operations.length,
+      deltaBytes: item.commit.update?.length ?? 0,
+    } as const;
+    this.#context.emit(session.withDigest(event, this.#context));
     return item;
   }
 
@@ -256,7 +255,8 @@ export class SessionTable {
     if (!item) return undefined;
     this.#changed(session);
     const { id, touchedAtMs } = session;
-    this.#context.emit(session.withDigest({ type: "session-touched", session: id, touchedAtMs }));
+    const event = { type: "session-touched", session: id, touchedAtMs } as const;
+    this.#context.emit(session.withDigest(event, this.#context));
     return item;
   }
 
@@ -651,6 +651,10 @@ export class SessionTable {
   }
 
   #moveToNewest(session: Session): void {
+    if (this.#newest === session) {
+      session.listedAtMs = this.#context.elapsedMs();
+      return;
+    }
     this.#unlink(session);
     this.#link(session);
   }

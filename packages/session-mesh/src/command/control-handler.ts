@@ -70,9 +70,9 @@ async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): P
     for (const { name, status } of [found, ...found.peers].flatMap((each) => each.sessions ?? [])) {
       // A copy that has expired here may be live on an unreachable node.
       if (status === "destroyed" || ended.has(name)) continue;
-      if (records.look(name).status === "absent") await records.pull(name);
+      if (records.get(name, "envelope").status === "absent") await records.pull(name);
       records.destroy(name);
-      if (records.look(name).status === "destroyed") ended.add(name);
+      if (records.get(name, "envelope").status === "destroyed") ended.add(name);
     }
   }
   return ended.size;

@@ -19,8 +19,8 @@ export function digestsOf(mesh: Mesh, bytesMax: Bytes): readonly HeldDigest[] | 
   const found: HeldDigest[] = [];
   for (let partition = 0; partition < PARTITION_COUNT; partition += 1) {
     for (const session of mesh.records.held(partition)) {
-      const digest = mesh.records.describe(session)?.digest;
-      if (digest) found.push([session, digest.a, digest.b]);
+      const copy = mesh.records.get(session, "envelope");
+      if (copy.status === "held") found.push([session, copy.digest.a, copy.digest.b]);
     }
   }
   return found;

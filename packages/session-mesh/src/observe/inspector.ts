@@ -10,6 +10,7 @@ import {
   type Refusal,
   type SessionDescription,
   type SessionId,
+  readSnapshot,
   sizeOfView,
 } from "@session-mesh/core";
 import type { SessionRecords } from "../session-records.js";
@@ -201,8 +202,9 @@ export class Inspector {
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
       for (const name of records.held(partition)) {
         if (this.#users?.isHolder(name)) continue;
-        const copy = records.describe(name);
-        if (copy?.lifetime === "live") ages.push(Math.max(0, nowMs - copy.createdAtMs));
+        const copy = records.get(name, "envelope");
+        if (copy.status === "held" && copy.lifetime === "live")
+          ages.push(Math.max(0, nowMs - copy.createdAtMs));
         else expired += 1;
       }
       if (performance.now() - yieldedAtMs < SLICE_MS) continue;
@@ -220,10 +222,9 @@ export class Inspector {
     const copies: SessionCopy[] = [];
     for (const name of names) {
       if (copies.length === SESSIONS_MAX) break;
-      const copy = records.look(name);
+      const copy = records.get(name);
       if (copy.status === "destroyed") copies.push({ name, status: "destroyed" });
       if (copy.status !== "held") continue;
-      const read = withValues ? records.read(name) : undefined;
       copies.push({
         name,
         status: copy.lifetime === "live" ? "live" : "expired",
@@ -232,7 +233,7 @@ export class Inspector {
         absoluteExpiresAtMs: copy.absoluteExpiresAtMs,
         bytes: copy.root ? sizeOfView(copy.root) : 0,
         digest: copy.digest,
-        ...(read?.status === "found" && { value: read.value }),
+        ...(withValues && copy.lifetime === "live" && { value: readSnapshot(copy.root).value }),
       });
     }
     return copies;
