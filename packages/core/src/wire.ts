@@ -387,10 +387,10 @@ const PUSH_HEAD = 0x94;
 
 /** Decodes a frame; never throws. The updates in a push share its memory. */
 export function decodeFrame(frame: Uint8Array): Message | DecodeError {
-  if (!isWellFormed(frame)) return failure("not one well-formed MessagePack value");
+  // A plain view: a Buffer would make its copies Buffers too.
+  const bytes = new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength);
+  if (!isWellFormed(bytes)) return failure("not one well-formed MessagePack value");
   try {
-    // A plain view: a Buffer would make its copies Buffers too.
-    const bytes = new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength);
     const isPush = bytes[0] === PUSH_HEAD && bytes[1] === MESSAGE_CODES.push;
     const wire = readArray((isPush ? pushUnpackr : unpackr).unpack(bytes), "message");
     const [code] = wire;

@@ -55,9 +55,23 @@ test("the table defers the digest of a session until its writes pause", () => {
   expect([999, 1].map(isDirtyAfter)).toEqual([true, false]);
 });
 
+test("the table packs a peer's new sessions later, unless they come in a burst", () => {
+  const [writer, peer] = [new TableNode(11), new TableNode(22)];
+  const ids = Array.from({ length: 2_100 }, (_, i) => sessionId(i));
+  for (const id of ids) peer.integrate(writer.write(id, (value) => (value["id"] = id)));
+  const unpackedCount = (): number => ids.filter((id) => !peer.table.get(id)?.isRecorded).length;
+  expect(unpackedCount()).toBe(2_048);
+  expect(new Set(peer.table.ids())).toEqual(new Set(ids));
+  peer.nowMs += 1_000;
+  for (let i = 0; i < 2; i++) peer.table.tick();
+  expect(unpackedCount()).toBe(0);
+  expect(peer.table.fingerprint()).toBe(writer.table.fingerprint());
+});
+
 test("P1: the table refuses an outdated session object, which would lose a peer's write", () => {
   const [writer, peer] = [new TableNode(11), new TableNode(22)];
   peer.integrate(writer.write(S, (value) => (value["n"] = 1)));
+  peer.table.fingerprint();
   const outdated = peer.table.get(S);
   peer.integrate(writer.write(S, (value) => (value["n"] = 2)));
   expect(() => outdated && peer.table.use(outdated)).toThrow("outdated object");

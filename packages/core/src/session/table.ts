@@ -89,6 +89,8 @@ const OVERLOAD_MS: Millis = 5_000;
 const NEWCOMERS_MAX = 256;
 /** A new session is packed if this many more are created before its second commit. */
 const UNPROVEN_MAX = 64;
+/** Packing several in a row is cheaper, because the code is then in the processor's cache. */
+const UNPROVEN_BATCH = 16;
 
 /** How many dropped sessions are remembered as written here. About 100 bytes each. */
 const DROPPED_SESSIONS_MAX = 16_384;
@@ -225,7 +227,9 @@ export class SessionTable {
 
   /** The caller has checked that the id has neither a session nor a tombstone. */
   create(id: SessionId, envelope: Envelope): Session {
-    if (this.#created.push(id) > UNPROVEN_MAX) this.#packIfUnproven(this.#created.shift());
+    if (this.#created.push(id) > UNPROVEN_MAX + UNPROVEN_BATCH) {
+      for (const each of this.#created.splice(0, UNPROVEN_BATCH)) this.#packIfUnproven(each);
+    }
     this.#records.set(id, PLACEHOLDER);
     const session = this.use(new Session(id, envelope, this.digester));
     this.#changed(session);
@@ -299,7 +303,9 @@ export class SessionTable {
 
     session.advance(envelope);
     if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
-    this.#changed(session, known !== undefined);
+    // A new session is confirmed sooner if its record is written later. A burst is packed at once.
+    this.#changed(session, known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX);
+    if (!known && session.isDirty) this.#records.set(id, PLACEHOLDER);
     if (isListed(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
     return { verdict: "applied", merges: result.merges, changed: session };
   }
@@ -630,9 +636,9 @@ export class SessionTable {
   }
 
   /** Many visitors never return. A burst of them must not fill the heap or evict other sessions. */
-  #packIfUnproven(id: SessionId | undefined): void {
+  #packIfUnproven(id: SessionId): void {
     if (this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
-    const session = id && this.#objects.get(id);
+    const session = this.#objects.get(id);
     if (!session || !isListed(session)) return;
     if (session.revisions.length === 2 && session.revisions[1] === 1) this.#pack(session);
   }
