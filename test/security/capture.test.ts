@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Mesh } from "session-mesh";
 import { deriveNamingKeys } from "../../packages/session-mesh/src/naming-keys.js";
-import { hashRawId } from "../../packages/session-mesh/src/session-ids.js";
+import { rawIdHasher } from "../../packages/session-mesh/src/session-ids.js";
 import { nodeCrypto } from "../../packages/session-mesh/src/transports/node-crypto.js";
 import { SECRET, startBehindLink, untilLinked } from "../kit/index.js";
 import { WireTap } from "./wire-tap.js";
@@ -43,7 +43,7 @@ async function liveAndTell(secret: string | undefined): Promise<Record<string, s
     await found.session.commit({ acks: "all" });
     if (i % 5 === 0) await a.sessions.destroy(session.id);
     hidden["ids"]?.push(session.id);
-    hidden["hashes"]?.push(hashRawId(session.id, idKey));
+    hidden["hashes"]?.push(rawIdHasher(idKey)(session.id));
     hidden["values"]?.push(value);
   }
   hidden["attributes"]?.push("attributeName");

@@ -30,6 +30,7 @@ export {
 } from "@session-mesh/core";
 export { logLine } from "./log-lines.js";
 export { RecentMap } from "./recent-map.js";
+export { KeyedHash } from "./session-ids.js";
 export type { SessionRecords } from "./session-records.js";
 export {
   type IssuedTokens,

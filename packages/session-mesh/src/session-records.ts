@@ -3,7 +3,7 @@
  * references instead of copies, and writes are operations on the document. Sessions are named by
  * keyed hashes, so no key leaves the process (P12).
  */
-import { createHmac, hkdfSync } from "node:crypto";
+import { hkdfSync } from "node:crypto";
 import type {
   AckOutcome,
   CommitResult,
@@ -28,7 +28,7 @@ import type {
 } from "@session-mesh/core";
 import { beyond, decodeFrame } from "@session-mesh/core";
 import { isAlone } from "./others.js";
-import { type RawIds, SESSION_ID_LENGTH } from "./session-ids.js";
+import { hashRawId, KeyedHash, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
 import type { SystemRuntime } from "./system-runtime.js";
 
@@ -49,6 +49,7 @@ export class SessionRecords {
   beforeMerge: ((session: SessionId) => void) | undefined;
   readonly #runtime: SystemRuntime;
   readonly #idKey: Uint8Array;
+  readonly #idHash: KeyedHash;
   readonly #emit: SessionRecordsParts["emit"];
 
   constructor({ runtime, idKey, ids, emit }: SessionRecordsParts) {
@@ -56,13 +57,12 @@ export class SessionRecords {
     this.#emit = emit;
     this.#runtime = runtime;
     this.#idKey = idKey;
+    this.#idHash = new KeyedHash(idKey);
   }
 
   /** The name of the session of a raw id, as `Sessions` would call it; hashed anew by every call. */
   nameOf(rawId: string | Uint8Array): SessionId {
-    const hash = createHmac("sha256", this.#idKey).update(rawId).digest("base64url");
-    // A substring would keep the whole hash in memory, and names are kept by the thousand.
-    return Buffer.from(hash, "latin1").toString("latin1", 0, SESSION_ID_LENGTH) as SessionId;
+    return hashRawId(rawId, this.#idHash);
   }
 
   /** Derives a key for `purpose` from the cluster's `idKey`. It does not rotate with the secret. */

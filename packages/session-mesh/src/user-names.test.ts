@@ -2,7 +2,7 @@
 import { isSessionId } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { deriveNamingKeys } from "./naming-keys.js";
-import { hashRawId } from "./session-ids.js";
+import { rawIdHasher } from "./session-ids.js";
 import { nodeCrypto } from "./transports/node-crypto.js";
 import { isUserName, UserNames } from "./users.js";
 
@@ -23,7 +23,7 @@ test("P12: a cookie cannot name a user or the record of a user's cutoffs", () =>
   const holder = names.cutoffIdOf(name, 20_000);
   expect(isSessionId(holder)).toBe(true);
   const guesses = ["ada", "user\0ada", `cutoff\0${name} 20000 `, `${name} 20000 `, name, holder];
-  const reached = guesses.map((rawId) => hashRawId(rawId, idKey));
+  const reached = guesses.map(rawIdHasher(idKey));
   expect(reached).not.toContain(name);
   expect(reached).not.toContain(holder);
 });

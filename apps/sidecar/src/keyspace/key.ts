@@ -8,9 +8,9 @@
  * The sealed name travels with the session, so that only members can list keys. It is
  * deterministic, so two nodes that create the same key agree on it, and it is authenticated.
  */
-import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
+import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { Millis } from "session-mesh";
-import type { SessionRecords } from "session-mesh/records";
+import { KeyedHash, type SessionRecords } from "session-mesh/records";
 
 /** What a key holds. */
 export type KeyType = "none" | "string" | "hash";
@@ -109,11 +109,11 @@ export function rawIdOf(id: KeyId, window: number, n: number): Buffer {
 
 /** Seals and opens the names of keys. */
 export class SealedNames {
-  readonly #macKey: Uint8Array;
+  readonly #mac: KeyedHash;
   readonly #cipherKey: Uint8Array;
 
   constructor(records: SessionRecords) {
-    this.#macKey = records.deriveKey("sidecar key names, mac 1", KEY_BYTES);
+    this.#mac = new KeyedHash(records.deriveKey("sidecar key names, mac 1", KEY_BYTES));
     this.#cipherKey = records.deriveKey("sidecar key names, cipher 1", KEY_BYTES);
   }
 
@@ -135,6 +135,6 @@ export class SealedNames {
   }
 
   #sivOf(plain: Uint8Array): Buffer {
-    return createHmac("sha256", this.#macKey).update(plain).digest().subarray(0, SIV_BYTES);
+    return Buffer.from(this.#mac.of(plain, "binary").slice(0, SIV_BYTES), "binary");
   }
 }

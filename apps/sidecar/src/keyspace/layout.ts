@@ -204,11 +204,11 @@ export function setBytesOperations(
   known: Uint8Array | undefined,
 ): Operation[] {
   if (isSame(known, bytes)) return [];
+  const set: Operation = { kind: "set", key: VALUE_KEY, content: { kind: "scalar", value: bytes } };
+  if (!root || (root.fields.size === 1 && root.fields.has("v"))) return [set];
   const operations: Operation[] = [];
-  for (const [name, view] of root?.fields ?? NO_FIELDS) {
-    if (name !== "v") clear(view, operations);
-  }
-  operations.push({ kind: "set", key: VALUE_KEY, content: { kind: "scalar", value: bytes } });
+  for (const [name, view] of root.fields) if (name !== "v") clear(view, operations);
+  operations.push(set);
   return operations;
 }
 

@@ -14,7 +14,8 @@ export class Reservations {
   readonly #all: Reservation[] = [];
 
   of(id: KeyId): Reservation | undefined {
-    return this.#all.find(({ ids }) => ids.has(id));
+    for (const reservation of this.#all) if (reservation.ids.has(id)) return reservation;
+    return undefined;
   }
 
   /** Resolves when the first key that another client has reserved is released, if there is one. */
