@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { expressBench } from "./express.bench.js";
 import { filesBench } from "./files.bench.js";
+import { firstKeysBench } from "./first-keys.bench.js";
 import { growthBench } from "./growth.bench.js";
 import { joinBench } from "./join.bench.js";
 import { latencyBench } from "./latency.bench.js";
@@ -33,12 +34,13 @@ const benches: Record<
   sizes: sizesBench,
   storage: storageBench,
   sidecar: (_, isBrief) => sidecarBench(isBrief),
+  "first-keys": firstKeysBench,
   tomcat: (_, isBrief) => tomcatBench(isBrief),
   visualizer: visualizerBench,
   webrtc: webRtcBench,
 };
 
-const BRIEF = ["store", "growth", "express", "files", "memory", "sidecar", "tomcat"];
+const BRIEF = ["store", "growth", "express", "files", "memory", "sidecar", "first-keys", "tomcat"];
 
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--report FILE]
 
@@ -72,7 +74,7 @@ function readOptions(): { only: readonly string[]; brief: boolean; report: strin
 }
 
 const { only, brief, report } = readOptions();
-const isRedisWanted = only.includes("store") || only.includes("memory");
+const isRedisWanted = ["store", "memory", "first-keys"].some((name) => only.includes(name));
 const redis = isRedisWanted ? await startRedis() : undefined;
 if (isRedisWanted && !redis)
   console.warn("redis-server is not installed: what compares with connect-redis is left out");

@@ -1,16 +1,13 @@
-/** How long clients of two sidecars wait: for the first new keys, and beside a huge command. */
+/** How long clients of two sidecars wait beside a huge command. */
 import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { RespConnection } from "../kit/resp-connection.js";
 import { encodeCommand } from "../kit/resp-frame.js";
 import { BUILT, type Sidecar, startSidecars } from "../kit/sidecars.js";
-import { startBareStore } from "./bare-store-process.js";
+import { AS_USED } from "./first-keys.bench.js";
 import { atMost, type Result } from "./result.js";
 
-const FIRST_KEYS = 1_000;
-/** The bulk test of connect-redis counts its keys, which live for one second. */
-const FIRST_KEYS_MS_MAX = 1_000;
 const WAIT_MS_MAX = 50;
 /** The default bounds. */
 const KEYS = 100_000;
@@ -20,14 +17,12 @@ const HASH_FIELDS = 65_536;
 const VALUE_BYTES = 8_000_000;
 
 export async function sidecarWaits(program = BUILT, only = /./): Promise<Result[]> {
-  const config = { ackDeadlineMs: 100, memcached: { listen: "127.0.0.1:0" } };
+  const config = { ...AS_USED, memcached: { listen: "127.0.0.1:0" } };
   const sidecars = await startSidecars(2, config, program);
   const [{ address, memcachedPort }] = sidecars as [Sidecar];
   const clients = await Promise.all(sidecars.map((each) => RespConnection.open(each.address)));
   try {
-    const results = [await firstKeys("two sidecars", address.port)];
-    const bare = await startBareStore();
-    results.push(await firstKeys("a bare store in Node", bare.port).finally(() => bare.stop()));
+    const results: Result[] = [];
     for (const [name, bytes] of [...manyFields(), ...manyKeys()]) {
       if (!only.test(name)) continue;
       const work = sendAndDiscard(name.includes("memcached") ? memcachedPort : address.port, bytes);
@@ -44,17 +39,6 @@ export async function sidecarWaits(program = BUILT, only = /./): Promise<Result[
     for (const client of clients) client.close();
     for (const { stop } of sidecars) await stop();
   }
-}
-
-/** The store has just started, so V8 has not optimized its code yet. */
-async function firstKeys(store: string, port: number): Promise<Result> {
-  const client = await RespConnection.open({ port });
-  const startMs = performance.now();
-  for (let at = 0; at < FIRST_KEYS; at++)
-    await client.call("SET", `sess:${at}`, "{}", "EX", "1800");
-  const tookMs = performance.now() - startMs;
-  client.close();
-  return row(`first 1,000 new keys of ${store}, one by one`, tookMs, FIRST_KEYS_MS_MAX);
 }
 
 type Requests = Iterable<[name: string, bytes: Buffer]>;

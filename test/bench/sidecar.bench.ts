@@ -12,6 +12,7 @@ import { RespConnection } from "../kit/resp-connection.js";
 import { encodeCommand } from "../kit/resp-frame.js";
 import { BUILT, type Sidecar, startSidecars } from "../kit/sidecars.js";
 import { startBareStore } from "./bare-store-process.js";
+import { AS_USED } from "./first-keys.bench.js";
 import { phpBench, type Store } from "./php-site.js";
 import { type RedisServer, startRedis } from "./redis.js";
 import { compareLoads, informative, type Load, type Result } from "./result.js";
@@ -30,7 +31,6 @@ const TRIAL_REQUESTS = 2_000;
 const TRIALS = 3;
 const PEER = "redis-server";
 const BARE = "a bare store in Node";
-const AS_USED = { ackDeadlineMs: 100 };
 
 /** What redis-benchmark is asked to do, and what was put there before. */
 interface Workload {

@@ -49,7 +49,9 @@ export interface SidecarStart {
 export class SidecarProcess extends Program {
   constructor({ config = {}, flags = [], environment, output, directory, program }: SidecarStart) {
     const file = join(directory, "sidecar.json");
-    writeFileSync(file, typeof config === "string" ? config : JSON.stringify(config));
+    // A warm-up would cost each test a second for each sidecar.
+    const text = typeof config === "string" ? config : JSON.stringify({ warmUpMs: 0, ...config });
+    writeFileSync(file, text);
     const main = program ?? [bundled("apps/sidecar", "src/main.ts")];
     super(process.execPath, [...main, "serve", "--config", file, ...flags], {
       cwd: directory,

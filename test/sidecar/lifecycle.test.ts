@@ -41,6 +41,15 @@ describe("a starting sidecar", PATIENCE, () => {
     expect(metrics).toContain(`session_mesh_info{node="${node}"`);
   });
 
+  test("leaves no key, member or count of its warm-up", async () => {
+    const serving = serve({ config: { ...ANY, admin: { port: 0 }, warmUpMs: 60_000 } });
+    const { redis, admin } = await serving.places();
+    const metrics = await (await fetch(`${admin}/metrics`)).text();
+    expect(metrics).toMatch(/^session_mesh_redis_commands_total 0$/m);
+    expect(metrics).not.toContain("warm-up");
+    expect(await ask(placeOf(redis[0]), "DBSIZE")).toBe(":0\r\n");
+  });
+
   test.runIf(existsSync("/dev/full"))("keeps serving when its log is on a full disk", async () => {
     const path = join(directory, "redis.sock");
     const output = openSync("/dev/full", "w");

@@ -21,6 +21,7 @@ import { createCommandTable } from "./resp/commands/table.js";
 import { registerDoorMetrics } from "./door-metrics.js";
 import { RedisServer } from "./resp/server.js";
 import { openStorage } from "./storage.js";
+import { warmUp } from "./warm-up.js";
 
 /** Where a node that serves is found; `serve` prints it as one line of JSON once all doors are open. */
 export interface ServingPlaces {
@@ -92,6 +93,11 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
     ));
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
   drainOnSignal(mesh, together(doors), { ...config.drain, log });
+  const warmUntilMs = performance.now() + config.warmUpMs;
+  // Real writes warm the process up better, and a node that loads many sessions has no time to spare.
+  const isCold = (): boolean =>
+    performance.now() < warmUntilMs && !keyspace.hasWritten && keyspace.hasFewKeys;
+  await warmUp(isCold).catch((failure: unknown) => onFailure(failure, "warm-up"));
   return {
     node: mesh.node,
     mesh: mesh.address,

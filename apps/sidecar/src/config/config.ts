@@ -36,6 +36,7 @@ export interface Config {
   readonly ackDeadlineMs?: number | undefined;
   readonly joinGraceMs: number;
   readonly requirePeers: boolean;
+  readonly warmUpMs: number;
   readonly limits: { readonly [Name in keyof Limits]?: number | undefined };
   readonly storage?:
     | { readonly dataDir: string; readonly durability: "disk" | "memory" }

@@ -305,6 +305,9 @@ export const configSchema: z.ZodType<Config> = object({
     .default(10_000)
     .meta(notes("after how long a node that reaches no seed is ready alone")),
   requirePeers: flag().default(false).meta(notes("never ready before a seed was reached")),
+  warmUpMs: durationMs(0)
+    .default(2_000)
+    .meta(notes("longest warm-up after the start; 0 turns it off")),
   limits: limits.prefault({}),
   storage: storage.optional(),
   admin: admin.optional(),

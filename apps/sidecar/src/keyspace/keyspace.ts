@@ -104,6 +104,11 @@ export class Keyspace {
     return { degradedCount: this.#degradedCount, missAskedCount, missUnknownCount };
   }
 
+  /** Whether a client has changed a key of the mesh. */
+  get hasWritten(): boolean {
+    return this.#keys.seq > 0;
+  }
+
   /** The estimated memory of the blobs that clients have read. */
   get readingsBytes(): number {
     return this.#keys.readings.bytes;
@@ -305,7 +310,7 @@ export class Keyspace {
   /** One step of a walk. A key stays in its partition, so a walk misses none. */
   *scan(db: number | undefined, step: number, visit?: (id: KeyId) => void): Steps<number> {
     const { isolation } = this.#keys;
-    const isShort = this.#hasFewKeys;
+    const isShort = this.hasFewKeys;
     yield* isolation.beforeScan(isShort);
     let count = 0;
     for (const id of this.#candidates(db, step)) {
@@ -320,7 +325,7 @@ export class Keyspace {
   }
 
   /** Estimated from one partition, which is a random sample. */
-  get #hasFewKeys(): boolean {
+  get hasFewKeys(): boolean {
     return this.mesh.records.held(0).length * PARTITION_COUNT + this.#local.size <= FEW_KEYS_MAX;
   }
 
