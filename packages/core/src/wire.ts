@@ -206,7 +206,7 @@ export function packItem(item: Item): Uint8Array {
 
 /** Local changes as one block of the change log. */
 export function packItems(items: readonly Item[]): Uint8Array {
-  return writeItems(frames.begin(), items).end().slice();
+  return writeItems(frames.begin(), items).copy();
 }
 
 export function unpackItems(block: Uint8Array): Item[] {
@@ -253,7 +253,7 @@ function commitToWire(commit: Commit): Wire {
 // Every write causes one of each. Writing their commits by hand gives the bytes of msgpackr in a
 // quarter of the time, because no arrays have to be built first.
 
-const FRAME_POOL_BYTES: Bytes = 16_384;
+const FRAME_POOL_BYTES: Bytes = 32_768;
 /** The longest head of a value, or the longest number. */
 const HEAD_BYTES_MAX: Bytes = 9;
 
@@ -288,6 +288,13 @@ class FrameWriter {
     if (this.#bytes.length > FRAME_POOL_BYTES)
       this.#bytes = new Uint8Array((this.#start = this.#at = 0));
     return frame;
+  }
+
+  /** Like `end`, but the frame gets memory of its own, and its place is used again. */
+  copy(): Uint8Array {
+    return this.#bytes.length > FRAME_POOL_BYTES
+      ? this.end().slice()
+      : this.#bytes.slice(this.#start, this.#at);
   }
 
   array(length: number): this {

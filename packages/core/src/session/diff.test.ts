@@ -156,6 +156,7 @@ describe("values", () => {
     );
     const { base } = session.document.read();
     expect(() => diff(base, { big: text(8_999), small: "a" }, { bytesMax: 100 })).not.toThrow();
+    expect(() => diff(base, { big: text(9_000) }, { bytesMax: 100 })).not.toThrow();
     expect(() => diff(base, { big: text(9_010) }, { bytesMax: 100 })).toThrow(/session\.big/);
   });
 });

@@ -187,6 +187,8 @@ export class SessionDocument {
     }
     this.raiseHlc(hlc);
     this.#advance(writer, clock + entries.length);
+    // The next read would have to fetch from memory again what is in the processor's cache now.
+    if (entries.length === 1) this.#root = existing.view();
     return encodeAppended({ writer, clock, entries });
   }
 

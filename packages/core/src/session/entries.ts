@@ -41,10 +41,10 @@ import {
   type View,
 } from "./view.js";
 
-/** Measured heap use after a read. An object, list or list element adds `BRANCH_BYTES`. */
-const DOCUMENT_BYTES = 1_000;
-const ENTRY_BYTES = 340;
-const BRANCH_BYTES = 450;
+/** Measured heap use after a read. An object, list, list element or counter adds `BRANCH_BYTES`. */
+const DOCUMENT_BYTES = 1_500;
+const ENTRY_BYTES = 250;
+const BRANCH_BYTES = 650;
 
 /** In a list this short, ranges also cover the unused ids between elements, at two bytes each. */
 const SHORT_LIST_MAX = 16;
@@ -64,6 +64,8 @@ class ParsedEntry {
   readonly clock: number;
   readonly leaf: Leaf;
   memo: View["memo"];
+  /** Whether there is a branch at its key. It spares most writes a search for one. */
+  hasBranch = false;
   readonly #rev: number;
   readonly #seen: VersionVector | undefined;
   /** Undefined if the other fields reproduce it. */
@@ -187,7 +189,6 @@ export class Entries extends Map<string, ParsedEntry> {
   /** Whether any list element was removed by an entry of its own. */
   hasRemovals = false;
   #keptCount = 0;
-  #branchCount = 0;
   readonly #root = new Branch(ROOT_KEY);
   /** Undefined in a session of scalars. */
   #branches: Map<string, Branch> | undefined;
@@ -196,7 +197,7 @@ export class Entries extends Map<string, ParsedEntry> {
 
   /** An estimate of the memory in use, without the values. */
   get overheadBytes(): number {
-    const branches = Math.min(this.#branchCount, this.#keptCount);
+    const branches = this.#branches?.size ?? 0;
     return DOCUMENT_BYTES + this.#keptCount * ENTRY_BYTES + branches * BRANCH_BYTES;
   }
 
@@ -307,8 +308,10 @@ export class Entries extends Map<string, ParsedEntry> {
     let branch = branches.get(key);
     if (branch) return branch;
     branches.set(key, (branch = new Branch(key, parent, step)));
-    if (branch.isElement) (parent.slots ??= []).push(branch);
-    else if (!this.has(key)) (parent.fields ??= []).push(key);
+    const entry = this.get(key);
+    if (entry) entry.hasBranch = true;
+    else if (branch.isElement) (parent.slots ??= []).push(branch);
+    else (parent.fields ??= []).push(key);
     return branch;
   }
 
@@ -317,12 +320,12 @@ export class Entries extends Map<string, ParsedEntry> {
   #addAttribute(entry: ParsedEntry, parent: Branch, step: Step): Merge | undefined {
     const { key, leaf } = entry;
     const rival = this.get(key);
-    let branch = this.#branches?.get(key);
-    if (!rival && !branch && leaf.kind !== "scalar") this.#branchCount += 1;
+    let branch = !rival || rival.hasBranch ? this.#branches?.get(key) : undefined;
     if (this.#keepLater(entry, rival) === entry) {
       const isBranch = leaf.kind === "object" || leaf.kind === "list" || leaf.kind === "atomic";
       if (isBranch) branch ??= this.#branchAt(key, parent, step);
       else if (!rival && !branch) (parent.fields ??= []).push(key);
+      entry.hasBranch = branch !== undefined;
       this.set(key, entry);
       if (!branch) markFieldStale(parent, entry);
       markStale(branch ?? parent);
@@ -333,7 +336,6 @@ export class Entries extends Map<string, ParsedEntry> {
   #addElement(entry: ParsedEntry, list: Branch, step: Step): Merge | undefined {
     if (this.#addRanges(entry, list)) return undefined;
     if (list.hasRangeOver(step)) return this.#drop(1);
-    if (!this.#branches?.has(entry.key)) this.#branchCount += 1;
     const element = this.#branchAt(entry.key, list, step);
     const rival = this.get(entry.key);
     const isRemoval = entry.leaf.kind === "cleared";

@@ -70,7 +70,7 @@ describe("bytes", () => {
       }
     };
     fill(1);
-    expect(node.table.counts).toMatchObject({ hot: 10, cold: 10 });
+    expect(node.table.counts).toMatchObject({ hot: 7, cold: 13 });
     fill(9);
     expect(node.table.counts).toMatchObject({ hot: 3, cold: 17 });
     expect(node.table.counts.hotBytes).toBeLessThan(15_000);

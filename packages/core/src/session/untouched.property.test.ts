@@ -90,6 +90,30 @@ test("a change in place at any depth gives the same operations as a full compari
   fc.assert(property, { numRuns: 2_000 });
 });
 
+test.each([-0, Number.NaN, Infinity, undefined, new Date(0), Object(2), 2.5, "", null])(
+  "overwriting a number with %s gives the same operations as a full comparison",
+  (value) => {
+    const read = reading({ a: 1, b: { c: 1 } });
+    Object.assign(read.value, { a: value });
+    expect(diff(read.base, read.value, LIMITS)).toEqual(withALookAtAll(read));
+  },
+);
+
+test("M12: overwriting a number also clears the object that it hides", () => {
+  const documents = [{ a: { b: 1 } }, { a: 1 }].map((value, i) => {
+    const document = SessionDocument.create();
+    const stamp = { hlc: (i + 1) as Hlc, writer: (i + 1) as WriterId };
+    document.commit(diff(document.read().base, value, LIMITS), stamp, 1);
+    return document.encode();
+  });
+  const merged = SessionDocument.create();
+  for (const update of documents) merged.apply(update, 2);
+  const read = merged.read();
+  expect(read.value).toEqual({ a: 1 });
+  Object.assign(read.value, { a: 2 });
+  expect(diff(read.base, read.value, LIMITS)).toContainEqual({ kind: "clear", key: "/a/b" });
+});
+
 test("an inherited or non-enumerable attribute counts as deleted", () => {
   const read = reading(JSON.parse('{ "__proto__": {}, "kept": 1 }') as JsonObject);
   Reflect.deleteProperty(read.value, "__proto__");

@@ -110,7 +110,8 @@ class BorrowedConnection implements Connection {
   send(frame: Uint8Array): void {
     if (this.#isClosing) return;
     this.#sentBytes += frame.length;
-    say(this.#port, { order: "send", id: this.#id, frame });
+    // Frames share a buffer, and a message would copy all of it.
+    say(this.#port, { order: "send", id: this.#id, frame: frame.slice() });
   }
 
   trust(): void {
