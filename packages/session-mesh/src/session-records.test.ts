@@ -29,6 +29,44 @@ test("a record is written at once, acknowledged, and read by reference on anothe
   expect(b.records.describe(name)?.absoluteExpiresAtMs).toBe(absoluteExpiresAtMs);
 });
 
+test("a reading keeps its content and digest when the session changes afterwards", async () => {
+  const { records } = await startNode();
+  const name = records.nameOf("some key");
+  const write = (byte: number, idleMs: number): unknown =>
+    records.commit(name, { operations: [setting("v", Uint8Array.of(byte))], birth: {}, idleMs });
+  write(1, 60_000);
+  const reading = records.get(name);
+  const { root, status, ...described } = { ...records.look(name) } as Record<string, unknown>;
+  expect({ ...records.describe(name) }).toEqual(described);
+  write(2, 120_000);
+  for (const [field, value] of Object.entries({ ...described, root, status })) {
+    expect(Reflect.get(reading, field), field).toEqual(value);
+  }
+  expect(records.describe(name)?.digest).not.toEqual(described["digest"]);
+});
+
+test("a reading of the envelope leaves a packed session packed", async () => {
+  const [a, b] = (await startCluster({ mesh: { idKey: "k".repeat(32) } })).nodes;
+  const name = a.records.nameOf("some key");
+  a.records.commit(name, { operations: [setting("v", Uint8Array.of(1))], birth: {} });
+  await a.records.awaitAcks({ seq: 1, acks: "all" });
+  expect(b.records.get(name, "envelope")).toMatchObject({ lifetime: "live", root: undefined });
+  expect(b.status().sessions).toMatchObject({ hot: 0, cold: 1 });
+  b.records.get(name);
+  expect(b.status().sessions).toMatchObject({ hot: 1, cold: 0 });
+});
+
+test("a listener that is added after some writes gets events with digests", async () => {
+  const mesh = await startNode();
+  const name = mesh.records.nameOf("some key");
+  const change = { operations: [setting("v", Uint8Array.of(1))], birth: {} };
+  mesh.records.commit(name, change);
+  const digests: unknown[] = [];
+  mesh.on("event", (event) => event.type === "session-committed" && digests.push(event.digest));
+  mesh.records.commit(name, change);
+  expect(digests).toEqual([mesh.records.describe(name)?.digest]);
+});
+
 test("P3: a session that is not held can be destroyed until the time it would expire", async () => {
   const [a, b] = (await startCluster({ mesh: { idKey: "k".repeat(32) } })).nodes;
   const name = a.records.nameOf("gone");

@@ -1,4 +1,5 @@
 /** Tokens as text: what comes back of them, and what is refused. */
+import { createHmac } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeToken, encodeToken } from "./version-tokens.js";
@@ -16,6 +17,17 @@ const vectors = fc
   .map((pairs) => pairs.sort(([a], [b]) => a - b).flat());
 
 describe("a version token", () => {
+  test.each(["new", "ß".repeat(40)])(
+    "P11: has the signature of earlier versions under %s",
+    (secret) => {
+      const bytes = Buffer.from(encodeToken([7, 300], "an ïd", [secret]) as string, "base64url");
+      const hmac = createHmac("sha256", secret).update("session-mesh token 1\0an ïd\0");
+      expect(bytes.subarray(0, 10)).toEqual(
+        hmac.update(bytes.subarray(10)).digest().subarray(0, 10),
+      );
+    },
+  );
+
   test("P5: carries up to three revisions, and is signed for its session", () => {
     fc.assert(
       fc.property(vectors, (revisions) => {

@@ -8,7 +8,7 @@
  * The MAC covers the session id. A forged token could only make its sender wait, so 80 bits
  * suffice.
  */
-import { createHmac, randomInt, timingSafeEqual } from "node:crypto";
+import { randomInt, timingSafeEqual } from "node:crypto";
 import {
   beyond,
   joinVectors,
@@ -16,6 +16,8 @@ import {
   type Unshared,
   type VersionVector,
 } from "@session-mesh/core";
+import { RecentMap } from "../recent-map.js";
+import { KeyedHash } from "../session-ids.js";
 
 /** How long a client keeps a token: what it tells of has reached all nodes that can be reached by then. */
 export const TOKEN_LIFE_MS: Millis = 60_000;
@@ -349,10 +351,15 @@ export function decodeToken(value: string): VersionToken | undefined {
   return { value, revisions, isSignedFor };
 }
 
-/** As latin1 text, because a Buffer from `digest()` costs an allocation outside the heap. */
+/** An app has a few secrets, and every response to a write needs the hash of one. */
+const hashes = new RecentMap<string, KeyedHash>(64);
+
+/** As latin1 text, because a Buffer for the digest costs an allocation outside the heap. */
 function macOf(body: Uint8Array, id: string, secret: string): string {
-  const hmac = createHmac("sha256", secret).update(`session-mesh token 1\0${id}\0`).update(body);
-  return hmac.digest("binary").slice(0, MAC_BYTES);
+  let hash = hashes.get(secret);
+  if (!hash) hashes.set(secret, (hash = new KeyedHash(Buffer.from(secret))));
+  const message = Buffer.concat([Buffer.from(`session-mesh token 1\0${id}\0`), body]);
+  return hash.of(message, "binary").slice(0, MAC_BYTES);
 }
 
 function readRevisions(body: Buffer): VersionVector | undefined {
