@@ -11,12 +11,16 @@ import { buildRelease, dialectOf } from "./build-release.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 import { Rollout } from "./rollout.js";
 
-const previous = await buildRelease("277d119");
+type Release = typeof b2f7650;
+
 const RELEASES = [
-  ["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650] as const,
-  // A clone without history has only the first release.
-  ...(previous ? [["277d119", previous] as const] : []),
+  ["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650] as readonly [string, Release],
 ];
+for (const commit of ["277d119", "c1e896e"]) {
+  const release = await buildRelease(commit);
+  // A clone without history has only the first release.
+  if (release) RELEASES.push([commit, release]);
+}
 
 const cleanUps: (() => unknown)[] = [];
 afterEach(async () => {

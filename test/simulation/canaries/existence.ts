@@ -92,7 +92,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
       {
         file: `${CORE}/local-sessions.ts`,
         find: `    if (table.tombstone(session)) return { status: "gone" };\n`,
-        replace: `    if (this.read(session).status !== "found") return { status: "gone" };\n`,
+        replace: `    if (toReadResult(this.get(session, "live")).status !== "found") return { status: "gone" };\n`,
       },
     ],
   },
