@@ -109,12 +109,15 @@ async function serveTwice(
   return [await serve(one, two), await serve(two, one)];
 }
 
+/** Two runs of yarn 1 damage a cache that they share. */
+const YARN_1 = ["npx", "yarn@1.22.22", "--cache-folder", ".yarn-cache"];
+
 const ROUTES: readonly (readonly [string, () => readonly string[]])[] = [
   ["npm, file", () => ["npm", "install", file, ...BESIDE]],
   ["npm, git", () => ["npm", "install", url, ...BESIDE]],
   ["pnpm, file", () => ["npx", "pnpm@12.21.0", "add", file, ...BESIDE]],
-  ["yarn 1, file", () => ["npx", "yarn@1.22.22", "add", `file:${file}`, ...BESIDE]],
-  ["yarn 1, git", () => ["npx", "yarn@1.22.22", "add", url, ...BESIDE]],
+  ["yarn 1, file", () => [...YARN_1, "add", `file:${file}`, ...BESIDE]],
+  ["yarn 1, git", () => [...YARN_1, "add", url, ...BESIDE]],
   [
     "yarn 4, file",
     () => ["npx", "@yarnpkg/cli-dist@4", "add", `session-mesh@file:${file}`, ...BESIDE],
