@@ -630,8 +630,10 @@ export class Sharing {
         return !isAcked && !this.#hasCaughtUp(member, session.changedAtMs);
       });
     }
-    // A writer that this process never met may have ended just before this one started.
-    const endedAtMs = this.#endedWriters.get(writer) ?? this.#startedAtMs;
+    // A writer that this process never met may have ended just before this one started, or may
+    // have run under the same name since.
+    const endedAtMs =
+      this.#endedWriters.get(writer) ?? Math.max(this.#startedAtMs, roster.nameSharedAtMs);
     if (!roster.hasWriter(writer) && !this.#isStillSpreading(endedAtMs)) return [];
     return members.filter((member) => {
       const fact = roster.get(member)?.fact;

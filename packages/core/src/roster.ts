@@ -73,6 +73,8 @@ export class Roster {
   hasHeardOfAll = false;
   /** After that, this node has once had a link to every live member. */
   hasJoined = false;
+  /** When a peer last knew another process under this node's name. */
+  nameSharedAtMs: Millis = Number.NEGATIVE_INFINITY;
   /** Grows whenever a member's fact or link changes, or a report of a live node is rejected. */
   changeCount = 0;
   /** The clocks of trusted members. */
@@ -287,6 +289,7 @@ export class Roster {
   hearOfSelf(fact: MemberFact, accuser: NodeId): void {
     if (fact.incarnation < this.self.incarnation || isSame(fact, this.self)) return;
     if (fact.incarnation > this.self.incarnation + LEAP_MAX) return;
+    if (fact.writer !== this.self.writer) this.nameSharedAtMs = this.#context.elapsedMs();
     this.#setSelf({ incarnation: fact.incarnation + 1 });
     this.untold.put(this.self);
     this.#context.emit({ type: "refuted", incarnation: this.self.incarnation, accuser });
