@@ -87,8 +87,8 @@ const DIGEST_BYTES = 32;
 const SHORT_MESSAGE_BYTES = 256;
 
 /**
- * HMAC-SHA256 under one key (RFC 2104). A new key needs three, and a write one. Two calls of `hash` take a
- * third of the time of `createHmac`, which sets the key up each time and leaves a native object.
+ * HMAC-SHA256 under one key (RFC 2104), for the path of a write. Two calls of `hash` take a third
+ * of the time of `createHmac`, which sets the key up each time and leaves a native object.
  */
 export class KeyedHash {
   readonly #key: Uint8Array;

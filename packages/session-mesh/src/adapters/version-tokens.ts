@@ -352,7 +352,8 @@ export function decodeToken(value: string): VersionToken | undefined {
 }
 
 /** An app has a few secrets, and every response to a write needs the hash of one. */
-const hashes = new RecentMap<string, KeyedHash>(64);
+const SECRETS_MAX = 64;
+const hashes = new RecentMap<string, KeyedHash>(SECRETS_MAX);
 
 /** As latin1 text, because a Buffer for the digest costs an allocation outside the heap. */
 function macOf(body: Uint8Array, id: string, secret: string): string {
