@@ -173,6 +173,19 @@ export class Membership {
     return this.roster.expectedNodes();
   }
 
+  /**
+   * The longest time since a member left whose address does not answer; undefined if there is none.
+   * Such a member may be back behind a cut.
+   */
+  get silentLeaverAgeMs(): Millis | undefined {
+    let leftAtMs = Number.POSITIVE_INFINITY;
+    for (const { fact, sinceMs } of this.roster.members()) {
+      if (fact.state !== "left" || !this.#dialer.isSilent(fact.address)) continue;
+      leftAtMs = Math.min(leftAtMs, sinceMs);
+    }
+    return Number.isFinite(leftAtMs) ? this.#context.elapsedMs() - leftAtMs : undefined;
+  }
+
   /** How long it may still take until members that knew this address dial it, or a seed answers. */
   get callersLeftMs(): Millis {
     const isDialling = this.#hasSeeds && !this.roster.hasHeardOfAll;
@@ -219,10 +232,13 @@ export class Membership {
   }
 
   dialFailed(address: string, failure: DialFailure): void {
-    const isUnreachable = failure.code === "unreachable";
-    this.#dialer.failed(address, isUnreachable && failure.isNobodyThere === true);
-    if (isUnreachable) this.#refusals.delete(address);
-    else this.#addRefusal({ address, ...failure });
+    if (failure.code === "unreachable") {
+      this.#dialer.failed(address, failure.isNobodyThere === true ? "empty" : "silent");
+      this.#refusals.delete(address);
+    } else {
+      this.#dialer.failed(address);
+      this.#addRefusal({ address, ...failure });
+    }
   }
 
   linkOpened(
@@ -651,6 +667,8 @@ interface Attempt {
   isOwn: boolean;
   /** The last attempt showed that no node listens there. */
   isEmpty: boolean;
+  /** The last attempt got no answer at all, or none before the next one was due. */
+  isSilent: boolean;
   isDialing: boolean;
   delayMs: Millis;
   nextAtMs: Millis;
@@ -683,6 +701,10 @@ class Dialer {
 
   isEmpty(address: string): boolean {
     return this.#attempts.get(address)?.isEmpty === true;
+  }
+
+  isSilent(address: string): boolean {
+    return this.#attempts.get(address)?.isSilent === true;
   }
 
   /** Replaces the seeds; returns those that are seeds no more. Members there are dialled as ever. */
@@ -721,7 +743,7 @@ class Dialer {
   /** The link that was dialled is open. */
   opened(address: string): void {
     const attempt = this.#attempts.get(address);
-    if (attempt) attempt.isDialing = false;
+    if (attempt) attempt.isDialing = attempt.isSilent = false;
   }
 
   /** A member answered at this address. */
@@ -733,11 +755,12 @@ class Dialer {
   }
 
   /** The attempt failed, or its link was refused. */
-  failed(address: string, isEmpty = false): void {
+  failed(address: string, reason?: "empty" | "silent"): void {
     const attempt = this.#attempts.get(address);
     if (!attempt) return;
     attempt.isDialing = false;
-    attempt.isEmpty = isEmpty;
+    attempt.isEmpty = reason === "empty";
+    attempt.isSilent = reason === "silent";
   }
 
   /** After a refusal, the address is tried rarely. */
@@ -771,6 +794,7 @@ class Dialer {
     const isMember = attempt.node !== undefined;
     // Where a machine is silent, an attempt may hang for longer than it takes the member to be back.
     if ((attempt.isDialing && !isMember) || attempt.nextAtMs > nowMs) return;
+    attempt.isSilent ||= attempt.isDialing;
     attempt.isDialing = true;
     const { redialDelayMsMax } = this.#context.limits;
     // The seed may start without knowing this node, and waits only a moment before it is ready.
@@ -791,6 +815,7 @@ function newAttempt(isSeed: boolean): Attempt {
     node: undefined,
     isOwn: false,
     isEmpty: false,
+    isSilent: false,
     isDialing: false,
     delayMs: FIRST_DELAY_MS,
     nextAtMs: Number.NEGATIVE_INFINITY,

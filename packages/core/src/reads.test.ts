@@ -34,6 +34,7 @@ const evidence = (known: Partial<Evidence>): Evidence => ({
   copy: undefined,
   missing: [DOWN],
   bornAtMs: undefined,
+  leftAtMs: undefined,
   comparedAtMs: () => 0,
   marginMs: 60_000,
   ...known,
@@ -73,6 +74,13 @@ describe("an id with a known creation time", () => {
   test("is absent if it predates the last audit with every missing member by the margin", () => {
     expect(existenceOf(evidence({ bornAtMs, comparedAtMs: () => 1_060_001 }))).toBe("absent");
     expect(existenceOf(evidence({ bornAtMs, comparedAtMs: () => 1_060_000 }))).toBe("unknown");
+  });
+
+  test("is unknown if a silent member left before it, unless this node saw the session expire", () => {
+    const known = { bornAtMs, missing: [] };
+    expect(existenceOf(evidence({ ...known, leftAtMs: 1_059_999 }))).toBe("unknown");
+    expect(existenceOf(evidence({ ...known, leftAtMs: 1_060_000 }))).toBe("absent");
+    expect(existenceOf(evidence({ ...known, leftAtMs: 0, copy: "idle-expired" }))).toBe("absent");
   });
 
   test("is unknown if one missing member has not been audited since then", () => {

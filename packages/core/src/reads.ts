@@ -38,6 +38,8 @@ export interface Evidence {
   readonly missing: readonly NodeId[] | undefined;
   /** When the session's id was made, if the id says so. */
   readonly bornAtMs: Millis | undefined;
+  /** When the first member left that may be back behind a cut, if there is one. */
+  readonly leftAtMs: Millis | undefined;
   /** When this node and a member last had the same sessions; 0 for never. */
   readonly comparedAtMs: (member: NodeId) => Millis;
   /** The possible error of these times. */
@@ -46,10 +48,13 @@ export interface Evidence {
 
 /** The one rule for Express, `MeshStore`, the sidecar and Tomcat. */
 export function existenceOf(evidence: Evidence): Existence {
-  const { copy, missing, bornAtMs, comparedAtMs, marginMs } = evidence;
+  const { copy, missing, bornAtMs, leftAtMs, comparedAtMs, marginMs } = evidence;
   if (copy === "live") return "found";
   if (copy === "destroyed" || copy === "over") return "absent";
   if (!missing) return "unknown";
+  // A member hands its sessions over when it leaves, but not those that it creates on its return.
+  const isNewer = bornAtMs !== undefined && bornAtMs + marginMs > (leftAtMs ?? Infinity);
+  if (isNewer && copy === undefined) return "unknown";
   if (missing.length === 0) return "absent";
   // A missing member may have a touch that revives an expired copy.
   if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";
@@ -232,13 +237,14 @@ export class Pulls {
     const { table, unreadable } = this.#sessions;
     const missing = this.#membership.expected()?.filter((member) => !answered.has(member));
     const local = table.get(session);
-    const copy = local
-      ? lifetimeAt(local, this.#sessions.nowMs())
-      : table.tombstone(session) && "destroyed";
+    const nowMs = this.#sessions.nowMs();
+    const copy = local ? lifetimeAt(local, nowMs) : table.tombstone(session) && "destroyed";
+    const ageMs = bornAtMs === undefined ? undefined : this.#membership.silentLeaverAgeMs;
     const status = existenceOf({
       copy,
       missing,
       bornAtMs,
+      leftAtMs: ageMs === undefined ? undefined : nowMs - ageMs,
       comparedAtMs: (member) => this.#retention.comparedAtMs(member, session),
       // The sums that were compared may have been on their way for a while.
       marginMs: clockMarginMs + auditDeadlineMs,

@@ -118,15 +118,15 @@ export class Visitors {
     return held.length > 0 && !holder.isPaused && !mayBeOver(holder) && !mayBeOver(run);
   }
 
-  /** Whether a node rightly takes another one for gone, or no member that told it of the others knew it. */
+  /** Whether `run` rightly does not count `holder` as missing: it left, is gone, or is unknown. */
   #isGivenUp(run: NodePort, holder: NodePort): boolean {
     const { members } = run.replica.status();
     const known = members.find(({ node }) => node === holder.node);
-    if (!known && this.#isNews(run, holder)) return true;
+    if (known ? known.state === "left" : this.#isNews(run, holder)) return true;
     const startedAtMs = this.#startedAtMs.get(run) ?? 0;
     const doubtedAtMs = this.#doubtedAtMs.get(run)?.get(holder.node) ?? startedAtMs;
     const isLong = this.#simulator.nowMs - doubtedAtMs >= run.config.limits.goneAfterMs;
-    return isLong && (!known || known.state === "gone" || known.state === "left");
+    return isLong && (!known || known.state === "gone");
   }
 
   /** Whether a node was told of members, and none of its peers counts `other` as one either. */
