@@ -14,7 +14,6 @@ import {
   writerOf,
 } from "./model/node.suite.js";
 import { ChangeLog } from "./replication.js";
-import { packItem } from "./wire.js";
 import { sessionId, TableNode } from "./session/model/table.suite.js";
 
 const awaitAcks = (node: TestNode, seq: number, acks: number | "all", deadlineMs?: number) =>
@@ -383,6 +382,26 @@ describe("a pusher", () => {
     expect([b.fingerprint, isAcked(a, 400)]).toEqual([a.fingerprint, true]);
   });
 
+  test("keeps the changes that a member lacks, and drops them once it has them", () => {
+    const [a, b] = pair({});
+    const write = (from: number): void => {
+      for (let n = from; n < from + 320; n++) a.write(n);
+    };
+    const logBytes = (): number => a.replica.status().logFill.bytes;
+    connect(a, b);
+    settle([a, b]);
+    a.lose("b");
+    b.lose("a");
+    write(0);
+    const whileAway = logBytes();
+    connect(a, b);
+    expect(itemsOf(settle([a, b], PUSH_ONLY)).filter(({ kind }) => kind === "delta")).toHaveLength(
+      320,
+    );
+    write(320);
+    expect(logBytes() / whileAway).toBeCloseTo(1, 1);
+  });
+
   test("P9: leaves a long log to the bulk join for a new peer", () => {
     const [a, b] = pair({ changeLogBytesMax: 300 });
     for (let i = 0; i < 1_200; i++) a.write(i);
@@ -462,21 +481,4 @@ test("the change log stays within its bounds, and keeps every change above its r
       });
     }),
   );
-});
-
-test.each([50, 100, 1_000])("P1: a log of %i changes returns packed ones unaltered", (entries) => {
-  const log = new ChangeLog({ ...DEFAULT_LIMITS, changeLogEntriesMax: entries });
-  const node = new TableNode(11);
-  const changes = Array.from({ length: 400 }, (_, n) => {
-    const id = String(n >> 2).padStart(22, "A") as SessionId;
-    const change = n % 4 === 3 ? node.destroy(id) : node.write(id, (value) => (value["n"] = n));
-    log.pack(log.append(change) - 10);
-    return change;
-  });
-  const kept = changes.slice(log.deltaFloorSeq);
-  const returned = kept.map((_, i) => log.itemAt(log.deltaFloorSeq + i + 1));
-  expect(returned.map((change) => change && packItem(change))).toEqual(kept.map(packItem));
-  const ids = kept.map((_, i) => log.sessionAt(log.deltaFloorSeq + i + 1));
-  expect(ids).toEqual(kept.map(({ session }) => session));
-  expect(returned[0] !== kept[0], "was packed").toBe(entries > 50);
 });

@@ -13,20 +13,12 @@
 import { type Limits, setNewest } from "./config.js";
 import type { AckOutcome, Context, Ticket } from "./context.js";
 import { assert } from "./errors.js";
-import {
-  type Bytes,
-  type Millis,
-  type NodeId,
-  SESSION_ID_LENGTH,
-  type SessionId,
-  type WriterId,
-} from "./ids.js";
+import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import { type Item, itemBytes, type PushMessage } from "./messages.js";
 import type { Audits } from "./repair.js";
 import type { Sessions } from "./sessions.js";
 import type { Storage } from "./storage.js";
-import { packItems, unpackItems } from "./wire.js";
 
 /** Whole sessions replace their changes only from this many changes in all, and per session. */
 const CHANGES_MIN = 16;
@@ -41,9 +33,8 @@ const PROCESSES_PER_MEMBER_MAX = 4;
 /** A new node that would get more whole sessions than this from the log gets them in bulk (P9). */
 const NEWCOMER_STATES_MAX = 1_000;
 
-/** Changes that all peers were sent are packed in blocks of this many, unless they are large. */
-const BLOCK_CHANGES = 64;
-const BLOCK_BYTES_MAX: Bytes = 256 * 1_024;
+/** This many of the latest changes keep their deltas even if every member has them. */
+const RECENT_CHANGES = 64;
 
 /** How many points of the log have a time. Beyond that, the older half is thinned out. */
 const LOG_TIMES_MAX = 1_024;
@@ -126,7 +117,6 @@ export class Pusher {
   push(item: Item): number {
     const { pushBatchBytesMax, pushDelayMs } = this.#context.limits;
     const seq = this.log.append(item);
-    let sentToAllSeq = seq;
     for (const stream of this.#streams.values()) {
       const delayMs = stream.inFlight.length === 0 ? 0 : pushDelayMs;
       if (this.log.bytesAfter(stream.sentSeq) >= pushBatchBytesMax) {
@@ -135,10 +125,18 @@ export class Pusher {
         stream.flushDelayMs = delayMs;
         this.#context.schedule({ kind: "push-flush", peer: stream.peer }, delayMs);
       }
-      sentToAllSeq = Math.min(sentToAllSeq, stream.sentSeq);
     }
-    this.log.pack(sentToAllSeq);
+    if (seq % RECENT_CHANGES === 0) this.#dropAcknowledgedDeltas();
     return seq;
+  }
+
+  /** No member asks for them again, and a new node is better served with whole sessions. */
+  #dropAcknowledgedDeltas(): void {
+    let seq = this.log.headSeq - RECENT_CHANGES;
+    for (const member of this.#membership.roster.expectedNodes()) {
+      seq = Math.min(seq, this.#streams.get(member)?.ackedSeq ?? 0);
+    }
+    this.log.dropDeltas(seq);
   }
 
   fireFlush(peer: NodeId): void {
@@ -338,12 +336,10 @@ export class Pusher {
     let seq = fromSeqExclusive;
     while (seq < headSeq && bytes < this.#context.limits.pushBatchBytesMax) {
       seq += 1;
-      const change = this.log.itemAt(seq);
-      assert(change !== undefined, "a change lost its delta above the floor", seq);
-      // A change that fails validation when it is unpacked would be a gap for the peer too.
-      const item = change.kind === "unreadable" ? this.#sessions.wholeItem(change.session) : change;
+      const item = this.log.itemAt(seq);
+      assert(item !== undefined, "a change lost its delta above the floor", seq);
       // The session may have expired, and another one may have its id by now.
-      if (!item || !this.#sessions.table.isCurrent(seq, item)) continue;
+      if (!this.#sessions.table.isCurrent(seq, item)) continue;
       items.push(item);
       bytes += itemBytes(item);
     }
@@ -755,16 +751,11 @@ export class ChangeLog {
   floorSeq = 0;
   readonly #limits: Limits;
   // Three rings and not one of objects: a change then leaves nothing for the garbage collector.
-  /** Each change, or the block that it was packed into. */
-  readonly #items: (Item | Uint8Array | undefined)[] = [undefined];
-  /** The id of each change's session, or the ids of its whole block in one string. */
-  readonly #sessions: (string | undefined)[] = [undefined];
+  readonly #items: (Item | undefined)[] = [undefined];
+  readonly #sessions: (SessionId | undefined)[] = [undefined];
   /** The bytes of each change and all before it. */
   readonly #totals: Bytes[] = [0];
   #totalBytes: Bytes = 0;
-  /** Where the next block begins. */
-  #packedSeq = 0;
-  #lastUnpacked: { readonly block: Uint8Array; readonly items: readonly Item[] } | undefined;
 
   constructor(limits: Limits) {
     this.#limits = limits;
@@ -779,51 +770,26 @@ export class ChangeLog {
     this.#sessions[slot] = item.session;
     this.#totals[slot] = this.#totalBytes;
     this.floorSeq = Math.max(0, this.headSeq - changeLogEntriesMax);
-    while (
-      this.deltaFloorSeq < this.floorSeq ||
-      this.bytesAfter(this.deltaFloorSeq) > changeLogBytesMax
-    ) {
-      this.deltaFloorSeq += 1;
-      this.#items[this.#slot(this.deltaFloorSeq)] = undefined;
+    this.dropDeltas(this.floorSeq);
+    while (this.bytesAfter(this.deltaFloorSeq) > changeLogBytesMax) {
+      this.dropDeltas(this.deltaFloorSeq + 1);
     }
     return this.headSeq;
   }
 
-  /**
-   * Packs the next block if it ends by `toSeq`. Few changes are ever sent again, and as objects they
-   * would all live long enough to burden the garbage collector.
-   */
-  pack(toSeq: number): void {
-    const floorSeq = Math.ceil(this.deltaFloorSeq / BLOCK_CHANGES) * BLOCK_CHANGES;
-    const fromSeq = Math.max(this.#packedSeq, floorSeq);
-    const endSeq = fromSeq + BLOCK_CHANGES;
-    if (endSeq > toSeq) return;
-    this.#packedSeq = endSeq;
-    if (this.bytesAfter(fromSeq) - this.bytesAfter(endSeq) > BLOCK_BYTES_MAX) return;
-    const items: Item[] = [];
-    for (let seq = fromSeq + 1; seq <= endSeq; seq++) items.push(this.itemAt(seq) as Item);
-    const block = packItems(items);
-    const ids = items.map(({ session }) => session).join("");
-    for (let seq = fromSeq + 1; seq <= endSeq; seq++) {
-      this.#items[this.#slot(seq)] = block;
-      this.#sessions[this.#slot(seq)] = ids;
+  dropDeltas(toSeqInclusive: number): void {
+    while (this.deltaFloorSeq < toSeqInclusive) {
+      this.deltaFloorSeq += 1;
+      this.#items[this.#slot(this.deltaFloorSeq)] = undefined;
     }
   }
 
   itemAt(seq: number): Item | undefined {
-    const entry = seq > this.deltaFloorSeq ? this.#items[this.#slot(seq)] : undefined;
-    if (!(entry instanceof Uint8Array)) return entry;
-    if (this.#lastUnpacked?.block !== entry) {
-      this.#lastUnpacked = { block: entry, items: unpackItems(entry) };
-    }
-    return this.#lastUnpacked.items[(seq - 1) % BLOCK_CHANGES];
+    return seq > this.deltaFloorSeq ? this.#items[this.#slot(seq)] : undefined;
   }
 
   sessionAt(seq: number): SessionId | undefined {
-    const ids = seq > this.floorSeq ? this.#sessions[this.#slot(seq)] : undefined;
-    if (ids === undefined) return undefined;
-    const at = ids.length > SESSION_ID_LENGTH ? ((seq - 1) % BLOCK_CHANGES) * SESSION_ID_LENGTH : 0;
-    return ids.slice(at, at + SESSION_ID_LENGTH) as SessionId;
+    return seq > this.floorSeq ? this.#sessions[this.#slot(seq)] : undefined;
   }
 
   /** The bytes of all changes after this one; infinite if some have lost their deltas. */

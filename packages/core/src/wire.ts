@@ -204,15 +204,6 @@ export function packItem(item: Item): Uint8Array {
   return new Uint8Array(packr.pack(itemToWire(item)));
 }
 
-/** Local changes as one block of the change log. */
-export function packItems(items: readonly Item[]): Uint8Array {
-  return writeItems(frames.begin(), items).copy();
-}
-
-export function unpackItems(block: Uint8Array): Item[] {
-  return readItems(pushUnpackr.unpack(block));
-}
-
 const EMPTY: Wire = [];
 
 function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>): Wire {
@@ -288,13 +279,6 @@ class FrameWriter {
     if (this.#bytes.length > FRAME_POOL_BYTES)
       this.#bytes = new Uint8Array((this.#start = this.#at = 0));
     return frame;
-  }
-
-  /** Like `end`, but the frame gets memory of its own, and its place is used again. */
-  copy(): Uint8Array {
-    return this.#bytes.length > FRAME_POOL_BYTES
-      ? this.end().slice()
-      : this.#bytes.slice(this.#start, this.#at);
   }
 
   array(length: number): this {
