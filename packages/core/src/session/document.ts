@@ -121,6 +121,14 @@ export class SessionDocument {
     return this.#loaded.overheadBytes;
   }
 
+  /** By how much the document has certainly shrunk since the last call. */
+  protected takeOverwrittenBytes(): Bytes {
+    const entries = this.#loaded;
+    const bytes = entries.overwrittenBytes;
+    entries.overwrittenBytes = 0;
+    return bytes;
+  }
+
   get hasRemovals(): boolean {
     return this.#loaded.hasRemovals;
   }

@@ -51,6 +51,9 @@ const SHORT_LIST_MAX = 16;
 
 const NO_ITEMS: readonly View[] = [];
 
+/** A shorter value is not much larger than the key and the clock that come with it. */
+const LONG_VALUE_MIN = 256;
+
 /** With more changed attributes than this, an object's view is rebuilt instead of patched. */
 const STALE_FIELDS_MAX = 8;
 
@@ -186,6 +189,8 @@ export interface FoldRule {
 export class Entries extends Map<string, ParsedEntry> {
   /** How many entries were superseded. */
   droppedCount = 0;
+  /** A lower bound on the size of the long values that were overwritten. */
+  overwrittenBytes = 0;
   /** Whether any list element was removed by an entry of its own. */
   hasRemovals = false;
   #keptCount = 0;
@@ -326,6 +331,7 @@ export class Entries extends Map<string, ParsedEntry> {
       if (isBranch) branch ??= this.#branchAt(key, parent, step);
       else if (!rival && !branch) (parent.fields ??= []).push(key);
       entry.hasBranch = branch !== undefined;
+      if (rival) this.overwrittenBytes += longValueLength(rival.leaf);
       this.set(key, entry);
       if (!branch) markFieldStale(parent, entry);
       markStale(branch ?? parent);
@@ -498,6 +504,12 @@ export class Entries extends Map<string, ParsedEntry> {
     }
     return items.sort((a, b) => ((a.rank as string) < (b.rank as string) ? -1 : 1));
   }
+}
+
+function longValueLength(leaf: Leaf): number {
+  const value = leaf.kind === "scalar" ? leaf.value : null;
+  const length = typeof value === "string" || value instanceof Uint8Array ? value.length : 0;
+  return length >= LONG_VALUE_MIN ? length : 0;
 }
 
 /** The path of an untrusted entry, or undefined if this version does not understand the entry. */

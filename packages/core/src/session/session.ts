@@ -168,7 +168,7 @@ export class Session extends SessionDocument {
     return Math.max(this.documentHlcMax, envelopeHlcMax(this)) as Hlc;
   }
 
-  /** The memory that the session takes when cold. Recent updates count in full. */
+  /** The memory that the session takes when cold. Overwritten short values count for a while. */
   get takenBytes(): Bytes {
     return RECORD_OVERHEAD_BYTES + this.#measuredBytes + this.#addedBytes;
   }
@@ -396,7 +396,11 @@ export class Session extends SessionDocument {
 
   #documentChanged(addedBytes: Bytes): void {
     this.#packed = undefined;
-    this.#addedBytes += addedBytes;
+    this.#addedBytes += addedBytes - this.takeOverwrittenBytes();
+    if (this.#addedBytes < 0) {
+      this.#measuredBytes = Math.max(0, this.#measuredBytes + this.#addedBytes);
+      this.#addedBytes = 0;
+    }
     if (!this.#hasGrownBy(HOT_ADDED_BYTES)) return;
     // Encoding leaves out overwritten entries, so they stop counting against the limits.
     this.#measuredBytes = PackedDocument.lengthOf(this.encode());

@@ -31,6 +31,15 @@ describe("bytes", () => {
     expect(node.table.counts.bytes).toBeLessThan(5_000);
   });
 
+  test("P14: an overwritten long value stops counting at once", () => {
+    const node = nodeWith((value) => (value["text"] = "x".repeat(100_000)));
+    for (const length of [90_000, 95_000, 300, 10]) {
+      node.write(S, (value) => (value["text"] = "y".repeat(length)));
+      expect(node.table.counts.bytes - length).toBeGreaterThan(0);
+      expect(node.table.counts.bytes - length).toBeLessThan(500);
+    }
+  });
+
   test("a peer's delta counts before it is folded", () => {
     const [author, node] = [new TableNode(22), new TableNode(33)];
     node.integrate(author.write(S, (value) => (value["text"] = "x".repeat(10_000))));
