@@ -55,6 +55,11 @@ describe("architecture", () => {
   test("invariant 4: sim and session-mesh do not know each other", () => {
     expect(rules.simApart(code)).toEqual([]);
   });
+  test("invariant 5: an adapter imports only types from its framework", () => {
+    expect(rules.frameworkTypesOnly(code)).toEqual([]);
+    const path = "packages/session-mesh/src/adapters/koa.ts";
+    expect(rules.frameworkTypesOnly([{ path, text: 'import Koa from "koa";' }])).toHaveLength(1);
+  });
   test("invariant 8: no file is unimported, no export unused", () => {
     expect(rules.noDeadFiles(code, ENTRIES)).toEqual([]);
     expect(rules.noDeadExports(code, isPublic)).toEqual([]);

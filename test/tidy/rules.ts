@@ -106,6 +106,18 @@ export function simApart(files: readonly Source[]): Findings {
     );
 }
 
+const FRAMEWORK_IMPORT =
+  /^import (?!type )[^;]* from "(express|fastify|koa|hono|h3|next)[\w/-]*"/gm;
+
+/** Invariant 5: an adapter imports only types from its framework. */
+export function frameworkTypesOnly(files: readonly Source[]): Findings {
+  return files
+    .filter(({ path }) => path.startsWith("packages/session-mesh/src/adapters/") && !isTest(path))
+    .flatMap(({ path, text }) =>
+      [...text.matchAll(FRAMEWORK_IMPORT)].map(([, name]) => `${path}: imports code from ${name}`),
+    );
+}
+
 /** Invariant 8: every source file is imported by another, or is an entry point. */
 export function noDeadFiles(files: readonly Source[], entries: ReadonlySet<string>): Findings {
   const imported = new Set(files.flatMap(importsOf));
