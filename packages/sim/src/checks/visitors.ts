@@ -40,6 +40,8 @@ export class Visitors {
   readonly #doubtedAtMs = new Map<NodePort, Map<NodeId, Millis>>();
   /** When each node last asked for each session; undefined where not all have answered. */
   readonly #answeredAtMs = new Map<NodePort, Map<SessionId, Millis | undefined>>();
+  /** When each node first heard of each other one. */
+  readonly #knownSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
   readonly #startedAtMs = new Map<NodePort, Millis>();
 
   constructor(simulator: Course, parts: { cluster: ClusterPort; lifetimes: Lifetimes }) {
@@ -73,6 +75,7 @@ export class Visitors {
     const detail = `${record.session} lives on ${holder.machine}`;
     if (missed.isAbsent) {
       if (mayAgeMislead(record, run, this.#cluster) || this.#isGivenUp(run, holder)) return;
+      if (this.#wasUnheardOf(run, holder, missed.askedAtMs)) return;
       this.#fail("no user with a live session is given another id", run, detail);
     }
     if (!this.#hasAnswered(run, holder, record.session)) return;
@@ -96,6 +99,8 @@ export class Visitors {
 
   #changed(run: NodePort, change: { member: NodeId; to: MemberState; reason: string }): void {
     const { member, to, reason } = change;
+    const known = mapOf(this.#knownSinceMs, run);
+    if (!known.has(member)) known.set(member, this.#simulator.nowMs);
     const doubted = mapOf(this.#doubtedAtMs, run);
     if (to === "alive") doubted.delete(member);
     else if (!doubted.has(member)) doubted.set(member, this.#simulator.nowMs);
@@ -137,6 +142,15 @@ export class Visitors {
         .status()
         .members.some(({ node, state }) => node === other.node && state !== "gone");
     return this.#linkedSinceMs.has(run) && !linked.some(knows);
+  }
+
+  /** Whether `run` heard of `holder` only with its verdict, and its peers only after it asked. */
+  #wasUnheardOf(run: NodePort, holder: NodePort, askedAtMs: Millis): boolean {
+    const sinceMs = (each: NodePort): Millis =>
+      this.#knownSinceMs.get(each)?.get(holder.node) ?? Infinity;
+    const peers = this.#cluster.runs().filter((each) => isLinked(run, each));
+    const isNew = peers.length > 0 && peers.every((peer) => sinceMs(peer) > askedAtMs);
+    return isNew && sinceMs(run) >= this.#simulator.nowMs;
   }
 
   /** Whether a node has answered that was asked for a session last: none was silent. */
