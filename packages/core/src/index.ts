@@ -50,6 +50,7 @@ export {
   type Millis,
   type NodeId,
   PARTITION_COUNT,
+  SESSION_ID_LENGTH,
   type SessionId,
   type Stamp,
   type WriterId,
@@ -77,7 +78,7 @@ export {
   type VersionVector,
 } from "./messages.js";
 export type { Unshared, WantedRevisions } from "./reads.js";
-export { type MemberStatus, Replica, type ReplicaStatus } from "./replica.js";
+export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
 export type { WantedAcks } from "./replication.js";
 export { DIGEST_VERSION } from "./session/digests.js";
 export {
@@ -86,6 +87,8 @@ export {
   type Base,
   declareCounter,
   diff,
+  type Difference,
+  differenceOf,
   type DiffLimits,
   type JsonObject,
   type JsonValue,

@@ -94,7 +94,7 @@ export type ReadDepth = "envelope" | "live" | "content";
 export type SessionLookup = SessionState | Exclude<LookResult, { status: "held" }>;
 
 /** A session at one moment, by reference. Later changes leave it as it is. */
-export class SessionState implements SessionDescription {
+export class SessionState {
   readonly status = "held" as const;
   readonly lifetime: Lifetime;
   readonly revisions: VersionVector;
@@ -431,9 +431,7 @@ class Folding {
   /** A checkpoint stays until it is used, since under load the latest change is always in flight. */
   afterCommit(session: Session, hlc: Hlc, fold: FoldRule | undefined): void {
     const { checkpoint, pushedSeq: seq, stateVector, foldedHlc, hasRemovals } = session.open();
-    if (checkpoint && fold?.within && foldedHlc === hlc) {
-      this.#pusher.foldedSeq = Math.max(this.#pusher.foldedSeq, checkpoint.seq);
-    }
+    if (checkpoint && fold?.within && foldedHlc === hlc) this.#pusher.noteFolded(checkpoint.seq);
     if (fold || !checkpoint) session.checkpoint = hasRemovals ? { seq, stateVector } : undefined;
   }
 

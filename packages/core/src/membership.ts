@@ -90,6 +90,8 @@ interface Link {
   peer: NodeId | undefined;
   /** Since when the link has been silent for too long. */
   silentSinceMs: Millis | undefined;
+  /** The peer missed the deadline of a question, and has sent nothing since. */
+  isOverdue: boolean;
   /** True once either side has rejected the link. */
   isRefused: boolean;
 }
@@ -132,14 +134,22 @@ export class Membership {
 
   /** Whether a linked peer computes digests as this node does. */
   isComparable(peer: NodeId): boolean {
-    const link = this.roster.get(peer)?.link;
-    return link !== undefined && this.#links.get(link)?.hello?.digestVersion === DIGEST_VERSION;
+    return this.#linkTo(peer)?.hello?.digestVersion === DIGEST_VERSION;
   }
 
   /** Whether a member is linked and said in its hello that it reads removal ranges. */
   readsRanges(peer: NodeId): boolean {
+    return this.#linkTo(peer)?.hello?.readsRanges === true;
+  }
+
+  /** Whether a member is linked and is not known to leave questions unanswered. */
+  isResponsive(peer: NodeId): boolean {
+    return this.#linkTo(peer)?.isOverdue === false;
+  }
+
+  #linkTo(peer: NodeId): Link | undefined {
     const link = this.roster.get(peer)?.link;
-    return link !== undefined && this.#links.get(link)?.hello?.readsRanges === true;
+    return link === undefined ? undefined : this.#links.get(link);
   }
 
   /** Whether this node and every member allow removal ranges. */
@@ -256,6 +266,7 @@ export class Membership {
       hello: undefined,
       peer: undefined,
       silentSinceMs: undefined,
+      isOverdue: false,
       isRefused: false,
     });
     if (dialled !== undefined) this.#dialer.opened(dialled);
@@ -452,11 +463,18 @@ export class Membership {
     if (!link) return false;
     link.silence.hear(this.#context.elapsedMs());
     link.silentSinceMs = undefined;
+    link.isOverdue = false;
     const member = this.#memberAt(link);
     if (member?.link !== id) return false;
     const isRevived = member.fact.state === "suspect" || member.fact.state === "down";
     if (isRevived) this.roster.setState(member, "alive", "heard again");
     return isRevived;
+  }
+
+  /** A dead link stays open for seconds. A missed deadline shows it sooner. */
+  markOverdue(peer: NodeId): void {
+    const link = this.#linkTo(peer);
+    if (link) link.isOverdue = true;
   }
 
   suspectLost(member: Member, reason: string): void {

@@ -108,6 +108,18 @@ describe("P9: a pull", () => {
     expect(outcome()).toMatchObject({ status });
   });
 
+  test("counts a linked member that missed the deadline as missing, until it is heard again", () => {
+    const node = trio();
+    node.silent.add("c");
+    pull(node);
+    answer(node, "b");
+    expect(node.replica.isAnyoneMissing).toBe(false);
+    node.pass(150);
+    expect(node.replica.isAnyoneMissing).toBe(true);
+    answer(node, "c");
+    expect(node.replica.isAnyoneMissing).toBe(false);
+  });
+
   test("ends as absent at once on a node without seeds", () => {
     expect(pull(new TestNode())()).toMatchObject({ status: "absent" });
   });

@@ -136,7 +136,7 @@ export class Pulls {
     }
     pull.tickets = tickets;
     if (!options.thorough) this.#bySession.set(session, pull);
-    if (this.#hasAllAnswers(pull)) this.finish(pull.request);
+    if (this.#hasAllAnswers(pull)) this.#finish(pull.request);
   }
 
   /** Asks every linked peer and calls `onEnd` once, perhaps at once. Returns the request number. */
@@ -147,7 +147,7 @@ export class Pulls {
       return 0;
     }
     pull.onEnd = onEnd;
-    if (pull.waitingFor.size === 0) this.finish(pull.request);
+    if (pull.waitingFor.size === 0) this.#finish(pull.request);
     return pull.request;
   }
 
@@ -197,7 +197,7 @@ export class Pulls {
       item &&
       !options.thorough &&
       this.judge(session, answered, options.bornAtMs).status !== "unknown";
-    if (isDecided || this.#hasAllAnswers(pull)) this.finish(request);
+    if (isDecided || this.#hasAllAnswers(pull)) this.#finish(request);
     return undefined;
   }
 
@@ -209,12 +209,18 @@ export class Pulls {
   peerDown(peer: NodeId): void {
     this.#dropGaps(peer);
     for (const pull of this.#pulls.values()) {
-      if (pull.waitingFor.delete(peer) && this.#hasAllAnswers(pull)) this.finish(pull.request);
+      if (pull.waitingFor.delete(peer) && this.#hasAllAnswers(pull)) this.#finish(pull.request);
     }
   }
 
+  fireDeadline(request: number): void {
+    const waitingFor = this.#pulls.get(request)?.waitingFor ?? [];
+    for (const peer of waitingFor) this.#membership.markOverdue(peer);
+    this.#finish(request);
+  }
+
   /** Ends a pull with the answers that it has. */
-  finish(request: number): void {
+  #finish(request: number): void {
     const pull = this.#pulls.get(request);
     if (!pull) return;
     const { session, answered, waitingFor, lateTickets, options } = pull;

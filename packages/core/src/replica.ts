@@ -67,7 +67,7 @@ import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
 import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
-import { type MergePath, type Restored, Sessions } from "./sessions.js";
+import { type MergePath, type MergeVerdict, type Restored, Sessions } from "./sessions.js";
 import { Storage, type StorageStatus } from "./storage.js";
 import { decodeFrame } from "./wire.js";
 
@@ -234,9 +234,10 @@ export class Replica {
     if (!this.#follower.accept(peer, push)) return;
     for (const item of push.items) {
       const { session } = item;
-      const isMerged = this.#merge(peer, item, item.kind === "state" ? "catch-up" : "push");
-      this.#storage.needForAck(session);
-      if (!isMerged && this.#follower.addGap(peer, session)) this.#pulls.fetch(peer, session);
+      const verdict = this.#merge(peer, item, item.kind === "state" ? "catch-up" : "push");
+      this.#storage.storeBeforeAck(session);
+      const isMissing = verdict === "gap" || verdict === "refused";
+      if (isMissing && this.#follower.addGap(peer, session)) this.#pulls.fetch(peer, session);
     }
     this.#follower.acknowledge(peer, push.toSeqInclusive);
   }
@@ -253,17 +254,17 @@ export class Replica {
     if (item && this.#pulls.accepts(peer, request, item.session)) this.#merge(peer, item, "pull");
     const filledGap = this.#pulls.onPulled(peer, message);
     if (filledGap === undefined) return;
-    this.#storage.needForAck(filledGap);
+    this.#storage.storeBeforeAck(filledGap);
     this.#follower.gapFilled(peer, filledGap);
   }
 
-  /** Every item from a peer passes through here. Returns false if it left a gap or was refused. */
-  #merge(peer: NodeId, item: Item, path: MergePath): boolean {
+  /** Every item from a peer passes through here. What it changes is queued for the disk. */
+  #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const verdict = this.#sessions.merge(peer, item, path);
     if (verdict === "destroyed") this.#audits.offer(peer, [item.session]);
     else if (verdict === "dropped") this.#follower.stopAcknowledging(peer);
     this.#freshness.arrived(item.session);
-    return verdict !== "gap" && verdict !== "refused";
+    return verdict;
   }
 
   #mergeMissed(peer: NodeId, items: readonly WholeItem[], path: MergePath): void {
@@ -387,7 +388,7 @@ export class Replica {
       case "push-flush":
         return this.#pusher.fireFlush(timer.peer);
       case "pull-deadline":
-        return this.#pulls.finish(timer.request);
+        return this.#pulls.fireDeadline(timer.request);
       case "token-deadline":
         return this.#freshness.fireDeadline(timer.ticket);
       case "token-retry":
@@ -432,7 +433,7 @@ export class Replica {
     return this.#local.blank();
   }
 
-  /** Reads a session. The three methods after it give the same reading in their released forms. */
+  /** Reads a session. `read`, `look` and `describe` only convert its result. */
   get(session: SessionId, depth: ReadDepth): SessionLookup {
     return this.#local.get(session, depth);
   }
@@ -502,8 +503,8 @@ export class Replica {
 
   /** Whether a member that may hold a session cannot be asked now. */
   get isAnyoneMissing(): boolean {
-    const { roster } = this.#membership;
-    return this.#membership.expected()?.some((node) => !roster.isLinked(node)) ?? true;
+    const membership = this.#membership;
+    return membership.expected()?.some((node) => !membership.isResponsive(node)) ?? true;
   }
 
   /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */
@@ -588,8 +589,13 @@ export class Replica {
     return this.#pusher.log.headSeq;
   }
 
-  /** Its fingerprint needs the digests that writes put off, so do not call this for each request. */
+  /** The fingerprint needs the digests that writes put off. Probes and metrics use `health`. */
   status(): ReplicaStatus {
+    return { ...this.health(), fingerprint: this.#sessions.table.fingerprint() };
+  }
+
+  /** The status without its fingerprint. Its cost does not depend on sessions or writes. */
+  health(): ReplicaHealth {
     const { config, limits } = this.#context;
     const membership = this.#membership;
     const { roster } = membership;
@@ -614,7 +620,6 @@ export class Replica {
       ackWaiterCount: this.#acks.waiterCount,
       pullCount: this.#pulls.count,
       tokenWaiterCount: this.#freshness.waiterCount,
-      fingerprint: table.fingerprint(),
     };
   }
 
@@ -714,3 +719,5 @@ export interface ReplicaStatus {
   /** A sum over all sessions and tombstones. Nodes with equal data have equal fingerprints. */
   readonly fingerprint: string;
 }
+
+export type ReplicaHealth = Omit<ReplicaStatus, "fingerprint">;

@@ -80,8 +80,6 @@ interface Acker {
 /** Sends this process's changes to every peer. */
 export class Pusher {
   readonly log: ChangeLog;
-  /** Changes up to this one may insert list elements whose single removals no longer exist. */
-  foldedSeq = 0;
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sessions: Sessions;
@@ -101,6 +99,7 @@ export class Pusher {
   /** Peers that keep pace share one push, which is encoded once. */
   #lastPush: PushMessage | undefined;
   #lastPushHeadSeq = 0;
+  #foldedSeq = 0;
 
   constructor(context: Context, membership: Membership, sessions: Sessions, audits: Audits) {
     this.#context = context;
@@ -137,6 +136,11 @@ export class Pusher {
       seq = Math.min(seq, this.#streams.get(member)?.ackedSeq ?? 0);
     }
     this.log.dropDeltas(seq);
+  }
+
+  /** Changes up to `seq` may insert list elements whose single removals no longer exist. */
+  noteFolded(seq: number): void {
+    this.#foldedSeq = Math.max(this.#foldedSeq, seq);
   }
 
   fireFlush(peer: NodeId): void {
@@ -197,7 +201,7 @@ export class Pusher {
     if (fromSeq < headSeq) {
       // A replay must not create a copy with an element that only a range removes. An older peer
       // would also take any node's move of such an element for its insertion.
-      stream.wholesToSeq = this.#membership.readsRanges(peer) ? this.foldedSeq : headSeq;
+      stream.wholesToSeq = this.#membership.readsRanges(peer) ? this.#foldedSeq : headSeq;
       this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
       const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
       const rung = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";

@@ -576,7 +576,7 @@ class News {
     this.facts = untold.map(({ fact }) => fact);
   }
 
-  /** What the other end of a link may not know; {@link News.facts} itself where that is all. */
+  /** The facts that the peer on `link` may lack. Returns `facts` itself if it may lack all. */
   for(link: LinkId): readonly MemberFact[] {
     const bit = this.#bits.get(link);
     if (bit === undefined) return this.facts;
@@ -597,10 +597,10 @@ function isSame(a: MemberFact, b: MemberFact): boolean {
   return a.draining === b.draining && a.writer === b.writer && a.address === b.address;
 }
 
-/** Into how many parts a table is divided at most; a power of two, as every division is. */
+/** The most parts that a roster is divided into. Their number is always a power of two. */
 export const PARTS_MAX = 128;
 
-/** How many members share a part of a table that is not larger than {@link PARTS_MAX} such parts. */
+/** The target, until there are {@link PARTS_MAX} parts. */
 const MEMBERS_PER_PART = 8;
 
 /**
@@ -616,7 +616,7 @@ export class RosterSums {
     if (after && after.state !== "gone") this.#add(after, 1);
   }
 
-  /** The sums in so many parts; undefined where the table cannot be divided so. */
+  /** The sums for this number of parts, or undefined if it does not divide `PARTS_MAX`. */
   inParts(parts: number): readonly number[] | undefined {
     if (parts < 1 || PARTS_MAX % parts !== 0) return undefined;
     const folded = new Uint32Array(parts);
@@ -642,14 +642,14 @@ export class RosterSums {
   }
 }
 
-/** Into how many parts a table of so many members is best divided. */
+/** The number of parts for a roster of this size. */
 export function partsFor(members: number): number {
   let parts = 1;
   while (parts < PARTS_MAX && parts * MEMBERS_PER_PART < members) parts *= 2;
   return parts;
 }
 
-/** The part that a fact belongs to, where there are {@link PARTS_MAX}, by its node's name alone. */
+/** A fact's part among {@link PARTS_MAX}. It depends only on the node's name. */
 export const partOf = ({ node }: MemberFact): number => scramble(hashText(0, node)) % PARTS_MAX;
 
 function hashOf(fact: MemberFact): { part: number; hash: number } {
@@ -685,7 +685,7 @@ function scramble(hash: number): number {
 /** How many earlier processes of a name are remembered. */
 const FORMER_MAX = 8;
 
-/** How many processes without their name are remembered; of more the latest count. */
+/** How many processes that lost their name are remembered. The oldest are dropped. */
 const DISPLACED_MAX = 256;
 
 interface Greeted {
@@ -704,7 +704,7 @@ export class Namesakes {
   /** When each lost its name. */
   readonly #displaced = new Map<WriterId, Millis>();
 
-  /** Process `writer` said hello as `node`; whether it is one that had been replaced. */
+  /** Process `writer` said hello as `node`. Returns whether it had been replaced before. */
   greeted(node: NodeId, writer: WriterId): boolean {
     const known = this.#greeted.get(node);
     if (!known) this.#greeted.set(node, { writer, former: [] });
@@ -759,7 +759,7 @@ export class PeerClocks {
     this.#self = self;
   }
 
-  /** How far the clock of `peer` leads; undefined where it does not count any more. */
+  /** Records how far a peer's clock leads. Undefined removes the peer. */
   put(peer: NodeId, leadMs: Millis | undefined, isElder: boolean): void {
     const isOther = this.#leadMs.has(peer) !== (leadMs !== undefined);
     this.#place(peer, leadMs);
@@ -790,7 +790,7 @@ export class PeerClocks {
     this.#sortedMs.splice(this.#countBelow(leadMs), 0, leadMs);
   }
 
-  /** How far the median of all clocks is ahead of the own one. */
+  /** How far the median of all clocks is ahead of this node's. */
   offsetMs(ownLeadMs: Millis): Millis {
     const sorted = this.#sortedMs;
     const own = this.#countBelow(ownLeadMs);
@@ -801,7 +801,7 @@ export class PeerClocks {
     return Math.round((guideMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
   }
 
-  /** How far the own clock is ahead of the slowest one; 0 where that is the own. */
+  /** How far this node's clock is ahead of the slowest one, or 0. */
   aheadMs(ownLeadMs: Millis): Millis {
     return Math.max(0, ownLeadMs - (this.#sortedMs[0] ?? ownLeadMs));
   }

@@ -293,14 +293,14 @@ export class Sessions {
 
   restore(records: Iterable<StoredRecord>): Restored {
     const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
-    this.#storage.isRestoring = true;
-    for (const record of records) {
-      const kind = this.#restoreRecord(record);
-      if (kind === "members") continue;
-      counts[kind] += 1;
-      this.#restored = counts;
-    }
-    this.#storage.isRestoring = false;
+    this.#storage.whileRestoring(() => {
+      for (const record of records) {
+        const kind = this.#restoreRecord(record);
+        if (kind === "members") continue;
+        counts[kind] += 1;
+        this.#restored = counts;
+      }
+    });
     return counts;
   }
 

@@ -34,9 +34,8 @@ type RecordReader = (name: SessionId) => Uint8Array | undefined;
 
 /** Without a disk, everything counts as durable. */
 export class Storage {
-  /** Set while records are loaded from the disk, so that they are not written back. */
-  isRestoring = false;
   readonly #context: Context;
+  #isRestoring = false;
   readonly #recordOf: RecordReader;
   readonly #durability: Durability;
   #urgent = new Set<SessionId>();
@@ -59,9 +58,16 @@ export class Storage {
     this.#durability = context.config.durability ?? "none";
   }
 
+  /** Runs `load`, whose changes come from the disk and are not written back. */
+  whileRestoring(load: () => void): void {
+    this.#isRestoring = true;
+    load();
+    this.#isRestoring = false;
+  }
+
   /** A record changed or was removed. */
   changed(name: SessionId): void {
-    if (this.#durability === "none" || this.isRestoring) return;
+    if (this.#durability === "none" || this.#isRestoring) return;
     if (!this.#urgent.has(name)) this.#background.add(name);
     this.#schedule();
   }
@@ -72,7 +78,7 @@ export class Storage {
   }
 
   /** A peer's change to this session is about to be acknowledged. */
-  needForAck(session: SessionId): void {
+  storeBeforeAck(session: SessionId): void {
     if (this.#durability === "disk") this.urge(session);
   }
 

@@ -144,7 +144,7 @@ function verdictOn({ confirmed, peers, soleHeldCount, isStored, isLast }: CloseO
 function hasLivePeers(mesh: Mesh): boolean {
   const isLive = ({ isSelf, isLinked, state, isDraining }: MemberOf): boolean =>
     !isSelf && isLinked && state === "alive" && !isDraining;
-  return mesh.isAlive && mesh.status().members.some(isLive);
+  return mesh.isAlive && mesh.health().members.some(isLive);
 }
 
 type MemberOf = ReturnType<Mesh["status"]>["members"][number];

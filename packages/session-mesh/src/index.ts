@@ -17,6 +17,7 @@ export {
   type MemberStatus,
   type Millis,
   type RefusalCode,
+  type ReplicaHealth,
   type ReplicaStatus,
   type SessionId,
   type StorageBatch,

@@ -1,7 +1,7 @@
 /** Nodes end to end, in one process: real sockets on loopback, nothing replaced. */
 import { createServer } from "node:http";
 import { DEFAULT_LIMITS, type Event } from "@session-mesh/core";
-import { beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import {
   freePort,
@@ -13,6 +13,7 @@ import {
   startNode,
   untilLinked,
 } from "../../../test/kit/index.js";
+import { SessionDigester } from "../../core/src/session/digests.js";
 import type { Mesh } from "./mesh.js";
 import type { MeshOptions } from "./options.js";
 import { createCredentials, Handshake } from "./transports/handshake.js";
@@ -522,3 +523,15 @@ function prove(socket: WebSocket, secret: string): Promise<void> {
     socket.send(handshake.start() as Uint8Array);
   });
 }
+
+test("readiness and health compute no digest, which status does for its fingerprint", async () => {
+  const mesh = await node("a");
+  const digests = vi.spyOn(SessionDigester.prototype, "ofSession");
+  onTestFinished(() => digests.mockRestore());
+  await mesh.sessions.create().commit();
+  mesh.readiness();
+  const { sessions } = mesh.health();
+  expect(digests).not.toHaveBeenCalled();
+  expect(mesh.status().sessions).toEqual(sessions);
+  expect(digests).toHaveBeenCalledOnce();
+});

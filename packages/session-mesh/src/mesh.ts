@@ -10,6 +10,7 @@ import {
   type Millis,
   Replica,
   type ReplicaConfig,
+  type ReplicaHealth,
   type ReplicaStatus,
 } from "@session-mesh/core";
 import type { Discovery } from "./discovery.js";
@@ -231,7 +232,7 @@ export class Mesh {
   /** Whether this node may have traffic. Losing peers later does not make it unready. */
   readiness(): Readiness {
     const { options, discovery } = this.#parts;
-    return judgeReadiness(this.status(), {
+    return judgeReadiness(this.health(), {
       isAlive: this.isAlive,
       isLeaving: this.#isLeaving,
       seeds: discovery.seeds(),
@@ -273,9 +274,17 @@ export class Mesh {
 
   /** A picture of this node: members, sessions held, refusals. Works after closing as well. */
   status(): ReplicaStatus {
-    const replica = this.#replica;
-    if (!replica) throw meshError("SM_MESH_NOT_STARTED", {});
-    return replica.status();
+    return this.#requireReplica().status();
+  }
+
+  /** {@link Mesh.status} without the fingerprint, which takes milliseconds after many writes. */
+  health(): ReplicaHealth {
+    return this.#requireReplica().health();
+  }
+
+  #requireReplica(): Replica {
+    if (!this.#replica) throw meshError("SM_MESH_NOT_STARTED", {});
+    return this.#replica;
   }
 
   async #close(deadlineMs: Millis): Promise<CloseOutcome> {
@@ -283,7 +292,7 @@ export class Mesh {
     this.#parts.discovery.stop();
     const outcome = await this.#drainUnlessHurried(deadlineMs);
     const isStored = this.isAlive && (await this.#stored.finish());
-    const isLast = !this.status().members.some(isStaying);
+    const isLast = !this.health().members.some(isStaying);
     this.#runtime.feed((replica) => replica.stop());
     this.#runtime.end(meshError("SM_MESH_CLOSED", {}));
     await this.#links.closeAll("the node leaves");
@@ -302,7 +311,7 @@ export class Mesh {
       const outcome = await Promise.race([drained, hurried]);
       if (outcome) return outcome;
     }
-    const { members, sessions } = this.status();
+    const { members, sessions } = this.health();
     const peers = members.filter((member) => member.isLinked).length;
     return { kind: "drain", confirmed: false, peers, soleHeldCount: sessions.hot + sessions.cold };
   }

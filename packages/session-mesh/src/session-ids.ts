@@ -8,7 +8,7 @@
  * from invented ones where cookies are not signed.
  */
 import { createHmac, hash, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
-import type { Millis, SessionId } from "@session-mesh/core";
+import { type Millis, SESSION_ID_LENGTH, type SessionId } from "@session-mesh/core";
 import { RecentMap } from "./recent-map.js";
 
 /** 192 bits: enough to rule out guessing and collisions. */
@@ -74,9 +74,6 @@ function proofOf(body: Uint8Array, key: Uint8Array): Buffer {
 
 /** Longest raw id that is looked up; a longer one was not made here. */
 export const RAW_ID_LENGTH_MAX = 128;
-
-/** The characters of a SessionId: enough of the hash that no two sessions ever meet. */
-const SESSION_ID_LENGTH = 22;
 
 /** How many raw ids are known again without being hashed: 200 bytes each. */
 const HASHED_MAX = 16_384;

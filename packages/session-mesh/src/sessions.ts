@@ -13,14 +13,14 @@ import {
   type Base,
   beyond,
   type CommitResult,
-  diff,
+  type Difference,
+  differenceOf,
   type EventBody,
   type FreshnessOutcome,
   keepBase,
   LIFE_MS_MAX,
   type Limits,
   type Millis,
-  type Operation,
   type PullOutcome,
   type ReadDepth,
   type ReadResult,
@@ -415,7 +415,7 @@ export class SessionHandle<Value extends object = SessionValue> {
 
   /** Whether a commit would write. Throws UnsupportedValueError for what a session cannot hold. */
   hasChanged(): boolean {
-    return difference(this.#baseline, this.#value).length > 0;
+    return difference(this.#baseline, this.#value).operations.length > 0;
   }
 
   /** A counter at a path of property names: increments on several nodes add up (M8). */
@@ -430,7 +430,8 @@ export class SessionHandle<Value extends object = SessionValue> {
    */
   commit(options: CommitOptions = {}): Promise<CommitOutcome> {
     try {
-      const committed = commit(this.#baseline, this.#value, options, "rebase");
+      const changes = changesOf(this.#baseline, this.#value);
+      const committed = commit(this.#baseline, this.#value, changes, options, "rebase");
       this.#value = committed.value;
       return outcomeOf(this.#baseline.context, committed.result, options);
     } catch (error) {
@@ -634,7 +635,7 @@ async function find(
 
 /** Commits at once and leaves `value` alone. This is how a response saves its session. */
 export function write(baseline: Baseline, value: SessionValue, options: CommitOptions): Written {
-  const { result } = commit(baseline, value, options, "advance");
+  const { result } = commit(baseline, value, changesOf(baseline, value), options, "advance");
   if (result.status === "full") return { ...result, acknowledged: undefined };
   const { context } = baseline;
   const isAwaited =
@@ -659,9 +660,9 @@ interface Committed {
 export function commit(
   baseline: Baseline,
   value: SessionValue,
+  { operations, isShallow }: Difference,
   options: CommitOptions,
   mode: "rebase" | "advance",
-  operations: readonly Operation[] = baseline.isDestroyed ? [] : difference(baseline, value),
 ): Committed {
   if (baseline.isDestroyed) return { result: { status: "gone" }, value };
   const { name, birth } = baseline;
@@ -692,7 +693,7 @@ export function commit(
   if (fresh?.status !== "held") return { result, value };
 
   let snapshot = snapshotOf(baseline, value);
-  let base = keepBase(snapshot, operations, fresh.root);
+  let base = keepBase(snapshot, operations, fresh.root, isShallow);
   if (mode === "advance") base ??= advance(snapshot, fresh.root);
   if (!base) {
     const handedOut = (baseline.handedOut ??= new Set(baseline.base.handedOut));
@@ -705,10 +706,17 @@ export function commit(
   return { result, value: snapshot.value };
 }
 
+const NO_CHANGES: Difference = { operations: [], isShallow: false };
+
+/** What a commit has to write. A session that is gone takes no changes, valid or not. */
+export function changesOf(baseline: Baseline, value: SessionValue): Difference {
+  return baseline.isDestroyed ? NO_CHANGES : difference(baseline, value);
+}
+
 /** What changed since the baseline. Throws UnsupportedValueError for what cannot be stored. */
-export function difference({ context, base }: Baseline, value: SessionValue): Operation[] {
+export function difference({ context, base }: Baseline, value: SessionValue): Difference {
   try {
-    return diff(base, value, { bytesMax: context.limits.sessionBytesMax });
+    return differenceOf(base, value, { bytesMax: context.limits.sessionBytesMax });
   } catch (error) {
     const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
     if (size !== undefined)

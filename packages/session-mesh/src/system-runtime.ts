@@ -36,7 +36,7 @@ const AWAITED: ReadonlySet<Timer["kind"]> = new Set([
   "drain-deadline",
 ]);
 
-/** Where what a replica asks for goes. None may throw. */
+/** Receives the replica's outputs. These methods must not throw. */
 export interface RuntimeOutputs {
   send(link: LinkId, frame: Uint8Array): void;
   closeLink(link: LinkId, reason: string): void;
@@ -48,7 +48,7 @@ export interface RuntimeOutputs {
   persist(batch: StorageBatch): void;
   /** Another member sent a WebRTC signal. */
   signalled?(from: string, signal: string): void;
-  /** A bug was met, and the replica will not run again. */
+  /** The replica threw, and will not run again. */
   failed(error: unknown): void;
 }
 
@@ -207,7 +207,7 @@ export class SystemRuntime implements Runtime {
     const isAwaited = AWAITED.has(timer.kind);
     const onTime = (): void => {
       this.#timers.delete(cancel);
-      // What arrived while this process was busy is taken before time is said to be over.
+      // Frames that arrived while this process was busy are read before a deadline fires.
       if (isAwaited) soon(fire);
       else fire();
     };
@@ -269,7 +269,7 @@ export class SystemRuntime implements Runtime {
 /** The bound on pending calls. The replica's own limits are far lower. */
 const PLACES_MAX = 2 ** 20;
 
-/** Together with a place it fits into a number exactly. */
+/** A ticket is `number * PLACES_MAX + place`, which stays below 2^53. */
 const NUMBERS_MAX = 2 ** 32;
 
 /**
@@ -287,7 +287,7 @@ export class Tickets<T> {
   open(waiting: T): Ticket {
     this.#last = this.#last + 1 === NUMBERS_MAX ? 0 : this.#last + 1;
     const place = this.#free.pop() ?? this.#places.length;
-    assert(place < PLACES_MAX, "more wait than there are places for");
+    assert(place < PLACES_MAX, "too many pending calls");
     const ticket = (this.#last * PLACES_MAX + place) as Ticket;
     this.#places[place] = waiting;
     this.#tickets[place] = ticket;

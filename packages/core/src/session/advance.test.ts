@@ -6,6 +6,7 @@ import {
   advance,
   declareCounter,
   diff,
+  differenceOf,
   keepBase,
   SessionDocument,
   type Snapshot,
@@ -28,10 +29,10 @@ class Desk {
 
   /** Commits what `reader` holds; returns the reader, carried over, and how much was written. */
   commit(reader: Snapshot): { reader: Snapshot; count: number } {
-    const operations = diff(reader.base, reader.value, LIMITS);
+    const { operations, isShallow } = differenceOf(reader.base, reader.value, LIMITS);
     this.#write(operations);
     const { root } = this.document;
-    const base = keepBase(reader, operations, root) ?? advance(reader, root);
+    const base = keepBase(reader, operations, root, isShallow) ?? advance(reader, root);
     const advanced = { value: reader.value, base };
     return { reader: advanced, count: operations.length };
   }

@@ -70,16 +70,31 @@ export type Operation =
       readonly minus: number;
     };
 
+/** What a request changed. */
+export interface Difference {
+  readonly operations: Operation[];
+  /** It at most replaced primitive attributes, and left every nested object in its place. */
+  readonly isShallow: boolean;
+}
+
 /**
- * The operations that turn what was read into `value`. Throws {@link UnsupportedValueError} if the
- * session cannot hold the value or would grow too large.
+ * Compares what was read with `value`. Throws {@link UnsupportedValueError} if the session cannot
+ * hold the value or would grow too large.
  */
-export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[] {
+export function differenceOf(base: Base, value: unknown, limits: DiffLimits): Difference {
   const depthMax = limits.depthMax ?? DEPTH_MAX;
   assert(depthMax <= DEPTH_MAX, "depthMax is above what documents hold", depthMax);
   const overwrites = overwritesOf(base, value, limits);
-  base.hasOnlyOverwrites = overwrites !== undefined;
-  if (overwrites) return overwrites;
+  if (overwrites) return { operations: overwrites, isShallow: true };
+  return { operations: operationsOf(base, value, limits), isShallow: false };
+}
+
+/** The operations that turn what was read into `value`. Throws like {@link differenceOf}. */
+export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[] {
+  return differenceOf(base, value, limits).operations;
+}
+
+function operationsOf(base: Base, value: unknown, limits: DiffLimits): Operation[] {
   const touched = touchedFields(base, value, limits);
   if (!touched) return [];
   const views = base.root?.fields ?? Fields.EMPTY;
@@ -643,6 +658,7 @@ export function keepBase(
   { base, value }: Snapshot,
   operations: readonly Operation[],
   root: View | undefined,
+  isShallow: Difference["isShallow"] = false,
 ): Base | undefined {
   for (const operation of operations) {
     if (operation.kind !== "set" || operation.content.kind !== "scalar") return undefined;
@@ -652,8 +668,7 @@ export function keepBase(
   const { fields } = root;
   const before = base.root?.fields ?? Fields.EMPTY;
   const isAligned = before.names === fields.names;
-  const isNestedSame =
-    base.hasOnlyOverwrites === true && isAligned && fields.hasLayout(before.layout);
+  const isNestedSame = isShallow && isAligned && fields.hasLayout(before.layout);
   if (!isNestedSame && (!isPlainObject(value) || Object.keys(value).length !== fields.size))
     return undefined;
   const { names, views, primitives } = fields;
@@ -668,7 +683,7 @@ export function keepBase(
     if (isNestedSame || primitives[i] !== undefined || !holdsElements(view)) continue;
     if (!areKnown(view, value[name], identities)) return undefined;
   }
-  return { root, identities, handedOut, intents: undefined, hasOnlyOverwrites: false };
+  return { root, identities, handedOut, intents: undefined };
 }
 
 /** Whether there are list elements within `view` that are told apart by their identity. */

@@ -41,7 +41,16 @@ import {
 } from "./values.js";
 import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
 
-export { advance, declareCounter, diff, keepBase, type Operation, resetCounter } from "./diff.js";
+export {
+  advance,
+  declareCounter,
+  diff,
+  type Difference,
+  differenceOf,
+  keepBase,
+  type Operation,
+  resetCounter,
+} from "./diff.js";
 export type { FoldRule, Merge } from "./entries.js";
 export {
   atomic,

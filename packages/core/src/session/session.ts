@@ -19,7 +19,13 @@ import type {
   VersionVector,
 } from "../messages.js";
 import { type Digest, type FieldsDigest, type SessionDigester, withLazyDigest } from "./digests.js";
-import { type FoldRule, type Merge, type Operation, SessionDocument } from "./document.js";
+import {
+  type ApplyVerdict,
+  type FoldRule,
+  type Merge,
+  type Operation,
+  SessionDocument,
+} from "./document.js";
 import {
   dominates,
   EMPTY_VECTOR,
@@ -42,9 +48,6 @@ import {
 import { PackedDocument, RecordReader, type RecordView, RecordWriter } from "./records.js";
 import { inspectUpdate } from "./update.js";
 import type { View } from "./view.js";
-
-/** `gap`: the update builds on something that is missing here. Only `applied` changes anything. */
-export type ApplyVerdict = "applied" | "known" | "gap" | "rejected";
 
 /** The outcome of a peer's update, with the concurrent writes that it met. */
 export interface Applied {

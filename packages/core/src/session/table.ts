@@ -9,7 +9,7 @@
  *
  * Invariants:
  * 1. An id has a session or a tombstone, never both (M9).
- * 2. Every session has a record, by which it is listed. If it also has an object, the object counts.
+ * 2. Every session has a record, by which scans find it. If it also has an object, the object counts.
  * 3. The sums include the current digest of everything that is not dirty. Reading them flushes.
  * 4. Limits refuse local growth. Merging is never refused (P14).
  */
@@ -306,7 +306,7 @@ export class SessionTable {
     // A new session is confirmed sooner if its record is written later. A burst is packed at once.
     this.#changed(session, known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX);
     if (!known && session.isDirty) this.#records.set(id, PLACEHOLDER);
-    if (isListed(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
+    if (isInHotList(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
     return { verdict: "applied", merges: result.merges, changed: session };
   }
 
@@ -367,7 +367,7 @@ export class SessionTable {
     if (tombstone) return { kind: "tombstone", session: id, ...tombstone };
     const session = this.get(id);
     const item = session?.toState();
-    if (session?.isHot && !isListed(session)) this.#save(session);
+    if (session?.isHot && !isInHotList(session)) this.#save(session);
     return item;
   }
 
@@ -375,7 +375,7 @@ export class SessionTable {
   toParts(id: SessionId, bytesMax: Bytes): StateItem[] {
     const session = this.get(id);
     const parts = session?.toParts(bytesMax) ?? [];
-    if (session && !isListed(session)) this.#save(session);
+    if (session && !isInHotList(session)) this.#save(session);
     return parts;
   }
 
@@ -487,7 +487,7 @@ export class SessionTable {
   }
 
   #remove(session: Session): void {
-    if (isListed(session)) this.#delist(session);
+    if (isInHotList(session)) this.#delist(session);
     this.#dirty.delete(session);
     this.#objects.delete(session.id);
     this.#records.remove(session.id);
@@ -505,16 +505,16 @@ export class SessionTable {
   }
 
   /** Ends every change. The flush is put off if more changes are likely. */
-  #changed(session: Session, expectsMore = isListed(session)): void {
+  #changed(session: Session, expectsMore = isInHotList(session)): void {
     session.markChanged(this.#context.elapsedMs());
     this.#onChange(session.id);
     this.#count(session);
-    if (isListed(session)) this.#weigh(session);
+    if (isInHotList(session)) this.#weigh(session);
     if (expectsMore && session.isDirty) return;
     if (!expectsMore || this.#dirty.size >= DIRTY_SESSIONS_MAX) return this.#flush(session);
     session.isDirty = true;
     this.#dirty.add(session);
-    if (!isListed(session)) this.#keep(session);
+    if (!isInHotList(session)) this.#keep(session);
   }
 
   /** Keeps what leaves the digest alone: folded deltas, or a raised clock. */
@@ -546,7 +546,7 @@ export class SessionTable {
     if (digest !== summedDigest) this.sums.change(id, summedDigest, digest);
     session.summedDigest = digest;
     // The old record could claim a longer life than the session has now.
-    if (isListed(session)) return this.#records.set(id, PLACEHOLDER);
+    if (isInHotList(session)) return this.#records.set(id, PLACEHOLDER);
 
     session.close();
     if (!session.isRecorded) {
@@ -585,7 +585,7 @@ export class SessionTable {
 
   /** Makes a session hot and marks it as the most recently used. */
   use(session: Session): Session {
-    if (isListed(session)) {
+    if (isInHotList(session)) {
       this.#moveToNewest(session);
     } else {
       this.#keep(session);
@@ -639,8 +639,9 @@ export class SessionTable {
   #packIfUnproven(id: SessionId): void {
     if (this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
     const session = this.#objects.get(id);
-    if (!session || !isListed(session)) return;
-    if (session.revisions.length === 2 && session.revisions[1] === 1) this.#pack(session);
+    if (!session || !isInHotList(session)) return;
+    const hasOneCommit = session.revisions.length === 2 && session.revisions[1] === 1;
+    if (hasOneCommit) this.#pack(session);
   }
 
   #pack(session: Session): void {
@@ -713,7 +714,6 @@ export class SessionTable {
   }
 }
 
-/** Whether a session is in the list of hot sessions. */
-function isListed(session: Session): boolean {
+function isInHotList(session: Session): boolean {
   return session.hotBytes > 0;
 }

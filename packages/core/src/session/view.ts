@@ -292,8 +292,6 @@ export interface Base {
   readonly handedOut: readonly unknown[];
   /** The counters that the request declared or reset. */
   intents: CounterIntents | undefined;
-  /** Set by each diff: it found nothing but primitives that replace others. */
-  hasOnlyOverwrites?: boolean;
 }
 
 /** One reading of a session. */
@@ -362,10 +360,7 @@ export function readSnapshot(root: View | undefined): Snapshot {
   }
   if (wholes) for (const whole of wholes) noteParts(whole, handedOut);
   const identities = new Copies(layout, handedOut);
-  return {
-    value,
-    base: { root, identities, handedOut, intents: undefined, hasOnlyOverwrites: false },
-  };
+  return { value, base: { root, identities, handedOut, intents: undefined } };
 }
 
 function copyWhole({ shown, own }: View): JsonValue {

@@ -271,7 +271,7 @@ async function serveJar(
   }
   const verdict = await visit.finish(session);
   if (!verdict.send) throw failure?.error;
-  setAll(jar, verdict.setCookies, Session.hasChanged(session));
+  setAll(jar, verdict.setCookies, Session.hasWrittenOrEnded(session));
   if (thrown !== undefined) throw thrown.error;
   return result;
 }

@@ -63,7 +63,7 @@ function markStale(res: Partial<Pick<ServerResponse, "setHeader">>): void {
   res.setHeader?.("Session-Mesh-Stale", "1");
 }
 
-/** Held bytes from which on `write` returns false; what is written in spite of it is kept, as Node does. */
+/** `write` returns false once this many bytes are buffered. Further writes are kept, as in Node. */
 const HELD_BYTES_MAX = 65_536;
 
 interface ResponseGates {

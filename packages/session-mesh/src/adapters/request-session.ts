@@ -9,7 +9,7 @@
  * {@link Session} is `req.session` itself. Its property names belong to the application, so its
  * state is in private fields, and the steps that adapters call are static methods.
  */
-import type { Operation, VersionVector } from "@session-mesh/core";
+import type { Difference, VersionVector } from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../counter-handle.js";
 import { errorText } from "../mesh-error.js";
 import {
@@ -17,6 +17,7 @@ import {
   awaitAcks,
   type Baseline,
   blank,
+  changesOf,
   commit,
   type CommitOptions,
   type CommitOutcome,
@@ -385,7 +386,7 @@ export class Session {
 
   /** A response for shared caches stays cacheable if its request changed nothing. */
   #canDeferCookies(): boolean {
-    if (Session.hasChanged(this) || this.id !== this.#incoming?.id) return false;
+    if (Session.hasWrittenOrEnded(this) || this.id !== this.#incoming?.id) return false;
     return isForSharedCaches(this.#host.fields());
   }
 
@@ -418,10 +419,10 @@ export class Session {
   static beforeEnd(loaded: Session): undefined | Promise<void> {
     const session = loaded.#latest();
     try {
-      const operations = session.#unsaved();
-      if (operations.length > 0) {
+      const unsaved = session.#unsaved();
+      if (unsaved) {
         session.#adapter.mesh.note("changed-after-headers", session.id);
-        session.#track(session.#commit(operations)).catch((error) => session.#reportLate(error));
+        session.#track(session.#commit(unsaved)).catch((error) => session.#reportLate(error));
       }
     } catch (error) {
       session.#reportLate(error);
@@ -438,8 +439,8 @@ export class Session {
     const session = loaded.#latest();
     try {
       if (session.#isPublished() && session.#status === "stored") {
-        const operations = session.#unsaved();
-        if (operations.length > 0) await session.#track(session.#commit(operations));
+        const unsaved = session.#unsaved();
+        if (unsaved) await session.#track(session.#commit(unsaved));
         const baseline = session.#baseline;
         await awaitAcks(baseline.context, unsharedOf(baseline).seq, { acks: "all" });
       }
@@ -449,13 +450,14 @@ export class Session {
     await Promise.allSettled(session.#pending?.running ?? []);
   }
 
-  #unsaved(): Operation[] {
-    if (!this.#isPublished() || this.#status === "retired" || this.#isBlank()) return [];
-    return difference(this.#baseline, this.#value());
+  #unsaved(): Difference | undefined {
+    if (!this.#isPublished() || this.#status === "retired" || this.#isBlank()) return undefined;
+    const changes = difference(this.#baseline, this.#value());
+    return changes.operations.length > 0 ? changes : undefined;
   }
 
   /** Whether the request wrote or ended its session, so that the client must get the cookies. */
-  static hasChanged(loaded: Session): boolean {
+  static hasWrittenOrEnded(loaded: Session): boolean {
     const session = loaded.#latest();
     return session.#endedCookie !== undefined || session.#hasWritten;
   }
@@ -553,9 +555,11 @@ export class Session {
   }
 
   /** Commits while the handler is running, and shows it what other requests have written. */
-  async #commit(operations?: Operation[]): Promise<CommitOutcome> {
+  async #commit(known?: Difference): Promise<CommitOutcome> {
     const options = this.#commitOptions(false);
-    const { result, value } = commit(this.#baseline, this.#value(), options, "rebase", operations);
+    const attributes = this.#value();
+    const changes = known ?? changesOf(this.#baseline, attributes);
+    const { result, value } = commit(this.#baseline, attributes, changes, options, "rebase");
     this.#hidden = setAttributes(this, value);
     this.#noteCommit(result);
     return outcomeOf(this.#baseline.context, result, options);

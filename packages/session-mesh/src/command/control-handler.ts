@@ -53,10 +53,10 @@ async function logOut(mesh: Mesh, query: SessionQuery): Promise<Logout> {
     user === undefined
       ? await endByCookie(mesh, query)
       : (await mesh.sessions.revoke({ user })).destroyedCount;
-  const { seq } = mesh.status();
+  const { seq } = mesh.health();
   await mesh.records.awaitAcks({ seq, acks: "all" });
   const unconfirmed = mesh
-    .status()
+    .health()
     .members.filter(
       ({ isSelf, state, ackedSeq = -1 }) => !isSelf && state !== "left" && ackedSeq < seq,
     );

@@ -212,7 +212,7 @@ export class Admin {
 
   #isMember(origin: string): boolean {
     return this.#mesh
-      .status()
+      .health()
       .members.some(
         ({ adminUrl }) => adminUrl !== undefined && new URL(adminUrl).origin === origin,
       );
@@ -275,7 +275,7 @@ export class Admin {
   }
 
   #answerDrained(response: ServerResponse): void {
-    const state = this.#drain.state(this.#mesh.status());
+    const state = this.#drain.state(this.#mesh.health());
     answer(response, state.drained ? 200 : 503, { node: this.#mesh.node, ...state });
   }
 

@@ -14,7 +14,7 @@ const DIGEST_BYTES: Bytes = 50;
 
 /** Everything held, within `bytesMax`; undefined where it is more than can be shown. */
 export function digestsOf(mesh: Mesh, bytesMax: Bytes): readonly HeldDigest[] | undefined {
-  const { hot, cold } = mesh.status().sessions;
+  const { hot, cold } = mesh.health().sessions;
   if (hot + cold > Math.min(SESSIONS_MAX, bytesMax / DIGEST_BYTES)) return undefined;
   const found: HeldDigest[] = [];
   for (let partition = 0; partition < PARTITION_COUNT; partition += 1) {

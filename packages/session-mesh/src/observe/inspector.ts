@@ -1,6 +1,7 @@
 /** Answers an operator's questions about this node and its peers. It changes no session. */
 import { setImmediate } from "node:timers/promises";
 import {
+  type ReplicaHealth,
   type Bytes,
   type EventBody,
   isSessionId,
@@ -44,6 +45,7 @@ type Mesh = ReportedMesh & {
   readonly records: SessionRecords;
   readonly sessions: Sessions;
   readonly signalling: MeshSignalling;
+  health(): ReplicaHealth;
 };
 
 /** A session on one node. */
@@ -128,7 +130,7 @@ export class Inspector {
   report(): NodeReport {
     const nowMs = performance.now();
     const isRecent = nowMs - this.#lastRefusalAtMs < REFUSAL_MS;
-    const refusals = isRecent ? [...this.#mesh.status().refusals] : [];
+    const refusals = isRecent ? [...this.#mesh.health().refusals] : [];
     if (this.#refused && nowMs - this.#refused.atMs < REFUSAL_MS)
       refusals.push(this.#refused.refusal);
     const uptimeMs = Math.round(nowMs - this.#startedAtMs);
@@ -177,7 +179,7 @@ export class Inspector {
         : mesh.sessions.ofUser(user).map(({ name }) => name);
     const names = [...new Set(all)];
     const sessions = this.#copies(names, withValues);
-    const asked = isEverywhere ? mesh.status().members : [];
+    const asked = isEverywhere ? mesh.health().members : [];
     const peers = asked
       .filter(({ isSelf, state }) => !isSelf && state !== "left" && state !== "gone")
       .map(async ({ node }) => ({
@@ -214,7 +216,7 @@ export class Inspector {
     const sorted = Float64Array.from(ages).sort();
     const at = (index: number): Millis => Math.round(sorted.at(index) ?? 0);
     const ageMs = { newest: at(0), median: at(ages.length >> 1), oldest: at(-1) };
-    return { node, live: ages.length, expired, bytes: this.#mesh.status().sessions.bytes, ageMs };
+    return { node, live: ages.length, expired, bytes: this.#mesh.health().sessions.bytes, ageMs };
   }
 
   #copies(names: readonly SessionId[], withValues: boolean): SessionCopy[] {

@@ -2,7 +2,7 @@
  * A node's status as gauges: what it holds and its members at the moment of a scrape, and how full
  * each of its bounds is.
  */
-import type { Limits, MemberState, ReplicaStatus } from "@session-mesh/core";
+import type { Limits, MemberState, ReplicaHealth } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";
 import type { Mesh } from "../mesh.js";
 
@@ -20,12 +20,12 @@ export function createStatusMetrics(registry: Registry, mesh: Mesh): () => void 
     fillGauges(registry, mesh.limits),
   ];
   return () => {
-    const status = mesh.status();
+    const status = mesh.health();
     for (const set of show) set(status);
   };
 }
 
-type Setter = (status: ReplicaStatus) => void;
+type Setter = (status: ReplicaHealth) => void;
 
 function nodeGauges(registry: Registry, mesh: Mesh): Setter {
   const info = gauge(registry, "info", { help: "Always 1; names the node", labels: ["node"] });
@@ -128,7 +128,7 @@ function fillGauges(registry: Registry, limits: Limits): Setter {
   };
 }
 
-function fillsOf(status: ReplicaStatus, limits: Limits): Fills {
+function fillsOf(status: ReplicaHealth, limits: Limits): Fills {
   const { hot, hotBytes, cold, tombstones, bytes } = status.sessions;
   const inFlightBytes = status.members.map((member) => member.inFlightBytes ?? 0);
   return {

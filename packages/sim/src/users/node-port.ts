@@ -43,6 +43,7 @@ export type ReplicaPort = Pick<
   | "destroy"
   | "held"
   | "inspect"
+  | "isAnyoneMissing"
   | "isStored"
   | "pull"
   | "read"

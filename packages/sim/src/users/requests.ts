@@ -6,7 +6,6 @@
 import {
   beyond,
   joinVectors,
-  type MemberStatus,
   type ReadResult,
   type SessionId,
   type VersionVector,
@@ -239,7 +238,7 @@ export class Requests {
     const record = this.#parts.ledger.record(session);
     if (record) this.#parts.visitors.found(run, record, found);
     jar.openFor(record);
-    const isMarked = isStale || (found.isStandIn && isAnyoneMissing(run));
+    const isMarked = isStale || (found.isStandIn && run.replica.isAnyoneMissing);
     const visited = { run, session, held, brought, isMarked, isNameShared, lost };
     this.#parts.tokens.read(jar, visited);
     this.#parts.accounts.read(run, session);
@@ -257,12 +256,4 @@ export class Requests {
     );
     return this.#parts.cluster.runs().filter((each) => writers.has(each.config.writer));
   }
-}
-
-/** Whether some member that may hold a session cannot be asked now: the shell then marks stand-ins. */
-function isAnyoneMissing(run: NodePort): boolean {
-  const { knowsMembers, members } = run.replica.status();
-  const isMissing = ({ isSelf, isLinked, state }: MemberStatus): boolean =>
-    !isSelf && !isLinked && state !== "left" && state !== "gone";
-  return !knowsMembers || members.some(isMissing);
 }

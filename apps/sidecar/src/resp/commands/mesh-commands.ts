@@ -203,7 +203,7 @@ function idKey(_args: readonly Buffer[], { keyspace }: CommandContext): Reply {
 
 function info(_args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const { mesh } = keyspace;
-  const peers = mesh.status().members.filter(({ isSelf, isLinked }) => !isSelf && isLinked);
+  const peers = mesh.health().members.filter(({ isSelf, isLinked }) => !isSelf && isLinked);
   return map([
     bulk("node"),
     bulk(mesh.node),
