@@ -67,6 +67,25 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     },
   );
 
+  test("starts on a disk with a replaced copy, and leaves that copy for this version", () => {
+    const mesh = scenario({ nodes: 3, disks: {}, limits: { clockMarginMs: 2_000 } });
+    mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");
+    mesh.run("20s").visit("n2", "s", { second: 1 });
+    mesh.run("20s").visit("n3", "s", { third: 1 });
+    mesh.network.mend("n1", "n3");
+    mesh.network.mend("n3", "n1");
+    for (const version of [dialect, undefined]) {
+      mesh.run("3s").crash("n1").cluster.install("n1", version);
+      mesh.restart("n1").expect("n1", "s", { third: 1 });
+    }
+    const restored = mesh.events.filter(({ event }) => event.type === "restored");
+    expect(restored.map(({ event }) => event)).toMatchObject([
+      { damaged: 0, newer: 1 },
+      { damaged: 0, newer: 0 },
+    ]);
+    mesh.heal().settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1 });
+  });
+
   test("shares sessions with a node of this version in both directions", async () => {
     const old = await released.createMesh(settings("old"));
     cleanUps.push(() => old.close());

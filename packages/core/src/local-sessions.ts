@@ -337,7 +337,7 @@ export class LocalSessions {
    */
   #hasForgottenCommits(session: Session): boolean {
     if (session.firstSeq > 0) return false;
-    if (this.#sessions.replaced.has(session.id)) return true;
+    if (this.#sessions.replaced.of(session.id)) return true;
     const author = authorIn(session, this.#context.config.writer);
     return versionOf(session.revisions, author) > 0 || this.#sessions.table.wasDropped(session);
   }

@@ -597,12 +597,13 @@ export class Retention {
 
   /** Drops the dead sessions of one slice of the table. */
   collect(): void {
-    const { table, unreadable } = this.#sessions;
+    const { table, unreadable, replaced } = this.#sessions;
     const members = this.#membership.expected();
     table.collect(this.#now().earliestMs, (summary) => {
       return members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
     });
     unreadable.collect();
+    replaced.collect();
     for (let i = 0; i < SWEPT_MAX; i++) {
       const { value: session, done } = this.#sweep.next();
       if (done === true) {

@@ -40,13 +40,17 @@ import type { Storage } from "./storage.js";
 import {
   decodeMembers,
   decodeRecord,
+  decodeReplaced,
   decodeUnreadable,
   encodeMembers,
   encodeRecord,
+  encodeReplaced,
   encodeUnreadable,
   MEMBERS_RECORD,
+  nameOfReplaced,
   nameOfUnreadable,
   packItem,
+  sessionOfReplaced,
   sessionOfUnreadable,
 } from "./wire.js";
 
@@ -85,7 +89,7 @@ export class Sessions {
   readonly table: SessionTable;
   readonly unreadable: UnreadableCopies;
   readonly parts: EarlyParts = new EarlyParts();
-  readonly replaced: ReplacedCopies = new ReplacedCopies();
+  readonly replaced: ReplacedCopies;
   /** The highest clock that this node has made or followed. */
   hlc: Hlc = HLC_ZERO;
   readonly #context: Context;
@@ -102,6 +106,7 @@ export class Sessions {
     this.#storage = storage;
     this.table = new SessionTable(context, context.config.digestKey, (id) => storage.changed(id));
     this.unreadable = new UnreadableCopies(context, storage);
+    this.replaced = new ReplacedCopies(context, storage, this.table);
   }
 
   /** The cluster's time, by which sessions expire (P4). Not cached: any clock may be set at any time. */
@@ -287,6 +292,11 @@ export class Sessions {
       const copies = this.unreadable.of(session);
       return copies.length > 0 ? encodeUnreadable(copies, key) : undefined;
     }
+    const standIn = sessionOfReplaced(name);
+    if (standIn !== undefined) {
+      const copy = this.replaced.of(standIn);
+      return copy && encodeReplaced(copy, key);
+    }
     const item = this.table.toItem(name);
     return item && encodeRecord(item, key);
   }
@@ -296,7 +306,7 @@ export class Sessions {
     this.#storage.whileRestoring(() => {
       for (const record of records) {
         const kind = this.#restoreRecord(record);
-        if (kind === "members") continue;
+        if (kind === "other") continue;
         counts[kind] += 1;
         this.#restored = counts;
       }
@@ -312,18 +322,25 @@ export class Sessions {
     this.#outdatedRecords = [];
   }
 
-  #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "members" {
+  #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {
     const key = this.#context.config.digestKey;
     if (name === MEMBERS_RECORD) {
       const members = decodeMembers(bytes, key);
       if (typeof members === "string") return members;
       this.#restoredMembers = members;
-      return "members";
+      return "other";
     }
     const session = sessionOfUnreadable(name);
     if (session !== undefined) {
       const copies = decodeUnreadable(bytes, { session, key });
       return typeof copies === "string" ? copies : this.#restoreCopies(name, copies);
+    }
+    const standIn = sessionOfReplaced(name);
+    if (standIn !== undefined) {
+      const copy = decodeReplaced(bytes, { session: standIn, key });
+      if (typeof copy === "string") return copy;
+      this.replaced.keep(copy);
+      return "other";
     }
     const item = decodeRecord(bytes, { session: name, key });
     if (typeof item === "string") return item;
@@ -510,20 +527,35 @@ const COPY_BYTES: Bytes = 512;
 
 /**
  * Expired copies that gave way to a later stand-in. A stand-in from a third side of a cut can still
- * show that the user was active in between. The copy is then merged like a late message (P4).
+ * show that the user was active in between. The copy is then merged like a late message (P4). It
+ * may hold writes that no other node has, so it is stored too (P10).
  */
 class ReplacedCopies {
-  readonly #copies = new Map<SessionId, StateItem>();
+  readonly #context: Context;
+  readonly #storage: Storage;
+  readonly #table: SessionTable;
+  readonly #copies = new Map<SessionId, { readonly item: StateItem; readonly sinceMs: Millis }>();
   #bytes: Bytes = 0;
 
-  has(session: SessionId): boolean {
-    return this.#copies.has(session);
+  constructor(context: Context, storage: Storage, table: SessionTable) {
+    this.#context = context;
+    this.#storage = storage;
+    this.#table = table;
+  }
+
+  of(session: SessionId): StateItem | undefined {
+    return this.#copies.get(session)?.item;
   }
 
   keep(copy: StateItem): void {
-    this.#remove(copy.session);
-    this.#copies.set(copy.session, { ...copy, update: copy.update.slice() });
+    const { session } = copy;
+    this.#remove(session);
+    const item = { ...copy, update: copy.update.slice() };
+    this.#copies.set(session, { item, sinceMs: this.#context.elapsedMs() });
     this.#bytes += COPY_BYTES + copy.update.length;
+    // The stand-in is about to overwrite the session's own record.
+    this.#storage.changed(nameOfReplaced(session));
+    this.#storage.urge(nameOfReplaced(session));
     for (const oldest of this.#copies.keys()) {
       if (this.#bytes <= REPLACED_BYTES_MAX) break;
       this.#remove(oldest);
@@ -531,15 +563,26 @@ class ReplacedCopies {
   }
 
   takeIfLiveAt(session: SessionId, atMs: Millis): StateItem | undefined {
-    const copy = this.#copies.get(session);
+    const copy = this.of(session);
     if (!copy || expiresAtMs(copy.envelope) <= atMs) return undefined;
     this.#remove(session);
     return copy;
   }
 
+  /** Drops the copies whose stand-ins were destroyed, or are gone and unlikely to return. */
+  collect(): void {
+    const untilMs = this.#context.elapsedMs() - this.#context.limits.goneAfterMs;
+    for (const [session, { sinceMs }] of this.#copies) {
+      if (this.#table.has(session)) continue;
+      if (sinceMs < untilMs || this.#table.tombstone(session)) this.#remove(session);
+    }
+  }
+
   #remove(session: SessionId): void {
-    const copy = this.#copies.get(session);
-    if (copy) this.#bytes -= COPY_BYTES + copy.update.length;
+    const copy = this.of(session);
+    if (!copy) return;
+    this.#bytes -= COPY_BYTES + copy.update.length;
     this.#copies.delete(session);
+    this.#storage.changed(nameOfReplaced(session));
   }
 }

@@ -81,7 +81,7 @@ const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
   tombstone: 0,
   state: 1,
   delta: 2,
-  // 3 is the record of members.
+  // 3 and 5 are stored records: the members, and a replaced copy.
   unreadable: 4,
 };
 
@@ -1034,5 +1034,38 @@ export function decodeUnreadable(
     const [name, code, copies] = readArray(body, "unreadable");
     if (name !== session) throw new Malformed("another record");
     return code === ITEM_CODES.unreadable ? readItems(copies) : "newer";
+  });
+}
+
+/** Occurs in no session id. */
+const REPLACED_MARK = "?";
+
+/** No item has this code, so older versions leave the record alone. */
+const REPLACED_CODE = 5;
+
+/** The name of the record with the expired copy that a stand-in replaced. */
+export function nameOfReplaced(session: SessionId): SessionId {
+  return `${REPLACED_MARK}${session}` as SessionId;
+}
+
+/** The reverse; undefined for other records. */
+export function sessionOfReplaced(name: SessionId): SessionId | undefined {
+  return name.startsWith(REPLACED_MARK) ? (name.slice(1) as SessionId) : undefined;
+}
+
+export function encodeReplaced(copy: StateItem, key: RecordKey): Uint8Array {
+  return packRecord([copy.session, REPLACED_CODE, itemToWire(copy)], key);
+}
+
+/** Never throws. */
+export function decodeReplaced(
+  record: Uint8Array,
+  { session, key }: { session: SessionId; key: RecordKey },
+): StateItem | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const [, code, copy] = readArray(body, "replaced");
+    if (code !== REPLACED_CODE) return "newer";
+    const item = readItem(copy);
+    return item?.kind === "state" && item.session === session ? item : "damaged";
   });
 }
