@@ -27,6 +27,9 @@ export interface Missed {
   readonly isAbsent: boolean;
 }
 
+/** A node times its waits with its own clock, which runs at most this fast. */
+const CLOCK_RATE_MAX = 1.01;
+
 type Found = Extract<ReadResult, { status: "found" }>;
 
 /** Checks what users meet. */
@@ -130,7 +133,8 @@ export class Visitors {
     if (known ? known.state === "left" : this.#isNews(run, holder)) return true;
     const startedAtMs = this.#startedAtMs.get(run) ?? 0;
     const doubtedAtMs = this.#doubtedAtMs.get(run)?.get(holder.node) ?? startedAtMs;
-    const isLong = this.#simulator.nowMs - doubtedAtMs >= run.config.limits.goneAfterMs;
+    const waitedMs = (this.#simulator.nowMs - doubtedAtMs) * CLOCK_RATE_MAX;
+    const isLong = waitedMs >= run.config.limits.goneAfterMs;
     return isLong && (!known || known.state === "gone");
   }
 
