@@ -41,6 +41,9 @@ const DEPLOY_MS_MAX: Millis = 30_000;
 /** No run takes longer: what lives for longer ends in none. */
 const RUN_MS_MAX: Millis = 600_000;
 
+/** How long links may still be replaced after convergence. */
+const SETTLING_SECONDS_MAX = 3;
+
 /** How long a node may wait for more sessions before it is ready without. */
 const READY_MS_MAX: Millis = 10_000;
 
@@ -72,6 +75,7 @@ export class SwarmRun {
   /** The peers present when a drain ended. Others may come and go before the node stops. */
   readonly #heirs = new Map<NodeRun, readonly NodePort[]>();
   #isQuiet = false;
+  #linkedAtMs: Millis = 0;
 
   constructor(seed: number, { log, record, override }: RunOptions) {
     const options = overridden(drawOptions(seed), override);
@@ -172,7 +176,11 @@ export class SwarmRun {
     this.#finishJoins();
     this.#finishRequests();
     // What is owed by one node to another may cross with the last audit round.
-    this.simulator.runFor(1_000);
+    // A link that a fault left half open may also be replaced only now.
+    for (let left = SETTLING_SECONDS_MAX; left > 0; left--) {
+      this.simulator.runFor(1_000);
+      if (this.simulator.nowMs - this.#linkedAtMs >= 1_000) break;
+    }
     // Each node drops expired sessions at its own time, and a thorough audit fetches them again.
     this.#isQuiet = this.#shortLifeMs === 0;
     this.simulator.tell({ type: "phase", phase: "quiet" });
@@ -297,6 +305,7 @@ export class SwarmRun {
     this.cluster.onEvent((run, event) => {
       this.#events.add(event);
       if (event.type === "join-started") this.#joining.add(run);
+      else if (event.type === "link-opened") this.#linkedAtMs = this.simulator.nowMs;
       else if (event.type === "join-finished") this.#joining.delete(run);
       else if (event.type === "drain-finished") {
         this.#heirs.set(run, heirsOf(run, this.cluster.runs()));

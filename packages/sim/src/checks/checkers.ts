@@ -163,7 +163,7 @@ export class Checkers {
       if (hasHeard && !this.#mayBeAnother(run, record))
         this.#fail("P3", run, `${session} is alive again`);
       const owed = record.writes.filter(isOwed);
-      const former = formerWrites(record, owed, result);
+      const former = formerWrites(record, owed, result, this.#lifetimes.slackMs(record.times));
       const held = new Set(owed.filter((write) => !former.has(write)));
       this.#lifetimes.found(run, record, { held: [...held], ...result });
       const { writes, incrementsTried } = record;
@@ -229,8 +229,10 @@ export class Checkers {
     const held = record.writes.filter(({ holders }) => holders.has(run));
     this.#lifetimes.expired(run, record, held);
     record.times.isCollected = true;
-    // What expired here may live on with a member that was given up, which is not asked.
-    if (hasGivenUpAnyone(run, this.#cluster)) for (const { holders } of held) holders.delete(run);
+    // What expired here may live on with a member that was given up, or on the disk of one that left.
+    const hasLeaver = run.replica.status().members.some(({ state }) => state === "left");
+    if (hasLeaver || hasGivenUpAnyone(run, this.#cluster))
+      for (const { holders } of held) holders.delete(run);
   }
 
   #committed(run: NodePort, session: SessionId, hlc: Hlc): void {

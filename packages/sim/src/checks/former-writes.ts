@@ -13,15 +13,19 @@ interface Shown {
   readonly revisions: VersionVector;
 }
 
-/** Those of `writes`, which a node holds, that it need not show. */
+/**
+ * Those of `writes`, which a node holds, that it need not show. A life may end `slackMs` before its
+ * touches say.
+ */
 export function formerWrites(
   { times, standIns }: SessionRecord,
   writes: readonly Write[],
   { createdAtMs, revisions }: Shown,
+  slackMs: Millis,
 ): ReadonlySet<Write> {
   const former = endedBefore(times, writes, createdAtMs);
   const known = standIns.filter(({ began }) => beyond(began, revisions).length === 0);
-  return new Set([...former, ...hiddenBy(known, times, writes)]);
+  return new Set([...former, ...hiddenBy(known, times, writes, slackMs)]);
 }
 
 /** The writes before a moment, where they leave a session that had ended by then. */
@@ -39,13 +43,14 @@ function hiddenBy(
   standIns: readonly StandIn[],
   times: Times,
   writes: readonly Write[],
+  slackMs: Millis,
 ): readonly Write[] {
   const [latest, ...earlier] = [...standIns].sort((a, b) => b.since - a.since);
   if (!latest) return [];
   let first: StandIn | undefined = latest;
   for (const life of [...earlier, undefined]) {
     const touches = writes.filter((write) => lifeOf(write) === life);
-    if (first && endOf(times, touches) > first.atMs) first = life;
+    if (first && endOf(times, touches) - slackMs > first.atMs) first = life;
   }
   const since = first?.since ?? 0;
   return writes.filter((write) => (lifeOf(write)?.since ?? 0) < since);

@@ -97,7 +97,7 @@ export class Lifetimes {
     const touchedAtMs = Math.max(...held.map((write) => write.markedMs));
     const absoluteMinMs = times.createdAtMsMin + times.absoluteMs;
     const earlyMs = Math.min(touchedAtMs + idleMs, absoluteMinMs) - expiresAtMs;
-    if (earlyMs > ROUNDING_MS + this.#slackMs(times)) {
+    if (earlyMs > ROUNDING_MS + this.slackMs(times)) {
       const early = `${Math.round(earlyMs)} ms before a touch held here allows`;
       this.#fail("P4 touches", run, `${session} would expire ${early}`);
     }
@@ -121,11 +121,11 @@ export class Lifetimes {
     const idleMs = run.replica.describe(session)?.idleMs ?? times.idleMsMin;
     const touchedAtMs = Math.max(...writes.map((write) => write.markedMs));
     const endsAtMs = Math.min(touchedAtMs + idleMs, times.createdAtMsMin + times.absoluteMs);
-    return meshMs(run) >= endsAtMs - ROUNDING_MS - this.#slackMs(times);
+    return meshMs(run) >= endsAtMs - ROUNDING_MS - this.slackMs(times);
   }
 
   /** A shorter idle time counts from when it is set, by the clock of the node that sets it. */
-  #slackMs({ idleMsMin, idleMsMax }: Times): Millis {
+  slackMs({ idleMsMin, idleMsMax }: Times): Millis {
     if (idleMsMin === idleMsMax) return 0;
     return Math.max(this.#cluster.limits.clockMarginMs, this.#offMsMax - this.#offMsMin);
   }

@@ -30,6 +30,15 @@ export interface Missed {
 /** A node times its waits with its own clock, which runs at most this fast. */
 const CLOCK_RATE_MAX = 1.01;
 
+/** What a node thinks of a member. */
+interface Opinion {
+  readonly state: MemberState;
+  /** Since when it has counted as a member without a break. */
+  readonly knownSinceMs: Millis;
+  /** Undefined while it is alive. */
+  readonly doubtedAtMs: Millis | undefined;
+}
+
 type Found = Extract<ReadResult, { status: "found" }>;
 
 /** Checks what users meet. */
@@ -39,12 +48,11 @@ export class Visitors {
   readonly #lifetimes: Lifetimes;
   /** Since when each node has been linked to each other one without a break. */
   readonly #linkedSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
-  /** When each node began to doubt that each other one lives. */
-  readonly #doubtedAtMs = new Map<NodePort, Map<NodeId, Millis>>();
+  /** What each node thinks of each other one, now and at its last verdict on each session. */
+  readonly #opinions = new Map<NodePort, Map<NodeId, Opinion>>();
+  readonly #opinionsAtVerdict = new Map<NodePort, Map<SessionId, ReadonlyMap<NodeId, Opinion>>>();
   /** When each node last asked for each session; undefined where not all have answered. */
   readonly #answeredAtMs = new Map<NodePort, Map<SessionId, Millis | undefined>>();
-  /** When each node first heard of each other one. */
-  readonly #knownSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
   readonly #startedAtMs = new Map<NodePort, Millis>();
 
   constructor(simulator: Course, parts: { cluster: ClusterPort; lifetimes: Lifetimes }) {
@@ -58,6 +66,9 @@ export class Visitors {
         const { session, tookMs } = event;
         const askedAtMs = isInTime(run, tookMs) ? nowMs - tookMs : undefined;
         mapOf(this.#answeredAtMs, run).set(session, askedAtMs);
+        // News may arrive between the verdict and the request that acts on it.
+        if (event.outcome !== "unknown")
+          mapOf(this.#opinionsAtVerdict, run).set(session, new Map(this.#opinions.get(run)));
       } else if (event.type === "limit-refused" && event.limit === "pullsMax") {
         // No peer was asked, so an earlier answer does not count for this request.
         this.#answeredAtMs.delete(run);
@@ -77,8 +88,10 @@ export class Visitors {
     if (!holder) return;
     const detail = `${record.session} lives on ${holder.machine}`;
     if (missed.isAbsent) {
-      if (mayAgeMislead(record, run, this.#cluster) || this.#isGivenUp(run, holder)) return;
-      if (this.#wasUnheardOf(run, holder, missed.askedAtMs)) return;
+      if (mayAgeMislead(record, run, this.#cluster)) return;
+      const opinion = this.#opinionsAtVerdict.get(run)?.get(record.session)?.get(holder.node);
+      if (!opinion && this.#isNews(run, holder, missed.askedAtMs)) return;
+      if (this.#isGivenUp(run, opinion)) return;
       this.#fail("no user with a live session is given another id", run, detail);
     }
     if (!this.#hasAnswered(run, holder, record.session)) return;
@@ -102,15 +115,17 @@ export class Visitors {
 
   #changed(run: NodePort, change: { member: NodeId; to: MemberState; reason: string }): void {
     const { member, to, reason } = change;
-    const known = mapOf(this.#knownSinceMs, run);
-    if (!known.has(member)) known.set(member, this.#simulator.nowMs);
-    const doubted = mapOf(this.#doubtedAtMs, run);
-    if (to === "alive") doubted.delete(member);
-    else if (!doubted.has(member)) doubted.set(member, this.#simulator.nowMs);
-    if (to !== "gone" || reason !== "heard from a peer") return;
-    // A restarted node takes over the verdict of a peer that has waited for longer.
-    const times = this.#cluster.runs().map((each) => this.#doubtedAtMs.get(each)?.get(member));
-    doubted.set(member, Math.min(...times.map((atMs) => atMs ?? Infinity)));
+    const { nowMs } = this.#simulator;
+    const opinions = mapOf(this.#opinions, run);
+    const before = opinions.get(member);
+    const knownSinceMs = !before || before.state === "gone" ? nowMs : before.knownSinceMs;
+    let doubtedAtMs = to === "alive" ? undefined : (before?.doubtedAtMs ?? nowMs);
+    if (to === "gone" && reason === "heard from a peer") {
+      // A restarted node takes over the verdict of a peer that has waited for longer.
+      const all = this.#cluster.runs().map((each) => this.#opinions.get(each)?.get(member));
+      doubtedAtMs = Math.min(nowMs, ...all.map((opinion) => opinion?.doubtedAtMs ?? nowMs));
+    }
+    opinions.set(member, { state: to, knownSinceMs, doubtedAtMs });
   }
 
   /** Whether a node holds a session that lives by its own time and by that of another one. */
@@ -126,35 +141,22 @@ export class Visitors {
     return held.length > 0 && !holder.isPaused && !mayBeOver(holder) && !mayBeOver(run);
   }
 
-  /** Whether `run` rightly does not count `holder` as missing: it left, is gone, or is unknown. */
-  #isGivenUp(run: NodePort, holder: NodePort): boolean {
-    const { members } = run.replica.status();
-    const known = members.find(({ node }) => node === holder.node);
-    if (known ? known.state === "left" : this.#isNews(run, holder)) return true;
-    const startedAtMs = this.#startedAtMs.get(run) ?? 0;
-    const doubtedAtMs = this.#doubtedAtMs.get(run)?.get(holder.node) ?? startedAtMs;
+  /** Whether `run` rightly does not count a member as missing: it left, or was silent for long. */
+  #isGivenUp(run: NodePort, opinion: Opinion | undefined): boolean {
+    if (opinion && opinion.state !== "gone") return opinion.state === "left";
+    const doubtedAtMs = opinion?.doubtedAtMs ?? this.#startedAtMs.get(run) ?? 0;
     const waitedMs = (this.#simulator.nowMs - doubtedAtMs) * CLOCK_RATE_MAX;
-    const isLong = waitedMs >= run.config.limits.goneAfterMs;
-    return isLong && (!known || known.state === "gone");
+    return waitedMs >= run.config.limits.goneAfterMs;
   }
 
-  /** Whether a node was told of members, and none of its peers counts `other` as one either. */
-  #isNews(run: NodePort, other: NodePort): boolean {
+  /** Whether `run` was told of members, and none of its peers counted `other` when it asked. */
+  #isNews(run: NodePort, other: NodePort, askedAtMs: Millis): boolean {
     const linked = this.#cluster.runs().filter((each) => isLinked(run, each));
-    const knows = (each: NodePort): boolean =>
-      each.replica
-        .status()
-        .members.some(({ node, state }) => node === other.node && state !== "gone");
-    return this.#linkedSinceMs.has(run) && !linked.some(knows);
-  }
-
-  /** Whether `run` heard of `holder` only with its verdict, and its peers only after it asked. */
-  #wasUnheardOf(run: NodePort, holder: NodePort, askedAtMs: Millis): boolean {
-    const sinceMs = (each: NodePort): Millis =>
-      this.#knownSinceMs.get(each)?.get(holder.node) ?? Infinity;
-    const peers = this.#cluster.runs().filter((each) => isLinked(run, each));
-    const isNew = peers.length > 0 && peers.every((peer) => sinceMs(peer) > askedAtMs);
-    return isNew && sinceMs(run) >= this.#simulator.nowMs;
+    const knew = (each: NodePort): boolean => {
+      const opinion = this.#opinions.get(each)?.get(other.node);
+      return opinion !== undefined && opinion.state !== "gone" && opinion.knownSinceMs <= askedAtMs;
+    };
+    return this.#linkedSinceMs.has(run) && !linked.some(knew);
   }
 
   /** Whether a node has answered that was asked for a session last: none was silent. */
