@@ -1,4 +1,4 @@
-/** P9 during a deploy: a member leaves, and its next process starts behind a network cut. */
+/** Members that return: after a deploy, behind a network cut (P9), or after a long cut (P8). */
 import { scenario, type Scenario } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
@@ -44,4 +44,11 @@ test("an id from before the member left, or without a time, is absent despite th
 test("a new id is absent again once the silent member is forgotten", () => {
   const mesh = afterLeaving().partition(["n1"], ["n2"]).run("60s");
   expect(mesh.pull("n1", "ada", madeNow(mesh))).toBe("absent");
+});
+
+test("P8: after a cut longer than goneAfterMs, nodes that are not each other's seeds link again", () => {
+  const mesh = scenario({ nodes: 3, seedsMax: 1, limits: LIMITS }).run("5s");
+  mesh.partition(["n1", "n2"], ["n3"]).run("70s").heal().run("10s");
+  const linkedOf = (node: string) => mesh.status(node).members.filter(({ isLinked }) => isLinked);
+  expect(mesh.cluster.names.map((node) => linkedOf(node).length)).toEqual([2, 2, 2]);
 });

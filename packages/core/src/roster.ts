@@ -184,11 +184,15 @@ export class Roster {
     return this.#byAddress.has(address);
   }
 
-  /** The addresses to dial. A member that left for a deploy may know no other node on its return. */
+  /**
+   * The addresses to dial. A member that left for a deploy may know no other node on its return. A
+   * gone member that peers report alive may have given up on this node too (P8).
+   */
   wantedAddresses(): Map<string, NodeId> {
     const wanted = new Map<string, NodeId>();
     for (const { fact } of this.members()) {
-      const isWanted = isExpected(fact) || (fact.state === "left" && !this.#isAddressTaken(fact));
+      const mayReturn = fact.state === "left" || this.#disbelieved.has(fact.node);
+      const isWanted = isExpected(fact) || (mayReturn && !this.#isAddressTaken(fact));
       const isOther = fact.address !== "" && fact.address !== this.self.address;
       if (isWanted && isOther) wanted.set(fact.address, fact.node);
     }
