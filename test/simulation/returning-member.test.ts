@@ -20,6 +20,7 @@ test("a user keeps a session that a member created after returning behind a cut"
   const id = madeNow(mesh);
   mesh.write("n2", "ada", { user: "ada" });
   expect(mesh.pull("n1", "ada", id)).toBe("unknown");
+  expect(mesh.cluster.runOn("n1")!.replica.isAnyoneMissing).toBe(true);
   mesh.heal().settle();
   expect(mesh.pull("n1", "ada", id)).toBe("found");
   expect(mesh.pull("n1", "bob", id)).toBe("absent");

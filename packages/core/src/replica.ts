@@ -504,6 +504,7 @@ export class Replica {
   /** Whether a member that may hold a session cannot be asked now. */
   get isAnyoneMissing(): boolean {
     const membership = this.#membership;
+    if (membership.silentLeaverAgeMs !== undefined) return true;
     return membership.expected()?.some((node) => !membership.isResponsive(node)) ?? true;
   }
 
