@@ -372,3 +372,25 @@ describe("P7: a drain", () => {
     fc.assert(property);
   });
 });
+
+test.each([
+  { asker: "a starting node", filledForMs: 0, sentBeforeAnswer: 100 },
+  { asker: "a ready node", filledForMs: 1, sentBeforeAnswer: 4 },
+])("P9: $asker gets $sentBeforeAnswer of 100 sessions before its audit is answered", (expected) => {
+  const node = new TestNode("a", { limits: { syncChunkBytesMax: 1 } });
+  for (let i = 0; i < 100; i++) node.write(i);
+  node.open("z");
+  node.hello("z", { filledForMs: expected.filledForMs });
+  const partitions = Array.from({ length: PARTITION_COUNT }, (_, i) => i);
+  const list = { round: 1, partitions, entries: [], differing: [], lacking: [], isThorough: true };
+  node.hear("z", { type: "list", ...list });
+  let sentCount = 0;
+  for (let isAnswered = false, turn = 0; !isAnswered && turn < 100; turn++) {
+    isAnswered = node.take("z", "listed").length > 0;
+    const chunks = node.take("z", "sync");
+    sentCount += chunks.length;
+    for (const { request } of chunks) node.hear("z", { type: "synced", request });
+    if (chunks.length === 0) expect(isAnswered).toBe(true);
+  }
+  expect(sentCount).toBe(expected.sentBeforeAnswer);
+});

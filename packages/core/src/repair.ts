@@ -93,6 +93,8 @@ interface Round {
 interface Outbox {
   readonly queue: Set<SessionId>;
   readonly inFlight: Set<number>;
+  /** Answers that follow the queued sessions. */
+  readonly answers: ListedMessage[];
 }
 
 export class Audits {
@@ -333,7 +335,17 @@ export class Audits {
       .filter((entry) => !isSkipEntry(entry) && (list.isThorough || !unreadable.has(entry.session)))
       .map(({ session }) => session);
     this.offer(peer, toSend);
-    this.#membership.send(peer, { type: "listed", round: list.round, wanted, lacking });
+    this.#answer(peer, { type: "listed", round: list.round, wanted, lacking });
+  }
+
+  /** A starting node is ready once its audit is answered, so it must get the sessions first (P9). */
+  #answer(peer: NodeId, listed: ListedMessage): void {
+    const member = this.#membership.roster.get(peer);
+    const isStarting = member?.isFilled === false && !member.fact.draining;
+    const outbox = isStarting ? this.#outboxes.get(peer) : undefined;
+    const mustWait = outbox && outbox.queue.size > 0 && outbox.answers.length < PARTITION_COUNT;
+    if (mustWait) outbox.answers.push(listed);
+    else this.#membership.send(peer, listed);
   }
 
   #mustSend(
@@ -385,7 +397,11 @@ export class Audits {
   /** Sends sessions that the peer lacks, within a round or outside of one. */
   offer(peer: NodeId, sessions: readonly SessionId[]): void {
     if (sessions.length === 0) return;
-    const outbox = this.#outboxes.get(peer) ?? { queue: new Set(), inFlight: new Set() };
+    const outbox = this.#outboxes.get(peer) ?? {
+      queue: new Set(),
+      inFlight: new Set(),
+      answers: [],
+    };
     for (const session of sessions) outbox.queue.add(session);
     this.#outboxes.set(peer, outbox);
     this.#sendChunks(peer, outbox);
@@ -403,7 +419,7 @@ export class Audits {
     if (outbox?.inFlight.delete(request)) this.#sendChunks(peer, outbox);
   }
 
-  #sendChunks(peer: NodeId, { queue, inFlight }: Outbox): void {
+  #sendChunks(peer: NodeId, { queue, inFlight, answers }: Outbox): void {
     while (queue.size > 0 && inFlight.size < CHUNKS_IN_FLIGHT_MAX) {
       const items: WholeItem[] = [];
       let bytes = 0;
@@ -421,7 +437,9 @@ export class Audits {
       inFlight.add(this.#syncCount);
       this.#sessions.send(peer, { type: "sync", request: this.#syncCount, items });
     }
-    if (queue.size > 0 || inFlight.size > 0) return;
+    if (queue.size > 0) return;
+    for (const answer of answers.splice(0)) this.#membership.send(peer, answer);
+    if (inFlight.size > 0) return;
     this.#outboxes.delete(peer);
     this.#finishIfRepaired(peer);
   }

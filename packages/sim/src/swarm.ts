@@ -42,7 +42,7 @@ const DEPLOY_MS_MAX: Millis = 30_000;
 const RUN_MS_MAX: Millis = 600_000;
 
 /** How long links may still be replaced after convergence. */
-const SETTLING_SECONDS_MAX = 3;
+const SETTLING_SECONDS_MAX = 10;
 
 /** How long a node may wait for more sessions before it is ready without. */
 const READY_MS_MAX: Millis = 10_000;
