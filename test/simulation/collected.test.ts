@@ -1,6 +1,7 @@
 /** A node that has collected an idle session gets it back from a member that it had given up. */
 import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
+import { withReplacedCopy } from "./replaced-copy.js";
 
 test.each(["stays", "breaks"])(
   "P1: a write survives while a collected session returns in parts, over a link that %s",
@@ -57,39 +58,21 @@ test.each(["n1", "n2"])(
 );
 
 test("P4: a session that its user carried through three sides of a cut is whole when the last side returns first", () => {
-  const mesh = scenario({ nodes: 3, limits: { clockMarginMs: 2_000 } });
-  mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");
-  mesh.run("20s").visit("n2", "s", { second: 1 });
-  mesh.run("20s").visit("n3", "s", { third: 1 });
-
-  mesh.network.mend("n1", "n3");
-  mesh.network.mend("n3", "n1");
-  mesh.run("5s").expect("n1", "s", { third: 1 }).write("n1", "s", { back: 1 }).heal();
+  const mesh = withReplacedCopy().write("n1", "s", { back: 1 }).heal();
   mesh.settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1, back: 1 });
 });
-
-/** n1 has replaced its expired copy with the stand-in of n3. Only n2 knows that they are one. */
-function withReplacedCopy(): Scenario {
-  const mesh = scenario({ nodes: 3, disks: {}, limits: { clockMarginMs: 2_000 } });
-  mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");
-  mesh.run("20s").visit("n2", "s", { second: 1 });
-  mesh.run("20s").visit("n3", "s", { third: 1 });
-  mesh.network.mend("n1", "n3");
-  mesh.network.mend("n3", "n1");
-  return mesh.run("5s").expect("n1", "s", { third: 1 });
-}
 
 const replacedRecords = (mesh: Scenario): string[] =>
   [...mesh.cluster.diskOf("n1")!.image().keys()].filter((name) => name.startsWith("?"));
 
 test("P10: an expired copy that gave way to a stand-in survives a restart of its node", () => {
-  const mesh = withReplacedCopy().crash("n1").restart("n1").run("3s").heal();
+  const mesh = withReplacedCopy({ disks: {} }).crash("n1").restart("n1").run("3s").heal();
   mesh.settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1 });
   expect(replacedRecords(mesh.run("1s"))).toEqual([]);
 });
 
 test("a logout removes the expired copy behind a stand-in from the disk", () => {
-  const mesh = withReplacedCopy();
+  const mesh = withReplacedCopy({ disks: {} });
   expect(replacedRecords(mesh)).toHaveLength(1);
   expect(replacedRecords(mesh.destroy("n3", "s").run("70s"))).toEqual([]);
 });

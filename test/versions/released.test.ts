@@ -7,6 +7,7 @@ import type { Mesh, MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterEach, describe, expect, test } from "vitest";
 import { startNode, untilLinked } from "../kit/index.js";
+import { withReplacedCopy } from "../simulation/replaced-copy.js";
 import { buildRelease, dialectOf } from "./build-release.js";
 import * as b2f7650 from "./releases/b2f7650.mjs";
 import { Rollout } from "./rollout.js";
@@ -68,12 +69,7 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
   );
 
   test("starts on a disk with a replaced copy, and leaves that copy for this version", () => {
-    const mesh = scenario({ nodes: 3, disks: {}, limits: { clockMarginMs: 2_000 } });
-    mesh.partition(["n1"], ["n2"], ["n3"]).run("10s").write("n1", "s", { first: 1 }, "30s");
-    mesh.run("20s").visit("n2", "s", { second: 1 });
-    mesh.run("20s").visit("n3", "s", { third: 1 });
-    mesh.network.mend("n1", "n3");
-    mesh.network.mend("n3", "n1");
+    const mesh = withReplacedCopy({ disks: {} });
     for (const version of [dialect, undefined]) {
       mesh.run("3s").crash("n1").cluster.install("n1", version);
       mesh.restart("n1").expect("n1", "s", { third: 1 });
