@@ -1,9 +1,9 @@
 /** The swarm: random clusters that suffer, heal, and must have kept every promise. */
-import { runSeed } from "@session-mesh/sim";
+import { type Report, runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation } from "./bundle.js";
 import { failureText } from "./failure-text.js";
-import { neverHappened, SOMETIMES, SOMETIMES_SEEDS_MIN } from "./paths.js";
+import { neverHappened, SOMETIMES } from "./paths.js";
 import { Pool } from "./pool.js";
 import { freshSeeds, pinnedSeeds } from "./seeds.js";
 import { storyOf } from "./story.js";
@@ -12,48 +12,75 @@ import { Tally } from "./tally.js";
 /** How many fresh seeds a plain run takes. */
 const FRESH_SEEDS = 300;
 
+/** These never change. The rarest fault is missing from one in twenty samples of this size. */
+const SAMPLE_SEEDS = Array.from({ length: 300 }, (_, i) => 1 + i);
+
 const TIMEOUT_MS = 3_600_000;
 
 /** Runs seeds to the first that fails. */
-async function run(seeds: readonly number[]): Promise<Tally> {
+async function run(seeds: readonly number[]): Promise<{ tally: Tally; reports: Report[] }> {
   using bundle = await bundleSimulation();
   await using pool = new Pool(bundle);
   const tally = new Tally(SOMETIMES);
+  const reports: Report[] = [];
   const tasks = seeds.map((seed) => ({ seed }));
   await pool.runAll(tasks, (report) => {
     tally.add(report);
+    reports.push(report);
     return report.failure === undefined;
   });
   const failures = tally.failures.map((report) =>
     [failureText(report, {}), ...storyOf({ runSeed }, report.seed)].join("\n"),
   );
   if (failures.length > 0) expect.unreachable(`\n${failures.join("\n")}\n`);
-  return tally;
+  return { tally, reports };
+}
+
+/** Every run has the same weight, because one busy run can have a fifth of all requests. */
+function meanShare(
+  reports: Report[],
+  count: (report: Report) => [part: number, all: number],
+): number {
+  const counts = reports.map(count).filter(([, all]) => all > 0);
+  return counts.reduce((sum, [part, all]) => sum + part / all, 0) / counts.length;
 }
 
 test("seeds that once failed fail no more", { timeout: TIMEOUT_MS }, async () => {
   await run(pinnedSeeds());
 });
 
+test("no fresh seed breaks a promise", { timeout: TIMEOUT_MS }, async () => {
+  const seeds = freshSeeds(FRESH_SEEDS);
+  console.info(`${seeds.length} fresh seeds from ${seeds[0]} on`);
+  await run(seeds);
+});
+
 test(
-  "no fresh seed breaks a promise, and every fault and every path of the protocol happens",
+  "every fault and every path of the protocol happens, and the checkers excuse little",
   { timeout: TIMEOUT_MS },
   async () => {
-    const seeds = freshSeeds(FRESH_SEEDS);
-    console.info(`${seeds.length} fresh seeds from ${seeds[0]} on`);
-    const { totals } = await run(seeds);
-    if (seeds.length < SOMETIMES_SEEDS_MIN) return;
+    const { tally, reports } = await run(SAMPLE_SEEDS);
+    const { totals, seeds } = tally;
     expect(neverHappened(totals)).toEqual([]);
-    const acknowledged = totals["ledger.acknowledged"] ?? 0;
-    expect(acknowledged).toBeGreaterThan(seeds.length * 30);
-    expect(totals["ledger.degraded"]).toBeLessThan(acknowledged / 2);
+    expect(totals["ledger.acknowledged"]).toBeGreaterThan(seeds * 30);
     for (const looked of ["modelled", "copies", "acks", "repairs", "waits"]) {
-      expect(totals[`check.${looked}`], looked).toBeGreaterThan(seeds.length / 4);
+      expect(totals[`check.${looked}`], looked).toBeGreaterThan(seeds / 4);
     }
-    // P5: what was missing and excused stays the exception.
-    const excused = ["markedStale", "lost", "ranOut", "newcomer", "sharedName"]
-      .map((excuse) => totals[`check.${excuse}`] ?? 0)
-      .reduce((sum, count) => sum + count, 0);
-    expect(excused).toBeLessThan((totals["check.whole"] ?? 0) / 3);
+    const degraded = meanShare(reports, ({ ledger }) => [ledger.degraded, ledger.acknowledged]);
+    expect(degraded).toBeLessThan(1 / 2);
+    // P5: reads that lacked something and were excused.
+    const excused = meanShare(reports, ({ checks }) => {
+      const {
+        whole = 0,
+        markedStale = 0,
+        lost = 0,
+        ranOut = 0,
+        newcomer = 0,
+        sharedName = 0,
+      } = checks;
+      const count = markedStale + lost + ranOut + newcomer + sharedName;
+      return [count, count + whole];
+    });
+    expect(excused).toBeLessThan(1 / 6);
   },
 );
