@@ -77,6 +77,7 @@ export {
   SIGNAL_LENGTH_MAX,
   type VersionVector,
 } from "./messages.js";
+export type { Restored } from "./persister.js";
 export type { Unshared, WantedRevisions } from "./reads.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
 export type { WantedAcks } from "./replication.js";
@@ -104,5 +105,4 @@ export { fieldKey } from "./session/keys.js";
 export type { InspectedCopy, Inspection } from "./session/table.js";
 export type { Content } from "./session/values.js";
 export { compareEntries, sizeOfView, type View } from "./session/view.js";
-export type { Restored } from "./sessions.js";
 export { decodeFrame, encodeMessage, sealRecord } from "./wire.js";

@@ -100,8 +100,7 @@ export class BulkJoin {
   peerUp(peer: NodeId): void {
     this.#release(peer);
     if (!this.#attempt) {
-      const { count } = this.#sessions.table.sums;
-      if (count > NEARLY_EMPTY_COUNT && !this.#isHalfDone) this.#isOver = true;
+      if (this.#sessions.table.size > NEARLY_EMPTY_COUNT && !this.#isHalfDone) this.#isOver = true;
       if (this.#isOver || this.#membership.roster.self.draining || !this.#canDonate(peer)) return;
       this.#begin();
     }
@@ -115,7 +114,7 @@ export class BulkJoin {
 
   /** After a complete audit there is nothing to fetch in bulk, unless both nodes were empty. */
   audited(): void {
-    if (!this.#attempt && this.#sessions.table.sums.count > 0) this.#isOver = true;
+    if (!this.#attempt && this.#sessions.table.size > 0) this.#isOver = true;
   }
 
   /** Returns true if `peer` is a donor, whose audit is answered after the join. */

@@ -69,12 +69,21 @@ export interface PullOptions {
   readonly bornAtMs?: Millis | undefined;
 }
 
-/** How a question to all peers ended. */
-interface PullEnd {
+/** How the pull of a search ended. {@link Freshness} must be told. */
+export interface SearchEnd {
+  readonly session: SessionId;
+  readonly request: number;
   /** Every peer answered or lost its link before the deadline. */
   readonly isComplete: boolean;
   /** Every expected member answered. */
   readonly isCertain: boolean;
+}
+
+/** What an answer has settled. */
+interface Answered {
+  /** The session, if a push was waiting for it. */
+  readonly filledGap?: SessionId;
+  readonly searchEnd?: SearchEnd | undefined;
 }
 
 interface Pull {
@@ -87,8 +96,8 @@ interface Pull {
   tickets: readonly Ticket[];
   /** Requests that came while the pull was running. An answer may be too old for them. */
   readonly lateTickets: Ticket[];
-  /** Called in place of settling tickets. */
-  onEnd: ((end: PullEnd) => void) | undefined;
+  /** It has no tickets, and its end is returned instead. */
+  isSearch: boolean;
 }
 
 const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false };
@@ -139,16 +148,12 @@ export class Pulls {
     if (this.#hasAllAnswers(pull)) this.#finish(pull.request);
   }
 
-  /** Asks every linked peer and calls `onEnd` once, perhaps at once. Returns the request number. */
-  askAll(session: SessionId, onEnd: (end: PullEnd) => void): number {
+  /** Asks every linked peer. Returns the request number, or the end if there is nothing to wait for. */
+  search(session: SessionId): number | SearchEnd {
     const pull = this.#start(session, { thorough: true }, this.#context.limits.pullDeadlineMs);
-    if (!pull) {
-      onEnd({ isComplete: true, isCertain: false });
-      return 0;
-    }
-    pull.onEnd = onEnd;
-    if (pull.waitingFor.size === 0) this.#finish(pull.request);
-    return pull.request;
+    if (!pull) return { session, request: 0, isComplete: true, isCertain: false };
+    pull.isSearch = true;
+    return (pull.waitingFor.size === 0 ? this.#finish(pull.request) : undefined) ?? pull.request;
   }
 
   /** Asks the peers again that have answered. Returns their count, or undefined if the pull is over. */
@@ -182,23 +187,22 @@ export class Pulls {
     return !pull?.waitingFor.has(peer) || pull.session === session;
   }
 
-  /** Accounts for an answer that has been merged. Returns its session if it fills a gap. */
-  onPulled(peer: NodeId, { request, item }: PulledMessage): SessionId | undefined {
+  /** Accounts for an answer that has been merged. */
+  onPulled(peer: NodeId, { request, item }: PulledMessage): Answered {
     const gap = this.#gaps.get(request);
     if (gap?.peer === peer) {
       this.#gaps.delete(request);
-      return gap.session;
+      return { filledGap: gap.session };
     }
     const pull = this.#pulls.get(request);
-    if (!pull?.waitingFor.delete(peer)) return undefined;
+    if (!pull?.waitingFor.delete(peer)) return {};
     const { session, answered, options } = pull;
     answered.add(peer);
     const isDecided =
       item &&
       !options.thorough &&
       this.judge(session, answered, options.bornAtMs).status !== "unknown";
-    if (isDecided || this.#hasAllAnswers(pull)) this.#finish(request);
-    return undefined;
+    return isDecided || this.#hasAllAnswers(pull) ? { searchEnd: this.#finish(request) } : {};
   }
 
   peerUp(peer: NodeId): void {
@@ -206,35 +210,40 @@ export class Pulls {
     for (const pull of this.#pulls.values()) this.#ask(peer, pull);
   }
 
-  peerDown(peer: NodeId): void {
+  peerDown(peer: NodeId): SearchEnd[] {
     this.#dropGaps(peer);
+    const ends: SearchEnd[] = [];
     for (const pull of this.#pulls.values()) {
-      if (pull.waitingFor.delete(peer) && this.#hasAllAnswers(pull)) this.#finish(pull.request);
+      if (!pull.waitingFor.delete(peer) || !this.#hasAllAnswers(pull)) continue;
+      const end = this.#finish(pull.request);
+      if (end) ends.push(end);
     }
+    return ends;
   }
 
-  fireDeadline(request: number): void {
+  fireDeadline(request: number): SearchEnd | undefined {
     const waitingFor = this.#pulls.get(request)?.waitingFor ?? [];
     for (const peer of waitingFor) this.#membership.markOverdue(peer);
-    this.#finish(request);
+    return this.#finish(request);
   }
 
   /** Ends a pull with the answers that it has. */
-  #finish(request: number): void {
+  #finish(request: number): SearchEnd | undefined {
     const pull = this.#pulls.get(request);
-    if (!pull) return;
+    if (!pull) return undefined;
     const { session, answered, waitingFor, lateTickets, options } = pull;
     this.#pulls.delete(request);
     if (this.#bySession.get(session) === pull) this.#bySession.delete(session);
     const outcome = this.judge(session, answered, options.bornAtMs);
     const { status, isCertain } = outcome;
-    if (pull.onEnd) return pull.onEnd({ isComplete: waitingFor.size === 0, isCertain });
+    if (pull.isSearch) return { session, request, isComplete: waitingFor.size === 0, isCertain };
     const tookMs = this.#context.elapsedMs() - pull.startedAtMs;
     const asked = answered.size + waitingFor.size;
     this.#context.emit({ type: "pull-finished", session, outcome: status, asked, tookMs });
     for (const ticket of pull.tickets) this.#context.settle(ticket, outcome);
     if (status === "absent" && lateTickets.length > 0) this.#pullFor(lateTickets, session, options);
     else for (const ticket of lateTickets) this.#context.settle(ticket, outcome);
+    return undefined;
   }
 
   /** Collects the evidence and applies the rule. */
@@ -276,7 +285,7 @@ export class Pulls {
       answered: new Set(),
       tickets: [],
       lateTickets: [],
-      onEnd: undefined,
+      isSearch: false,
     };
     this.#pulls.set(request, pull);
     for (const peer of this.#membership.roster.linked()) this.#ask(peer, pull);
@@ -389,6 +398,11 @@ export class Freshness {
     }
   }
 
+  searchEnded(end: SearchEnd): void {
+    const search = this.#searches.get(end.session)?.find(({ request }) => request === end.request);
+    if (search) this.#answered(search, end);
+  }
+
   fireDeadline(ticket: Ticket): void {
     const waiter = this.#waiters.get(ticket);
     if (!waiter) return;
@@ -443,10 +457,12 @@ export class Freshness {
 
   #pull(search: Search): void {
     search.isAnswered = false;
-    search.request = this.#pulls.askAll(search.session, (end) => this.#answered(search, end));
+    const started = this.#pulls.search(search.session);
+    search.request = typeof started === "number" ? started : started.request;
+    if (typeof started !== "number") this.#answered(search, started);
   }
 
-  #answered(search: Search, { isCertain, isComplete }: PullEnd): void {
+  #answered(search: Search, { isCertain, isComplete }: SearchEnd): void {
     const { session } = search;
     search.isAnswered = true;
     const { mayReconnect } = this.#membership.roster;

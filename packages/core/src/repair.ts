@@ -102,7 +102,7 @@ export class Audits {
   readonly #membership: Membership;
   readonly #sessions: Sessions;
   readonly #retention: Retention;
-  readonly #report: (result: AuditResult) => void;
+  readonly #results: AuditResult[] = [];
   /** Peers that wait for a round, and whether it must be thorough. */
   readonly #due = new Map<NodeId, boolean>();
   /** Peers that have not had their periodic round in this cycle. */
@@ -118,18 +118,11 @@ export class Audits {
   #syncCount = 0;
   #sentBytes: Bytes = 0;
 
-  constructor(
-    context: Context,
-    membership: Membership,
-    sessions: Sessions,
-    retention: Retention,
-    report: (result: AuditResult) => void,
-  ) {
+  constructor(context: Context, membership: Membership, sessions: Sessions, retention: Retention) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
     this.#retention = retention;
-    this.#report = report;
   }
 
   /** Whether this node has all that every member has, except for pushes that are on their way. */
@@ -168,7 +161,8 @@ export class Audits {
 
   startNext(): void {
     for (const [peer, isThorough] of this.#due) {
-      if (this.#round || this.isPaused) return;
+      if (this.#round || this.isPaused || this.#results.some(({ kind }) => kind === "finished"))
+        return;
       this.#due.delete(peer);
       if (this.#membership.roster.isTrusted(peer)) this.#start(peer, isThorough);
     }
@@ -206,7 +200,7 @@ export class Audits {
   }
 
   #ask(round: Round, cells: number): void {
-    const { sums } = this.#sessions.table;
+    const sums = this.#sessions.table.currentSums();
     const { a, b } = sums.root();
     round.cells = cells;
     this.#membership.send(round.peer, {
@@ -220,7 +214,7 @@ export class Audits {
   }
 
   onAudit(peer: NodeId, { round, a, b, count, cells }: AuditMessage): void {
-    const { sums } = this.#sessions.table;
+    const sums = this.#sessions.table.currentSums();
     const root = sums.root();
     if (root.a === a && root.b === b && count === sums.count) {
       this.#foundEqual(peer);
@@ -235,7 +229,7 @@ export class Audits {
   onCells(peer: NodeId, message: CellsMessage): void {
     const round = this.#answered(peer, message.round);
     if (!round) return;
-    const sessions = this.#sessions.table.sums.cells.differing(message.cells);
+    const sessions = this.#sessions.table.currentSums().cells.differing(message.cells);
     if (sessions && sessions.size > 0) this.#listSessions(round, [...sessions]);
     else if (sessions || !round.differing) this.#ask(round, 0);
     else if (round.cells < CELLS_MAX) this.#ask(round, Math.min(CELLS_MAX, round.cells * 2));
@@ -249,7 +243,7 @@ export class Audits {
       this.#foundEqual(peer);
       return this.#finish(round, "equal");
     }
-    const { sums } = this.#sessions.table;
+    const sums = this.#sessions.table.currentSums();
     const differing = sums.differing(message.sums);
     this.#retention.compared(peer, differing);
     // A peer that answers a request for cells with sums again is too old to have cells.
@@ -446,6 +440,11 @@ export class Audits {
 
   // The end of a round
 
+  /** The oldest result that has not been acted on. No round starts until the last one's is taken. */
+  takeResult(): AuditResult | undefined {
+    return this.#results.shift();
+  }
+
   tick(): void {
     for (const peer of this.#compared) {
       if (this.#wasPaused || !this.#membership.roster.isTrusted(peer)) this.#compared.delete(peer);
@@ -481,7 +480,7 @@ export class Audits {
   #foundEqual(peer: NodeId): void {
     this.#retention.compared(peer, []);
     this.#compared.add(peer);
-    this.#report({ kind: "equal", peer });
+    this.#results.push({ kind: "equal", peer });
   }
 
   #finishIfRepaired(peer: NodeId): void {
@@ -511,8 +510,7 @@ export class Audits {
       tookMs,
     });
     const isComplete = outcome === "equal" || (outcome === "repaired" && round.isThorough);
-    this.#report({ kind: "finished", peer, isComplete, startedAtMs });
-    this.startNext();
+    this.#results.push({ kind: "finished", peer, isComplete, startedAtMs });
   }
 }
 

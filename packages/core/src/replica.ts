@@ -53,6 +53,7 @@ import type {
   VersionVector,
   WholeItem,
 } from "./messages.js";
+import { Persister, type Restored } from "./persister.js";
 import {
   type Existence,
   Freshness,
@@ -67,7 +68,7 @@ import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
 import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
-import { type MergePath, type MergeVerdict, type Restored, Sessions } from "./sessions.js";
+import { type MergePath, type MergeVerdict, Sessions } from "./sessions.js";
 import { Storage, type StorageStatus } from "./storage.js";
 import { decodeFrame } from "./wire.js";
 
@@ -84,6 +85,7 @@ export class Replica {
   readonly #signals: Signals;
   readonly #cookieSecrets: CookieSecrets;
   readonly #sessions: Sessions;
+  readonly #persister: Persister;
   readonly #retention: Retention;
   readonly #audits: Audits;
   readonly #pusher: Pusher;
@@ -100,19 +102,18 @@ export class Replica {
 
   constructor(config: ReplicaConfig, runtime: Runtime) {
     const context = createContext(config, runtime);
-    const storage = new Storage(context, (name) => this.#sessions.recordOf(name));
+    const storage = new Storage(context);
     const membership = new Membership(context, storage);
     const sessions = new Sessions(context, membership, storage);
     this.#context = context;
     this.#storage = storage;
     this.#membership = membership;
     this.#sessions = sessions;
+    this.#persister = new Persister(context, membership, sessions, storage);
     this.#signals = new Signals(context, membership);
     this.#cookieSecrets = new CookieSecrets(context, membership);
     this.#retention = new Retention(context, membership, sessions);
-    this.#audits = new Audits(context, membership, sessions, this.#retention, (result) =>
-      this.#onAuditResult(result),
-    );
+    this.#audits = new Audits(context, membership, sessions, this.#retention);
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
     this.#follower = new Follower(context, membership, storage);
     this.#acks = new Acks(context, this.#pusher, storage);
@@ -148,6 +149,7 @@ export class Replica {
     } else if (peer !== undefined && membership.roster.get(peer)?.link === link) {
       if (!this.#gatherParts(peer, message)) this.#onMessage(peer, message);
     }
+    this.#actOnAudits();
   }
 
   /** The parts of a large session are merged together. Returns whether more must be awaited. */
@@ -252,7 +254,8 @@ export class Replica {
   #onPulled(peer: NodeId, message: PulledMessage): void {
     const { item, request } = message;
     if (item && this.#pulls.accepts(peer, request, item.session)) this.#merge(peer, item, "pull");
-    const filledGap = this.#pulls.onPulled(peer, message);
+    const { filledGap, searchEnd } = this.#pulls.onPulled(peer, message);
+    if (searchEnd) this.#freshness.searchEnded(searchEnd);
     if (filledGap === undefined) return;
     this.#storage.storeBeforeAck(filledGap);
     this.#follower.gapFilled(peer, filledGap);
@@ -272,6 +275,13 @@ export class Replica {
     for (const item of items) this.#merge(peer, item, path);
   }
 
+  /** Joining, readiness and draining wait for audits. Call this wherever one may have ended. */
+  #actOnAudits(): void {
+    for (let result = this.#audits.takeResult(); result; result = this.#audits.takeResult()) {
+      this.#onAuditResult(result);
+    }
+  }
+
   #onAuditResult(result: AuditResult): void {
     const { peer } = result;
     if (result.kind === "equal") return this.#filling.audited(peer, true);
@@ -279,6 +289,7 @@ export class Replica {
     // A round with a peer that has other digests only sends. It proves nothing about this node.
     if (this.#membership.isComparable(peer)) this.#filling.audited(peer, result.isComplete);
     this.#drain.audited(peer, result);
+    this.#audits.startNext();
   }
 
   // Links and peers
@@ -299,6 +310,7 @@ export class Replica {
     this.#peerDown(lost.fact.node);
     this.#membership.suspectLost(lost, reason);
     this.#trustChanged();
+    this.#actOnAudits();
   }
 
   dialFailed(address: string, failure: DialFailure): void {
@@ -331,6 +343,7 @@ export class Replica {
     this.#pusher.peerUp(peer);
     this.#follower.peerUp(peer, writer);
     this.#audits.peerDown(peer);
+    this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
@@ -350,8 +363,9 @@ export class Replica {
     this.#pusher.peerDown(peer);
     this.#follower.peerDown(peer);
     this.#audits.peerDown(peer);
+    this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
-    this.#pulls.peerDown(peer);
+    for (const end of this.#pulls.peerDown(peer)) this.#freshness.searchEnded(end);
     this.#join.peerDown(peer);
     this.#drain.peerDown(peer);
     this.#filling.peerDown(peer);
@@ -374,6 +388,11 @@ export class Replica {
 
   fire(timer: Timer): void {
     if (this.#isStopped) return;
+    this.#onTimer(timer);
+    this.#actOnAudits();
+  }
+
+  #onTimer(timer: Timer): void {
     switch (timer.kind) {
       case "tick":
         return this.#tick();
@@ -387,8 +406,10 @@ export class Replica {
         return this.#acks.fireDeadline();
       case "push-flush":
         return this.#pusher.fireFlush(timer.peer);
-      case "pull-deadline":
-        return this.#pulls.fireDeadline(timer.request);
+      case "pull-deadline": {
+        const end = this.#pulls.fireDeadline(timer.request);
+        return end && this.#freshness.searchEnded(end);
+      }
       case "token-deadline":
         return this.#freshness.fireDeadline(timer.ticket);
       case "token-retry":
@@ -396,7 +417,7 @@ export class Replica {
       case "drain-deadline":
         return this.#drain.fireDeadline(timer.ticket);
       case "persist":
-        return this.#storage.fire();
+        return this.#persister.fire();
     }
   }
 
@@ -406,6 +427,7 @@ export class Replica {
     this.#sessions.table.tick();
     this.#join.tick();
     this.#audits.tick();
+    this.#actOnAudits();
     this.#filling.review();
     this.#drain.review();
     this.#follower.tick();
@@ -527,13 +549,13 @@ export class Replica {
 
   /** Loads stored records, in any number of calls before `start`. Returns the totals so far. */
   restore(records: Iterable<StoredRecord>): Restored {
-    return this.#sessions.restore(records);
+    return this.#persister.restore(records);
   }
 
   start(): void {
     const { node, writer } = this.#context.config;
     this.#context.emit({ type: "started", node, writer });
-    this.#sessions.finishRestore();
+    this.#persister.finishRestore();
     this.fire({ kind: "tick" });
     this.#scheduleAudit();
     this.#scheduleCollect();
@@ -542,14 +564,14 @@ export class Replica {
   /** The last batch is on disk. */
   persisted(): void {
     if (this.#isStopped) return;
-    this.#storage.persisted();
+    this.#persister.persisted();
     this.#follower.sendDueAcks();
     this.#acks.stored();
   }
 
   /** The last batch failed, in whole or in part. It will be written again. */
   persistFailed(reason: string): void {
-    if (!this.#isStopped) this.#storage.failed(reason);
+    if (!this.#isStopped) this.#persister.failed(reason);
   }
 
   /** Whether the local change of this number is on disk, or need not be. */
@@ -559,12 +581,13 @@ export class Replica {
 
   /** Settles `ticket` when all changes so far are on disk, or the disk fails. */
   store(ticket: Ticket): void {
-    this.#storage.storeAll(ticket);
+    this.#persister.storeAll(ticket);
   }
 
   /** Announces that this node will leave, and settles `ticket` when it may. */
   drain(ticket: Ticket, deadlineMs: Millis): void {
     this.#drain.start(ticket, deadlineMs);
+    this.#actOnAudits();
   }
 
   /** Leaves the cluster. Later inputs are ignored. */
@@ -590,9 +613,16 @@ export class Replica {
     return this.#pusher.log.headSeq;
   }
 
-  /** The fingerprint needs the digests that writes put off. Probes and metrics use `health`. */
+  /** The `fingerprint` is that of this moment, but is computed only when it is read. */
   status(): ReplicaStatus {
-    return { ...this.health(), fingerprint: this.#sessions.table.fingerprint() };
+    const compute = this.#sessions.table.lazyFingerprint();
+    let fingerprint: string | undefined;
+    return {
+      ...this.health(),
+      get fingerprint() {
+        return (fingerprint ??= compute());
+      },
+    };
   }
 
   /** The status without its fingerprint. Its cost does not depend on sessions or writes. */

@@ -69,7 +69,7 @@ interface Skipped {
 
 /** A peer as a wait for acknowledgements sees it. */
 interface Acker {
-  readonly stream: Stream;
+  readonly stream: Readonly<Stream>;
   readonly skipped: Skipped | undefined;
   /** Not suspected, and linked or about to be. */
   readonly isTrusted: boolean;
@@ -252,6 +252,16 @@ export class Pusher {
     for (const stream of this.#streams.values()) ackers[count++] = this.#ackerOf(stream);
     for (const stream of this.#pending.values()) ackers[count++] = this.#ackerOf(stream);
     return ackers;
+  }
+
+  /** The deadline for a change has passed. */
+  markLate(seq: number): void {
+    for (const stream of [...this.#streams.values(), ...this.#pending.values()]) {
+      const { skipped, isTrusted } = this.#ackerOf(stream);
+      if (!isTrusted || isAcked(stream, skipped, seq)) continue;
+      // A peer that has acknowledged all it was sent owes no answer.
+      stream.isLate = stream.ackedSeq < 0 || stream.ackedSeq < stream.sentSeq;
+    }
   }
 
   isBehind(peer: NodeId): boolean {
@@ -679,11 +689,7 @@ export class Acks {
     for (const waiter of overdue) {
       const { seq } = waiter.wanted;
       if (!this.#storage.isStored(seq)) this.#isDiskLate = true;
-      for (const { stream, skipped, isTrusted } of ackers) {
-        if (!isTrusted || isAcked(stream, skipped, seq)) continue;
-        // A peer that has acknowledged all it was sent owes no answer.
-        stream.isLate = stream.ackedSeq < 0 || stream.ackedSeq < stream.sentSeq;
-      }
+      this.#pusher.markLate(seq);
       this.#giveUp(waiter, ackers);
     }
     this.review();

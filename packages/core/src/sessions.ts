@@ -1,8 +1,5 @@
-/**
- * The sessions of a node, as its peers and its disk see them: what is merged, what is sent, and
- * what is stored. Data from the disk is trusted no more than data from a peer.
- */
-import type { Context, StoredRecord } from "./context.js";
+/** The sessions of a node as its peers see them: what is merged, and what is sent. */
+import type { Context } from "./context.js";
 import {
   type Bytes,
   type Hlc,
@@ -17,7 +14,6 @@ import type { Membership } from "./membership.js";
 import type {
   DeltaItem,
   Item,
-  MemberFact,
   Message,
   PulledMessage,
   PushMessage,
@@ -37,22 +33,7 @@ import {
 } from "./session/envelope.js";
 import { SessionTable } from "./session/table.js";
 import type { Storage } from "./storage.js";
-import {
-  decodeMembers,
-  decodeRecord,
-  decodeReplaced,
-  decodeUnreadable,
-  encodeMembers,
-  encodeRecord,
-  encodeReplaced,
-  encodeUnreadable,
-  MEMBERS_RECORD,
-  nameOfReplaced,
-  nameOfUnreadable,
-  packItem,
-  sessionOfReplaced,
-  sessionOfUnreadable,
-} from "./wire.js";
+import { nameOfReplaced, nameOfUnreadable, packItem } from "./wire.js";
 
 /** How an item arrived. */
 export type MergePath = "push" | "catch-up" | "audit" | "pull" | "join";
@@ -70,18 +51,6 @@ export type MergeVerdict =
   /** The peer's clock is too far ahead. Its link is being closed. */
   | "refused";
 
-/** What the stored records contained. */
-export interface Restored {
-  readonly sessions: number;
-  readonly tombstones: number;
-  /** Torn, altered, or of another cluster: skipped. */
-  readonly damaged: number;
-  /** Of a newer version: skipped, and left on the disk. */
-  readonly newer: number;
-}
-
-const NOTHING_RESTORED: Restored = { sessions: 0, tombstones: 0, damaged: 0, newer: 0 };
-
 /** The request number of a `sync` whose answer is not awaited. */
 export const UNASKED = 0;
 
@@ -94,17 +63,11 @@ export class Sessions {
   hlc: Hlc = HLC_ZERO;
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #storage: Storage;
-  #restored: Restored | undefined;
-  #restoredMembers: readonly MemberFact[] = [];
-  /** Records of unreadable copies that this version can read. */
-  #outdatedRecords: SessionId[] = [];
 
   constructor(context: Context, membership: Membership, storage: Storage) {
     this.#context = context;
     this.#membership = membership;
-    this.#storage = storage;
-    this.table = new SessionTable(context, context.config.digestKey, (id) => storage.changed(id));
+    this.table = new SessionTable(context, storage);
     this.unreadable = new UnreadableCopies(context, storage);
     this.replaced = new ReplacedCopies(context, storage, this.table);
   }
@@ -277,92 +240,6 @@ export class Sessions {
     for (const items of this.unreadable.chunks()) {
       this.#membership.send(peer, { type: "sync", request: UNASKED, items });
     }
-  }
-
-  // The disk
-
-  recordOf(name: SessionId): Uint8Array | undefined {
-    const key = this.#context.config.digestKey;
-    if (name === MEMBERS_RECORD) {
-      const members = this.#membership.roster.expected();
-      return members.length > 0 ? encodeMembers(members, key) : undefined;
-    }
-    const session = sessionOfUnreadable(name);
-    if (session !== undefined) {
-      const copies = this.unreadable.of(session);
-      return copies.length > 0 ? encodeUnreadable(copies, key) : undefined;
-    }
-    const standIn = sessionOfReplaced(name);
-    if (standIn !== undefined) {
-      const copy = this.replaced.of(standIn);
-      return copy && encodeReplaced(copy, key);
-    }
-    const item = this.table.toItem(name);
-    return item && encodeRecord(item, key);
-  }
-
-  restore(records: Iterable<StoredRecord>): Restored {
-    const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
-    this.#storage.whileRestoring(() => {
-      for (const record of records) {
-        const kind = this.#restoreRecord(record);
-        if (kind === "other") continue;
-        counts[kind] += 1;
-        this.#restored = counts;
-      }
-    });
-    return counts;
-  }
-
-  finishRestore(): void {
-    if (this.#restored) this.#context.emit({ type: "restored", ...this.#restored });
-    this.#membership.roster.remember(this.#restoredMembers);
-    for (const name of this.#outdatedRecords) this.#storage.changed(name);
-    this.#restoredMembers = [];
-    this.#outdatedRecords = [];
-  }
-
-  #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {
-    const key = this.#context.config.digestKey;
-    if (name === MEMBERS_RECORD) {
-      const members = decodeMembers(bytes, key);
-      if (typeof members === "string") return members;
-      this.#restoredMembers = members;
-      return "other";
-    }
-    const session = sessionOfUnreadable(name);
-    if (session !== undefined) {
-      const copies = decodeUnreadable(bytes, { session, key });
-      return typeof copies === "string" ? copies : this.#restoreCopies(name, copies);
-    }
-    const standIn = sessionOfReplaced(name);
-    if (standIn !== undefined) {
-      const copy = decodeReplaced(bytes, { session: standIn, key });
-      if (typeof copy === "string") return copy;
-      this.replaced.keep(copy);
-      return "other";
-    }
-    const item = decodeRecord(bytes, { session: name, key });
-    if (typeof item === "string") return item;
-    if (item.kind === "tombstone") {
-      this.table.destroy(name, item);
-      return "tombstones";
-    }
-    const { verdict } = this.table.mergeState(item);
-    if (verdict === "gap" || verdict === "rejected") return "damaged";
-    this.sawClock(item.hlcMax);
-    return "sessions";
-  }
-
-  #restoreCopies(name: SessionId, copies: readonly Item[]): keyof Restored {
-    for (const copy of copies) {
-      if (copy.kind === "state") this.table.mergeState(copy);
-      else if (copy.kind === "tombstone") this.table.destroy(copy.session, copy);
-      else if (copy.kind === "unreadable") this.unreadable.keep(undefined, copy);
-    }
-    if (copies.some(({ kind }) => kind === "unreadable")) return "newer";
-    this.#outdatedRecords.push(name);
-    return "sessions";
   }
 }
 

@@ -2,15 +2,21 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Durability, type Limits } from "./config.js";
-import { createContext, type StorageBatch } from "./context.js";
+import type { StorageBatch } from "./context.js";
 import type { EventBody } from "./events.js";
-import type { SessionId } from "./ids.js";
-import { TestNode, TestRuntime } from "./model/node.suite.js";
-import { Storage } from "./storage.js";
+import { HLC_ZERO, SESSION_ID_LENGTH, type SessionId } from "./ids.js";
+import type { StateItem } from "./messages.js";
+import { START_MS, TestNode, TestRuntime, writerOf } from "./model/node.suite.js";
+import type { Persister } from "./persister.js";
+import { createEnvelope } from "./session/envelope.js";
+import type { SessionTable } from "./session/table.js";
+import type { Storage } from "./storage.js";
+import { decodeRecord } from "./wire.js";
 
-const named = (name: string): SessionId => name as SessionId;
+const named = (name: string): SessionId => name.padEnd(SESSION_ID_LENGTH, "_") as SessionId;
+const nameOf = (session: SessionId): string => session.replaceAll("_", "");
 
-/** A table whose sessions are numbers that only rise, and the disk beneath it. */
+/** A table whose sessions count their changes in their idle time, and the disk beneath it. */
 class Bench {
   readonly storage: Storage;
   readonly held = new Map<string, number>();
@@ -18,32 +24,46 @@ class Bench {
   readonly delays: number[] = [];
   readonly events: EventBody[];
   readonly batches: StorageBatch[];
+  readonly #runtime: TestRuntime;
+  readonly #table: SessionTable;
+  readonly #persister: Persister;
 
   constructor(limits: Partial<Limits> = {}, durability: Durability = "disk") {
-    const runtime = new TestRuntime("a", { limits, durability });
+    const runtime = (this.#runtime = new TestRuntime("a", { limits, durability }));
     runtime.schedule = (_timer, delayMs) => this.delays.push(delayMs);
     this.events = runtime.events;
     this.batches = runtime.batches;
-    this.storage = new Storage(createContext(runtime.config, runtime), (session) => {
-      const value = this.held.get(session);
-      return value === undefined ? undefined : new Uint8Array([value, 0, 0, 0]);
-    });
+    const { storage, sessions, persister } = runtime.machines();
+    this.storage = storage;
+    this.#table = sessions.table;
+    this.#persister = persister;
+  }
+
+  /** The names in the batch under way. */
+  get writing(): string[] | undefined {
+    return this.batches[0]?.puts.map(({ session }) => nameOf(session));
   }
 
   change(name: string, options: { isUrgent?: boolean } = {}): void {
-    this.held.set(name, (this.held.get(name) ?? 0) + 1);
-    this.storage.changed(named(name));
+    const idleMs = (this.held.get(name) ?? 0) + 1;
+    const stamp = { hlc: HLC_ZERO, writer: writerOf("a") };
+    this.forget(name);
+    this.held.set(name, idleMs);
+    this.#table.create(
+      named(name),
+      createEnvelope({ nowMs: START_MS, idleMs, absoluteMs: 1e6, stamp }),
+    );
     if (options.isUrgent !== false) this.storage.urge(named(name));
   }
 
   forget(name: string): void {
     this.held.delete(name);
-    this.storage.changed(named(name));
+    this.#table.drop(named(name), "absolute");
   }
 
   /** The timer that is due fires. */
   fire(): void {
-    if (this.delays.shift() !== undefined) this.storage.fire();
+    if (this.delays.shift() !== undefined) this.#persister.fire();
   }
 
   /** The disk ends the batch under way; says whether there was one. */
@@ -51,10 +71,13 @@ class Bench {
     const batch = this.batches.shift();
     if (!batch) return false;
     const half = isWell ? batch.puts : batch.puts.slice(0, batch.puts.length / 2);
-    for (const { session, bytes } of half) this.disk.set(session, bytes[0] as number);
-    if (isWell) for (const session of batch.removals) this.disk.delete(session);
-    if (isWell) this.storage.persisted();
-    else this.storage.failed("full");
+    for (const { session, bytes } of half) {
+      const item = decodeRecord(bytes, { session, key: this.#runtime.config.digestKey });
+      this.disk.set(nameOf(session), (item as StateItem).envelope.idleMs);
+    }
+    if (isWell) for (const session of batch.removals) this.disk.delete(nameOf(session));
+    if (isWell) this.#persister.persisted();
+    else this.#persister.failed("full");
     return true;
   }
 
@@ -65,13 +88,21 @@ class Bench {
   }
 }
 
+/** What one of those sessions counts for in a batch. */
+const RECORD_BYTES = (() => {
+  const bench = new Bench();
+  bench.change("a");
+  bench.fire();
+  return SESSION_ID_LENGTH + bench.batches[0]!.puts[0]!.bytes.length;
+})();
+
 describe("writing to storage", () => {
   test("changes are collected into one batch", () => {
     const bench = new Bench();
     for (const name of ["a", "b", "a"]) bench.change(name);
     expect(bench.delays).toEqual([DEFAULT_LIMITS.persistDelayMs]);
     bench.fire();
-    expect(bench.batches[0]?.puts.map(({ session }) => session)).toEqual(["a", "b"]);
+    expect(bench.writing).toEqual(["a", "b"]);
   });
 
   test("a session that the node no longer holds is removed", () => {
@@ -84,12 +115,11 @@ describe("writing to storage", () => {
   });
 
   test("awaited changes go first, and a batch stays within its bound", () => {
-    const bench = new Bench({ persistBatchBytesMax: 12 });
+    const bench = new Bench({ persistBatchBytesMax: RECORD_BYTES + 1 });
     for (const name of ["bulk1", "bulk2", "bulk3"]) bench.change(name, { isUrgent: false });
     bench.change("wanted");
     bench.fire();
-    const sizes = bench.batches[0]?.puts.map(({ session }) => session);
-    expect(sizes).toEqual(["wanted", "bulk1"]);
+    expect(bench.writing).toEqual(["wanted", "bulk1"]);
     bench.settle();
     expect(bench.disk.size).toBe(4);
   });
@@ -103,7 +133,7 @@ describe("writing to storage", () => {
     expect(bench.batches.length).toBe(1);
     bench.end();
     expect(bench.batches.length).toBe(1);
-    expect(bench.batches[0]?.puts.map(({ session }) => session)).toEqual(["b"]);
+    expect(bench.writing).toEqual(["b"]);
   });
 
   test("the next batch is delayed again when no request waits for the disk", () => {
@@ -147,38 +177,34 @@ test("P10: a point is durable exactly when all earlier urgent changes are on dis
     fc.record({ do: fc.constantFrom("end", "end", "fail"), name: fc.constant("") }),
   );
   fc.assert(
-    fc.property(
-      fc.array(step, { maxLength: 80 }),
-      fc.integer({ min: 1, max: 20 }),
-      (steps, max) => {
-        const bench = new Bench({ persistBatchBytesMax: max });
-        const promised: { point: number; name: string; value: number }[] = [];
-        const promise = (name: string): void => {
-          const value = bench.held.get(name);
-          if (value !== undefined) promised.push({ point: bench.storage.ackPoint, name, value });
-        };
-        const check = (): void => {
-          for (const { point, name, value } of promised) {
-            if (!bench.storage.isDurable(point)) continue;
-            expect(bench.disk.get(name) ?? 0).toBeGreaterThanOrEqual(value);
-          }
-        };
-        for (const { do: what, name } of steps) {
-          if (what === "change") bench.change(name);
-          if (what === "bulk") bench.change(name, { isUrgent: false });
-          if (what === "urge") bench.storage.urge(named(name));
-          if (what === "change" || what === "urge") promise(name);
-          if (what === "fire") bench.fire();
-          if (what === "end") bench.end();
-          if (what === "fail") bench.end(false);
-          check();
+    fc.property(fc.array(step, { maxLength: 80 }), fc.integer({ min: 1, max: 4 }), (steps, max) => {
+      const bench = new Bench({ persistBatchBytesMax: max * RECORD_BYTES });
+      const promised: { point: number; name: string; value: number }[] = [];
+      const promise = (name: string): void => {
+        const value = bench.held.get(name);
+        if (value !== undefined) promised.push({ point: bench.storage.ackPoint, name, value });
+      };
+      const check = (): void => {
+        for (const { point, name, value } of promised) {
+          if (!bench.storage.isDurable(point)) continue;
+          expect(bench.disk.get(name) ?? 0).toBeGreaterThanOrEqual(value);
         }
-        bench.settle();
+      };
+      for (const { do: what, name } of steps) {
+        if (what === "change") bench.change(name);
+        if (what === "bulk") bench.change(name, { isUrgent: false });
+        if (what === "urge") bench.storage.urge(named(name));
+        if (what === "change" || what === "urge") promise(name);
+        if (what === "fire") bench.fire();
+        if (what === "end") bench.end();
+        if (what === "fail") bench.end(false);
         check();
-        expect(promised.every(({ point }) => bench.storage.isDurable(point))).toBe(true);
-        expect(bench.disk).toEqual(bench.held);
-      },
-    ),
+      }
+      bench.settle();
+      check();
+      expect(promised.every(({ point }) => bench.storage.isDurable(point))).toBe(true);
+      expect(bench.disk).toEqual(bench.held);
+    }),
     { numRuns: 300 },
   );
 });

@@ -13,12 +13,9 @@
  * disk has it.
  */
 import type { Durability } from "./config.js";
-import type { Context, StoredRecord, Ticket } from "./context.js";
+import type { Context, StorageBatch } from "./context.js";
 import { assert } from "./errors.js";
 import type { Bytes, Millis, SessionId } from "./ids.js";
-
-/** How often a node that stops flushes again because its app is still writing. */
-const STORE_ROUNDS_MAX = 8;
 
 export interface StorageStatus {
   /** Sessions that changed since they were stored. */
@@ -29,14 +26,12 @@ export interface StorageStatus {
   readonly isFailing: boolean;
 }
 
-/** The current bytes of a record; undefined if it should be removed. */
-type RecordReader = (name: SessionId) => Uint8Array | undefined;
-
 /** Without a disk, everything counts as durable. */
 export class Storage {
+  /** The number of this node's latest change. */
+  committedSeq = 0;
   readonly #context: Context;
   #isRestoring = false;
-  readonly #recordOf: RecordReader;
   readonly #durability: Durability;
   #urgent = new Set<SessionId>();
   readonly #background = new Set<SessionId>();
@@ -50,11 +45,9 @@ export class Storage {
   /** Local changes that are not durable: the last one of each point. */
   readonly #unstored: { seq: number; readonly point: number }[] = [];
   #storedSeq = 0;
-  #waits: { ticket: Ticket; round: number; point: number; isOutdated: boolean }[] = [];
 
-  constructor(context: Context, recordOf: RecordReader) {
+  constructor(context: Context) {
     this.#context = context;
-    this.#recordOf = recordOf;
     this.#durability = context.config.durability ?? "none";
   }
 
@@ -84,10 +77,10 @@ export class Storage {
 
   /** This node made the change numbered `seq`. */
   committed(session: SessionId, seq: number): void {
-    for (const wait of this.#waits) wait.isOutdated = true;
+    this.committedSeq = seq;
     if (this.#durability !== "disk") return;
     this.urge(session);
-    const point = this.#point;
+    const point = this.point;
     const last = this.#unstored.at(-1);
     if (last?.point === point) last.seq = seq;
     else this.#unstored.push({ seq, point });
@@ -101,7 +94,7 @@ export class Storage {
 
   /** The point that an acknowledgement of everything merged so far must wait for. */
   get ackPoint(): number {
-    return this.#durability === "disk" ? this.#point : 0;
+    return this.#durability === "disk" ? this.point : 0;
   }
 
   isDurable(point: number): boolean {
@@ -124,33 +117,55 @@ export class Storage {
     };
   }
 
-  /** Settles `ticket` when all changes so far and the local ones meanwhile are durable, or cannot be. */
-  storeAll(ticket: Ticket, round = 1): void {
+  /** Moves all changed records to the front. */
+  urgeAll(): void {
     for (const name of this.#background) this.#urgent.add(name);
     this.#background.clear();
-    if (!this.#isFailing) this.#writeBatch();
-    this.#waits.push({ ticket, round, point: this.#point, isOutdated: false });
-    this.#settleWaits();
   }
 
-  /** Changes have gathered for long enough, or a failed write may be tried again. */
-  fire(): void {
+  timerFired(): void {
     this.#isScheduled = false;
-    this.#writeBatch();
   }
 
-  persisted(): void {
+  get isWriting(): boolean {
+    return this.#inFlight !== undefined;
+  }
+
+  /** The names for the next batch, urgent ones first. A name leaves its queue when it is read. */
+  *takeNames(): Iterable<SessionId> {
+    if (this.#sweep.size === 0) {
+      this.#sweep = this.#urgent;
+      this.#urgent = new Set();
+      this.#sweepPoint += 1;
+    }
+    for (const queue of [this.#sweep, this.#background]) {
+      for (const name of queue) {
+        queue.delete(name);
+        yield name;
+      }
+    }
+  }
+
+  /** Hands the records of the names that were taken to the disk. */
+  write(batch: StorageBatch, bytes: Bytes): void {
+    const names = [...batch.puts.map(({ session }) => session), ...batch.removals];
+    if (names.length === 0) return this.#endSweep();
+    this.#inFlight = { names, bytes, startedAtMs: this.#context.elapsedMs() };
+    this.#context.persist(batch);
+  }
+
+  /** Returns whether the next batch must follow at once. */
+  persisted(): boolean {
     assert(this.#inFlight !== undefined, "nothing was being written");
     const { names, bytes, startedAtMs } = this.#inFlight;
     this.#inFlight = undefined;
     this.#isFailing = false;
     const tookMs = this.#context.elapsedMs() - startedAtMs;
     this.#context.emit({ type: "persisted", records: names.length, bytes, tookMs });
-    if (this.#sweep.size === 0) this.#durablePoint = this.#sweepPoint;
-    if (this.#durability === "disk" || this.#sweep.size > 0) this.#writeBatch();
-    else this.#schedule();
-    this.#advanceStoredSeq();
-    this.#settleWaits();
+    if (this.#sweep.size === 0) this.#endSweep();
+    const isAwaited = this.#durability === "disk" || this.#sweep.size > 0;
+    if (!isAwaited) this.#schedule();
+    return isAwaited;
   }
 
   failed(reason: string): void {
@@ -161,11 +176,10 @@ export class Storage {
     this.#context.emit({ type: "persist-failed", reason, waiting: this.status.waiting });
     this.#isScheduled = true;
     this.#context.schedule({ kind: "persist" }, this.#context.limits.persistRetryMs);
-    this.#settleWaits();
   }
 
   /** The point by which everything urgent so far will be durable. */
-  get #point(): number {
+  get point(): number {
     if (this.#urgent.size > 0) return this.#sweepPoint + 1;
     return this.#inFlight || this.#sweep.size > 0 ? this.#sweepPoint : this.#durablePoint;
   }
@@ -176,51 +190,15 @@ export class Storage {
     this.#context.schedule({ kind: "persist" }, this.#context.limits.persistDelayMs);
   }
 
-  #writeBatch(): void {
-    if (this.#inFlight) return;
-    if (this.#sweep.size === 0) {
-      this.#sweep = this.#urgent;
-      this.#urgent = new Set();
-      this.#sweepPoint += 1;
-    }
-    const puts: StoredRecord[] = [];
-    const removals: SessionId[] = [];
-    let bytes = 0;
-    for (const queue of [this.#sweep, this.#background]) {
-      for (const name of queue) {
-        if (bytes >= this.#context.limits.persistBatchBytesMax) break;
-        queue.delete(name);
-        const record = this.#recordOf(name);
-        bytes += name.length + (record?.length ?? 0);
-        if (record) puts.push({ session: name, bytes: record });
-        else removals.push(name);
-      }
-    }
-    if (bytes === 0) {
-      this.#durablePoint = this.#sweepPoint;
-      return;
-    }
-    const names = [...puts.map(({ session }) => session), ...removals];
-    this.#inFlight = { names, bytes, startedAtMs: this.#context.elapsedMs() };
-    this.#context.persist({ puts, removals });
+  #endSweep(): void {
+    this.#durablePoint = this.#sweepPoint;
+    this.#advanceStoredSeq();
   }
 
   #advanceStoredSeq(): void {
     while (this.#unstored[0] && this.isDurable(this.#unstored[0].point)) {
       this.#storedSeq = this.#unstored[0].seq;
       this.#unstored.shift();
-    }
-  }
-
-  #settleWaits(): void {
-    const waits = this.#waits;
-    this.#waits = [];
-    for (const wait of waits) {
-      const { ticket, round, point, isOutdated } = wait;
-      if (this.#isFailing) this.#context.settle(ticket, { kind: "stored", isStored: false });
-      else if (!this.isDurable(point)) this.#waits.push(wait);
-      else if (isOutdated && round < STORE_ROUNDS_MAX) this.storeAll(ticket, round + 1);
-      else this.#context.settle(ticket, { kind: "stored", isStored: !isOutdated });
     }
   }
 }

@@ -14,16 +14,16 @@ import {
 } from "../context.js";
 import { assert } from "../errors.js";
 import type { EventBody } from "../events.js";
-import { HLC_ZERO, type LinkId, type NodeId, type WriterId } from "../ids.js";
+import { HLC_ZERO, type LinkId, type NodeId, type SessionId, type WriterId } from "../ids.js";
 import { type Birth, LocalSessions } from "../local-sessions.js";
 import { Membership } from "../membership.js";
 import type { HelloMessage, MemberFact, Message } from "../messages.js";
+import { Persister } from "../persister.js";
 import { Audits, Retention } from "../repair.js";
 import { Replica } from "../replica.js";
 import { Pusher } from "../replication.js";
 import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
-import { sessionId, START_MS } from "../session/model/table.suite.js";
 import type { JsonObject } from "../session/values.js";
 import { Sessions } from "../sessions.js";
 import { Storage } from "../storage.js";
@@ -31,6 +31,15 @@ import { decodeFrame, encodeMessage } from "../wire.js";
 
 type Of<Union, Type> = Extract<Union, { type: Type }>;
 type Options = Partial<Omit<ReplicaConfig, "limits">> & { limits?: Partial<Limits> };
+
+/** When tests begin. */
+export const START_MS = 1_800_000_000_000;
+
+/** The `n`th session id; ids of near numbers lie in different partitions. */
+export function sessionId(n: number): SessionId {
+  const first = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".charAt(n % 64);
+  return `${first}${String(n).padStart(21, "0")}` as SessionId;
+}
 
 export const writerOf = (name: string): WriterId => name.charCodeAt(0) as WriterId;
 
@@ -104,14 +113,16 @@ export class TestRuntime implements Runtime {
   /** The lower machines of a replica on this runtime, for tests that look inside. */
   machines() {
     const context = createContext(this.config, this);
-    const storage: Storage = new Storage(context, (name) => sessions.recordOf(name));
+    const storage = new Storage(context);
     const membership = new Membership(context, storage);
     const sessions = new Sessions(context, membership, storage);
     const retention = new Retention(context, membership, sessions);
-    const audits = new Audits(context, membership, sessions, retention, () => {});
+    const audits = new Audits(context, membership, sessions, retention);
     const pusher = new Pusher(context, membership, sessions, audits);
     const local = new LocalSessions(context, membership, sessions, pusher, storage);
-    return { context, roster: membership.roster, sessions, retention, pusher, local };
+    const persister = new Persister(context, membership, sessions, storage);
+    const { roster } = membership;
+    return { context, roster, storage, sessions, persister, retention, pusher, local };
   }
 }
 

@@ -205,6 +205,13 @@ class LazyDigest extends Extension {
 
 // Partition sums
 
+/** Each partition's weight in the root, so that swapping two of them changes it: 31ⁿ and 37ⁿ. */
+const ROOT_WEIGHTS: Digest[] = [{ a: 1, b: 1 }];
+while (ROOT_WEIGHTS.length < PARTITION_COUNT) {
+  const { a, b } = ROOT_WEIGHTS[0] as Digest;
+  ROOT_WEIGHTS.unshift({ a: Math.imul(a, 31), b: Math.imul(b, 37) });
+}
+
 /**
  * The sums of digests by partition: equal sums mean equal sets. Digests are keyed, so collisions
  * cannot be crafted outside the cluster.
@@ -212,46 +219,28 @@ class LazyDigest extends Extension {
 export class PartitionSums {
   /** Lanes of each partition in turn: a, b, a, b, … */
   readonly #sums = new Uint32Array(PARTITION_COUNT * 2);
-  readonly #cells = new CodedCells();
-  readonly #catchUp: (() => void) | undefined;
-  #count = 0;
-
-  /** `catchUp` runs before every read, and reports the changes that the owner has put off. */
-  constructor(catchUp?: () => void) {
-    this.#catchUp = catchUp;
-  }
-
   /** The same set in a form that finds a few differences without lists. */
-  get cells(): CodedCells {
-    this.#catchUp?.();
-    return this.#cells;
-  }
-
+  readonly cells: CodedCells = new CodedCells();
   /** How many sessions and tombstones are summed. */
-  get count(): number {
-    this.#catchUp?.();
-    return this.#count;
-  }
+  count = 0;
 
   /** Replaces a digest. Undefined stands for a session that is absent. */
   change(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
     const at = partitionOf(session) * 2;
     this.#sums[at] = (this.#sums[at] ?? 0) - (before?.a ?? 0) + (after?.a ?? 0);
     this.#sums[at + 1] = (this.#sums[at + 1] ?? 0) - (before?.b ?? 0) + (after?.b ?? 0);
-    this.#count += Number(after !== undefined) - Number(before !== undefined);
-    this.#cells.change(session, before, after);
+    this.count += Number(after !== undefined) - Number(before !== undefined);
+    this.cells.change(session, before, after);
   }
 
   /** The sum over everything. */
   root(): Digest {
-    this.#catchUp?.();
     let a = 0;
     let b = 0;
-    for (let at = 0; at < this.#sums.length; at += 2) {
-      // Weighted by position, so that swapping two partitions changes the root.
-      a = (Math.imul(a, 31) + (this.#sums[at] as number)) >>> 0;
-      b = (Math.imul(b, 37) + (this.#sums[at + 1] as number)) >>> 0;
-    }
+    ROOT_WEIGHTS.forEach((weight, partition) => {
+      a = (a + Math.imul(weight.a, this.#sums[2 * partition] as number)) >>> 0;
+      b = (b + Math.imul(weight.b, this.#sums[2 * partition + 1] as number)) >>> 0;
+    });
     return { a, b };
   }
 
@@ -262,13 +251,11 @@ export class PartitionSums {
 
   /** The sums in their wire format. */
   toArray(): number[] {
-    this.#catchUp?.();
     return [...this.#sums];
   }
 
   /** The partitions whose sums differ from `theirs` or are missing there. */
   differing(theirs: readonly number[]): number[] {
-    this.#catchUp?.();
     const differing: number[] = [];
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
       const at = partition * 2;
@@ -277,6 +264,20 @@ export class PartitionSums {
     }
     return differing;
   }
+}
+
+/** What `root` of {@link PartitionSums} becomes when one digest is replaced. */
+export function rootWith(
+  root: Digest,
+  session: SessionId,
+  before: Digest | undefined,
+  after: Digest,
+): Digest {
+  const { a, b } = ROOT_WEIGHTS[partitionOf(session)] as Digest;
+  return {
+    a: (root.a + Math.imul(a, after.a - (before?.a ?? 0))) >>> 0,
+    b: (root.b + Math.imul(b, after.b - (before?.b ?? 0))) >>> 0,
+  };
 }
 
 // Coded cells

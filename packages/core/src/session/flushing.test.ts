@@ -1,5 +1,6 @@
 /** When the table computes digests and packs sessions. */
 import { expect, test, vi } from "vitest";
+import { hexOf } from "./digests.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import { DIRTY_SESSIONS_MAX } from "./table.js";
 
@@ -12,7 +13,7 @@ test("the table computes one digest for many writes, on the writer and on its pe
   const spies = nodes.map(({ table }) => vi.spyOn(table.digester, "ofSession"));
   for (let n = 1; n <= 10; n++) peer.integrate(writer.write(S, (value) => (value["n"] = n)));
   expect(spies.map((spy) => spy.mock.calls.length)).toEqual([0, 0]);
-  expect(peer.table.fingerprint()).toBe(writer.table.fingerprint());
+  expect(peer.sums.root()).toEqual(writer.sums.root());
   expect(spies.map((spy) => spy.mock.calls.length)).toEqual([1, 1]);
   expect(peer.read(S)).toEqual({ n: 10 });
 });
@@ -31,6 +32,25 @@ test.each([
   expect(new Set(expected.map(({ digest }) => digest.a)).size).toBe(3);
   const commits = node.events.filter(({ type }) => type === "session-committed");
   expect(commits.map(copy)).toMatchObject(expected);
+});
+
+test("a fingerprint computes no digest until it is read, and is that of its own moment", () => {
+  const [node, twin] = [new TableNode(11), new TableNode(11)];
+  const write = (i: number): void => {
+    for (const each of [node, twin])
+      each.write(sessionId(i), (value) => (value["n"] = `${value["n"]}+`));
+  };
+  for (let i = 0; i < 100; i++) write(i);
+  node.table.currentSums();
+  for (let i = 50; i < 150; i++) write(i);
+  const expected = hexOf(twin.sums.root());
+  const spy = vi.spyOn(node.table.digester, "ofSession");
+  const fingerprint = node.table.lazyFingerprint();
+  expect(spy).not.toHaveBeenCalled();
+  for (let i = 0; i < 200; i++) write(i);
+  node.destroy(sessionId(60));
+  expect(hexOf(node.sums.root())).not.toBe(expected);
+  expect(fingerprint()).toBe(expected);
 });
 
 test("the table defers a bounded number of digests, and computes them in slices", () => {
@@ -65,13 +85,13 @@ test("the table packs a peer's new sessions later, unless they come in a burst",
   peer.nowMs += 1_000;
   for (let i = 0; i < 2; i++) peer.table.tick();
   expect(unpackedCount()).toBe(0);
-  expect(peer.table.fingerprint()).toBe(writer.table.fingerprint());
+  expect(peer.sums.root()).toEqual(writer.sums.root());
 });
 
 test("P1: the table refuses an outdated session object, which would lose a peer's write", () => {
   const [writer, peer] = [new TableNode(11), new TableNode(22)];
   peer.integrate(writer.write(S, (value) => (value["n"] = 1)));
-  peer.table.fingerprint();
+  peer.table.currentSums();
   const outdated = peer.table.get(S);
   peer.integrate(writer.write(S, (value) => (value["n"] = 2)));
   expect(() => outdated && peer.table.use(outdated)).toThrow("outdated object");

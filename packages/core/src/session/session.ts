@@ -352,8 +352,13 @@ export class Session extends SessionDocument {
     const extended = event as T & { digest: Digest };
     if (this.knownDigest) extended.digest = this.knownDigest;
     if (this.knownDigest || context.wantsDigests?.() === false) return extended;
-    const { stateVector, envelope } = this;
-    return withLazyDigest(event, () => this.digestOf(stateVector, envelope));
+    return withLazyDigest(event, this.lazyDigest());
+  }
+
+  /** A function that computes the digest of this moment. */
+  lazyDigest(): () => Digest {
+    const { knownDigest, stateVector, envelope } = this;
+    return () => knownDigest ?? this.digestOf(stateVector, envelope);
   }
 
   /** The digest of this session when it had this vector and envelope. */

@@ -10,7 +10,7 @@
  * Invariants:
  * 1. An id has a session or a tombstone, never both (M9).
  * 2. Every session has a record, by which scans find it. If it also has an object, the object counts.
- * 3. The sums include the current digest of everything that is not dirty. Reading them flushes.
+ * 3. The sums include the current digest of everything that is not dirty.
  * 4. Limits refuse local growth. Merging is never refused (P14).
  */
 import { setNewest } from "../config.js";
@@ -33,11 +33,13 @@ import type {
   Tombstone,
   TombstoneItem,
 } from "../messages.js";
+import type { Storage } from "../storage.js";
 import {
   type AuditElement,
   type Digest,
   hexOf,
   PartitionSums,
+  rootWith,
   SessionDigester,
 } from "./digests.js";
 import { SessionDocument } from "./document.js";
@@ -95,8 +97,6 @@ const UNPROVEN_BATCH = 16;
 /** How many dropped sessions are remembered as written here. About 100 bytes each. */
 const DROPPED_SESSIONS_MAX = 16_384;
 
-export type TableContext = Pick<Context, "limits" | "elapsedMs" | "emit" | "wantsDigests">;
-
 /** The outcome of a peer's item. */
 export interface Merged extends Applied {
   /** The session, if the item was applied. */
@@ -138,9 +138,9 @@ export interface Inspection {
 /** The table of sessions. */
 export class SessionTable {
   readonly digester: SessionDigester;
-  readonly sums: PartitionSums = new PartitionSums(() => this.#flushDirty(DIRTY_SESSIONS_MAX));
-  readonly #context: TableContext;
-  readonly #onChange: (id: SessionId) => void;
+  readonly #context: Context;
+  readonly #storage: Storage;
+  readonly #sums = new PartitionSums();
   readonly #records = new RecordMap();
   readonly #tombstones = new Tombstones();
   /** The sessions that are hot, dirty, or unfit for a record. */
@@ -160,15 +160,10 @@ export class SessionTable {
   #bytes: Bytes = 0;
   #nextCollectedPartition = 0;
 
-  /** `onChange` is called whenever a session or tombstone appears, changes or goes. */
-  constructor(
-    context: TableContext,
-    digestKey: readonly [number, number],
-    onChange: (id: SessionId) => void,
-  ) {
+  constructor(context: Context, storage: Storage) {
     this.#context = context;
-    this.digester = new SessionDigester(digestKey);
-    this.#onChange = onChange;
+    this.#storage = storage;
+    this.digester = new SessionDigester(context.config.digestKey);
   }
 
   // Lookups
@@ -181,6 +176,11 @@ export class SessionTable {
       tombstones: this.#tombstones.count,
       bytes: this.#bytes,
     };
+  }
+
+  /** How many sessions and tombstones there are. */
+  get size(): number {
+    return this.#records.count + this.#tombstones.count;
   }
 
   has(id: SessionId): boolean {
@@ -272,8 +272,8 @@ export class SessionTable {
     const endMs = Math.max(absoluteExpiresAtMs, session?.absoluteExpiresAtMs ?? 0);
     if (!this.#tombstones.add(id, { absoluteExpiresAtMs: endMs, regeneratedAtMs })) return false;
     if (session) this.#remove(session);
-    this.sums.change(id, before, this.#tombstoneDigest(id));
-    this.#onChange(id);
+    this.#sums.change(id, before, this.#tombstoneDigest(id));
+    this.#storage.changed(id);
     return true;
   }
 
@@ -381,6 +381,12 @@ export class SessionTable {
 
   // Audits
 
+  /** The sums of all digests, after flushing what is dirty. Do not keep them beyond a change. */
+  currentSums(): PartitionSums {
+    this.#flushDirty(DIRTY_SESSIONS_MAX);
+    return this.#sums;
+  }
+
   /** The sessions and tombstones of one partition. */
   elementsOf(partition: number): AuditElement[] {
     const elements: AuditElement[] = [];
@@ -407,9 +413,21 @@ export class SessionTable {
     return digest && { session: id, digest, changedAtMs };
   }
 
-  /** The sum over all sessions and tombstones: equal on equal nodes. */
-  fingerprint(): string {
-    return hexOf(this.sums.root());
+  /**
+   * The sum over all sessions and tombstones at this moment, which is equal on equal nodes. The
+   * digests of dirty sessions are computed only if the result is called.
+   */
+  lazyFingerprint(): () => string {
+    const root = this.#sums.root();
+    const dirty = Array.from(this.#dirty, (session) => ({
+      id: session.id,
+      before: session.summedDigest,
+      digest: session.lazyDigest(),
+    }));
+    return () =>
+      hexOf(
+        dirty.reduce((sum, { id, before, digest }) => rootWith(sum, id, before, digest()), root),
+      );
   }
 
   #tombstoneDigest(id: SessionId): Digest | undefined {
@@ -441,9 +459,9 @@ export class SessionTable {
     }
     if (forgotten.length === 0) return;
     for (const id of forgotten) {
-      this.sums.change(id, this.#tombstoneDigest(id), undefined);
+      this.#sums.change(id, this.#tombstoneDigest(id), undefined);
       this.#tombstones.remove(id);
-      this.#onChange(id);
+      this.#storage.changed(id);
     }
     this.#context.emit({ type: "tombstones-collected", count: forgotten.length });
   }
@@ -456,7 +474,7 @@ export class SessionTable {
       setNewest(this.#dropped, id, expiresAtMs(session), DROPPED_SESSIONS_MAX);
     }
     this.#remove(session);
-    this.#onChange(id);
+    this.#storage.changed(id);
     this.#context.emit({ type: "session-collected", session: id, reason });
   }
 
@@ -492,7 +510,7 @@ export class SessionTable {
     this.#objects.delete(session.id);
     this.#records.remove(session.id);
     this.#bytes -= session.countedBytes;
-    this.sums.change(session.id, session.summedDigest, undefined);
+    this.#sums.change(session.id, session.summedDigest, undefined);
   }
 
   // Flushing
@@ -507,7 +525,7 @@ export class SessionTable {
   /** Ends every change. The flush is put off if more changes are likely. */
   #changed(session: Session, expectsMore = isInHotList(session)): void {
     session.markChanged(this.#context.elapsedMs());
-    this.#onChange(session.id);
+    this.#storage.changed(session.id);
     this.#count(session);
     if (isInHotList(session)) this.#weigh(session);
     if (expectsMore && session.isDirty) return;
@@ -543,7 +561,7 @@ export class SessionTable {
     const { id, digest, summedDigest } = session;
     if (session.isDirty) this.#dirty.delete(session);
     session.isDirty = false;
-    if (digest !== summedDigest) this.sums.change(id, summedDigest, digest);
+    if (digest !== summedDigest) this.#sums.change(id, summedDigest, digest);
     session.summedDigest = digest;
     // The old record could claim a longer life than the session has now.
     if (isInHotList(session)) return this.#records.set(id, PLACEHOLDER);
@@ -688,7 +706,7 @@ export class SessionTable {
 
   /** Recomputes all running totals. For simulations and tests: it encodes every session. */
   inspect(): Inspection {
-    const { sums } = this;
+    const sums = this.currentSums();
     const fresh = new PartitionSums();
     const copies = new Map<SessionId, InspectedCopy>();
     const faults: string[] = [];

@@ -1,5 +1,5 @@
 /** A table of sessions for tests, which deliver its items and move its clock themselves. */
-import { DEFAULT_LIMITS, type Limits } from "../../config.js";
+import type { Limits } from "../../config.js";
 import type { EventBody } from "../../events.js";
 import {
   type Hlc,
@@ -11,46 +11,37 @@ import {
   type WriterId,
 } from "../../ids.js";
 import type { DeltaItem, Item, TombstoneItem } from "../../messages.js";
+import { sessionId, START_MS, TestRuntime } from "../../model/node.suite.js";
 import { PartitionSums, SessionDigester } from "../digests.js";
 import { diff } from "../document.js";
 import { createEnvelope } from "../envelope.js";
-import { SessionTable } from "../table.js";
+import type { SessionTable } from "../table.js";
 
-/** When tests begin. */
-export const START_MS = 1_800_000_000_000;
+export { sessionId, START_MS };
 
 const BYTES_MAX = { bytesMax: 10_000_000 };
-
-/** The `n`th session id; ids of near numbers lie in different partitions. */
-export function sessionId(n: number): SessionId {
-  const first = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".charAt(n % 64);
-  return `${first}${String(n).padStart(21, "0")}` as SessionId;
-}
 
 /** One node's sessions. */
 export class TableNode {
   readonly writer: WriterId;
   readonly limits: Limits;
-  readonly sums: PartitionSums;
   readonly digester = new SessionDigester([7, 9]);
-  readonly events: EventBody[] = [];
+  readonly events: EventBody[];
   readonly table: SessionTable;
   nowMs: Millis = START_MS;
   #hlc: Hlc = HLC_ZERO;
 
   constructor(writer: number, limits: Partial<Limits> = {}) {
     this.writer = writer as WriterId;
-    this.limits = { ...DEFAULT_LIMITS, ...limits };
-    this.table = new SessionTable(
-      {
-        limits: this.limits,
-        elapsedMs: () => this.nowMs - START_MS,
-        emit: (event) => this.events.push(event),
-      },
-      [7, 9],
-      () => {},
-    );
-    this.sums = this.table.sums;
+    const runtime = new TestRuntime("a", { limits });
+    runtime.elapsedMs = () => this.nowMs - START_MS;
+    this.limits = runtime.config.limits;
+    this.events = runtime.events;
+    this.table = runtime.machines().sessions.table;
+  }
+
+  get sums(): PartitionSums {
+    return this.table.currentSums();
   }
 
   /** Changes a session as a request does, creating it if need be. */

@@ -1,0 +1,207 @@
+/**
+ * Writes the records that {@link Storage} has queued, and loads them at the next start (P10). Data
+ * from the disk is trusted no more than data from a peer.
+ */
+import type { Context, StoredRecord, Ticket } from "./context.js";
+import type { SessionId } from "./ids.js";
+import type { Membership } from "./membership.js";
+import type { Item, MemberFact } from "./messages.js";
+import type { Sessions } from "./sessions.js";
+import type { Storage } from "./storage.js";
+import {
+  decodeMembers,
+  decodeRecord,
+  decodeReplaced,
+  decodeUnreadable,
+  encodeMembers,
+  encodeRecord,
+  encodeReplaced,
+  encodeUnreadable,
+  MEMBERS_RECORD,
+  sessionOfReplaced,
+  sessionOfUnreadable,
+} from "./wire.js";
+
+/** How often a node that stops flushes again because its app is still writing. */
+const STORE_ROUNDS_MAX = 8;
+
+/** What the stored records contained. */
+export interface Restored {
+  readonly sessions: number;
+  readonly tombstones: number;
+  /** Torn, altered, or of another cluster: skipped. */
+  readonly damaged: number;
+  /** Of a newer version: skipped, and left on the disk. */
+  readonly newer: number;
+}
+
+const NOTHING_RESTORED: Restored = { sessions: 0, tombstones: 0, damaged: 0, newer: 0 };
+
+/** A wait until everything up to this node's change `seq` is on disk. */
+interface Wait {
+  readonly ticket: Ticket;
+  readonly round: number;
+  readonly point: number;
+  readonly seq: number;
+}
+
+export class Persister {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: Sessions;
+  readonly #storage: Storage;
+  readonly #waits: Wait[] = [];
+  #restored: Restored | undefined;
+  #restoredMembers: readonly MemberFact[] = [];
+  /** Records of unreadable copies that this version can read. */
+  #outdatedRecords: SessionId[] = [];
+
+  constructor(context: Context, membership: Membership, sessions: Sessions, storage: Storage) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#storage = storage;
+  }
+
+  // Writing
+
+  /** Changes have gathered for long enough, or a failed write may be tried again. */
+  fire(): void {
+    this.#storage.timerFired();
+    this.#writeBatch();
+  }
+
+  persisted(): void {
+    if (this.#storage.persisted()) this.#writeBatch();
+    this.#settleWaits();
+  }
+
+  failed(reason: string): void {
+    this.#storage.failed(reason);
+    this.#settleWaits();
+  }
+
+  /** Settles `ticket` when all changes so far and the local ones meanwhile are durable, or cannot be. */
+  storeAll(ticket: Ticket, round = 1): void {
+    const storage = this.#storage;
+    storage.urgeAll();
+    if (!storage.status.isFailing) this.#writeBatch();
+    this.#waits.push({ ticket, round, point: storage.point, seq: storage.committedSeq });
+    this.#settleWaits();
+  }
+
+  #writeBatch(): void {
+    if (this.#storage.isWriting) return;
+    const puts: StoredRecord[] = [];
+    const removals: SessionId[] = [];
+    let bytes = 0;
+    for (const name of this.#storage.takeNames()) {
+      const record = this.#recordOf(name);
+      if (record) puts.push({ session: name, bytes: record });
+      else removals.push(name);
+      bytes += name.length + (record?.length ?? 0);
+      if (bytes >= this.#context.limits.persistBatchBytesMax) break;
+    }
+    this.#storage.write({ puts, removals }, bytes);
+  }
+
+  #settleWaits(): void {
+    const storage = this.#storage;
+    for (const wait of this.#waits.splice(0)) {
+      const { ticket, round, point, seq } = wait;
+      const isOutdated = storage.committedSeq > seq;
+      if (storage.status.isFailing)
+        this.#context.settle(ticket, { kind: "stored", isStored: false });
+      else if (!storage.isDurable(point)) this.#waits.push(wait);
+      else if (isOutdated && round < STORE_ROUNDS_MAX) this.storeAll(ticket, round + 1);
+      else this.#context.settle(ticket, { kind: "stored", isStored: !isOutdated });
+    }
+  }
+
+  /** The current bytes of a record; undefined if it should be removed. */
+  #recordOf(name: SessionId): Uint8Array | undefined {
+    const key = this.#context.config.digestKey;
+    if (name === MEMBERS_RECORD) {
+      const members = this.#membership.roster.expected();
+      return members.length > 0 ? encodeMembers(members, key) : undefined;
+    }
+    const session = sessionOfUnreadable(name);
+    if (session !== undefined) {
+      const copies = this.#sessions.unreadable.of(session);
+      return copies.length > 0 ? encodeUnreadable(copies, key) : undefined;
+    }
+    const standIn = sessionOfReplaced(name);
+    if (standIn !== undefined) {
+      const copy = this.#sessions.replaced.of(standIn);
+      return copy && encodeReplaced(copy, key);
+    }
+    const item = this.#sessions.table.toItem(name);
+    return item && encodeRecord(item, key);
+  }
+
+  // Loading
+
+  restore(records: Iterable<StoredRecord>): Restored {
+    const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
+    this.#storage.whileRestoring(() => {
+      for (const record of records) {
+        const kind = this.#restoreRecord(record);
+        if (kind === "other") continue;
+        counts[kind] += 1;
+        this.#restored = counts;
+      }
+    });
+    return counts;
+  }
+
+  finishRestore(): void {
+    if (this.#restored) this.#context.emit({ type: "restored", ...this.#restored });
+    this.#membership.roster.remember(this.#restoredMembers);
+    for (const name of this.#outdatedRecords) this.#storage.changed(name);
+    this.#restoredMembers = [];
+    this.#outdatedRecords = [];
+  }
+
+  #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {
+    const key = this.#context.config.digestKey;
+    if (name === MEMBERS_RECORD) {
+      const members = decodeMembers(bytes, key);
+      if (typeof members === "string") return members;
+      this.#restoredMembers = members;
+      return "other";
+    }
+    const session = sessionOfUnreadable(name);
+    if (session !== undefined) {
+      const copies = decodeUnreadable(bytes, { session, key });
+      return typeof copies === "string" ? copies : this.#restoreCopies(name, copies);
+    }
+    const standIn = sessionOfReplaced(name);
+    if (standIn !== undefined) {
+      const copy = decodeReplaced(bytes, { session: standIn, key });
+      if (typeof copy === "string") return copy;
+      this.#sessions.replaced.keep(copy);
+      return "other";
+    }
+    const item = decodeRecord(bytes, { session: name, key });
+    if (typeof item === "string") return item;
+    if (item.kind === "tombstone") {
+      this.#sessions.table.destroy(name, item);
+      return "tombstones";
+    }
+    const { verdict } = this.#sessions.table.mergeState(item);
+    if (verdict === "gap" || verdict === "rejected") return "damaged";
+    this.#sessions.sawClock(item.hlcMax);
+    return "sessions";
+  }
+
+  #restoreCopies(name: SessionId, copies: readonly Item[]): keyof Restored {
+    for (const copy of copies) {
+      if (copy.kind === "state") this.#sessions.table.mergeState(copy);
+      else if (copy.kind === "tombstone") this.#sessions.table.destroy(copy.session, copy);
+      else if (copy.kind === "unreadable") this.#sessions.unreadable.keep(undefined, copy);
+    }
+    if (copies.some(({ kind }) => kind === "unreadable")) return "newer";
+    this.#outdatedRecords.push(name);
+    return "sessions";
+  }
+}
