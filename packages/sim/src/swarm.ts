@@ -72,8 +72,8 @@ export class SwarmRun {
   #convergenceMs: Millis | undefined;
   /** The runs being filled in bulk, which may continue after all nodes are equal. */
   readonly #joining = new Set<NodeRun>();
-  /** The peers present when a drain ended. Others may come and go before the node stops. */
-  readonly #heirs = new Map<NodeRun, readonly NodePort[]>();
+  /** The peers and the last change when a drain ended. Both can change before the node stops. */
+  readonly #drains = new Map<NodeRun, { heirs: readonly NodePort[]; seq: number }>();
   #isQuiet = false;
   #linkedAtMs: Millis = 0;
 
@@ -308,14 +308,15 @@ export class SwarmRun {
       else if (event.type === "link-opened") this.#linkedAtMs = this.simulator.nowMs;
       else if (event.type === "join-finished") this.#joining.delete(run);
       else if (event.type === "drain-finished") {
-        this.#heirs.set(run, heirsOf(run, this.cluster.runs()));
+        this.#drains.set(run, { heirs: heirsOf(run, this.cluster.runs()), seq: run.replica.seq });
       }
       if (this.#isQuiet) this.#checkQuiet(run, event);
     });
     this.cluster.onRestore((run) => this.#oversight.ledger.restored(run));
     this.cluster.onEnd((run, drained) => {
       const { ledger } = this.#oversight;
-      if (drained?.confirmed) ledger.handedOver(run, this.#heirs.get(run) ?? []);
+      const drain = this.#drains.get(run);
+      if (drain && drained?.confirmed) ledger.handedOver(run, drain.heirs, drain.seq);
       if (drained?.isStored) ledger.stored(run);
     });
   }

@@ -229,6 +229,7 @@ export class Checkers {
     const held = record.writes.filter(({ holders }) => holders.has(run));
     this.#lifetimes.expired(run, record, held);
     record.times.isCollected = true;
+    record.collectedAtMs.set(run, this.#simulator.nowMs);
     // What expired here may live on with a member that was given up, or on the disk of one that left.
     const hasLeaver = run.replica.status().members.some(({ state }) => state === "left");
     if (hasLeaver || hasGivenUpAnyone(run, this.#cluster))

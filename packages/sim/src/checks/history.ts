@@ -33,6 +33,8 @@ export interface Committed {
   readonly facts: readonly Fact[];
   /** Whether its clock is in the session from now on: a commit that writes nothing leaves none. */
   readonly isClocked: boolean;
+  /** The clock from which its node showed the session then, if that was a stand-in. */
+  readonly since?: Hlc | undefined;
   /** Where it created the session: by its node's time. */
   readonly birth?: Birth | undefined;
 }
@@ -56,7 +58,7 @@ interface Copy {
 /** The commits to one session. */
 class SessionHistory {
   readonly session: SessionId;
-  readonly isModelled: boolean;
+  isModelled: boolean;
   readonly #commits = new Map<WriterId, Known[]>();
   readonly #idleChanges: Committed[] = [];
   readonly #fieldChanges: Committed[] = [];
@@ -167,6 +169,20 @@ class SessionHistory {
     for (const { facts, hlc, writer } of news) copy.model.add(facts, { hlc, writer });
     copy.have = revisions;
     return since > 0 ? copy.model.viewSince(since) : copy.model.view();
+  }
+
+  /**
+   * Whether a node added to a counter of an earlier life after the clock `since`. It sends its total,
+   * so the stand-in also shows that node's earlier increments (P9).
+   */
+  hasCountedAcross(revisions: VersionVector, since: Hlc): boolean {
+    const isAcross = (commit: Known): boolean =>
+      commit.hlc >= since &&
+      (commit.since ?? 0) < since &&
+      commit.facts.some(({ t }) => t === "increment");
+    return this.#lastOf(revisions).some(({ writer, rev }) =>
+      this.#commits.get(writer)?.slice(0, rev).some(isAcross),
+    );
   }
 
   #lastOf(revisions: VersionVector): Known[] {

@@ -56,6 +56,9 @@ export class LawChecker {
     }
     this.#checkFields(run, session, revisions);
     this.#checkBirth(run, session, found);
+    const since = sinceOn(run, session);
+    if (since !== undefined && history.hasCountedAcross(revisions, since))
+      history.isModelled = false;
     if (!history.isModelled) return undefined;
     const view = this.view(run, session, revisions);
     this.#modelCount += 1;
@@ -71,8 +74,7 @@ export class LawChecker {
   view(run: NodePort, session: SessionId, revisions: VersionVector): ModelView | undefined {
     const history = this.#history.of(session);
     if (history?.isModelled !== true) return undefined;
-    const unknown = run.replica.describe(session)?.fields;
-    return history.view(run, revisions, unknown && shownSince({ unknown }));
+    return history.view(run, revisions, sinceOn(run, session));
   }
 
   /** Fields of the envelope are what their joins make of the commits that are held. */
@@ -117,6 +119,12 @@ export class LawChecker {
   #fail(checker: string, run: NodePort, detail: string): never {
     return this.#simulator.fail(checker, `on ${run.machine}: ${detail}`);
   }
+}
+
+/** The clock from which a node shows a session, if that is a stand-in. */
+export function sinceOn(run: NodePort, session: SessionId): Hlc | undefined {
+  const unknown = run.replica.describe(session)?.fields;
+  return unknown && shownSince({ unknown });
 }
 
 /** Where two texts part. */

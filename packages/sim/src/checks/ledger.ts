@@ -34,6 +34,8 @@ export class Ledger {
   readonly #skipped = new Map<NodePort, Map<NodePort, Skipped[]>>();
   /** For each set of holders, the disks on which the write was durable when it was acknowledged. */
   readonly #disks = new Map<Set<NodePort>, Set<object>>();
+  /** For each set of holders, the first change that it was made for. */
+  readonly #origins = new WeakMap<Set<NodePort>, Settlement>();
   /** Hears of every acknowledgement that leaves. */
   onSaid: ((origin: NodePort, acker: NodePort, seq: number) => void) | undefined;
   /** Disks that were lost at some time. */
@@ -96,6 +98,7 @@ export class Ledger {
       isDestroyTried: false,
       isLogoutAnswered: false,
       endCount: 0,
+      collectedAtMs: new Map(),
       destroyedOn: new Set(),
       destroyHolders: new Set(),
       regenerations: [],
@@ -110,6 +113,7 @@ export class Ledger {
     if (by.isDegraded) this.#degradedCount += 1;
     const holders = this.holders(by);
     this.#disks.set(holders, this.#durableOn(holders, by));
+    this.#origins.set(holders, by);
     record.writes.push({ ...write, holders });
   }
 
@@ -119,6 +123,7 @@ export class Ledger {
     const known = this.#disks.get(record.destroyHolders) ?? [];
     const disks = new Set([...known, ...this.#durableOn(holders, by)]);
     this.#disks.set(record.destroyHolders, disks);
+    if (record.destroyHolders.size === 0) this.#origins.set(record.destroyHolders, by);
     for (const holder of holders) record.destroyHolders.add(holder);
   }
 
@@ -150,12 +155,14 @@ export class Ledger {
     return this.#disks.get(holders) ?? new Set();
   }
 
-  /** A drain was confirmed: what `run` held, `peers` hold. */
-  handedOver(run: NodePort, peers: readonly NodePort[]): void {
+  /** A drain was confirmed: `peers` hold what `run` held, except its changes after `lastSeq`. */
+  handedOver(run: NodePort, peers: readonly NodePort[], lastSeq: number): void {
     for (const record of this.#records.values()) {
       const all = [...record.writes.map((write) => write.holders), record.destroyHolders];
       for (const holders of all) {
-        if (holders.has(run)) for (const peer of peers) holders.add(peer);
+        const by = this.#origins.get(holders);
+        const isLater = by?.origin === run && by.seq > lastSeq;
+        if (holders.has(run) && !isLater) for (const peer of peers) holders.add(peer);
       }
     }
   }

@@ -69,6 +69,8 @@ export interface SessionRecord {
   isLogoutAnswered: boolean;
   /** How many nodes ended it, each by itself. */
   endCount: number;
+  /** When each run last dropped its expired copy, in true time. */
+  readonly collectedAtMs: Map<NodePort, Millis>;
   /** The runs known to have learned of its destruction. */
   readonly destroyedOn: Set<NodePort>;
   /** The runs that held an acknowledged destruction. */

@@ -25,7 +25,7 @@ import type { ClusterPort, Course, NodePort } from "./node-port.js";
 import type { Checkers } from "../checks/checkers.js";
 import { canonical } from "../checks/convergence.js";
 import type { Birth, History } from "../checks/history.js";
-import type { LawChecker } from "../checks/law-checker.js";
+import { type LawChecker, sinceOn } from "../checks/law-checker.js";
 import type { Mark, SessionRecord } from "../checks/session-record.js";
 import type { Ledger } from "../checks/ledger.js";
 import { hasSurelyEnded, type Lifetimes, meshMs } from "../checks/lifetimes.js";
@@ -208,7 +208,19 @@ export class Commits {
     const past = joinVectors(held, [writer, rev]);
     const fields = change.commit?.fields;
     const birth = before ? undefined : birthAt(meshMs(run), times.absoluteMs);
-    history.add(session, { writer, rev, hlc, past, idleMs, fields, facts, isClocked, birth });
+    const since = sinceOn(run, session);
+    history.add(session, {
+      writer,
+      rev,
+      hlc,
+      past,
+      idleMs,
+      fields,
+      facts,
+      isClocked,
+      since,
+      birth,
+    });
   }
 
   /** After a commit that missed no other change, a read returns the committed value. */

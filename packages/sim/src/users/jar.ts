@@ -45,7 +45,10 @@ export class Jar {
   #record: SessionRecord | undefined;
   readonly #tokens = new Map<WriterId, Token>();
   /** The members reported to hold a revision that needed no token. */
-  readonly #shared = new Map<WriterId, { rev: number; members: readonly NodePort[] }>();
+  readonly #shared = new Map<
+    WriterId,
+    { rev: number; members: readonly NodePort[]; atMs: Millis }
+  >();
 
   /** `tokensMax`: how many tokens the jar holds at most. */
   constructor(tokensMax: number) {
@@ -79,7 +82,7 @@ export class Jar {
     const shared = beyond(revisions, unshared.revisions);
     for (const [writer, rev] of pairsOf(shared)) {
       const known = this.#shared.get(writer);
-      if (!known || known.rev <= rev) this.#shared.set(writer, { rev, members });
+      if (!known || known.rev <= rev) this.#shared.set(writer, { rev, members, atMs: nowMs });
       if ((this.#tokens.get(writer)?.rev ?? 0) <= rev) this.#tokens.delete(writer);
     }
     for (const [writer, rev] of pairsOf(unshared.revisions)) {
@@ -106,10 +109,11 @@ export class Jar {
     return (this.#shared.get(writer)?.rev ?? 0) >= rev;
   }
 
-  /** Whether a node said that `run` held this revision already. */
+  /** Whether a node said that `run` held this revision, and `run` has not dropped it as expired. */
   isSaidToHold(run: NodePort, writer: WriterId, rev: number): boolean {
     const known = this.#shared.get(writer);
-    return known !== undefined && known.rev >= rev && known.members.includes(run);
+    if (!known || known.rev < rev || !known.members.includes(run)) return false;
+    return known.atMs > (this.#record?.collectedAtMs.get(run) ?? Number.NEGATIVE_INFINITY);
   }
 }
 

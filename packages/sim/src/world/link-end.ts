@@ -87,6 +87,22 @@ export class LinkEnd {
     return arrivesAtMs;
   }
 
+  /** Lets what is under way continue at this speed, if that is faster. Returns the new arrivals. */
+  speedUp(nowMs: Millis, { latencyMs, bytesPerMs }: PathSpeed): Millis[] {
+    const arrivals: Millis[] = [];
+    let busyUntilMs = nowMs;
+    this.#sent = this.#sent.map((sent) => {
+      busyUntilMs += bytesOf(sent.parcel) / bytesPerMs;
+      const arrivesAtMs = busyUntilMs + latencyMs;
+      if (arrivesAtMs >= sent.arrivesAtMs) return sent;
+      arrivals.push(arrivesAtMs);
+      return { ...sent, arrivesAtMs };
+    });
+    this.#isBusyUntilMs = Math.min(this.#isBusyUntilMs, busyUntilMs);
+    this.#arrivesLastMs = this.#sent.at(-1)?.arrivesAtMs ?? 0;
+    return arrivals;
+  }
+
   /** What arrives until then, if anything; it stays under way. */
   due(nowMs: Millis): Sent | undefined {
     const first = this.#sent[0];

@@ -198,7 +198,10 @@ export class Network {
       if (!this.paths.isCut(from, to)) this.#simulator.tell({ type: "path-mended", from, to });
     } else {
       this.paths.mendAll();
-      for (const end of this.#ends.values()) end.spoilNext = undefined;
+      for (const end of this.#ends.values()) {
+        end.spoilNext = undefined;
+        this.#speedUp(end.peer);
+      }
       this.#simulator.tell({ type: "path-mended" });
     }
     for (const end of [...this.#ends.values()]) {
@@ -247,6 +250,14 @@ export class Network {
     const drawn = { latencyMs, jitterMs, bytesPerMs };
     const arrivesAtMs = end.push(parcel, nowMs, drawn);
     this.#simulator.after(arrivesAtMs - nowMs, () => this.#pump(end));
+  }
+
+  /** A minute's worth of bytes can be queued behind a slow path when it heals. */
+  #speedUp(end: LinkEnd): void {
+    const { nowMs } = this.#simulator;
+    for (const atMs of end.speedUp(nowMs, this.options)) {
+      this.#simulator.after(atMs - nowMs, () => this.#pump(end));
+    }
   }
 
   /** Delivers what is due. */
