@@ -2,7 +2,7 @@
 import type { AddressInfo } from "node:net";
 import { WebSocketServer } from "ws";
 import type { Item } from "../../packages/core/src/messages.js";
-import { parseUpdate, rawClock } from "../../packages/core/src/session/update.js";
+import { parseUpdate, rawClock } from "../../packages/core/src/session/codec.js";
 import { decodeFrame, encodeMessage } from "../../packages/core/src/wire.js";
 
 const sessions = new Map<string, { readonly entries: Map<unknown, unknown>; clock: number }>();

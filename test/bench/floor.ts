@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { WebSocket } from "ws";
 import { HLC_ZERO, hlcAfter, type SessionId, type WriterId } from "../../packages/core/src/ids.js";
 import type { Item } from "../../packages/core/src/messages.js";
-import { encodeAppended } from "../../packages/core/src/session/update.js";
+import { encodeAppended } from "../../packages/core/src/session/codec.js";
 import { decodeFrame, encodeMessage } from "../../packages/core/src/wire.js";
 import { sampleSession } from "./workload.js";
 

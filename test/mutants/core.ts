@@ -123,7 +123,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a batch for the disk has no size limit",
-    file: "packages/core/src/storage.ts",
+    file: "packages/core/src/persister.ts",
     find: "bytes >= this.#context.limits.persistBatchBytesMax",
     replace: "false",
     tests: ["packages/core/src/storage.test.ts"],

@@ -55,17 +55,18 @@ export {
   type Stamp,
   type WriterId,
 } from "./ids.js";
-export type {
-  Birth,
-  CommitResult,
-  LocalCommit,
-  LocalDestroy,
-  LookResult,
-  ReadDepth,
-  ReadResult,
-  SessionDescription,
-  SessionLookup,
-  SessionState,
+export {
+  type Birth,
+  type CommitResult,
+  type LocalCommit,
+  type LocalDestroy,
+  type LookResult,
+  type ReadDepth,
+  type ReadResult,
+  type SessionDescription,
+  type SessionLookup,
+  type SessionState,
+  toReadResult,
 } from "./local-sessions.js";
 export type { DialFailure, Refusal } from "./membership.js";
 export {
@@ -81,28 +82,35 @@ export type { Restored } from "./persister.js";
 export type { Unshared, WantedRevisions } from "./reads.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
 export type { WantedAcks } from "./replication.js";
-export { DIGEST_VERSION } from "./session/digests.js";
 export {
   advance,
-  atomic,
-  type Base,
+  baseAfter,
   declareCounter,
   diff,
   type Difference,
   differenceOf,
-  type DiffLimits,
-  type JsonObject,
-  type JsonValue,
   keepBase,
   type Operation,
-  readSnapshot,
   resetCounter,
-  type Snapshot,
-  UnsupportedValueError,
-} from "./session/document.js";
+} from "./session/diff.js";
+export { DIGEST_VERSION } from "./session/digests.js";
 export { beyond, dominates, EXACT_END, joinVectors, shownSince } from "./session/envelope.js";
 export { fieldKey } from "./session/keys.js";
 export type { InspectedCopy, Inspection } from "./session/table.js";
-export type { Content } from "./session/values.js";
-export { compareEntries, sizeOfView, type View } from "./session/view.js";
+export {
+  atomic,
+  type Content,
+  type DiffLimits,
+  type JsonObject,
+  type JsonValue,
+  UnsupportedValueError,
+} from "./session/values.js";
+export {
+  type Base,
+  compareEntries,
+  readSnapshot,
+  sizeOfView,
+  type Snapshot,
+  type View,
+} from "./session/view.js";
 export { decodeFrame, encodeMessage, sealRecord } from "./wire.js";

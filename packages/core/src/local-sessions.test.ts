@@ -4,7 +4,7 @@ import { DEFAULT_LIMITS, type Limits } from "./config.js";
 import { hlcFromMillis } from "./ids.js";
 import { type LocalCommit, type SessionState, toReadResult } from "./local-sessions.js";
 import { TestRuntime } from "./model/node.suite.js";
-import { diff } from "./session/document.js";
+import { diff } from "./session/diff.js";
 import { sessionId, START_MS, TableNode } from "./session/model/table.suite.js";
 
 const S = sessionId(1);

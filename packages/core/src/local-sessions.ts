@@ -11,14 +11,10 @@ import { type Hlc, hlcAfter, type Millis, type SessionId, type WriterId } from "
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { Pusher } from "./replication.js";
+import type { Sessions } from "./sessions.js";
+import type { Operation } from "./session/diff.js";
 import { withLazyDigest } from "./session/digests.js";
-import {
-  type FoldRule,
-  type Operation,
-  readSnapshot,
-  SessionDocument,
-  type Snapshot,
-} from "./session/document.js";
+import type { FoldRule } from "./session/entries.js";
 import {
   authorIn,
   beginningOf,
@@ -34,9 +30,8 @@ import {
   versionOf,
   writerIn,
 } from "./session/envelope.js";
-import type { Session } from "./session/session.js";
-import type { View } from "./session/view.js";
-import type { Sessions } from "./sessions.js";
+import { type Session, SessionDocument } from "./session/session.js";
+import { readSnapshot, type Snapshot, type View } from "./session/view.js";
 import type { Storage } from "./storage.js";
 
 /** A copy of a live session, or the reason why there is none. */

@@ -2,7 +2,8 @@
 import { createHmac } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { hashRawId, KeyedHash } from "./session-ids.js";
+import { KeyedHash } from "./keyed-hash.js";
+import { hashRawId } from "./session-ids.js";
 
 const key = fc.uint8Array({ maxLength: 130, size: "max" });
 const message = fc.oneof(

@@ -524,14 +524,15 @@ function prove(socket: WebSocket, secret: string): Promise<void> {
   });
 }
 
-test("readiness and health compute no digest, which status does for its fingerprint", async () => {
+test("readiness and status compute no digest until the fingerprint is read", async () => {
   const mesh = await node("a");
   const digests = vi.spyOn(SessionDigester.prototype, "ofSession");
   onTestFinished(() => digests.mockRestore());
   await mesh.sessions.create().commit();
   mesh.readiness();
-  const { sessions } = mesh.health();
+  const status = mesh.status();
+  expect(mesh.health().sessions).toEqual(status.sessions);
   expect(digests).not.toHaveBeenCalled();
-  expect(mesh.status().sessions).toEqual(sessions);
+  expect(structuredClone(status).fingerprint).toMatch(/^[0-9a-f]{16}$/);
   expect(digests).toHaveBeenCalledOnce();
 });

@@ -277,7 +277,7 @@ export class Mesh {
     return this.#requireReplica().status();
   }
 
-  /** {@link Mesh.status} without the fingerprint, which takes milliseconds after many writes. */
+  /** {@link Mesh.status} without the fingerprint. Its cost does not depend on recent writes. */
   health(): ReplicaHealth {
     return this.#requireReplica().health();
   }

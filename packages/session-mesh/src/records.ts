@@ -25,12 +25,13 @@ export {
   type SessionState,
   shownSince,
   sizeOfView,
+  toReadResult,
   type View,
   type WantedAcks,
 } from "@session-mesh/core";
+export { KeyedHash } from "./keyed-hash.js";
 export { logLine } from "./log-lines.js";
 export { RecentMap } from "./recent-map.js";
-export { KeyedHash } from "./session-ids.js";
 export type { SessionRecords } from "./session-records.js";
 export {
   type IssuedTokens,

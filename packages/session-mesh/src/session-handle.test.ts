@@ -27,6 +27,16 @@ const again = ({ id }: SessionHandle): SessionHandle => opened(mesh, id);
 
 const valueOf = (session: SessionHandle): unknown => again(session).value;
 
+test("a write reads the value once", async () => {
+  const session = again(await stored({ list: [] }));
+  const toJSON = vi.fn(() => "today");
+  session.value["list"] = [{ at: { toJSON } }];
+  session.write();
+  expect(toJSON).toHaveBeenCalledTimes(1);
+  expect(session.write().status).toBe("unchanged");
+  expect(valueOf(session)).toEqual({ list: [{ at: "today" }] });
+});
+
 describe("a new session", () => {
   test("has an unguessable id, and is not stored before its first commit", async () => {
     const ids = new Set(Array.from({ length: 1_000 }, () => mesh.sessions.create().id));

@@ -27,8 +27,9 @@ import type {
   WantedAcks,
 } from "@session-mesh/core";
 import { beyond, decodeFrame } from "@session-mesh/core";
+import { KeyedHash } from "./keyed-hash.js";
 import { isAlone } from "./others.js";
-import { hashRawId, KeyedHash, type RawIds } from "./session-ids.js";
+import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
 import type { SystemRuntime } from "./system-runtime.js";
 
@@ -80,17 +81,17 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.get(session, depth));
   }
 
-  /** `get` as a plain object. It must not be changed. */
+  /** @deprecated Use `get`. This is its result as a plain object, which must not be changed. */
   look(session: SessionId): LookResult {
     return this.#runtime.run((replica) => replica.look(session));
   }
 
-  /** `get` of a live session, as plain data that the caller owns. */
+  /** @deprecated Use `get` with "live", and `toReadResult` for plain data that the caller owns. */
   read(session: SessionId): ReadResult {
     return this.#runtime.run((replica) => replica.read(session));
   }
 
-  /** `get` of the envelope, as a plain object. */
+  /** @deprecated Use `get` with "envelope". */
   describe(session: SessionId): SessionDescription | undefined {
     return this.#runtime.run((replica) => replica.describe(session));
   }

@@ -1,7 +1,7 @@
 /**
  * Reading and writing sessions.
  *
- *   open / load ─▶ value.x = 1 ─▶ difference ─▶ commit ─▶ awaitAcks
+ *   open / load ─▶ value.x = 1 ─▶ changesSince ─▶ commit ─▶ awaitAcks
  *
  * A read returns plain data and a {@link Baseline}. Only the difference between the two is written,
  * so the changes of concurrent requests merge. `req.session` calls these functions directly, and so
@@ -9,8 +9,8 @@
  */
 import {
   type AckOutcome,
-  advance,
   type Base,
+  baseAfter,
   beyond,
   type CommitResult,
   type Difference,
@@ -28,6 +28,7 @@ import {
   type SessionId,
   type SessionLookup,
   type Snapshot,
+  toReadResult,
   type Unshared,
   UnsupportedValueError,
   type VersionVector,
@@ -252,7 +253,7 @@ export class Sessions {
 
   /** Reads a live session on this node by name. The result cannot be committed. */
   peek(name: SessionId): Extract<ReadResult, { status: "found" }> | undefined {
-    const result = this.#runtime.run((replica) => replica.read(name));
+    const result = toReadResult(get(this.#context, name, "live"));
     return result.status === "found" ? result : undefined;
   }
 
@@ -415,7 +416,7 @@ export class SessionHandle<Value extends object = SessionValue> {
 
   /** Whether a commit would write. Throws UnsupportedValueError for what a session cannot hold. */
   hasChanged(): boolean {
-    return difference(this.#baseline, this.#value).operations.length > 0;
+    return changesSince(this.#baseline, this.#value).operations.length > 0;
   }
 
   /** A counter at a path of property names: increments on several nodes add up (M8). */
@@ -430,8 +431,7 @@ export class SessionHandle<Value extends object = SessionValue> {
    */
   commit(options: CommitOptions = {}): Promise<CommitOutcome> {
     try {
-      const changes = changesOf(this.#baseline, this.#value);
-      const committed = commit(this.#baseline, this.#value, changes, options, "rebase");
+      const committed = commit(this.#baseline, this.#value, options, "rebase");
       this.#value = committed.value;
       return outcomeOf(this.#baseline.context, committed.result, options);
     } catch (error) {
@@ -635,7 +635,7 @@ async function find(
 
 /** Commits at once and leaves `value` alone. This is how a response saves its session. */
 export function write(baseline: Baseline, value: SessionValue, options: CommitOptions): Written {
-  const { result } = commit(baseline, value, changesOf(baseline, value), options, "advance");
+  const { result } = commit(baseline, value, options, "advance");
   if (result.status === "full") return { ...result, acknowledged: undefined };
   const { context } = baseline;
   const isAwaited =
@@ -654,17 +654,19 @@ interface Committed {
 }
 
 /**
- * Hands the difference to the replica, then moves the baseline. Other requests may have written
+ * Finds the difference unless it is `known`, hands it to the replica, and moves the baseline. Other requests may have written
  * since the read: `rebase` brings their changes into the value, `advance` leaves it alone.
  */
 export function commit(
   baseline: Baseline,
   value: SessionValue,
-  { operations, isShallow }: Difference,
   options: CommitOptions,
   mode: "rebase" | "advance",
+  known?: Difference,
 ): Committed {
   if (baseline.isDestroyed) return { result: { status: "gone" }, value };
+  const difference = known ?? changesSince(baseline, value);
+  const { operations } = difference;
   const { name, birth } = baseline;
   const { runtime, users } = baseline.context;
   const { idleMs } = options;
@@ -693,8 +695,10 @@ export function commit(
   if (fresh?.status !== "held") return { result, value };
 
   let snapshot = snapshotOf(baseline, value);
-  let base = keepBase(snapshot, operations, fresh.root, isShallow);
-  if (mode === "advance") base ??= advance(snapshot, fresh.root);
+  const base =
+    mode === "advance"
+      ? baseAfter(baseline.base, difference, fresh.root)
+      : keepBase(snapshot, operations, fresh.root, !difference.touched);
   if (!base) {
     const handedOut = (baseline.handedOut ??= new Set(baseline.base.handedOut));
     snapshot = rebase({ snapshot, handedOut }, readSnapshot(fresh.root));
@@ -706,15 +710,8 @@ export function commit(
   return { result, value: snapshot.value };
 }
 
-const NO_CHANGES: Difference = { operations: [], isShallow: false };
-
-/** What a commit has to write. A session that is gone takes no changes, valid or not. */
-export function changesOf(baseline: Baseline, value: SessionValue): Difference {
-  return baseline.isDestroyed ? NO_CHANGES : difference(baseline, value);
-}
-
 /** What changed since the baseline. Throws UnsupportedValueError for what cannot be stored. */
-export function difference({ context, base }: Baseline, value: SessionValue): Difference {
+export function changesSince({ context, base }: Baseline, value: SessionValue): Difference {
   try {
     return differenceOf(base, value, { bytesMax: context.limits.sessionBytesMax });
   } catch (error) {

@@ -68,7 +68,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/sessions.ts`,
+        file: `${CORE}/persister.ts`,
         find: "this.#membership.roster.remember(this.#restoredMembers);",
         replace: "",
       },

@@ -105,7 +105,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
         replace: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc);",
       },
       {
-        file: `${CORE}/session/document.ts`,
+        file: `${CORE}/session/session.ts`,
         find: `    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);\n`,
         replace: "",
       },
@@ -131,7 +131,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/session/document.ts`,
+        file: `${CORE}/session/session.ts`,
         find: "        if (entry.clock < known) continue;\n",
         replace:
           '        if (entry.clock < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',

@@ -4,22 +4,30 @@ import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import {
   advance,
+  baseAfter,
   declareCounter,
   diff,
   differenceOf,
   keepBase,
-  SessionDocument,
-  type Snapshot,
-} from "./document.js";
+  resetCounter,
+} from "./diff.js";
+import { SessionDocument } from "./session.js";
+import type { Snapshot } from "./view.js";
 
 const LIMITS = { bytesMax: 1_000_000 };
+
+/** The ways to get the next base. */
+const WAYS = ["baseAfter", "advance"] as const;
 
 /** One document, and requests that each commit one value repeatedly. */
 class Desk {
   readonly document: SessionDocument = SessionDocument.create();
   #revision = 0;
 
-  constructor(value: unknown) {
+  constructor(
+    readonly way: (typeof WAYS)[number],
+    value: unknown,
+  ) {
     this.#write(diff(this.document.read().base, value, LIMITS));
   }
 
@@ -29,10 +37,14 @@ class Desk {
 
   /** Commits what `reader` holds; returns the reader, carried over, and how much was written. */
   commit(reader: Snapshot): { reader: Snapshot; count: number } {
-    const { operations, isShallow } = differenceOf(reader.base, reader.value, LIMITS);
+    const difference = differenceOf(reader.base, reader.value, LIMITS);
+    const { operations, touched } = difference;
     this.#write(operations);
     const { root } = this.document;
-    const base = keepBase(reader, operations, root, isShallow) ?? advance(reader, root);
+    const base =
+      this.way === "baseAfter"
+        ? baseAfter(reader.base, difference, root)
+        : (keepBase(reader, operations, root, !touched) ?? advance(reader, root));
     const advanced = { value: reader.value, base };
     return { reader: advanced, count: operations.length };
   }
@@ -60,9 +72,34 @@ interface Shown {
 
 const live = (reader: Snapshot): Shown => reader.value as unknown as Shown;
 
-describe("a request that commits twice", () => {
+describe.each(WAYS)("a request that commits twice, with %s,", (way) => {
+  test("writes a primitive again only if it has changed it again", () => {
+    const desk = new Desk(way, { n: 1, c: 1 });
+    let reader = desk.document.read();
+    live(reader).n = 2;
+    ({ reader } = desk.commit(reader));
+    const other = desk.document.read();
+    live(other).n = 3;
+    desk.commit(other);
+    expect(desk.commit(reader).count).toBe(0);
+    live(reader).n = 1;
+    desk.commit(reader);
+    expect(desk.value).toEqual({ n: 1, c: 1 });
+  });
+
+  test("M8: counts on from a counter that it has reset in a new list element", () => {
+    const desk = new Desk(way, { list: [] });
+    let reader = desk.document.read();
+    live(reader).list.push({ n: 7 });
+    resetCounter(reader, ["list", "0", "n"], 5);
+    ({ reader } = desk.commit(reader));
+    live(reader).list[0]!["n"] = 8;
+    expect(desk.commit(reader).count).toBe(1);
+    expect(desk.value).toEqual({ list: [{ n: 8 }] });
+  });
+
   test("writes nothing the second time if it changed nothing, despite concurrent writes", () => {
-    const desk = new Desk({ a: { x: 1, y: 1 }, list: [{ n: 1 }, "s"], gone: { z: 1 }, c: 1 });
+    const desk = new Desk(way, { a: { x: 1, y: 1 }, list: [{ n: 1 }, "s"], gone: { z: 1 }, c: 1 });
     let reader = desk.document.read();
     const other = desk.document.read();
     live(other).a = { x: 2, y: 1, w: 1 };
@@ -83,7 +120,7 @@ describe("a request that commits twice", () => {
   });
 
   test("M7: edits the same element that it added or read before", () => {
-    const desk = new Desk({ list: [{ id: "a" }, { id: "b" }] });
+    const desk = new Desk(way, { list: [{ id: "a" }, { id: "b" }] });
     let reader = desk.document.read();
     const { list } = live(reader);
     list.unshift({ id: "new" });
@@ -102,7 +139,7 @@ describe("a request that commits twice", () => {
   });
 
   test("M8: adds only its new increments to a counter", () => {
-    const desk = new Desk({});
+    const desk = new Desk(way, {});
     let [one, two] = [desk.document.read(), desk.document.read()];
     for (const by of [1, 2]) {
       for (const reader of [one, two]) {
@@ -116,7 +153,7 @@ describe("a request that commits twice", () => {
   });
 
   test("M6, M4: does not restore what a concurrent request removed", () => {
-    const desk = new Desk({ list: [{ id: "a" }], object: { a: 1 } });
+    const desk = new Desk(way, { list: [{ id: "a" }], object: { a: 1 } });
     let reader = desk.document.read();
     const other = desk.document.read();
     live(other).list.pop();
@@ -188,9 +225,9 @@ function perform({ who, what, dice }: Act, reader: Snapshot, made: Ledger, uid: 
   }
 }
 
-test("repeated commits never duplicate, lose or restore a value", () => {
+test.each(WAYS)("repeated commits with %s never duplicate, lose or restore a value", (way) => {
   const property = fc.property(fc.array(act, { minLength: 20, maxLength: 80 }), (acts) => {
-    const desk = new Desk({ own: {}, list: [], tags: [] });
+    const desk = new Desk(way, { own: {}, list: [], tags: [] });
     const made = new Ledger();
     const readers = [0, 1, 2].map(() => desk.document.read());
     const commit = (who: number): void => {

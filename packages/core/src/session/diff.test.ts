@@ -1,15 +1,9 @@
 /** Which values a session accepts, and which changes it detects. */
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import {
-  atomic,
-  declareCounter,
-  diff,
-  type Operation,
-  resetCounter,
-  SessionDocument,
-  UnsupportedValueError,
-} from "./document.js";
+import { declareCounter, diff, type Operation, resetCounter } from "./diff.js";
+import { SessionDocument } from "./session.js";
+import { atomic, UnsupportedValueError } from "./values.js";
 
 const LIMITS = { bytesMax: 10_000 };
 

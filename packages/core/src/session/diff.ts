@@ -73,8 +73,11 @@ export type Operation =
 /** What a request changed. */
 export interface Difference {
   readonly operations: Operation[];
-  /** It at most replaced primitive attributes, and left every nested object in its place. */
-  readonly isShallow: boolean;
+  /**
+   * Copies of the attributes that were compared in depth. Undefined if the request at most replaced
+   * primitive attributes, and left every nested object in its place.
+   */
+  readonly touched: Touched | undefined;
 }
 
 /**
@@ -85,23 +88,18 @@ export function differenceOf(base: Base, value: unknown, limits: DiffLimits): Di
   const depthMax = limits.depthMax ?? DEPTH_MAX;
   assert(depthMax <= DEPTH_MAX, "depthMax is above what documents hold", depthMax);
   const overwrites = overwritesOf(base, value, limits);
-  if (overwrites) return { operations: overwrites, isShallow: true };
-  return { operations: operationsOf(base, value, limits), isShallow: false };
+  if (overwrites) return { operations: overwrites, touched: undefined };
+  const touched = touchedFields(base, value, limits);
+  const views = base.root?.fields ?? Fields.EMPTY;
+  const differ = new Differ(base.identities);
+  differ.fields(ROOT_KEY, views, touched);
+  if (differ.operations.length > 0) refuseGrowth(views, touched, limits);
+  return { operations: differ.operations, touched };
 }
 
 /** The operations that turn what was read into `value`. Throws like {@link differenceOf}. */
 export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[] {
   return differenceOf(base, value, limits).operations;
-}
-
-function operationsOf(base: Base, value: unknown, limits: DiffLimits): Operation[] {
-  const touched = touchedFields(base, value, limits);
-  if (!touched) return [];
-  const views = base.root?.fields ?? Fields.EMPTY;
-  const differ = new Differ(base.identities);
-  differ.fields(ROOT_KEY, views, touched);
-  if (differ.operations.length > 0) refuseGrowth(views, touched, limits);
-  return differ.operations;
 }
 
 /** Unlike `Object.hasOwn`, this costs nothing inside a `for … in` that V8 has optimized. */
@@ -148,12 +146,10 @@ interface Touched {
   readonly deleted: readonly string[];
 }
 
+const UNTOUCHED: Touched = { contents: new Map(), deleted: [] };
+
 /** Most requests change one attribute or none, so only the ones that differ are copied. */
-function touchedFields(
-  { root, intents }: Base,
-  value: unknown,
-  limits: DiffLimits,
-): Touched | undefined {
+function touchedFields({ root, intents }: Base, value: unknown, limits: DiffLimits): Touched {
   if (!root || !isPlainObject(value)) {
     const contents = contentOf(value, limits, intents).fields;
     return { contents, deleted: root?.fields.names.filter((name) => !contents.has(name)) ?? [] };
@@ -170,7 +166,7 @@ function touchedFields(
     const isSame = at >= 0 && isUntouchedField(fields, at, values[i]);
     if (!isSame || intents?.parts?.has(name)) touched.push(name);
   }
-  if (touched.length === 0 && names.length === fields.size) return undefined;
+  if (touched.length === 0 && names.length === fields.size) return UNTOUCHED;
   const contents = contentOfFields(value, touched, limits, intents);
   let keptCount = names.length - touched.length;
   for (const name of contents.keys()) if (fields.has(name)) keptCount += 1;
@@ -644,7 +640,6 @@ function firstFitSubsequence(a: readonly string[], b: readonly string[]): Pair[]
 // but not in that value, and the next diff must not undo them. So the new base shows exactly the
 // committed value: with the document's views where they agree, and the earlier ones elsewhere.
 
-type ObjectContent = Extract<Content, { kind: "object" }>;
 type ListContent = Extract<Content, { kind: "list" }>;
 
 /** The size was checked before the commit. */
@@ -653,12 +648,13 @@ const NO_LIMITS = { bytesMax: Number.MAX_SAFE_INTEGER };
 /**
  * A shortcut for {@link advance} in the common case: the operations only set scalars, and `root`
  * shows exactly the committed value with the same list elements. Otherwise returns undefined.
+ * `isShallow` says that the difference had no `touched`.
  */
 export function keepBase(
   { base, value }: Snapshot,
   operations: readonly Operation[],
   root: View | undefined,
-  isShallow: Difference["isShallow"] = false,
+  isShallow = false,
 ): Base | undefined {
   for (const operation of operations) {
     if (operation.kind !== "set" || operation.content.kind !== "scalar") return undefined;
@@ -722,29 +718,98 @@ function areKnown(view: View, value: unknown, identities: Base["identities"]): b
 
 /** The base for the next diff of a snapshot that was just committed. `root` is the result. */
 export function advance({ base, value }: Snapshot, root: View | undefined): Base {
-  const content = contentOf(value, NO_LIMITS, undefined);
+  const contents = contentOf(value, NO_LIMITS, undefined).fields;
+  const deleted = base.root?.fields.names.filter((name) => !contents.has(name)) ?? [];
   const advancing = new Advancing(base.identities);
-  const advanced = advancing.view(base.root, root, content);
+  const advanced = advancing.session(base.root, root, { contents, deleted });
   const { identities } = advancing;
   return { root: advanced, identities, handedOut: base.handedOut, intents: undefined };
 }
 
+/** Like {@link advance}, but from the difference that was committed, without reading the value again. */
+export function baseAfter(base: Base, difference: Difference, root: View | undefined): Base {
+  return new LazyBase(base, difference, root);
+}
+
+/** Most requests never compare again, so nothing is computed before the first use. */
+class LazyBase implements Base {
+  readonly handedOut: Base["handedOut"];
+  intents: CounterIntents | undefined;
+  #state: Pick<Base, "root" | "identities"> | (() => Pick<Base, "root" | "identities">);
+
+  constructor(before: Base, difference: Difference, now: View | undefined) {
+    this.handedOut = before.handedOut;
+    this.#state = () => {
+      const touched = difference.touched ?? touchedBy(difference.operations, before.root);
+      const advancing = new Advancing(before.identities);
+      return {
+        root: advancing.session(before.root, now, touched),
+        identities: advancing.identities,
+      };
+    };
+  }
+
+  get root(): Base["root"] {
+    return this.#computed().root;
+  }
+
+  get identities(): Base["identities"] {
+    return this.#computed().identities;
+  }
+
+  #computed(): Pick<Base, "root" | "identities"> {
+    if (typeof this.#state === "function") this.#state = this.#state();
+    return this.#state;
+  }
+}
+
+/** The attributes that the result of `overwritesOf` sets. */
+function touchedBy(operations: readonly Operation[], root: View | undefined): Touched {
+  const names = new Map(Array.from(root?.fields ?? [], ([name, { key }]) => [key, name]));
+  const contents = new Map<string, Content>();
+  for (const operation of operations) {
+    if (operation.kind === "set")
+      contents.set(names.get(operation.key) as string, operation.content);
+  }
+  return { contents, deleted: [] };
+}
+
+/** Once it is committed, a counter that was declared or reset is only its number. */
+function withoutIntents(content: Content): Content {
+  if (content.kind === "counter") return { kind: "scalar", value: content.total };
+  if (content.kind === "list") return { ...content, items: content.items.map(withoutIntents) };
+  if (content.kind !== "object") return content;
+  const fields = new Map<string, Content>();
+  for (const [name, field] of content.fields) fields.set(name, withoutIntents(field));
+  return { ...content, fields };
+}
+
 class Advancing {
-  readonly identities: Map<unknown, View> = new Map<unknown, View>();
+  readonly identities: Map<unknown, View>;
   readonly #identitiesBefore: Base["identities"];
 
   constructor(identitiesBefore: Base["identities"]) {
     this.#identitiesBefore = identitiesBefore;
+    this.identities = new Map(identitiesBefore);
+  }
+
+  /** The view of a session in which only the `touched` attributes have changed. */
+  session(before: View | undefined, now: View | undefined, touched: Touched): View | undefined {
+    const kept = new Map(before?.fields);
+    for (const name of [...touched.deleted, ...touched.contents.keys()]) kept.delete(name);
+    const contents = new Map<string, Content>();
+    for (const [name, content] of touched.contents) contents.set(name, withoutIntents(content));
+    return this.#object(before, now, contents, kept);
   }
 
   /** A view that shows `content`. Undefined if there is none, as inside a removed element. */
-  view(before: View | undefined, now: View | undefined, content: Content): View | undefined {
+  #view(before: View | undefined, now: View | undefined, content: Content): View | undefined {
     for (const view of [now, before]) {
       if (!view || !equalsView(view, content)) continue;
       this.#note(view, content);
       return view;
     }
-    if (content.kind === "object") return this.#object(before, now, content);
+    if (content.kind === "object") return this.#object(before, now, content.fields);
     if (content.kind === "list") return this.#list(before, now, content);
     if (content.kind !== "scalar" || typeof content.value !== "number" || !now?.counter) {
       return undefined;
@@ -756,13 +821,13 @@ class Advancing {
   #object(
     before: View | undefined,
     now: View | undefined,
-    { fields }: ObjectContent,
+    contents: ReadonlyMap<string, Content>,
+    kept = new Map<string, View>(),
   ): View | undefined {
     const model = [now, before].find((view) => view?.shown === "object");
     if (!model) return undefined;
-    const kept = new Map<string, View>();
-    for (const [name, content] of fields) {
-      const view = this.view(before?.fields.get(name), now?.fields.get(name), content);
+    for (const [name, content] of contents) {
+      const view = this.#view(before?.fields.get(name), now?.fields.get(name), content);
       if (view) kept.set(name, view);
     }
     const names = [...kept.keys()].sort();
@@ -785,7 +850,7 @@ class Advancing {
     items.forEach((content, j) => {
       const old = was?.items[indexes[j] as number];
       const fresh = old ? current.get(old.key) : takeEqual(added, content, low);
-      const shown = this.view(old, fresh, content);
+      const shown = this.#view(old, fresh, content);
       if (!shown) return;
       // An element that another request moved keeps the rank that this one read. An element that
       // this request moved and another removed has no rank.

@@ -6,17 +6,12 @@
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
-import {
-  atomic,
-  declareCounter,
-  diff,
-  type JsonObject,
-  type Merge,
-  resetCounter,
-  SessionDocument,
-  type Snapshot,
-} from "./document.js";
+import { declareCounter, diff, resetCounter } from "./diff.js";
+import type { Merge } from "./entries.js";
 import { EMPTY_VECTOR, withVersion } from "./envelope.js";
+import { SessionDocument } from "./session.js";
+import { atomic, type JsonObject } from "./values.js";
+import type { Snapshot } from "./view.js";
 import * as Y from "yjs";
 
 const LIMITS = { bytesMax: 100_000 };

@@ -14,20 +14,20 @@ import { assert } from "../errors.js";
 import type { Law } from "../events.js";
 import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
+import { HLC_LIMIT, type StoredEntry } from "./codec.js";
 import { isCounterWriter, versionOf } from "./envelope.js";
 import {
+  parseKey,
+  parseSlotId,
   type Path,
+  rangesSlotId,
+  rankOf,
   ROOT_KEY,
+  slotPrefixOf,
   SlotRanges,
   type Step,
-  parseSlotId,
-  rangesSlotId,
-  parseKey,
-  rankOf,
-  slotPrefixOf,
 } from "./keys.js";
-import { HLC_LIMIT, type StoredEntry } from "./update.js";
-import { type Leaf, equalWholes, leafOf, leafPayload, rangesOfPayload } from "./values.js";
+import { equalWholes, type Leaf, leafOf, leafPayload, rangesOfPayload } from "./values.js";
 import {
   type CellView,
   compareEntries,

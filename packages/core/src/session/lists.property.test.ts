@@ -6,8 +6,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import { diff, SessionDocument } from "./document.js";
+import { diff } from "./diff.js";
 import { checkLaw } from "./model/mesh.suite.js";
+import { SessionDocument } from "./session.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 

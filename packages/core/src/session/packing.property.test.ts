@@ -2,10 +2,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import { SessionDocument } from "./document.js";
-import { encodeAppended } from "./update.js";
+import { encodeAppended, PackedDocument, RecordReader, ByteWriter } from "./codec.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
-import { PackedDocument, RecordReader, RecordWriter } from "./records.js";
+import { SessionDocument } from "./session.js";
 
 /** Bytes as they stand in updates, and such as look like parts of entries. */
 const piece = fc.oneof(
@@ -83,7 +82,7 @@ test("a packed session returns base and deltas, whether added before or after a 
 });
 
 function throughRecord(document: PackedDocument): PackedDocument {
-  const out = new RecordWriter();
+  const out = new ByteWriter();
   document.write(out);
   const bytes = out.end();
   const view = new DataView(bytes.buffer);

@@ -3,13 +3,15 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
 import { SESSION } from "../model/arbitraries.suite.js";
-import { type Digest, PartitionSums } from "./digests.js";
+import { type Digest, PartitionSums, SessionDigester } from "./digests.js";
 
-const lane = fc.nat({ max: 0xffff_ffff });
-const lanes: fc.Arbitrary<Digest> = fc.record({ a: lane, b: lane });
-const set = fc
-  .array(fc.tuple(SESSION, lanes), { maxLength: 30 })
-  .map((entries) => new Map<SessionId, Digest>(entries));
+// Real digests, because drawn ones are often zero or cancel each other.
+const digester = new SessionDigester([7, 9]);
+const entry = fc.tuple(SESSION, fc.nat()).map(([session, absoluteExpiresAtMs]) => {
+  const digest = digester.ofTombstone(session, { absoluteExpiresAtMs, regeneratedAtMs: 0 });
+  return [session, digest] as const;
+});
+const set = fc.array(entry, { maxLength: 30 }).map((entries) => new Map(entries));
 
 function sumsOf(entries: Iterable<readonly [SessionId, Digest]>): PartitionSums {
   const sums = new PartitionSums();

@@ -2,7 +2,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import { diff, readSnapshot, SessionDocument } from "./document.js";
+import { diff } from "./diff.js";
+import { SessionDocument } from "./session.js";
+import { readSnapshot } from "./view.js";
 
 const BYTES_MAX = 2_000;
 /** Beside the largest entry: writers, clocks and lengths. */

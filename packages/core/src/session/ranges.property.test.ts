@@ -2,11 +2,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
+import { encodeAppended, encodeUints } from "./codec.js";
 import { diff } from "./diff.js";
-import { SessionDocument } from "./document.js";
-import { SlotRanges, rangesSlotId, slotIdOf, slotKey } from "./keys.js";
+import { rangesSlotId, slotIdOf, slotKey, SlotRanges } from "./keys.js";
 import { checkLaw } from "./model/mesh.suite.js";
-import { encodeAppended, encodeUints } from "./update.js";
+import { SessionDocument } from "./session.js";
 
 const runs = process.env["SESSION_MESH_RUNS"];
 

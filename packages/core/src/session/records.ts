@@ -4,7 +4,6 @@
  */
 import { assert } from "../errors.js";
 import {
-  isHlc,
   type Bytes,
   type Millis,
   PARTITION_COUNT,
@@ -12,470 +11,9 @@ import {
   SESSION_ID_LENGTH,
   type SessionId,
 } from "../ids.js";
-import { HLC_LIMIT } from "./update.js";
 import type { Tombstone } from "../messages.js";
+import { packTombstone, type RecordView, unpackTombstone } from "./codec.js";
 import { tombstoneForgottenAtMs } from "./envelope.js";
-
-// Writing and reading a record
-
-const CAPACITY_MIN = 512;
-/** Up to this length a loop copies faster than `set`, which needs a view. */
-const SHORT_COPY_BYTES = 48;
-/** Announces a float. No integer is written as these two bytes. */
-const FLOAT_HEAD = [0x80, 0] as const;
-
-function copy(from: Uint8Array, fromAt: number, to: Uint8Array, toAt: number, count: Bytes): void {
-  if (count > SHORT_COPY_BYTES) to.set(from.subarray(fromAt, fromAt + count), toAt);
-  else for (let i = 0; i < count; i++) to[toAt + i] = from[fromAt + i] as number;
-}
-
-/** Writes one record after another into the same buffer. */
-export class RecordWriter {
-  #bytes = new Uint8Array(CAPACITY_MIN);
-  #view = new DataView(this.#bytes.buffer);
-  length: Bytes = 0;
-
-  begin(): this {
-    this.length = 0;
-    return this;
-  }
-
-  /** The record, valid until the next one begins. */
-  end(): Uint8Array<ArrayBuffer> {
-    return this.#bytes.subarray(0, this.length);
-  }
-
-  copyTo(target: Uint8Array, at: number): void {
-    copy(this.#bytes, 0, target, at, this.length);
-  }
-
-  /** An integer below 2^32 in four bytes. */
-  uint32(value: number): this {
-    this.#reserve(4);
-    this.#view.setUint32(this.length, value);
-    this.length += 4;
-    return this;
-  }
-
-  /** Any number in eight bytes. */
-  float(value: number): this {
-    this.#reserve(8);
-    this.#view.setFloat64(this.length, value);
-    this.length += 8;
-    return this;
-  }
-
-  /** A number below 256 in one byte. */
-  byte(value: number): this {
-    this.#reserve(1);
-    this.#bytes[this.length++] = value;
-    return this;
-  }
-
-  /** Any number; integers from 0 take a byte for each seven bits. */
-  number(value: number): this {
-    this.#reserve(10);
-    if (!Number.isSafeInteger(value) || value < 0 || Object.is(value, -0)) {
-      this.#bytes.set(FLOAT_HEAD, this.length);
-      this.length += 2;
-      return this.float(value);
-    }
-    let rest = value;
-    while (rest >= 0x80) {
-      this.#bytes[this.length++] = (rest & 0x7f) | 0x80;
-      rest = rest > 0x7fff_ffff ? Math.floor(rest / 128) : rest >>> 7;
-    }
-    this.#bytes[this.length++] = rest;
-    return this;
-  }
-
-  /** A number as its distance below `base`, which is shorter if the two are close. */
-  below(base: number, value: number): this {
-    const isExact = base - (base - value) === value;
-    return isExact ? this.number(base - value) : this.number(Number.NaN).float(value);
-  }
-
-  /** Bytes, without their length. */
-  raw(bytes: Uint8Array, from = 0, count: Bytes = bytes.length): this {
-    this.#reserve(count);
-    copy(bytes, from, this.#bytes, this.length, count);
-    this.length += count;
-    return this;
-  }
-
-  #reserve(count: number): void {
-    if (this.length + count <= this.#bytes.length) return;
-    const bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.length + count));
-    bytes.set(this.#bytes.subarray(0, this.length));
-    this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer);
-  }
-}
-
-/** Reads a record in the order in which it was written. */
-export class RecordReader {
-  readonly #bytes: Uint8Array<ArrayBuffer>;
-  readonly #view: DataView;
-  readonly #toExclusive: number;
-  #at: number;
-
-  constructor({ bytes, view, fromInclusive, toExclusive }: RecordView) {
-    this.#bytes = bytes;
-    this.#view = view;
-    this.#at = fromInclusive;
-    this.#toExclusive = toExclusive;
-  }
-
-  uint32(): number {
-    const value = this.#view.getUint32(this.#at);
-    this.#at += 4;
-    return value;
-  }
-
-  float(): number {
-    const value = this.#view.getFloat64(this.#at);
-    this.#at += 8;
-    return value;
-  }
-
-  number(): number {
-    let value = this.#bytes[this.#at++] as number;
-    if (value < 0x80) return value;
-    if (value === FLOAT_HEAD[0] && this.#bytes[this.#at] === FLOAT_HEAD[1]) {
-      this.#at += 1;
-      return this.float();
-    }
-    value -= 0x80;
-    for (let factor = 128; ; factor *= 128) {
-      const byte = this.#bytes[this.#at++] as number;
-      value += (byte & 0x7f) * factor;
-      if (byte < 0x80) break;
-    }
-    assert(this.#at <= this.#toExclusive, "a record ends early");
-    return value;
-  }
-
-  below(base: number): number {
-    const distance = this.number();
-    return Number.isNaN(distance) ? this.float() : base - distance;
-  }
-
-  byte(): number {
-    return this.#bytes[this.#at++] as number;
-  }
-
-  copyTo(target: Uint8Array, at: number, count: Bytes): void {
-    assert(this.#at + count <= this.#toExclusive, "a record ends early");
-    copy(this.#bytes, this.#at, target, at, count);
-    this.#at += count;
-  }
-}
-
-// Packed documents
-//
-// More than half of a new session's update is repetition: each entry `[key, hlc, …]` shares most of
-// its key and clock with the one before. Packing leaves that out. Bytes that only look like an entry
-// are replaced and restored in the same way, so unpacking returns any input unchanged.
-//
-//   document = [packed], { varint(entries dropped before this delta), packed }
-//   packed   = varint(2 × length + 1), { literals, entry }, literals   or   varint(2 × length), bytes
-//   literals = varint(count), bytes
-//   entry    = suffixLength × 4 + isSameClock × 2 + isTriple, [varint(suffixLength)],
-//              varint(prefixLength), suffix, [sharedClockBytes, rest of the clock]
-
-/** Type tags in Yjs' encoding of plain values. */
-const BYTES = 116;
-const ARRAY = 117;
-const TEXT = 119;
-const TRUE = 120;
-const FALSE = 121;
-const FLOAT = 123;
-const FLOAT32 = 124;
-const INTEGER = 125;
-const NULL = 126;
-
-const CLOCK_BYTES = 8;
-const KEY_BYTES_MAX = 127;
-/** From this length on, a suffix has its length in a varint of its own. */
-const LONG_SUFFIX = 63;
-/** Tag, arity, tag, key length, tag and clock. */
-const ENTRY_BYTES_MIN = 5 + CLOCK_BYTES;
-/** Room for the next few deltas. */
-const DELTA_ROOM_BYTES = 192;
-const NO_BYTES = new Uint8Array(0);
-
-const packWriter = new RecordWriter();
-
-/** The document of a cold session: a base in format 2, if any, and the deltas since, in format 1. */
-export class PackedDocument {
-  length: Bytes = 0;
-  deltaCount = 0;
-  #hasBase = false;
-  #bytes = NO_BYTES;
-  /** The size of the last delta with its head if it is a small commit, and otherwise 0. */
-  #tailLength: Bytes = 0;
-
-  static of(base: Uint8Array): PackedDocument {
-    const document = new PackedDocument();
-    document.#bytes = packUpdate(packWriter.begin(), base).end().slice();
-    document.#hasBase = true;
-    document.length = document.#bytes.length;
-    return document;
-  }
-
-  /** The length of `of(base)`, without allocating it. */
-  static lengthOf(base: Uint8Array): Bytes {
-    return packUpdate(packWriter.begin(), base).length;
-  }
-
-  static read(reader: RecordReader): PackedDocument {
-    const length = reader.number();
-    const head = reader.number();
-    const document = new PackedDocument();
-    document.length = length;
-    document.deltaCount = head >>> 1;
-    document.#hasBase = head % 2 === 1;
-    document.#tailLength = reader.number();
-    document.#bytes = new Uint8Array(length + DELTA_ROOM_BYTES);
-    reader.copyTo(document.#bytes, 0, length);
-    return document;
-  }
-
-  write(out: RecordWriter): void {
-    out.number(this.length).number(2 * this.deltaCount + Number(this.#hasBase));
-    out.number(this.#tailLength).raw(this.#bytes, 0, this.length);
-  }
-
-  /**
-   * Adds a validated delta and returns the change in size. If it directly follows the last delta and
-   * overwrites all of its entries, it takes that one's place.
-   */
-  append(delta: Uint8Array, followsDirectly: boolean): Bytes {
-    const before = this.length;
-    const isSmall = entryCountAt(delta, 0) > 0;
-    const dropped = isSmall && followsDirectly ? this.#dropTailFor(delta) : 0;
-    const out = packWriter.begin().number(dropped);
-    // A small commit stays as it is, to be compared with the next one.
-    if (isSmall) out.number(2 * delta.length);
-    else packUpdate(out, delta);
-    const added = out.length + (isSmall ? delta.length : 0);
-    this.#resize(this.length + added);
-    out.copyTo(this.#bytes, this.length);
-    if (isSmall) this.#bytes.set(delta, this.length + out.length);
-    this.length += added;
-    this.deltaCount += 1;
-    this.#tailLength = isSmall ? added : 0;
-    return this.length - before;
-  }
-
-  /** Returns how many entries in a row are dropped before `delta`. */
-  #dropTailFor(delta: Uint8Array): number {
-    if (this.#tailLength === 0) return 0;
-    const bytes = this.#bytes;
-    const tailAt = this.length - this.#tailLength;
-    const count = overwrittenCount(delta, bytes, afterVarint(bytes, afterVarint(bytes, tailAt)));
-    if (count === 0) return 0;
-    this.length = tailAt;
-    this.deltaCount -= 1;
-    return varintAt(bytes, tailAt) + count;
-  }
-
-  #resize(length: Bytes): void {
-    const capacity = length + DELTA_ROOM_BYTES + (this.length >>> 3);
-    if (length <= this.#bytes.length && this.#bytes.length <= 2 * capacity) return;
-    const bytes = new Uint8Array(capacity);
-    copy(this.#bytes, 0, bytes, 0, this.length);
-    this.#bytes = bytes;
-  }
-
-  unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {
-    const bytes = this.#bytes;
-    const view = new DataView(bytes.buffer);
-    const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: this.length });
-    const base = this.#hasBase ? unpackUpdate(reader) : undefined;
-    const deltas: Uint8Array[] = [];
-    for (let i = 0; i < this.deltaCount; i++) {
-      const dropped = reader.number();
-      const delta = unpackUpdate(reader);
-      if (dropped > 0) deltas.push(updateOfDropped(dropped, delta));
-      deltas.push(delta);
-    }
-    return { base, deltas };
-  }
-}
-
-function packUpdate(out: RecordWriter, update: Uint8Array): RecordWriter {
-  const { length } = update;
-  const start = out.length;
-  out.number(2 * length + 1);
-  let literalsAt = 0;
-  let lastKeyAt = 0;
-  let lastKeyLength = 0;
-  for (let at = 0; at <= length - ENTRY_BYTES_MIN;) {
-    if (update[at] !== ARRAY || !isEntryAt(update, at)) {
-      at += 1;
-      continue;
-    }
-    const keyLength = update[at + 3] as number;
-    const keyAt = at + 4;
-    const clockAt = keyAt + keyLength + 1;
-    const prefix = sharedLength(update, lastKeyAt, keyAt, Math.min(lastKeyLength, keyLength));
-    const suffix = keyLength - prefix;
-    const lastClockAt = literalsAt - CLOCK_BYTES;
-    const shared = lastClockAt < 0 ? 0 : sharedLength(update, lastClockAt, clockAt, CLOCK_BYTES);
-    const flags = (shared === CLOCK_BYTES ? 2 : 0) + (update[at + 1] === 3 ? 1 : 0);
-    out.number(at - literalsAt).raw(update, literalsAt, at - literalsAt);
-    out.byte(Math.min(suffix, LONG_SUFFIX) * 4 + flags);
-    if (suffix >= LONG_SUFFIX) out.number(suffix);
-    out.number(prefix).raw(update, keyAt + prefix, suffix);
-    if (shared < CLOCK_BYTES) out.byte(shared).raw(update, clockAt + shared, CLOCK_BYTES - shared);
-    lastKeyAt = keyAt;
-    lastKeyLength = keyLength;
-    literalsAt = clockAt + CLOCK_BYTES;
-    // A value can be long, and has no entries in it.
-    at = afterScalar(update, literalsAt) || literalsAt;
-  }
-  out.number(length - literalsAt).raw(update, literalsAt, length - literalsAt);
-  if (out.length - start < length) return out;
-  out.length = start;
-  return out.number(2 * length).raw(update);
-}
-
-/** Whether the array at `at` begins with a short text and a float. */
-function isEntryAt(bytes: Uint8Array, at: number): boolean {
-  const arity = bytes[at + 1];
-  const keyLength = bytes[at + 3] as number;
-  const clockAt = at + 5 + keyLength;
-  const hasKey =
-    (arity === 2 || arity === 3) && bytes[at + 2] === TEXT && keyLength <= KEY_BYTES_MAX;
-  return hasKey && clockAt + CLOCK_BYTES <= bytes.length && bytes[clockAt - 1] === FLOAT;
-}
-
-function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes): Bytes {
-  let length = 0;
-  while (length < lengthMax && bytes[a + length] === bytes[b + length]) length += 1;
-  return length;
-}
-
-function unpackUpdate(reader: RecordReader): Uint8Array {
-  const head = reader.number();
-  const out = new Uint8Array(Math.floor(head / 2));
-  let at = 0;
-  let lastKeyAt = 0;
-  let lastClockAt = 0;
-  for (;;) {
-    const literalCount = head % 2 === 0 ? out.length : reader.number();
-    reader.copyTo(out, at, literalCount);
-    at += literalCount;
-    if (at >= out.length) break;
-    const first = reader.byte();
-    const suffix = first >> 2 === LONG_SUFFIX ? reader.number() : first >> 2;
-    const prefix = reader.number();
-    out[at++] = ARRAY;
-    out[at++] = 2 + (first & 1);
-    out[at++] = TEXT;
-    out[at++] = prefix + suffix;
-    copy(out, lastKeyAt, out, at, prefix);
-    reader.copyTo(out, at + prefix, suffix);
-    lastKeyAt = at;
-    at += prefix + suffix;
-    out[at++] = FLOAT;
-    const shared = (first & 2) > 0 ? CLOCK_BYTES : reader.byte();
-    copy(out, lastClockAt, out, at, shared);
-    reader.copyTo(out, at + shared, CLOCK_BYTES - shared);
-    lastClockAt = at;
-    at += CLOCK_BYTES;
-  }
-  assert(at === out.length, "unpacked more than was packed", at - out.length);
-  return out;
-}
-
-// Overwritten deltas
-//
-// Most writes set the same attributes as the write before. An open document would drop the earlier
-// entries (M2), and a packed one can tell the same from the bytes of two small commits:
-//
-//   commit = 1, 1, writer, clock, ENTRIES_ITEM, writer, clock - 1, count, entries, deletions
-
-/** The info bytes of Yjs items that continue their writer's array. */
-const ENTRIES_ITEM = 0x88;
-const DROPPED_ITEM = 0x81;
-const SMALL_COMMIT_ENTRIES_MAX = 8;
-const SLASH = 0x2f;
-const TILDE = 0x7e;
-const clockView = new DataView(new ArrayBuffer(CLOCK_BYTES));
-
-/** The offset of `count` if the update at `start` is a small commit, and otherwise 0. */
-function entryCountAt(bytes: Uint8Array, start: number): number {
-  if (bytes[start] !== 1 || bytes[start + 1] !== 1) return 0;
-  const infoAt = afterVarint(bytes, afterVarint(bytes, start + 2));
-  if (bytes[infoAt] !== ENTRIES_ITEM) return 0;
-  const countAt = afterVarint(bytes, afterVarint(bytes, infoAt + 1));
-  return (bytes[countAt] as number) <= SMALL_COMMIT_ENTRIES_MAX ? countAt : 0;
-}
-
-/** The number of entries in the commit at `start` if `next` overwrites each, and otherwise 0. */
-function overwrittenCount(next: Uint8Array, last: Uint8Array, start: number): number {
-  let nextAt = entryCountAt(next, 0);
-  let lastAt = entryCountAt(last, start);
-  const count = next[nextAt++] as number;
-  if (count !== last[lastAt++] || varintAt(next, 2) !== varintAt(last, start + 2)) return 0;
-  for (let left = count; ; left--) {
-    if (next[nextAt] !== ARRAY || !isEntryAt(next, nextAt) || next[nextAt + 4] !== SLASH) return 0;
-    const hasValue = next[nextAt + 1] === 3;
-    for (const end = nextAt + 5 + (next[nextAt + 3] as number); nextAt < end; nextAt++) {
-      // A tilde marks list elements and counters, where the later entry does not always win.
-      if (next[nextAt] !== last[lastAt++] || next[nextAt] === TILDE) return 0;
-    }
-    if (!(hlcAt(next, nextAt) > hlcAt(last, lastAt))) return 0;
-    if (left === 1) return count;
-    nextAt += CLOCK_BYTES;
-    lastAt += CLOCK_BYTES;
-    if (!hasValue) continue;
-    nextAt = afterScalar(next, nextAt);
-    lastAt = afterScalar(last, lastAt);
-    if (nextAt === 0 || lastAt === 0) return 0;
-  }
-}
-
-/** The update that stands for `count` dropped entries right before `delta`. */
-function updateOfDropped(count: number, delta: Uint8Array): Uint8Array {
-  const writer = varintAt(delta, 2);
-  const clock = varintAt(delta, afterVarint(delta, 2)) - count;
-  const out = packWriter.begin().byte(1).byte(1).number(writer).number(clock).byte(DROPPED_ITEM);
-  out.number(writer).number(clock - 1);
-  return out.number(count).byte(0).end().slice();
-}
-
-/** NaN for an invalid clock. The document keeps such an entry without comparing it. */
-function hlcAt(bytes: Uint8Array, at: number): number {
-  for (let i = 0; i < CLOCK_BYTES; i++) clockView.setUint8(i, bytes[at + i] as number);
-  const hlc = clockView.getFloat64(0);
-  return isHlc(hlc) && hlc <= HLC_LIMIT ? hlc : Number.NaN;
-}
-
-/** Returns 0 if the value at `at` is not a scalar. */
-function afterScalar(bytes: Uint8Array, at: number): number {
-  const tag = bytes[at];
-  if (tag === TEXT || tag === BYTES) return afterVarint(bytes, at + 1) + varintAt(bytes, at + 1);
-  if (tag === INTEGER) return afterVarint(bytes, at + 1);
-  if (tag === FLOAT || tag === FLOAT32) return at + (tag === FLOAT ? 9 : 5);
-  return tag === TRUE || tag === FALSE || tag === NULL ? at + 1 : 0;
-}
-
-function afterVarint(bytes: Uint8Array, start: number): number {
-  let at = start;
-  while ((bytes[at] as number) >= 0x80) at += 1;
-  return at + 1;
-}
-
-function varintAt(bytes: Uint8Array, start: number): number {
-  let value = 0;
-  for (let at = afterVarint(bytes, start) - 1; at >= start; at--) {
-    value = value * 128 + ((bytes[at] as number) & 0x7f);
-  }
-  return value;
-}
 
 // Records by session id
 //
@@ -663,7 +201,7 @@ export class RecordMap {
 }
 
 /** An empty record, which only lists its session. */
-export const PLACEHOLDER: Uint8Array = NO_BYTES;
+export const PLACEHOLDER: Uint8Array = new Uint8Array(0);
 
 export function isPlaceholder({ fromInclusive, toExclusive }: RecordView): boolean {
   return toExclusive - fromInclusive < UNIT_BYTES;
@@ -719,14 +257,6 @@ function hashOf(session: SessionId): number {
 
 /** A segment and an offset in it, as one number below 2^32. */
 type Address = number;
-
-/** A record's bytes, valid until the slab next changes. */
-export interface RecordView {
-  readonly bytes: Uint8Array<ArrayBuffer>;
-  readonly view: DataView;
-  readonly fromInclusive: number;
-  readonly toExclusive: number;
-}
 
 interface Segment extends Pick<RecordView, "bytes" | "view"> {
   usedBytes: Bytes;
@@ -886,7 +416,6 @@ function roundUp(bytes: Bytes): Bytes {
 /** The destroyed sessions, which make a logout final (P3, M9). There can be millions. */
 export class Tombstones {
   readonly #records = new RecordMap();
-  readonly #writer = new RecordWriter();
 
   get count(): number {
     return this.#records.count;
@@ -898,7 +427,7 @@ export class Tombstones {
 
   get(session: SessionId): Tombstone | undefined {
     const record = this.#records.get(session);
-    return record && readTombstone(record);
+    return record && unpackTombstone(record);
   }
 
   /** Adds or joins a tombstone. Returns whether anything changed. */
@@ -913,9 +442,7 @@ export class Tombstones {
     const isNews =
       joined.absoluteExpiresAtMs !== known?.absoluteExpiresAtMs ||
       joined.regeneratedAtMs !== known.regeneratedAtMs;
-    const { absoluteExpiresAtMs, regeneratedAtMs } = joined;
-    const writer = this.#writer.begin().float(absoluteExpiresAtMs).number(regeneratedAtMs);
-    if (isNews) this.#records.set(session, writer.end());
+    if (isNews) this.#records.set(session, packTombstone(joined));
     return isNews;
   }
 
@@ -924,7 +451,7 @@ export class Tombstones {
     const forgettable: SessionId[] = [];
     this.#records.visit(partition, (record) => {
       const forgottenAtMs = tombstoneForgottenAtMs(
-        readTombstone(record).absoluteExpiresAtMs,
+        unpackTombstone(record).absoluteExpiresAtMs,
         clockMarginMs,
       );
       if (forgottenAtMs <= nowMs) forgettable.push(sessionOf(record));
@@ -934,15 +461,10 @@ export class Tombstones {
 
   /** Calls `visit` for each tombstone of one partition. It must not change them. */
   visit(partition: number, visit: (session: SessionId, tombstone: Tombstone) => void): void {
-    this.#records.visit(partition, (record) => visit(sessionOf(record), readTombstone(record)));
+    this.#records.visit(partition, (record) => visit(sessionOf(record), unpackTombstone(record)));
   }
 
   remove(session: SessionId): void {
     this.#records.remove(session);
   }
-}
-
-function readTombstone(record: RecordView): Tombstone {
-  const reader = new RecordReader(record);
-  return { absoluteExpiresAtMs: reader.float(), regeneratedAtMs: reader.number() };
 }

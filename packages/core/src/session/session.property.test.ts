@@ -3,11 +3,11 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import type { UnknownField } from "../messages.js";
+import { changedAtIn, digestIn, lifetimesIn, type RecordView } from "./codec.js";
 import { SessionDigester } from "./digests.js";
 import { createEnvelope, NO_STAMP } from "./envelope.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
-import type { RecordView } from "./records.js";
-import { changedAtIn, digestIn, lifetimesIn, Session } from "./session.js";
+import { Session } from "./session.js";
 
 const S = sessionId(1);
 const digester = new SessionDigester([7, 9]);

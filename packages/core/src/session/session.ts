@@ -1,57 +1,92 @@
 /**
- * One session as an object, and its conversion to and from a record of bytes.
+ * One session as one object. {@link SessionDocument} is its attributes, and {@link Session} adds the
+ * envelope: lifetimes, revisions and named fields.
  *
- * A hot session is its document: a map from key to entry, a ready value and the state vector. A cold
- * one keeps the entries packed and only appends the deltas of peers, so a node that never reads a
- * session rarely has to decode it.
+ * Every writer appends entries, `[key, hlc]` or `[key, hlc, payload]`, to an array of its own. Each
+ * node drops superseded entries by itself, so deltas carry no deletions, and two documents with
+ * equal state vectors show the same value.
+ *
+ * A hot session has a map from key to entry and a ready value. A cold one keeps the entries packed
+ * and only appends the deltas of peers, so a node that never reads a session rarely decodes it.
  */
-import * as Y from "yjs";
 import type { Context } from "../context.js";
 import { assert } from "../errors.js";
-import { type Bytes, type Hlc, type Millis, type SessionId, type WriterId } from "../ids.js";
-import type {
-  Commit,
-  DeltaItem,
-  Envelope,
-  Join,
-  StateItem,
-  UnknownField,
-  VersionVector,
-} from "../messages.js";
-import { type Digest, type FieldsDigest, type SessionDigester, withLazyDigest } from "./digests.js";
 import {
-  type ApplyVerdict,
-  type FoldRule,
-  type Merge,
-  type Operation,
-  SessionDocument,
-} from "./document.js";
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  type Millis,
+  type SessionId,
+  type Stamp,
+  type WriterId,
+} from "../ids.js";
+import type { Commit, DeltaItem, Envelope, StateItem, VersionVector } from "../messages.js";
 import {
+  type Checkpoint,
+  digestIn,
+  type DocumentPart,
+  encodeAppended,
+  encodeDocument,
+  encodeParts,
+  inspectUpdate,
+  PackedDocument,
+  packSession,
+  parseUpdate,
+  rawClock,
+  type RecordedFields,
+  type RecordView,
+  unpackSession,
+  type UpdateFormat,
+} from "./codec.js";
+import type { Operation } from "./diff.js";
+import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js";
+import { Entries, type FoldRule, type Merge } from "./entries.js";
+import {
+  createEnvelope,
   dominates,
   EMPTY_VECTOR,
   type EnvelopeChange,
   envelopeHlcMax,
   fieldsOfTouch,
-  hasExactUse,
   joinVectors,
-  type Lifetimes,
   NO_FIELDS,
+  NO_STAMP,
   overlay,
   replaced,
   shownSince,
-  usedAtMs,
   versionOf,
   withChange,
   withTouch,
   withVersion,
 } from "./envelope.js";
-import { PackedDocument, RecordReader, type RecordView, RecordWriter } from "./records.js";
-import { inspectUpdate } from "./update.js";
-import type { View } from "./view.js";
+import {
+  cellKey,
+  fieldKey,
+  floorKey,
+  listKeyOf,
+  positionBetween,
+  rangesSlotId,
+  slotIdOf,
+  slotKey,
+  startKey,
+} from "./keys.js";
+import {
+  type Content,
+  contentPayload,
+  leafPayload,
+  rangesPayload,
+  slotPayload,
+  totalsPayload,
+} from "./values.js";
+import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
 
-/** The outcome of a peer's update, with the concurrent writes that it met. */
+/** Only `applied` changes the document. `gap` means that an earlier update is missing. */
+export type ApplyVerdict = "applied" | "known" | "gap" | "rejected";
+
+/** The outcome of a peer's update. */
 export interface Applied {
   readonly verdict: ApplyVerdict;
+  /** The concurrent writes that the update is known to have met. */
   readonly merges: readonly Merge[];
 }
 
@@ -62,6 +97,190 @@ export const OUTCOMES: Readonly<Record<ApplyVerdict, Applied>> = {
   gap: { verdict: "gap", merges: [] },
   rejected: { verdict: "rejected", merges: [] },
 };
+
+/** How many merges one update reports. */
+const MERGES_MAX = 16;
+
+/** A document in memory: a map from key to entry, the ready value that they show, and a vector. */
+export class SessionDocument {
+  /** How many entries of each writer have arrived, including superseded ones. */
+  stateVector: VersionVector = EMPTY_VECTOR;
+  /** The clock of the last commit that wrote removal ranges, since the document was loaded. */
+  foldedHlc: Hlc = HLC_ZERO;
+  /** The highest clock of any entry or commit. */
+  documentHlcMax: Hlc = HLC_ZERO;
+  /** Undefined while the document is not loaded. */
+  #entries: Entries | undefined;
+  /** The results of `root`, `encode` and `rootSince`, until the next change. */
+  #root: View | undefined;
+  #encoded: Uint8Array | undefined;
+  #recent: { readonly since: Hlc; readonly root: View | undefined } | undefined;
+
+  protected constructor() {}
+
+  /** An empty document. */
+  static create(): SessionDocument {
+    return new SessionDocument().load(undefined, []);
+  }
+
+  /** Loads the result of `encode` and the deltas that followed. Malformed updates are skipped. */
+  static hydrate(bytes: Uint8Array, deltas: readonly Uint8Array[] = []): SessionDocument {
+    return new SessionDocument().load(bytes, deltas);
+  }
+
+  protected load(base: Uint8Array | undefined, deltas: readonly Uint8Array[]): this {
+    this.#entries = new Entries();
+    this.stateVector = EMPTY_VECTOR;
+    this.foldedHlc = HLC_ZERO;
+    if (base) this.apply(base, 2);
+    if (this.#entries.droppedCount === 0) this.#encoded = base;
+    for (const delta of deltas) this.apply(delta, 1);
+    return this;
+  }
+
+  /** Releases the entries and the value. The vector and the clock stay. */
+  protected unload(): void {
+    this.#entries = this.#root = this.#encoded = this.#recent = undefined;
+  }
+
+  /** Whether the entries are in memory. Reading, writing and encoding need them. */
+  get isHot(): boolean {
+    return this.#entries !== undefined;
+  }
+
+  get #loaded(): Entries {
+    assert(this.#entries !== undefined, "a document is used while it is packed");
+    return this.#entries;
+  }
+
+  /** An estimate of the document's memory, without its values. */
+  get overheadBytes(): Bytes {
+    return this.#loaded.overheadBytes;
+  }
+
+  /** By how much the document has certainly shrunk since the last call. */
+  protected takeOverwrittenBytes(): Bytes {
+    const entries = this.#loaded;
+    const bytes = entries.overwrittenBytes;
+    entries.overwrittenBytes = 0;
+    return bytes;
+  }
+
+  get hasRemovals(): boolean {
+    return this.#loaded.hasRemovals;
+  }
+
+  /** The next commit must be above this clock. */
+  get hlcMax(): Hlc {
+    return this.documentHlcMax;
+  }
+
+  /** What the session shows, or undefined if it is empty. */
+  get root(): View | undefined {
+    return (this.#root ??= this.#loaded.view());
+  }
+
+  /** The session as plain data, and the base for a later `diff`. */
+  read(): Snapshot {
+    return readSnapshot(this.root);
+  }
+
+  /** What the session would show if nothing had been written before `since`. */
+  rootSince(since: Hlc): View | undefined {
+    if (this.#recent?.since !== since) {
+      const recent = new Entries();
+      for (const entry of this.#loaded.list()) if (rawClock(entry.raw) >= since) recent.add(entry);
+      this.#recent = { since, root: recent.view() };
+    }
+    return this.#recent.root;
+  }
+
+  /**
+   * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
+   * in format 1, or undefined if there was nothing to write. The stamp must be later than every
+   * entry. Increments go to the cells of `counterWriter`. With `fold`, the changed lists get ranges
+   * in place of single removals.
+   */
+  commit(
+    operations: readonly Operation[],
+    stamp: Stamp,
+    rev: number,
+    counterWriter: WriterId = stamp.writer,
+    fold?: FoldRule,
+  ): Uint8Array | undefined {
+    const { hlc, writer } = stamp;
+    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);
+    const existing = this.#loaded;
+    const clock = versionOf(this.stateVector, writer);
+    const builder = new CommitBuilder(existing, stamp, clock, counterWriter);
+    for (const operation of operations) builder.write(operation);
+    const { entries } = builder;
+    if (entries.length === 0) return undefined;
+    const context = { writer, rev, seen: EMPTY_VECTOR };
+    for (let i = 0; i < entries.length; i++) {
+      existing.add({ writer, clock: clock + i, raw: entries[i] }, context);
+    }
+    if (fold) {
+      for (const list of changedLists(entries)) {
+        const removed = existing.foldRemovals(list, writer, fold);
+        if (!removed) continue;
+        const raw: RawEntry = [slotKey(list, rangesSlotId(writer)), hlc, rangesPayload(removed)];
+        existing.add({ writer, clock: clock + entries.length, raw }, context);
+        entries.push(raw);
+        this.foldedHlc = hlc;
+      }
+    }
+    this.raiseHlc(hlc);
+    this.#advance(writer, clock + entries.length);
+    // The next read would have to fetch from memory again what is in the processor's cache now.
+    if (entries.length === 1) this.#root = existing.view();
+    return encodeAppended({ writer, clock, entries });
+  }
+
+  /** Merges an untrusted update and never throws. Merges are reported only with a `context`. */
+  apply(update: Uint8Array, format: UpdateFormat, context?: UpdateContext): Applied {
+    const parsed = parseUpdate(update, format, context?.hlc);
+    const merges: Merge[] = [];
+    if (!parsed) return { verdict: "rejected", merges };
+    let isNews = false;
+    for (const { writer, fromInclusive, toExclusive } of parsed) {
+      const known = versionOf(this.stateVector, writer);
+      if (fromInclusive > known) return { verdict: "gap", merges };
+      if (toExclusive > known) isNews = true;
+    }
+    if (!isNews) return { verdict: "known", merges };
+    for (const { writer, toExclusive, entries } of parsed) {
+      const known = versionOf(this.stateVector, writer);
+      for (const entry of entries) {
+        if (entry.clock < known) continue;
+        this.raiseHlc(rawClock(entry.raw));
+        const merge = this.#loaded.add(entry, context?.writer === writer ? context : undefined);
+        if (merge && merges.length < MERGES_MAX) merges.push(merge);
+      }
+      this.#advance(writer, toExclusive);
+    }
+    return { verdict: "applied", merges };
+  }
+
+  /** The whole document, in format 2. */
+  encode(): Uint8Array {
+    return (this.#encoded ??= encodeDocument(this.#loaded.list(), this.stateVector));
+  }
+
+  /** The whole document as updates of about `bytesMax` each. */
+  encodeParts(bytesMax: Bytes): DocumentPart[] {
+    return encodeParts(this.#loaded.list(), this.stateVector, bytesMax);
+  }
+
+  protected raiseHlc(hlc: Hlc): void {
+    if (hlc > this.documentHlcMax) this.documentHlcMax = hlc;
+  }
+
+  #advance(writer: WriterId, count: number): void {
+    this.stateVector = withVersion(this.stateVector, writer, count);
+    this.#root = this.#encoded = this.#recent = undefined;
+  }
+}
 
 /** A stamped local change. */
 export interface LocalChange extends EnvelopeChange {
@@ -81,6 +300,7 @@ const COLD_ADDED_BYTES = 1_024;
 /** A hot document is measured again when its updates exceed both this and its last size. */
 const HOT_ADDED_BYTES = 4_096;
 const NO_WRITER = 0 as WriterId;
+const NO_ENVELOPE = createEnvelope({ nowMs: 0, idleMs: 0, absoluteMs: 0, stamp: NO_STAMP });
 
 /** A session on this node: its document, and the parts of an `Envelope`, which change in place. */
 export class Session extends SessionDocument {
@@ -102,8 +322,8 @@ export class Session extends SessionDocument {
   pushedSeq = 0;
   /** This node's entries from this clock on were written among the same, linked members. */
   foldFromClock = 0;
-  /** The document's vector after this node's change `seq`. Only kept if a list has removals. */
-  checkpoint: { readonly seq: number; readonly stateVector: VersionVector } | undefined;
+  /** Only kept if a list has removals. */
+  checkpoint: Checkpoint | undefined;
 
   // The table's bookkeeping is kept here, so that a write touches no other object.
   /** The neighbours in the list of hot sessions. */
@@ -125,14 +345,14 @@ export class Session extends SessionDocument {
   isRecorded = false;
 
   /** The document while the session is cold, and until its first change after that. */
-  #packed: PackedDocument | undefined;
+  packed: PackedDocument | undefined;
   /** The packed size of the document when it was last encoded, and of the updates since. */
-  #measuredBytes: Bytes = 0;
-  #addedBytes: Bytes = 0;
+  measuredBytes: Bytes = 0;
+  addedBytes: Bytes = 0;
   /** The last touch that this node itself sent to its peers, or 0. */
   #sentTouchMs: Millis = 0;
   readonly #digester: SessionDigester;
-  #fieldsDigest: RecordedFields | undefined;
+  fieldsDigest: RecordedFields | undefined;
 
   constructor(id: SessionId, envelope: Envelope, digester: SessionDigester) {
     super();
@@ -173,7 +393,7 @@ export class Session extends SessionDocument {
 
   /** The memory that the session takes when cold. Overwritten short values count for a while. */
   get takenBytes(): Bytes {
-    return RECORD_OVERHEAD_BYTES + this.#measuredBytes + this.#addedBytes;
+    return RECORD_OVERHEAD_BYTES + this.measuredBytes + this.addedBytes;
   }
 
   // Local changes
@@ -268,7 +488,7 @@ export class Session extends SessionDocument {
   applyState({ update, hlcMax }: StateItem): Applied {
     const wasHot = this.isHot;
     let result: Applied;
-    if (wasHot || this.#packed) {
+    if (wasHot || this.packed) {
       const context = { writer: NO_WRITER, rev: 0, seen: EMPTY_VECTOR, hlc: hlcMax };
       result = this.open().apply(update, 2, context);
       if (result.verdict === "applied") this.#documentChanged(update.length);
@@ -300,8 +520,8 @@ export class Session extends SessionDocument {
     if (format === 2) {
       this.#pack(inspected.bytes);
     } else if (isNew) {
-      this.#packed ??= new PackedDocument();
-      this.#addedBytes += this.#packed.append(update, followsDirectly);
+      this.packed ??= new PackedDocument();
+      this.addedBytes += this.packed.append(update, followsDirectly);
     }
     return isNew ? OUTCOMES.applied : OUTCOMES.known;
   }
@@ -310,7 +530,7 @@ export class Session extends SessionDocument {
 
   /** A whole copy. Opens the document if it has deltas to fold. */
   toState(): StateItem {
-    const base = this.#packed?.deltaCount === 0 ? this.#packed.unpack().base : undefined;
+    const base = this.packed?.deltaCount === 0 ? this.packed.unpack().base : undefined;
     const update = base ?? this.open().encode();
     const { id, envelope, hlcMax } = this;
     return { kind: "state", session: id, envelope, hlcMax, update };
@@ -363,15 +583,15 @@ export class Session extends SessionDocument {
 
   /** The digest of this session when it had this vector and envelope. */
   digestOf(stateVector: VersionVector, envelope: Envelope): Digest {
-    this.#fieldsDigest = this.#digester.ofFields(envelope.unknown, this.#fieldsDigest);
-    return this.#digester.ofSession(this.id, stateVector, envelope, this.#fieldsDigest);
+    this.fieldsDigest = this.#digester.ofFields(envelope.unknown, this.fieldsDigest);
+    return this.#digester.ofSession(this.id, stateVector, envelope, this.fieldsDigest);
   }
 
   // Hot and cold
 
   /** Whether so many deltas wait that the document is better opened. More are likely to come. */
   shouldTurnHot(deltasMax: number): boolean {
-    const deltaCount = this.#packed?.deltaCount ?? 0;
+    const deltaCount = this.packed?.deltaCount ?? 0;
     return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
   }
 
@@ -379,12 +599,12 @@ export class Session extends SessionDocument {
   open(): this {
     if (this.isHot) return this;
     const writerCount = this.stateVector.length;
-    const { base, deltas = [] } = this.#packed?.unpack() ?? {};
+    const { base, deltas = [] } = this.packed?.unpack() ?? {};
     this.load(base, deltas);
     assert(this.stateVector.length >= writerCount, "a session forgot a writer", this.id);
     if (deltas.length > 0) {
       // The folded document replaces the record, so that the next reader need not fold again.
-      this.#packed = undefined;
+      this.packed = undefined;
       this.isRecorded = false;
     }
     return this;
@@ -392,36 +612,34 @@ export class Session extends SessionDocument {
 
   /** Packs the document if it is open. */
   close(): void {
-    if (this.isHot && !this.#packed) this.#pack(this.encode());
+    if (this.isHot && !this.packed) this.#pack(this.encode());
     this.unload();
   }
 
   #pack(encoded: Uint8Array): void {
-    this.#packed = PackedDocument.of(encoded);
-    this.#measuredBytes = this.#packed.length;
-    this.#addedBytes = 0;
+    this.packed = PackedDocument.of(encoded);
+    this.measuredBytes = this.packed.length;
+    this.addedBytes = 0;
   }
 
   #documentChanged(addedBytes: Bytes): void {
-    this.#packed = undefined;
-    this.#addedBytes += addedBytes - this.takeOverwrittenBytes();
-    if (this.#addedBytes < 0) {
-      this.#measuredBytes = Math.max(0, this.#measuredBytes + this.#addedBytes);
-      this.#addedBytes = 0;
+    this.packed = undefined;
+    this.addedBytes += addedBytes - this.takeOverwrittenBytes();
+    if (this.addedBytes < 0) {
+      this.measuredBytes = Math.max(0, this.measuredBytes + this.addedBytes);
+      this.addedBytes = 0;
     }
     if (!this.#hasGrownBy(HOT_ADDED_BYTES)) return;
     // Encoding leaves out overwritten entries, so they stop counting against the limits.
-    this.#measuredBytes = PackedDocument.lengthOf(this.encode());
-    this.#addedBytes = 0;
+    this.measuredBytes = PackedDocument.lengthOf(this.encode());
+    this.addedBytes = 0;
   }
 
   #hasGrownBy(bytesMin: Bytes): boolean {
-    return this.#addedBytes > Math.max(bytesMin, this.#measuredBytes);
+    return this.addedBytes > Math.max(bytesMin, this.measuredBytes);
   }
 
   // Records
-  //
-  // Records exist only in memory, so their layout is free to change.
 
   /**
    * The record of a cold session, valid until the next call. Undefined if the session must stay an
@@ -429,179 +647,125 @@ export class Session extends SessionDocument {
    */
   toRecord(): Uint8Array | undefined {
     assert(!this.isHot, "a hot session cannot become a record", this.id);
-    if (this.#measuredBytes + this.#addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
-    const { digest, idleStamp, revisions, stateVector } = this;
-    const fields: RecordedFields = this.#digester.ofFields(this.unknown, this.#fieldsDigest);
-    const fieldBytes = fields.bytes ?? encodeFields(this.unknown);
-    if (!fieldBytes) return undefined;
-
-    const out = recordWriter.begin().uint32(digest.a).uint32(digest.b).float(this.changedAtMs);
-    out.float(this.absoluteExpiresAtMs).float(usedAtMs(this)).float(this.idleMs);
-    out.below(this.absoluteExpiresAtMs, this.createdAtMs);
-    const writers = joinVectors(revisions, stateVector);
-    let idleWriterNumber = 0;
-    out.number(writers.length / 2);
-    for (let i = 0; i < writers.length; i += 2) {
-      const writer = writers[i] as WriterId;
-      if (writer === idleStamp.writer) idleWriterNumber = i / 2 + 1;
-      out.float(writer).number(versionOf(revisions, writer)).number(versionOf(stateVector, writer));
-    }
-    out.float(idleStamp.hlc).number(idleWriterNumber);
-    if (idleWriterNumber === 0) out.number(idleStamp.writer);
-    out.number(fieldBytes.length);
-    if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
-    if (hasExactUse(this.unknown)) out.float(this.touchedAtMs);
-    out.number(this.documentHlcMax - idleStamp.hlc).number(this.heardAtMs);
-    out.number(this.pushedSeq).below(this.pushedSeq, this.firstSeq);
-    const { checkpoint } = this;
-    out.number(this.foldFromClock).number(checkpoint?.seq ?? 0);
-    for (let i = 0; checkpoint && i < writers.length; i += 2) {
-      out.number(versionOf(checkpoint.stateVector, writers[i] as WriterId));
-    }
-    out.number(this.#measuredBytes).number(this.#addedBytes);
-    (this.#packed ?? new PackedDocument()).write(out);
-    return out.end();
+    if (this.measuredBytes + this.addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
+    return packSession(this, this.digest, this.#digester.ofFields(this.unknown, this.fieldsDigest));
   }
 
-  /** The cold session in a record. It shares no memory with the record. */
   static fromRecord(id: SessionId, record: RecordView, digester: SessionDigester): Session {
-    const reader = new RecordReader(record);
-    const digest = { a: reader.uint32(), b: reader.uint32() };
-    const changedAtMs = reader.float();
-    const absoluteExpiresAtMs = reader.float();
-    const lastUseMs = reader.float();
-    const idleMs = reader.float();
-    const createdAtMs = reader.below(absoluteExpiresAtMs);
-    const writers: WriterId[] = [];
-    let revisions = EMPTY_VECTOR;
-    let stateVector = EMPTY_VECTOR;
-    for (let left = reader.number(); left > 0; left--) {
-      const writer = reader.float() as WriterId;
-      writers.push(writer);
-      revisions = appended(revisions, writer, reader.number());
-      stateVector = appended(stateVector, writer, reader.number());
-    }
-    const hlc = reader.float() as Hlc;
-    const idleWriterNumber = reader.number();
-    const writer = idleWriterNumber === 0 ? reader.number() : writers[idleWriterNumber - 1];
-    const idleStamp = { hlc, writer: writer as WriterId };
-    const fields = readFields(reader);
-    const unknown = fields?.of ?? NO_FIELDS;
-    const touchedAtMs = hasExactUse(unknown) ? reader.float() : lastUseMs;
-
-    const session = new Session(
-      id,
-      { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, revisions, unknown },
-      digester,
-    );
-    session.documentHlcMax = (hlc + reader.number()) as Hlc;
-    session.heardAtMs = reader.number();
-    session.pushedSeq = reader.number();
-    session.firstSeq = reader.below(session.pushedSeq);
-    session.foldFromClock = reader.number();
-    session.checkpoint = readCheckpoint(reader, writers);
-    session.#measuredBytes = reader.number();
-    session.#addedBytes = reader.number();
-    session.#packed = PackedDocument.read(reader);
-    session.stateVector = stateVector;
-    session.changedAtMs = changedAtMs;
-    session.#fieldsDigest = fields;
-    session.knownDigest = digest;
-    session.summedDigest = digest;
+    const session = new Session(id, NO_ENVELOPE, digester);
+    unpackSession(record, session);
+    session.summedDigest = session.knownDigest = digestIn(record);
     session.countedBytes = session.takenBytes;
     session.isRecorded = true;
     return session;
   }
 }
 
-const recordWriter = new RecordWriter();
+// Building a commit
 
-/** Audits and the search for expired sessions read these offsets without unpacking the record. */
-const AT = { a: 0, b: 4, changedAt: 8, absoluteExpiresAt: 16, usedAt: 24, idle: 32 } as const;
+type RawEntry = readonly [key: string, hlc: Hlc, payload?: unknown];
 
-/** The digest in a record. */
-export function digestIn({ view, fromInclusive }: RecordView): Digest {
-  return { a: view.getUint32(fromInclusive + AT.a), b: view.getUint32(fromInclusive + AT.b) };
-}
-
-/** When the session in a record last changed. */
-export function changedAtIn({ view, fromInclusive }: RecordView): Millis {
-  return view.getFloat64(fromInclusive + AT.changedAt);
-}
-
-/** The lifetimes in a record. */
-export function lifetimesIn({ view, fromInclusive }: RecordView): Lifetimes {
-  return {
-    absoluteExpiresAtMs: view.getFloat64(fromInclusive + AT.absoluteExpiresAt),
-    touchedAtMs: view.getFloat64(fromInclusive + AT.usedAt),
-    idleMs: view.getFloat64(fromInclusive + AT.idle),
-  };
-}
-
-/** Extends a vector under construction. A literal has no spare capacity, unlike a grown array. */
-function appended(vector: VersionVector, writer: WriterId, count: number): VersionVector {
-  if (count === 0) return vector;
-  if (vector.length === 0) return [writer, count];
-  (vector as number[]).push(writer, count);
-  return vector;
-}
-
-function readCheckpoint(reader: RecordReader, writers: readonly WriterId[]): Session["checkpoint"] {
-  const seq = reader.number();
-  if (seq === 0) return undefined;
-  let stateVector = EMPTY_VECTOR;
-  for (const writer of writers) stateVector = appended(stateVector, writer, reader.number());
-  return { seq, stateVector };
-}
-
-/** Named fields with their digest, and with their bytes if they came from a record. */
-interface RecordedFields extends FieldsDigest {
-  readonly bytes?: Uint8Array;
-}
-
-const JOINS: readonly Join[] = ["max", "min", "or", "last"];
-const LONE_SURROGATE = /\p{Surrogate}/u;
-const NO_BYTES = new Uint8Array(0);
-
-/** Named fields as one flat array in Yjs' encoding, or undefined if that would alter a value. */
-function encodeFields(fields: Envelope["unknown"]): Uint8Array | undefined {
-  if (fields.size === 0) return NO_BYTES;
-  const flat: unknown[] = [];
-  for (const [name, { join, value, stamp }] of fields) {
-    if (!isPlain(value)) return undefined;
-    flat.push(name, JOINS.indexOf(join), value, stamp.hlc, stamp.writer);
+/** The keys of the lists in which `entries` insert, move or remove an element. */
+function changedLists(entries: readonly RawEntry[]): Iterable<string> {
+  let lists: Set<string> | undefined;
+  for (const entry of entries) {
+    const list = listKeyOf(entry[0]);
+    if (list !== undefined) (lists ??= new Set()).add(list);
   }
-  const encoder = new Y.UpdateEncoderV1();
-  encoder.writeAny(flat);
-  return encoder.toUint8Array();
+  return lists ?? [];
 }
 
-function readFields(reader: RecordReader): RecordedFields | undefined {
-  const length = reader.number();
-  if (length === 0) return undefined;
-  const a = reader.uint32() | 0;
-  const b = reader.uint32() | 0;
-  const bytes = new Uint8Array(length);
-  reader.copyTo(bytes, 0, length);
-  const flat = new Y.UpdateDecoderV1({ arr: bytes, pos: 0 }).readAny() as unknown[];
-  const fields = new Map<string, UnknownField>();
-  for (let i = 0; i < flat.length; i += 5) {
-    fields.set(flat[i] as string, {
-      join: JOINS[flat[i + 1] as number] as Join,
-      value: flat[i + 2],
-      stamp: { hlc: flat[i + 3] as Hlc, writer: flat[i + 4] as WriterId },
-    });
+/**
+ * Turns operations into the entries of one commit, assigning element ids and counter totals.
+ *
+ * An edit of an element that has since been removed is still written: a node that has not heard of
+ * the removal must show the edit to the user that made it (P5).
+ */
+class CommitBuilder {
+  readonly entries: RawEntry[] = [];
+  readonly #existing: Entries;
+  readonly #stamp: Stamp;
+  /** The index of the first new entry in its writer's array. */
+  readonly #clock: number;
+  readonly #counterWriter: WriterId;
+
+  constructor(existing: Entries, stamp: Stamp, clock: number, counterWriter: WriterId) {
+    this.#existing = existing;
+    this.#stamp = stamp;
+    this.#clock = clock;
+    this.#counterWriter = counterWriter;
   }
-  return { of: fields, a, b, bytes };
-}
 
-function isPlain(value: unknown): boolean {
-  if (value === null || typeof value === "boolean") return true;
-  if (typeof value === "number") return Number.isFinite(value);
-  if (typeof value === "string") return !LONE_SURROGATE.test(value);
-  if (Array.isArray(value)) return value.every(isPlain);
-  if (typeof value !== "object") return false;
-  if (value instanceof Uint8Array) return value.constructor === Uint8Array;
-  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  return Object.entries(value).every(([key, inner]) => !LONE_SURROGATE.test(key) && isPlain(inner));
+  write(operation: Operation): void {
+    const { key } = operation;
+    switch (operation.kind) {
+      case "set":
+        return this.#content(key, operation.content);
+      case "clear":
+        return this.#push(key);
+      case "insert":
+        return this.#insert(key, operation.position, operation.content);
+      case "move":
+        // To an older node that has only a range for the element, a move would insert it again.
+        if (this.#existing.isRemoved(key)) return;
+        return this.#push(key, slotPayload(operation.position, leafPayload(operation.content)));
+      case "start":
+        return this.#push(startKey(key), operation.value);
+      case "increment":
+        // The totals were dropped with the element. Smaller ones must not replace them on a peer.
+        if (this.#existing.cell(key, this.#counterWriter) === "removed") return;
+        return this.#increment(key, operation.by);
+      case "floor":
+        return this.#push(
+          floorKey(key, operation.writer),
+          totalsPayload(operation.plus, operation.minus),
+        );
+    }
+  }
+
+  #push(key: string, payload?: unknown): void {
+    const { hlc } = this.#stamp;
+    this.entries.push(payload === undefined ? [key, hlc] : [key, hlc, payload]);
+  }
+
+  /** Writes a value at the attribute `key`. */
+  #content(key: string, content: Content): void {
+    if (content.kind === "counter") {
+      const start = content.resetTo ?? 0;
+      this.#push(startKey(key), start);
+      this.#increment(key, content.total - start);
+      return;
+    }
+    this.#push(key, contentPayload(content));
+    this.#parts(key, content);
+  }
+
+  #parts(key: string, content: Content): void {
+    if (content.kind === "object") {
+      for (const [name, field] of content.fields) {
+        this.#content(fieldKey(key, name), field);
+      }
+    } else if (content.kind === "list") {
+      const position = positionBetween(undefined, undefined);
+      for (const item of content.items) this.#insert(key, position, item);
+    }
+  }
+
+  #insert(list: string, position: string, content: Content): void {
+    const id = slotIdOf(this.#stamp.writer, this.#clock + this.entries.length);
+    const key = slotKey(list, id);
+    this.#push(key, slotPayload(position, contentPayload(content)));
+    this.#parts(key, content);
+  }
+
+  #increment(key: string, by: number): void {
+    if (by === 0) return;
+    const writer = this.#counterWriter;
+    const leaf = this.#existing.cell(key, writer);
+    const { plus, minus } =
+      leaf !== "removed" && leaf?.kind === "totals" ? leaf : { plus: 0, minus: 0 };
+    const add = (total: number, more: number): number =>
+      Math.min(total + Math.max(more, 0), Number.MAX_VALUE);
+    this.#push(cellKey(key, writer), totalsPayload(add(plus, by), add(minus, -by)));
+  }
 }

@@ -34,6 +34,7 @@ import type {
   TombstoneItem,
 } from "../messages.js";
 import type { Storage } from "../storage.js";
+import { changedAtIn, digestIn, lifetimesIn } from "./codec.js";
 import {
   type AuditElement,
   type Digest,
@@ -42,7 +43,6 @@ import {
   rootWith,
   SessionDigester,
 } from "./digests.js";
-import { SessionDocument } from "./document.js";
 import {
   EMPTY_VECTOR,
   envelopeOfBirth,
@@ -60,15 +60,7 @@ import {
   withVagueUse,
 } from "./envelope.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf, Tombstones } from "./records.js";
-import {
-  type Applied,
-  changedAtIn,
-  digestIn,
-  lifetimesIn,
-  type LocalChange,
-  OUTCOMES,
-  Session,
-} from "./session.js";
+import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
 
 /** Bounds the work when the sums are read. Beyond it, changes are flushed at once. */
 export const DIRTY_SESSIONS_MAX = 16_384;

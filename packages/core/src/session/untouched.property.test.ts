@@ -2,15 +2,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Hlc, HLC_ZERO, type WriterId } from "../ids.js";
-import {
-  declareCounter,
-  diff,
-  type JsonObject,
-  resetCounter,
-  SessionDocument,
-  type Snapshot,
-} from "./document.js";
-import { setOwn } from "./values.js";
+import { declareCounter, diff, resetCounter } from "./diff.js";
+import { SessionDocument } from "./session.js";
+import { type JsonObject, setOwn } from "./values.js";
+import type { Snapshot } from "./view.js";
 
 const LIMITS = { bytesMax: 10_000 };
 const name = fc.constantFrom("a", "b", "c", "__proto__", "toJSON", "constructor", "");

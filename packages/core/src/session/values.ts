@@ -8,8 +8,8 @@
  */
 import { errorMessage } from "../errors.js";
 import type { Bytes } from "../ids.js";
+import { encodeUints, parseUints, utf8Bytes } from "./codec.js";
 import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
-import { encodeUints, parseUints, utf8Bytes } from "./update.js";
 
 /** A value without parts. */
 export type Scalar = string | number | boolean | null | Uint8Array;

@@ -2,7 +2,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import { diff, SessionDocument } from "./document.js";
+import { diff } from "./diff.js";
+import { SessionDocument } from "./session.js";
 import { readSnapshot, sizeOfView, type View } from "./view.js";
 
 const name = fc.constantFrom(..."abcdefghijkl", "2", "10", "");

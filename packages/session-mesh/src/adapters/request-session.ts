@@ -17,12 +17,11 @@ import {
   awaitAcks,
   type Baseline,
   blank,
-  changesOf,
+  changesSince,
   commit,
   type CommitOptions,
   type CommitOutcome,
   type Copy,
-  difference,
   load,
   open,
   outcomeOf,
@@ -452,7 +451,7 @@ export class Session {
 
   #unsaved(): Difference | undefined {
     if (!this.#isPublished() || this.#status === "retired" || this.#isBlank()) return undefined;
-    const changes = difference(this.#baseline, this.#value());
+    const changes = changesSince(this.#baseline, this.#value());
     return changes.operations.length > 0 ? changes : undefined;
   }
 
@@ -557,9 +556,7 @@ export class Session {
   /** Commits while the handler is running, and shows it what other requests have written. */
   async #commit(known?: Difference): Promise<CommitOutcome> {
     const options = this.#commitOptions(false);
-    const attributes = this.#value();
-    const changes = known ?? changesOf(this.#baseline, attributes);
-    const { result, value } = commit(this.#baseline, attributes, changes, options, "rebase");
+    const { result, value } = commit(this.#baseline, this.#value(), options, "rebase", known);
     this.#hidden = setAttributes(this, value);
     this.#noteCommit(result);
     return outcomeOf(this.#baseline.context, result, options);

@@ -17,7 +17,7 @@ import {
   type VersionVector,
 } from "@session-mesh/core";
 import { RecentMap } from "../recent-map.js";
-import { KeyedHash } from "../session-ids.js";
+import { KeyedHash } from "../keyed-hash.js";
 
 /** How long a client keeps a token: what it tells of has reached all nodes that can be reached by then. */
 export const TOKEN_LIFE_MS: Millis = 60_000;

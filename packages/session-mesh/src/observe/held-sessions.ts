@@ -1,5 +1,11 @@
 /** A node's sessions for a new observer: fingerprints, and values if `reveal` is set. */
-import { type Bytes, isSessionId, type JsonObject, type Millis } from "@session-mesh/core";
+import {
+  type Bytes,
+  isSessionId,
+  type JsonObject,
+  type Millis,
+  toReadResult,
+} from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";
 import { PARTITION_COUNT } from "../records.js";
 
@@ -37,7 +43,7 @@ interface RevealedSession {
 /** The session of that keyed hash; undefined where it is none. */
 export function revealed(mesh: Mesh, session: string): RevealedSession | undefined {
   if (!isSessionId(session)) return undefined;
-  const read = mesh.records.read(session);
+  const read = toReadResult(mesh.records.get(session, "live"));
   if (read.status !== "found") return { status: read.status };
   const { status, value, expiresAtMs, revisions } = read;
   return { status, value, expiresAtMs, revisions: [...revisions] };

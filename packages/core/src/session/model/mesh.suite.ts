@@ -9,16 +9,10 @@
 import * as fc from "fast-check";
 import type { Hlc, WriterId } from "../../ids.js";
 import type { VersionVector } from "../../messages.js";
-import {
-  type Base,
-  declareCounter,
-  diff,
-  resetCounter,
-  SessionDocument,
-  type Snapshot,
-  type UpdateContext,
-} from "../document.js";
+import { declareCounter, diff, resetCounter } from "../diff.js";
 import { EMPTY_VECTOR, versionOf, withVersion } from "../envelope.js";
+import { SessionDocument } from "../session.js";
+import type { Base, Snapshot, UpdateContext } from "../view.js";
 import { type Fact, ModelView, type Tree } from "./laws.suite.js";
 import { type ActionName, ACTIONS, type Dice, type Live, type Request } from "./requests.suite.js";
 

@@ -12,8 +12,8 @@ import {
 } from "../../ids.js";
 import type { DeltaItem, Item, TombstoneItem } from "../../messages.js";
 import { sessionId, START_MS, TestRuntime } from "../../model/node.suite.js";
+import { diff } from "../diff.js";
 import { PartitionSums, SessionDigester } from "../digests.js";
-import { diff } from "../document.js";
 import { createEnvelope } from "../envelope.js";
 import type { SessionTable } from "../table.js";
 

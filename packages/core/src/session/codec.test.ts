@@ -3,10 +3,6 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import type { Hlc, WriterId } from "../ids.js";
-import { SessionDocument } from "./document.js";
-import { EMPTY_VECTOR, withVersion } from "./envelope.js";
-import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
-import { type ActionName, ACTIONS } from "./model/requests.suite.js";
 import {
   type Appended,
   encodeAppended,
@@ -16,7 +12,11 @@ import {
   rootName,
   type StoredEntry,
   utf8Bytes,
-} from "./update.js";
+} from "./codec.js";
+import { EMPTY_VECTOR, withVersion } from "./envelope.js";
+import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
+import { type ActionName, ACTIONS } from "./model/requests.suite.js";
+import { SessionDocument } from "./session.js";
 
 const payload = fc.oneof(
   fc.constant(undefined),
