@@ -171,6 +171,13 @@ export class Membership {
     );
   }
 
+  /** Whether a process may still write: the roster lists it, or it had the last link to its name. */
+  knowsProcess(writer: WriterId): boolean {
+    if (this.roster.hasWriter(writer)) return true;
+    for (const linked of this.#linkedWriters.values()) if (linked === writer) return true;
+    return false;
+  }
+
   /** The members that may hold sessions; undefined while there may be unknown ones. */
   expected(): readonly NodeId[] | undefined {
     const { config, limits } = this.#context;

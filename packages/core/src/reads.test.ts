@@ -345,6 +345,15 @@ describe("P5: a version cookie", () => {
     expect(unshared(node.meet("c")).revisions).toEqual([]);
   });
 
+  test("names the revisions of a linked process whose name another process has taken", () => {
+    const node = trio({ goneAfterMs: 10_000 });
+    const twin = factOf("b", { writer: writerOf("B"), incarnation: 2 });
+    node.hear("c", { type: "members", members: [twin] });
+    node.pass(10_000 + SETTLED_MS + 1);
+    arrive(node, 1);
+    expect(unshared(node).revisions).toEqual([B, 1]);
+  });
+
   test("names every revision while the node knows no members", () => {
     const node = new TestNode("a", { seeds: ["b:1"] });
     node.write(1);

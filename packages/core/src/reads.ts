@@ -650,7 +650,7 @@ export class Sharing {
     const { roster } = this.#membership;
     const own = this.#context.config.writer;
     const writer = processOf(session, author, (each) => {
-      return each === own || roster.hasWriter(each) || this.#endedWriters.has(each);
+      return each === own || this.#membership.knowsProcess(each) || this.#endedWriters.has(each);
     });
     if (writer === own) {
       return members.filter((member) => {
@@ -662,7 +662,7 @@ export class Sharing {
     // have run under the same name since.
     const endedAtMs =
       this.#endedWriters.get(writer) ?? Math.max(this.#startedAtMs, roster.nameSharedAtMs);
-    if (!roster.hasWriter(writer) && !this.#isStillSpreading(endedAtMs)) return [];
+    if (!this.#membership.knowsProcess(writer) && !this.#isStillSpreading(endedAtMs)) return [];
     return members.filter((member) => {
       const fact = roster.get(member)?.fact;
       // A remembered member returns as a new process, which may lack the writes of the old one.

@@ -191,7 +191,7 @@ export class Checkers {
       case "session-destroyed":
         return this.#destroyed(run, event);
       case "session-collected":
-        return this.#collected(run, event.session);
+        return this.#collected(run, event);
       case "pull-finished":
         if (event.outcome === "absent") this.#saidAbsent(run, event);
         return;
@@ -223,13 +223,15 @@ export class Checkers {
   }
 
   /** Nothing is dropped before its time, of what this node itself is known to hold. */
-  #collected(run: NodePort, session: SessionId): void {
+  #collected(run: NodePort, { session, reason }: EventBody & { type: "session-collected" }): void {
     const record = this.#ledger.record(session);
     if (!record) return;
     const held = record.writes.filter(({ holders }) => holders.has(run));
     this.#lifetimes.expired(run, record, held);
     record.times.isCollected = true;
     record.collectedAtMs.set(run, this.#simulator.nowMs);
+    // It is over on every node. A late stand-in with this id has a lifetime of its own.
+    if (reason === "absolute") for (const { holders } of held) holders.clear();
     // What expired here may live on with a member that was given up, or on the disk of one that left.
     const hasLeaver = run.replica.status().members.some(({ state }) => state === "left");
     if (hasLeaver || hasGivenUpAnyone(run, this.#cluster))

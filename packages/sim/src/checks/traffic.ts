@@ -82,10 +82,15 @@ export class Traffic {
       limits.syncChunkBytesMax,
       limits.rangeChunkBytesMax,
     );
-    cluster.onEvent((_run, event) => {
+    cluster.onEvent((run, event) => {
       const bytes = event.type === "session-committed" ? event.deltaBytes : undefined;
       const isChange = bytes !== undefined || event.type === "session-touched";
       if (this.#repair && isChange) this.#repair.logBytes += CHANGE_BYTES + (bytes ?? 0);
+      // A new process gets whole sessions for the oldest changes, even if its disk has them.
+      const isWhole = event.type === "catch-up-started" && event.rung === "states";
+      if (this.#repair && isWhole && event.fromSeq === 0) {
+        this.#repair.logBytes += run.replica.status().sessions.bytes;
+      }
     });
   }
 
