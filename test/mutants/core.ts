@@ -61,7 +61,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   {
     name: "a push that skips changes is accepted",
     file: "packages/core/src/replication.ts",
-    find: "push.fromSeqExclusive <= following.receivedSeq",
+    find: "push.fromSeqExclusive <= (this.#followings.get(peer)?.receivedSeq ?? -1)",
     replace: "true",
     tests: ["packages/core/src/replication.test.ts"],
   },

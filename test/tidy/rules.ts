@@ -45,7 +45,7 @@ const CORE_LAYERS = [
   "session",
   "roster",
   "membership",
-  "sessions",
+  "replicated-sessions",
   "persister",
   "repair",
   "replication",

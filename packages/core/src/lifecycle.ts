@@ -21,9 +21,9 @@ import {
   type WholeItem,
 } from "./messages.js";
 import type { Audits } from "./repair.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Follower, Pusher } from "./replication.js";
 import type { Member } from "./roster.js";
-import type { Sessions } from "./sessions.js";
 
 /** A node with at most this many sessions at its first link is filled in bulk. */
 const NEARLY_EMPTY_COUNT = 1_000;
@@ -74,7 +74,7 @@ interface Attempt {
 export class BulkJoin {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #audits: Audits;
   readonly #ranges = new JoinRanges();
   #attempt: Attempt | undefined;
@@ -84,7 +84,12 @@ export class BulkJoin {
   #requestCount = 0;
   #tickedAtMs: Millis;
 
-  constructor(context: Context, membership: Membership, sessions: Sessions, audits: Audits) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    audits: Audits,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
@@ -499,7 +504,7 @@ export class Filling {
 export class Drain {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #audits: Audits;
   readonly #pusher: Pusher;
   readonly #requested = new Set<NodeId>();
@@ -510,7 +515,7 @@ export class Drain {
   constructor(
     context: Context,
     membership: Membership,
-    sessions: Sessions,
+    sessions: ReplicatedSessions,
     audits: Audits,
     pusher: Pusher,
   ) {

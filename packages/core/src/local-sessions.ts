@@ -10,8 +10,8 @@ import type { SessionDigest } from "./events.js";
 import { type Hlc, hlcAfter, type Millis, type SessionId, type WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
-import type { Sessions } from "./sessions.js";
 import type { Operation } from "./session/diff.js";
 import { withLazyDigest } from "./session/digests.js";
 import type { FoldRule } from "./session/entries.js";
@@ -214,14 +214,14 @@ export type CommitResult =
 export class LocalSessions {
   readonly #context: Context;
   readonly #folding: Folding;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
   readonly #storage: Storage;
 
   constructor(
     context: Context,
     membership: Membership,
-    sessions: Sessions,
+    sessions: ReplicatedSessions,
     pusher: Pusher,
     storage: Storage,
   ) {
@@ -246,6 +246,10 @@ export class LocalSessions {
     return new SessionState(session, lifetime, hasContent ? table.use(session).shown : undefined);
   }
 
+  /**
+   * Stamps the operations, applies them to the table, and pushes the delta. The branches for
+   * stand-ins and new authors concern only sessions that had expired here.
+   */
   commit(id: SessionId, change: LocalCommit): CommitResult {
     const { table } = this.#sessions;
     const { limits, writer: own } = this.#context.config;

@@ -6,7 +6,7 @@ import type { Context, StoredRecord, Ticket } from "./context.js";
 import type { SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Item, MemberFact } from "./messages.js";
-import type { Sessions } from "./sessions.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Storage } from "./storage.js";
 import {
   decodeMembers,
@@ -48,7 +48,7 @@ interface Wait {
 export class Persister {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #storage: Storage;
   readonly #waits: Wait[] = [];
   #restored: Restored | undefined;
@@ -56,7 +56,12 @@ export class Persister {
   /** Records of unreadable copies that this version can read. */
   #outdatedRecords: SessionId[] = [];
 
-  constructor(context: Context, membership: Membership, sessions: Sessions, storage: Storage) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    storage: Storage,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;

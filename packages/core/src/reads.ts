@@ -14,6 +14,7 @@ import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { PulledMessage, PullMessage, VersionVector } from "./messages.js";
 import type { Retention } from "./repair.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { isRemembered } from "./roster.js";
 import {
@@ -25,7 +26,6 @@ import {
   processOf,
 } from "./session/envelope.js";
 import type { Session } from "./session/session.js";
-import type { Sessions } from "./sessions.js";
 
 /** `unknown`: a member that could not be asked may hold the session. */
 export type Existence = "found" | "absent" | "unknown";
@@ -106,7 +106,7 @@ const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false
 export class Pulls {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #retention: Retention;
   readonly #pulls = new Map<number, Pull>();
   /** The pulls that later requests can share. */
@@ -115,7 +115,12 @@ export class Pulls {
   readonly #gaps = new Map<number, { readonly peer: NodeId; readonly session: SessionId }>();
   #requestCount = 0;
 
-  constructor(context: Context, membership: Membership, sessions: Sessions, retention: Retention) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    retention: Retention,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
@@ -347,14 +352,19 @@ const FIRST_RETRY_MS: Millis = 10;
 export class Freshness {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #pulls: Pulls;
   readonly #unreached: UnreachedRevisions;
   readonly #searches = new Map<SessionId, Search[]>();
   readonly #waiters = new Map<Ticket, Waiter>();
   #searchCount = 0;
 
-  constructor(context: Context, membership: Membership, sessions: Sessions, pulls: Pulls) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    pulls: Pulls,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;

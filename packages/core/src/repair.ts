@@ -39,10 +39,10 @@ import {
   type SyncMessage,
   type WholeItem,
 } from "./messages.js";
+import { type ReplicatedSessions, UNASKED } from "./replicated-sessions.js";
 import type { AuditElement } from "./session/digests.js";
 import { lifetimeAt } from "./session/envelope.js";
 import type { SessionSummary } from "./session/table.js";
-import { type Sessions, UNASKED } from "./sessions.js";
 
 /** Enough to name two changed sessions nine times in ten. */
 const CELLS_FIRST = 8;
@@ -100,7 +100,7 @@ interface Outbox {
 export class Audits {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #retention: Retention;
   readonly #results: AuditResult[] = [];
   /** Peers that wait for a round, and whether it must be thorough. */
@@ -118,7 +118,12 @@ export class Audits {
   #syncCount = 0;
   #sentBytes: Bytes = 0;
 
-  constructor(context: Context, membership: Membership, sessions: Sessions, retention: Retention) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    retention: Retention,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
@@ -555,7 +560,7 @@ const NEVER: Moment = { earliestMs: 0, elapsedMs: Number.NEGATIVE_INFINITY };
 export class Retention {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   /** The last comparison with each member, and when the partitions that differed were last equal. */
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
@@ -564,7 +569,7 @@ export class Retention {
   readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
   #sweep = this.#settled.keys();
 
-  constructor(context: Context, membership: Membership, sessions: Sessions) {
+  constructor(context: Context, membership: Membership, sessions: ReplicatedSessions) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;

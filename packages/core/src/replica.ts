@@ -64,11 +64,11 @@ import {
   type WantedRevisions,
 } from "./reads.js";
 import { type AuditResult, Audits, Retention } from "./repair.js";
+import { type MergePath, type MergeVerdict, ReplicatedSessions } from "./replicated-sessions.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
 import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
-import { type MergePath, type MergeVerdict, Sessions } from "./sessions.js";
 import { Storage, type StorageStatus } from "./storage.js";
 import { decodeFrame } from "./wire.js";
 
@@ -84,7 +84,7 @@ export class Replica {
   readonly #membership: Membership;
   readonly #signals: Signals;
   readonly #cookieSecrets: CookieSecrets;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #persister: Persister;
   readonly #retention: Retention;
   readonly #audits: Audits;
@@ -104,7 +104,7 @@ export class Replica {
     const context = createContext(config, runtime);
     const storage = new Storage(context);
     const membership = new Membership(context, storage);
-    const sessions = new Sessions(context, membership, storage);
+    const sessions = new ReplicatedSessions(context, membership, storage);
     this.#context = context;
     this.#storage = storage;
     this.#membership = membership;
@@ -229,19 +229,22 @@ export class Replica {
   }
 
   /**
-   * Merges a peer's changes and acknowledges them. If a change builds on one that is missing here,
-   * the whole session is fetched, and the acknowledgement waits for it (P1).
+   * Merges a peer's changes and acknowledges them (P1). Nothing is passed on to other peers.
+   *
+   * If a change builds on one that is missing here, the whole session is fetched. The `ack` covers
+   * all changes so far, so it waits for that session (`#onPulled`) and for the disk (`persisted`).
    */
   #onPush(peer: NodeId, push: PushMessage): void {
-    if (!this.#follower.accept(peer, push)) return;
+    // A push that skips changes is dropped, and the peer is told where to continue.
+    if (!this.#follower.isNext(peer, push)) return this.#follower.askToResume(peer);
     for (const item of push.items) {
       const { session } = item;
       const verdict = this.#merge(peer, item, item.kind === "state" ? "catch-up" : "push");
-      this.#storage.storeBeforeAck(session);
-      const isMissing = verdict === "gap" || verdict === "refused";
+      this.#storage.requireBeforeAck(session);
+      const isMissing = verdict === "gap" || verdict === "clock-ahead";
       if (isMissing && this.#follower.addGap(peer, session)) this.#pulls.fetch(peer, session);
     }
-    this.#follower.acknowledge(peer, push.toSeqInclusive);
+    this.#follower.acknowledgeWhenSafe(peer, push.toSeqInclusive);
   }
 
   /** Releases the responses that waited for these changes, and sends the next batch. */
@@ -257,15 +260,15 @@ export class Replica {
     const { filledGap, searchEnd } = this.#pulls.onPulled(peer, message);
     if (searchEnd) this.#freshness.searchEnded(searchEnd);
     if (filledGap === undefined) return;
-    this.#storage.storeBeforeAck(filledGap);
+    this.#storage.requireBeforeAck(filledGap);
     this.#follower.gapFilled(peer, filledGap);
   }
 
   /** Every item from a peer passes through here. What it changes is queued for the disk. */
   #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const verdict = this.#sessions.merge(peer, item, path);
-    if (verdict === "destroyed") this.#audits.offer(peer, [item.session]);
-    else if (verdict === "dropped") this.#follower.stopAcknowledging(peer);
+    if (verdict === "tombstoned") this.#audits.offer(peer, [item.session]);
+    else if (verdict === "no-room") this.#follower.stopAcknowledging(peer);
     this.#freshness.arrived(item.session);
     return verdict;
   }

@@ -17,7 +17,7 @@ import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import { type Item, itemBytes, type PushMessage } from "./messages.js";
 import type { Audits } from "./repair.js";
-import type { Sessions } from "./sessions.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Storage } from "./storage.js";
 
 /** Whole sessions replace their changes only from this many changes in all, and per session. */
@@ -82,7 +82,7 @@ export class Pusher {
   readonly log: ChangeLog;
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #sessions: Sessions;
+  readonly #sessions: ReplicatedSessions;
   readonly #audits: Audits;
   readonly #streams = new Map<NodeId, Stream>();
   /** Live members that have no link or sent no `resume` yet. A logout must wait for them too. */
@@ -101,7 +101,12 @@ export class Pusher {
   #lastPushHeadSeq = 0;
   #foldedSeq = 0;
 
-  constructor(context: Context, membership: Membership, sessions: Sessions, audits: Audits) {
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    audits: Audits,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
@@ -498,16 +503,19 @@ export class Follower {
     this.#heartbeatAtMs = context.elapsedMs();
   }
 
-  /** Returns whether a push continues the stream. If not, asks the peer to resume. */
-  accept(peer: NodeId, push: PushMessage): boolean {
+  /** Whether a push continues the peer's changes without skipping any. */
+  isNext(peer: NodeId, push: PushMessage): boolean {
+    return push.fromSeqExclusive <= (this.#followings.get(peer)?.receivedSeq ?? -1);
+  }
+
+  /** Asks a peer to send everything again that this node has not acknowledged. */
+  askToResume(peer: NodeId): void {
     const following = this.#followings.get(peer);
-    if (!following) return false;
-    if (push.fromSeqExclusive <= following.receivedSeq) return true;
+    if (!following) return;
     following.receivedSeq = this.#ackedSeqs.get(following.writer) ?? 0;
     following.gaps.clear();
     following.unacked.length = 0;
     this.#membership.send(peer, { type: "resume", haveSeq: following.receivedSeq });
-    return false;
   }
 
   /** Returns whether the gap is new, so that the session must be fetched. */
@@ -522,11 +530,11 @@ export class Follower {
   /** The session arrived, or the peer no longer has it. */
   gapFilled(peer: NodeId, session: SessionId): void {
     const following = this.#followings.get(peer);
-    if (following?.gaps.delete(session)) this.acknowledge(peer, following.receivedSeq);
+    if (following?.gaps.delete(session)) this.acknowledgeWhenSafe(peer, following.receivedSeq);
   }
 
   /** Acknowledges the changes up to `toSeq` as soon as gaps and the disk allow. */
-  acknowledge(peer: NodeId, toSeq: number): void {
+  acknowledgeWhenSafe(peer: NodeId, toSeq: number): void {
     const following = this.#followings.get(peer);
     if (!following) return;
     following.receivedSeq = Math.max(following.receivedSeq, toSeq);

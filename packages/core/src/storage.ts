@@ -70,8 +70,8 @@ export class Storage {
     if (this.#background.delete(name)) this.#urgent.add(name);
   }
 
-  /** A peer's change to this session is about to be acknowledged. */
-  storeBeforeAck(session: SessionId): void {
+  /** Makes the next acknowledgement wait until a peer's change to this session is durable. */
+  requireBeforeAck(session: SessionId): void {
     if (this.#durability === "disk") this.urge(session);
   }
 

@@ -1,7 +1,8 @@
 /**
  * Reading and writing sessions.
  *
- *   open / load ─▶ value.x = 1 ─▶ changesSince ─▶ commit ─▶ awaitAcks
+ *   open or load ─▶ value.x = 1 ─▶ write ─┬▶ commit: changesSince, then replica.commit
+ *                                         └▶ awaitAcks
  *
  * A read returns plain data and a {@link Baseline}. Only the difference between the two is written,
  * so the changes of concurrent requests merge. `req.session` calls these functions directly, and so
@@ -684,6 +685,8 @@ export function commit(
     birth: birth && idleMs !== undefined ? { ...birth, idleMs } : birth,
   };
   const { result, fresh } = runtime.run((replica) => {
+    // Stamps and applies the operations, queues them for the disk, and pushes them to every peer.
+    // The peers acknowledge `result.seq`.
     const result = replica.commit(name, change);
     return {
       result,

@@ -21,11 +21,11 @@ import type { HelloMessage, MemberFact, Message } from "../messages.js";
 import { Persister } from "../persister.js";
 import { Audits, Retention } from "../repair.js";
 import { Replica } from "../replica.js";
+import { ReplicatedSessions } from "../replicated-sessions.js";
 import { Pusher } from "../replication.js";
 import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { JsonObject } from "../session/values.js";
-import { Sessions } from "../sessions.js";
 import { Storage } from "../storage.js";
 import { decodeFrame, encodeMessage } from "../wire.js";
 
@@ -115,7 +115,7 @@ export class TestRuntime implements Runtime {
     const context = createContext(this.config, this);
     const storage = new Storage(context);
     const membership = new Membership(context, storage);
-    const sessions = new Sessions(context, membership, storage);
+    const sessions = new ReplicatedSessions(context, membership, storage);
     const retention = new Retention(context, membership, sessions);
     const audits = new Audits(context, membership, sessions, retention);
     const pusher = new Pusher(context, membership, sessions, audits);

@@ -421,7 +421,9 @@ export class Session {
       const unsaved = session.#unsaved();
       if (unsaved) {
         session.#adapter.mesh.note("changed-after-headers", session.id);
-        session.#track(session.#commit(unsaved)).catch((error) => session.#reportLate(error));
+        session
+          .#track(session.#commitAndRebase(unsaved))
+          .catch((error) => session.#reportLate(error));
       }
     } catch (error) {
       session.#reportLate(error);
@@ -439,7 +441,7 @@ export class Session {
     try {
       if (session.#isPublished() && session.#status === "stored") {
         const unsaved = session.#unsaved();
-        if (unsaved) await session.#track(session.#commit(unsaved));
+        if (unsaved) await session.#track(session.#commitAndRebase(unsaved));
         const baseline = session.#baseline;
         await awaitAcks(baseline.context, unsharedOf(baseline).seq, { acks: "all" });
       }
@@ -548,13 +550,13 @@ export class Session {
 
   async #save(): Promise<CommitOutcome> {
     if (this.#status === "retired" || this.#ended) return GONE;
-    const outcome = await this.#track(this.#commit());
+    const outcome = await this.#track(this.#commitAndRebase());
     this.#requireAcks(outcome);
     return outcome;
   }
 
-  /** Commits while the handler is running, and shows it what other requests have written. */
-  async #commit(known?: Difference): Promise<CommitOutcome> {
+  /** For `save` and late changes. Unlike `#write`, it also shows what other requests have written. */
+  async #commitAndRebase(known?: Difference): Promise<CommitOutcome> {
     const options = this.#commitOptions(false);
     const { result, value } = commit(this.#baseline, this.#value(), options, "rebase", known);
     this.#hidden = setAttributes(this, value);

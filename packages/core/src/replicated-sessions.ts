@@ -45,16 +45,16 @@ export type MergeVerdict =
   /** It builds on a change that is missing here. */
   | "gap"
   /** The session has a tombstone, which the peer must be sent. */
-  | "destroyed"
+  | "tombstoned"
   /** It is unreadable, and there is no room to keep it. */
-  | "dropped"
+  | "no-room"
   /** The peer's clock is too far ahead. Its link is being closed. */
-  | "refused";
+  | "clock-ahead";
 
 /** The request number of a `sync` whose answer is not awaited. */
 export const UNASKED = 0;
 
-export class Sessions {
+export class ReplicatedSessions {
   readonly table: SessionTable;
   readonly unreadable: UnreadableCopies;
   readonly parts: EarlyParts = new EarlyParts();
@@ -85,6 +85,10 @@ export class Sessions {
 
   // From peers
 
+  /**
+   * Sorts out an item that is unreadable, from a clock too far ahead, or of a session that has ended.
+   * Any other is applied to the table. For each key the later write wins: see session/entries.ts.
+   */
   merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const { table } = this;
     const { session } = item;
@@ -96,8 +100,8 @@ export class Sessions {
       if (isNew) this.#context.emit({ type: "session-destroyed", session, origin: peer, law });
       return "ok";
     }
-    if (!this.#acceptClock(peer, item)) return "refused";
-    if (table.tombstone(session)) return "destroyed";
+    if (!this.#acceptClock(peer, item)) return "clock-ahead";
+    if (table.tombstone(session)) return "tombstoned";
     // What had expired by then has expired by every clock within the margin.
     const deadMs = this.nowMs() - this.#context.limits.clockMarginMs;
     if (this.#isOver(item, deadMs) || this.#isOfFormerSession(item, deadMs)) return "ok";
@@ -183,11 +187,11 @@ export class Sessions {
   /** An unreadable change is a gap, since the whole session may be readable. */
   #keepUnreadable(peer: NodeId, item: UnreadableItem): MergeVerdict {
     const { session, reason, isChange } = item;
-    if (this.table.tombstone(session)) return "destroyed";
+    if (this.table.tombstone(session)) return "tombstoned";
     const outcome = isChange ? undefined : this.unreadable.keep(peer, item);
     if (outcome !== "known") this.#context.emit({ type: "update-refused", peer, session, reason });
     if (isChange) return "gap";
-    return outcome === "full" ? "dropped" : "ok";
+    return outcome === "full" ? "no-room" : "ok";
   }
 
   // To peers

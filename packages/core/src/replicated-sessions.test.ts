@@ -122,7 +122,7 @@ describe("an update from a peer", () => {
     const { take, node, events } = bench();
     const { item, whole } = birth();
     node.destroy(S);
-    expect([take(item), take(whole)]).toEqual(["destroyed", "destroyed"]);
+    expect([take(item), take(whole)]).toEqual(["tombstoned", "tombstoned"]);
     expect(node.read(S)).toBe("destroyed");
     expect(told(events)).toEqual([]);
   });
@@ -213,7 +213,7 @@ describe("a clock more than 24 h ahead", () => {
   test("is refused, and nothing is merged", () => {
     const { take, sessions, events, node } = bench();
     const { item, whole } = birth(DAY + 5_000);
-    expect([take(item), take(whole)]).toEqual(["refused", "refused"]);
+    expect([take(item), take(whole)]).toEqual(["clock-ahead", "clock-ahead"]);
     expect(told(events)).toEqual(["update-refused", "update-refused"]);
     expect(sessions.hlc).toBe(0);
     expect(node.table.get(S)).toBeUndefined();
@@ -224,12 +224,14 @@ describe("a clock more than 24 h ahead", () => {
     const { item, whole } = birth();
     const idleStamp = { hlc, writer: 22 as WriterId };
     const { take } = bench();
-    expect(take({ ...whole, hlcMax: hlc })).toBe("refused");
-    expect(take({ ...whole, envelope: { ...whole.envelope, idleStamp } })).toBe("refused");
-    expect(take({ ...item, fields: { ...item.fields, idleStamp } })).toBe("refused");
-    expect(take({ ...item, commit: undefined, fields: { idleMs: 5, idleStamp } })).toBe("refused");
+    expect(take({ ...whole, hlcMax: hlc })).toBe("clock-ahead");
+    expect(take({ ...whole, envelope: { ...whole.envelope, idleStamp } })).toBe("clock-ahead");
+    expect(take({ ...item, fields: { ...item.fields, idleStamp } })).toBe("clock-ahead");
+    expect(take({ ...item, commit: undefined, fields: { idleMs: 5, idleStamp } })).toBe(
+      "clock-ahead",
+    );
     const unknown = new Map([["user", { join: "last", value: 1, stamp: idleStamp }]] as const);
-    expect(take({ ...item, fields: { ...item.fields, unknown } })).toBe("refused");
+    expect(take({ ...item, fields: { ...item.fields, unknown } })).toBe("clock-ahead");
   });
 
   test("P12: cannot enter a session through a copy that declares a lower clock", () => {
