@@ -21,6 +21,7 @@ export class Checkers {
   readonly #memories: Memories;
   /** Of each run, the clock of its last commit to each session: whose clock ran ahead raises only its own. */
   readonly #clocks = new Map<NodePort, Map<SessionId, Hlc>>();
+  readonly #drainedAtMs = new Map<NodePort, Millis>();
   #readCount = 0;
 
   constructor(
@@ -93,7 +94,7 @@ export class Checkers {
   /**
    * Checks an "absent" answer against the members that the node knew then. There are three
    * exceptions: the session has arrived by another way, a process with the same name answered for
-   * its holder, or a peer wrote just after it answered.
+   * its holder, or a peer wrote or inherited it just after it answered.
    */
   #saidAbsent(run: NodePort, { session, tookMs }: EventBody & { type: "pull-finished" }): void {
     const record = this.#ledger.record(session);
@@ -117,7 +118,8 @@ export class Checkers {
       });
     const askedAtMs = this.#simulator.nowMs - tookMs;
     const owed = record.writes.filter(({ holders, acknowledgedAtMs }) => {
-      return acknowledgedAtMs <= askedAtMs && [...holders].some(isAsked);
+      const drainedAtMs = Math.max(...[...holders].map((each) => this.#drainedAtMs.get(each) ?? 0));
+      return Math.max(acknowledgedAtMs, drainedAtMs) <= askedAtMs && [...holders].some(isAsked);
     });
     const runs = [run, ...owed.flatMap(({ holders }) => [...holders].filter(isAsked))];
     const mayBeOver = runs.some((each) => this.#lifetimes.mayBeOver(each, record, owed));
@@ -192,6 +194,9 @@ export class Checkers {
         return this.#destroyed(run, event);
       case "session-collected":
         return this.#collected(run, event);
+      case "drain-finished":
+        this.#drainedAtMs.set(run, this.#simulator.nowMs);
+        return;
       case "pull-finished":
         if (event.outcome === "absent") this.#saidAbsent(run, event);
         return;

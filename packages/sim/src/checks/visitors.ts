@@ -81,7 +81,12 @@ export class Visitors {
   /** A request did not find its session. */
   missed(run: NodePort, record: SessionRecord, missed: Missed): void {
     if (record.isDestroyTried || record.times.isCollected) return;
-    const written = record.writes.filter((write) => write.acknowledgedAtMs <= missed.askedAtMs);
+    // A request that joins a running pull shares its "unknown", but never its "absent".
+    const pulledAtMs = missed.isAbsent
+      ? undefined
+      : this.#answeredAtMs.get(run)?.get(record.session);
+    const askedAtMs = Math.min(missed.askedAtMs, pulledAtMs ?? Infinity);
+    const written = record.writes.filter((write) => write.acknowledgedAtMs <= askedAtMs);
     const holder = this.#cluster
       .runs()
       .find((each) => this.#holdsAlive(each, run, record, written));
