@@ -33,7 +33,7 @@ interface Index {
   readonly logins: Map<SessionId, Login>;
   readonly cutoffs: Map<AccountName, Millis>;
   /** Sessions of which something was heard since it was last looked. */
-  news: SessionId[];
+  readonly news: SessionId[];
 }
 
 /** A cutoff is kept for longer than any session of the simulation lives. */
@@ -118,9 +118,9 @@ export class Accounts {
   settle(run: NodePort): void {
     const index = this.#indexOf(run);
     while (index.news.length > 0 && run.isAlive) {
-      const { news } = index;
-      index.news = [];
-      for (const session of news) this.#note(run, index, session);
+      // This throws if a real process was paused meanwhile. The news must then stay.
+      this.#note(run, index, index.news[0] as SessionId);
+      index.news.shift();
     }
   }
 
