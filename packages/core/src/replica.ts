@@ -241,6 +241,7 @@ export class Replica {
       const { session } = item;
       const verdict = this.#merge(peer, item, item.kind === "state" ? "catch-up" : "push");
       this.#storage.requireBeforeAck(session);
+      // A change that was refused for its clock must not be acknowledged either.
       const isMissing = verdict === "gap" || verdict === "clock-ahead";
       if (isMissing && this.#follower.addGap(peer, session)) this.#pulls.fetch(peer, session);
     }

@@ -87,7 +87,7 @@ export class ReplicatedSessions {
 
   /**
    * Sorts out an item that is unreadable, from a clock too far ahead, or of a session that has ended.
-   * Any other is applied to the table. For each key the later write wins: see session/entries.ts.
+   * Any other is applied to the table. The rules for concurrent writes are in session/entries.ts.
    */
   merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const { table } = this;

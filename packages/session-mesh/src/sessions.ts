@@ -655,8 +655,9 @@ interface Committed {
 }
 
 /**
- * Finds the difference unless it is `known`, hands it to the replica, and moves the baseline. Other requests may have written
- * since the read: `rebase` brings their changes into the value, `advance` leaves it alone.
+ * Finds the difference unless it is `known`, hands it to the replica, and moves the baseline.
+ * Other requests may have written since the read: `rebase` brings their changes into the value, and
+ * `advance` leaves it alone.
  */
 export function commit(
   baseline: Baseline,
@@ -685,8 +686,8 @@ export function commit(
     birth: birth && idleMs !== undefined ? { ...birth, idleMs } : birth,
   };
   const { result, fresh } = runtime.run((replica) => {
-    // Stamps and applies the operations, queues them for the disk, and pushes them to every peer.
-    // The peers acknowledge `result.seq`.
+    // Stamps and applies the operations, queues them for the disk, and appends them to the change
+    // log. That is pushed to every linked peer in batches, and the peers acknowledge `result.seq`.
     const result = replica.commit(name, change);
     return {
       result,
