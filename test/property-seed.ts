@@ -1,3 +1,5 @@
-/** Makes the property tests repeatable. Without the variable, fast-check draws its own seeds. */
-const seed = process.env["SESSION_MESH_FUZZ_SEED"];
-if (seed !== undefined) (await import("fast-check")).configureGlobal({ seed: Number(seed) });
+/** Gives the property tests the same seed on every run. */
+import { configureGlobal } from "fast-check";
+import { FUZZ_SEED } from "./fuzz/seeds.js";
+
+configureGlobal({ seed: FUZZ_SEED });

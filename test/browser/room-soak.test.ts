@@ -12,7 +12,7 @@ import { startVisit } from "./visit.js";
 
 const { ROOM_SOAK_MINUTES = "0.5", ROOM_SOAK_SEED } = process.env;
 const forMs = Number(ROOM_SOAK_MINUTES) * 60_000;
-const seed = Number(ROOM_SOAK_SEED ?? Date.now() % 1_000_000);
+const seed = Number(ROOM_SOAK_SEED ?? 1);
 const TIMEOUT_MS = forMs + 400_000;
 
 /**

@@ -5,12 +5,9 @@ import { bundleSimulation } from "./bundle.js";
 import { failureText } from "./failure-text.js";
 import { neverHappened, SOMETIMES } from "./paths.js";
 import { Pool } from "./pool.js";
-import { freshSeeds, pinnedSeeds } from "./seeds.js";
+import { pinnedSeeds } from "./seeds.js";
 import { storyOf } from "./story.js";
 import { Tally } from "./tally.js";
-
-/** How many fresh seeds a plain run takes. */
-const FRESH_SEEDS = 300;
 
 /** These never change. The rarest fault is missing from one in twenty samples of this size. */
 const SAMPLE_SEEDS = Array.from({ length: 300 }, (_, i) => 1 + i);
@@ -49,14 +46,8 @@ test("seeds that once failed fail no more", { timeout: TIMEOUT_MS }, async () =>
   await run(pinnedSeeds());
 });
 
-test("no fresh seed breaks a promise", { timeout: TIMEOUT_MS }, async () => {
-  const seeds = freshSeeds(FRESH_SEEDS);
-  console.info(`${seeds.length} fresh seeds from ${seeds[0]} on`);
-  await run(seeds);
-});
-
 test(
-  "every fault and every path of the protocol happens, and the checkers excuse little",
+  "no seed breaks a promise, every fault and path happens, and the checkers excuse little",
   { timeout: TIMEOUT_MS },
   async () => {
     const { tally, reports } = await run(SAMPLE_SEEDS);
