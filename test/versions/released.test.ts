@@ -17,7 +17,7 @@ type Release = typeof b2f7650;
 const RELEASES = [
   ["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650] as readonly [string, Release],
 ];
-for (const commit of ["277d119", "c1e896e", "6e84db4"]) {
+for (const commit of ["277d119", "c1e896e", "6e84db4", "3a8ac36"]) {
   const release = await buildRelease(commit);
   // A clone without history has only the first release.
   if (release) RELEASES.push([commit, release]);
