@@ -20,7 +20,7 @@ import {
   type RangeMessage,
   type WholeItem,
 } from "./messages.js";
-import type { Audits } from "./repair.js";
+import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Follower, Pusher } from "./replication.js";
 import type { Member } from "./roster.js";

@@ -13,7 +13,7 @@ import type { Context, PullOutcome, Ticket } from "./context.js";
 import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { PulledMessage, PullMessage, VersionVector } from "./messages.js";
-import type { Retention } from "./repair.js";
+import type { Retention } from "./repair/retention.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { isRemembered } from "./roster.js";

@@ -63,7 +63,8 @@ import {
   type Unshared,
   type WantedRevisions,
 } from "./reads.js";
-import { type AuditResult, Audits, Retention } from "./repair.js";
+import { type AuditResult, Audits } from "./repair/audits.js";
+import { Retention } from "./repair/retention.js";
 import { type MergePath, type MergeVerdict, ReplicatedSessions } from "./replicated-sessions.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
 import { isExpected, type Member } from "./roster.js";
@@ -74,6 +75,9 @@ import { decodeFrame } from "./wire.js";
 
 /** A lost peer may have pushed a change to only some nodes, so this many others are audited. */
 const AUDITS_AFTER_LOSS = 2;
+
+/** Between two slices of a sweep, so that requests get most of the processor. */
+const SWEEP_PAUSE_MS: Millis = 20;
 
 const NO_PEERS: ReadonlySet<NodeId> = new Set();
 
@@ -404,7 +408,7 @@ export class Replica {
         this.#audits.requestNextInTurn();
         return this.#scheduleAudit();
       case "collect":
-        this.#retention.collect();
+        if (this.#retention.collect()) return this.#context.schedule(timer, SWEEP_PAUSE_MS);
         return this.#scheduleCollect();
       case "ack-deadline":
         return this.#acks.fireDeadline();

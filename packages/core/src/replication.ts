@@ -16,7 +16,7 @@ import { assert } from "./errors.js";
 import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import { type Item, itemBytes, type PushMessage } from "./messages.js";
-import type { Audits } from "./repair.js";
+import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Storage } from "./storage.js";
 

@@ -12,7 +12,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/repair.ts`,
+        file: `${CORE}/repair/audits.ts`,
         find: "this.#ask(round, CELLS_FIRST);",
         replace: "void CELLS_FIRST;",
       },
@@ -250,7 +250,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/repair.ts`,
+        file: `${CORE}/repair/audits.ts`,
         find: "entry && entry.a === digest.a && entry.b === digest.b",
         replace: "entry && entry.a === digest.a && entry.b === digest.b && !isThorough",
       },

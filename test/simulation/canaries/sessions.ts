@@ -193,7 +193,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/repair.ts`,
+        file: `${CORE}/repair/retention.ts`,
         find: "members?.every((member) => ",
         replace: "members?.every((member) => true || ",
       },

@@ -41,6 +41,8 @@ export interface AuditElement {
   readonly session: SessionId;
   readonly digest: Digest;
   readonly changedAtMs: Millis;
+  /** Infinite for a tombstone. */
+  readonly expiresAtMs: Millis;
 }
 
 const NO_FIELDS_DIGEST: FieldsDigest = { of: NO_FIELDS, a: 0, b: 0 };
@@ -231,6 +233,10 @@ export class PartitionSums {
     this.#sums[at + 1] = (this.#sums[at + 1] ?? 0) - (before?.b ?? 0) + (after?.b ?? 0);
     this.count += Number(after !== undefined) - Number(before !== undefined);
     this.cells.change(session, before, after);
+  }
+
+  of(partition: number): Digest {
+    return { a: this.#sums[2 * partition] ?? 0, b: this.#sums[2 * partition + 1] ?? 0 };
   }
 
   /** The sum over everything. */

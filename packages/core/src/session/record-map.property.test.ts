@@ -91,3 +91,23 @@ test("a table of few sessions takes few bytes", () => {
   for (let i = 0; i < 3; i++) map.set(sessionId(i), recordOf(400, i));
   expect(map.totalBytes).toBeLessThanOrEqual(4_096);
 });
+
+test("visits exactly the records that are due, through growth, rewrites and removals", () => {
+  const [map, prng] = [new RecordMap(), createPrng(9)];
+  const dues = new Map<SessionId, number>();
+  for (let step = 0; step < 3_000; step++) {
+    const session = `AA${String(prng.range(0, 300)).padStart(20, "0")}` as SessionId;
+    if (prng.chance(0.3)) {
+      map.remove(session);
+      dues.delete(session);
+    } else {
+      dues.set(session, prng.range(1, 100) * 1_000);
+      map.set(session, new Uint8Array(prng.range(0, 40)), dues.get(session));
+    }
+    const atMs = prng.range(0, 20) * 1_000;
+    const visited: SessionId[] = [];
+    map.visitDue(0, atMs, (record) => visited.push(sessionOf(record)));
+    const due = [...dues].filter(([, dueAtMs]) => dueAtMs <= atMs).map(([id]) => id);
+    expect(visited.sort()).toEqual(due.sort());
+  }
+});

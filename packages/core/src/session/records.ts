@@ -18,11 +18,15 @@ import { tombstoneForgottenAtMs } from "./envelope.js";
 // Records by session id
 //
 // Each partition is a hash table of addresses with linear probing, so an audit can list one without
-// walking the others. An entry costs its id and six bytes, where a Map of objects costs two hundred.
+// walking the others. An entry costs its id and twelve bytes, where a Map of objects costs two hundred.
 
 /** A slot contains an address plus one, or 0 if it is empty. */
 interface Partition {
   slots: Uint32Array;
+  /** For each slot, the second in which its record falls due. */
+  dues: Uint32Array;
+  /** No record falls due before this second. */
+  dueMin: number;
   count: number;
 }
 
@@ -34,12 +38,15 @@ const SPARE_BYTES_MAX = 256;
 /** A record that grew is likely to grow again, so it gets this share as extra room. */
 const ROOM_SHARE = 1 / 4;
 const TWO_32 = 2 ** 32;
+const NEVER_DUE = TWO_32 - 1;
 
 /** Session → bytes, divided by {@link partitionOf}. */
 export class RecordMap {
   readonly #slab = new Slab((from, to) => this.#moved(from, to));
   readonly #partitions: readonly Partition[] = Array.from({ length: PARTITION_COUNT }, () => ({
     slots: NO_SLOTS,
+    dues: NO_SLOTS,
+    dueMin: NEVER_DUE,
     count: 0,
   }));
   #count = 0;
@@ -64,9 +71,17 @@ export class RecordMap {
     return slot < 0 ? undefined : this.#recordAt(addressIn(partition, slot));
   }
 
-  /** Sets a session's record to a copy of `record`. */
-  set(session: SessionId, record: Uint8Array): void {
+  /** Sets a session's record to a copy of `record`. {@link visitDue} finds it from `dueAtMs` on. */
+  set(session: SessionId, record: Uint8Array, dueAtMs: Millis = 0): void {
     const partition = this.#partition(session);
+    const slot = this.#put(partition, session, record);
+    const due = secondOf(dueAtMs);
+    partition.dues[slot] = due;
+    partition.dueMin = Math.min(partition.dueMin, due);
+  }
+
+  /** Returns the record's slot. */
+  #put(partition: Partition, session: SessionId, record: Uint8Array): number {
     let slot = this.#slotOf(partition, session);
     if (slot >= 0) {
       const address = addressIn(partition, slot);
@@ -75,13 +90,13 @@ export class RecordMap {
       if (spareBytes >= 0 && spareBytes <= (record.length > 0 ? SPARE_BYTES_MAX : UNIT_BYTES - 1)) {
         const { bytes, fromInclusive } = this.#slab.viewOf(address);
         bytes.set(record, fromInclusive + SESSION_ID_LENGTH);
-        return;
+        return slot;
       }
       const hasGrown = spareBytes < 0 && oldBytes >= UNIT_BYTES;
       const roomBytes = hasGrown ? Math.min(SPARE_BYTES_MAX, record.length * ROOM_SHARE) : 0;
       partition.slots[slot] = this.#store(session, record, Math.floor(roomBytes)) + 1;
       this.#slab.free(address);
-      return;
+      return slot;
     }
     if (partition.count + 1 > partition.slots.length * LOAD_MAX) this.#grow(partition);
     const address = this.#store(session, record, 0);
@@ -89,6 +104,7 @@ export class RecordMap {
     partition.slots[slot] = address + 1;
     partition.count += 1;
     this.#count += 1;
+    return slot;
   }
 
   remove(session: SessionId): void {
@@ -107,6 +123,22 @@ export class RecordMap {
     for (const slot of this.#partitions[partition]?.slots ?? NO_SLOTS) {
       if (slot > 0) visit(this.#recordAt(slot - 1));
     }
+  }
+
+  /** Like {@link visit}, for the records that are due by the end of the second of `atMs`. */
+  visitDue(index: number, atMs: Millis, visit: (record: RecordView) => void): void {
+    const partition = this.#partitions[index];
+    const second = secondOf(atMs);
+    if (!partition || partition.dueMin > second) return;
+    const { slots, dues } = partition;
+    let dueMin = NEVER_DUE;
+    for (let slot = 0; slot < slots.length; slot++) {
+      if (slots[slot] === 0) continue;
+      const due = dues[slot] as number;
+      if (due < dueMin) dueMin = due;
+      if (due <= second) visit(this.#recordAt(addressIn(partition, slot)));
+    }
+    partition.dueMin = dueMin;
   }
 
   /** The sessions of one partition. */
@@ -176,24 +208,37 @@ export class RecordMap {
   }
 
   #grow(partition: Partition): void {
-    const { slots } = partition;
+    const { slots, dues } = partition;
     partition.slots = new Uint32Array(Math.max(SLOTS_MIN, Math.ceil(slots.length * GROWTH)));
-    for (const address of slots) {
-      if (address === 0) continue;
-      const slot = vacantSlot(partition, hashOf(this.#sessionAt(address - 1)));
+    partition.dues = new Uint32Array(partition.slots.length);
+    slots.forEach((address, from) => {
+      if (address === 0) return;
+      const slot = vacantSlot(partition, this.#hashAt(address - 1));
       partition.slots[slot] = address;
+      partition.dues[slot] = dues[from] as number;
+    });
+  }
+
+  /** {@link hashOf} a record's id, without making a string of it. */
+  #hashAt(address: Address): number {
+    const { bytes, fromInclusive } = this.#slab.viewOf(address);
+    let hash = HASH_START;
+    for (let i = 0; i < SESSION_ID_LENGTH; i++) {
+      hash = Math.imul(hash ^ (bytes[fromInclusive + i] as number), HASH_PRIME);
     }
+    return finishHash(hash);
   }
 
   /** Empties a slot, and moves up the entries that probing would no longer reach. */
-  #closeGap({ slots }: Partition, from: number): void {
+  #closeGap({ slots, dues }: Partition, from: number): void {
     let gap = from;
     for (let slot = after(slots, gap); slots[slot] !== 0; slot = after(slots, slot)) {
-      const first = firstSlot(slots, hashOf(this.#sessionAt((slots[slot] as number) - 1)));
+      const first = firstSlot(slots, this.#hashAt((slots[slot] as number) - 1));
       const fromFirst = (slot - first + slots.length) % slots.length;
       const fromGap = (slot - gap + slots.length) % slots.length;
       if (fromFirst < fromGap) continue;
       slots[gap] = slots[slot] as number;
+      dues[gap] = dues[slot] as number;
       gap = slot;
     }
     slots[gap] = 0;
@@ -239,14 +284,26 @@ function vacantSlot({ slots }: Partition, hash: number): number {
   return slot;
 }
 
+function secondOf(atMs: Millis): number {
+  return Math.min(NEVER_DUE, Math.max(0, Math.floor(atMs / 1_000)));
+}
+
+// FNV-1a
+const HASH_START = 0x811c9dc5;
+const HASH_PRIME = 0x01000193;
+
 /** Hashes all characters, because a peer's ids need not be random. */
 function hashOf(session: SessionId): number {
-  let hash = 0x811c9dc5;
+  let hash = HASH_START;
   for (let i = 0; i < SESSION_ID_LENGTH; i++) {
-    hash = Math.imul(hash ^ session.charCodeAt(i), 0x01000193);
+    hash = Math.imul(hash ^ session.charCodeAt(i), HASH_PRIME);
   }
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  return (hash ^ (hash >>> 13)) >>> 0;
+  return finishHash(hash);
+}
+
+function finishHash(hash: number): number {
+  const mixed = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  return (mixed ^ (mixed >>> 13)) >>> 0;
 }
 
 // The slab
@@ -442,14 +499,14 @@ export class Tombstones {
     const isNews =
       joined.absoluteExpiresAtMs !== known?.absoluteExpiresAtMs ||
       joined.regeneratedAtMs !== known.regeneratedAtMs;
-    if (isNews) this.#records.set(session, packTombstone(joined));
+    if (isNews) this.#records.set(session, packTombstone(joined), joined.absoluteExpiresAtMs);
     return isNews;
   }
 
   /** The tombstones of one partition that can go at `nowMs`. */
   forgettable(partition: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
     const forgettable: SessionId[] = [];
-    this.#records.visit(partition, (record) => {
+    this.#records.visitDue(partition, nowMs, (record) => {
       const forgottenAtMs = tombstoneForgottenAtMs(
         unpackTombstone(record).absoluteExpiresAtMs,
         clockMarginMs,

@@ -67,7 +67,9 @@ export const DIRTY_SESSIONS_MAX = 16_384;
 /** Each of these slices takes a few milliseconds. */
 const FLUSHES_PER_TICK = 1_024;
 const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
-const EXPIRY_CHECKS_PER_CALL = 20_000;
+const EXPIRY_CHECKS_PER_SLICE = 1_000;
+/** A sweep ends early when it has met this many expired sessions that must stay. */
+const KEPT_PER_SWEEP_MAX = 20_000;
 
 /** A page's requests come in bursts, so up to this many sessions stay dirty until they are quiet. */
 const BUSY_SESSIONS_MAX = 2_048;
@@ -151,6 +153,7 @@ export class SessionTable {
   #hotBytes: Bytes = 0;
   #bytes: Bytes = 0;
   #nextCollectedPartition = 0;
+  #sweep: { partitionsLeft: number; keptCount: number } | undefined;
 
   constructor(context: Context, storage: Storage) {
     this.#context = context;
@@ -389,11 +392,12 @@ export class SessionTable {
         session: id,
         digest: object?.digest ?? digestIn(record),
         changedAtMs: object?.changedAtMs ?? changedAtIn(record),
+        expiresAtMs: expiresAtMs(object ?? lifetimesIn(record)),
       });
     });
     this.#tombstones.visit(partition, (id, tombstone) => {
       const digest = this.digester.ofTombstone(id, tombstone);
-      elements.push({ session: id, digest, changedAtMs: Number.NEGATIVE_INFINITY });
+      elements.push({ session: id, digest, changedAtMs: -Infinity, expiresAtMs: Infinity });
     });
     return elements;
   }
@@ -402,7 +406,34 @@ export class SessionTable {
     const session = this.get(id);
     const digest = session?.digest ?? this.#tombstoneDigest(id);
     const changedAtMs = session?.changedAtMs ?? Number.NEGATIVE_INFINITY;
-    return digest && { session: id, digest, changedAtMs };
+    const endMs = session ? expiresAtMs(session) : Number.POSITIVE_INFINITY;
+    return digest && { session: id, digest, changedAtMs, expiresAtMs: endMs };
+  }
+
+  /** How many sessions and tombstones one partition has. */
+  sizeOf(partition: number): number {
+    return this.#records.countOf(partition) + this.#tombstones.countOf(partition);
+  }
+
+  /** The sum and count of some partitions, without the sessions that had expired by a time. */
+  liveSum(partitions: readonly number[], expiredByMs: Millis): Digest & { count: number } {
+    const sums = this.currentSums();
+    let [a, b, count] = [0, 0, 0];
+    for (const partition of partitions) {
+      const sum = sums.of(partition);
+      a = (a + sum.a) >>> 0;
+      b = (b + sum.b) >>> 0;
+      count += this.sizeOf(partition);
+      this.#records.visitDue(partition, expiredByMs, (record) => {
+        const object = isPlaceholder(record) ? this.#objects.get(sessionOf(record)) : undefined;
+        if (expiresAtMs(object ?? lifetimesIn(record)) > expiredByMs) return;
+        const digest = object?.digest ?? digestIn(record);
+        a = (a - digest.a) >>> 0;
+        b = (b - digest.b) >>> 0;
+        count -= 1;
+      });
+    }
+    return { a, b, count };
   }
 
   /**
@@ -430,25 +461,37 @@ export class SessionTable {
   // Expiry
 
   /**
-   * Drops expired sessions and tombstones from the next slice of partitions. An idle-expired session
-   * goes only if `isSettled` says that no member can revive it (P4).
+   * Does the next slice of a sweep over all partitions, which drops expired sessions and tombstones.
+   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). Returns
+   * whether the sweep has more slices.
    */
-  collect(nowMs: Millis, isSettled: (summary: SessionSummary) => boolean): void {
+  collect(nowMs: Millis, isSettled: (summary: SessionSummary) => boolean): boolean {
     const { clockMarginMs } = this.#context.limits;
     const deadMs = nowMs - clockMarginMs;
     const forgotten: SessionId[] = [];
-    for (let i = 0, checks = 0; i < PARTITION_COUNT && checks < EXPIRY_CHECKS_PER_CALL; i++) {
+    const sweep = (this.#sweep ??= { partitionsLeft: PARTITION_COUNT, keptCount: 0 });
+    let checks = 0;
+    while (sweep.partitionsLeft > 0 && checks + forgotten.length < EXPIRY_CHECKS_PER_SLICE) {
+      sweep.partitionsLeft -= 1;
       const partition = this.#nextCollectedPartition;
       this.#nextCollectedPartition = (partition + 1) % PARTITION_COUNT;
-      checks += this.#records.countOf(partition) + this.#tombstones.countOf(partition);
       for (const summary of this.#expiredIn(partition, deadMs)) {
+        checks += 1;
         const isOver = lifetimeAt(summary, deadMs) === "over";
         if (isOver || isSettled(summary)) this.drop(summary.session, isOver ? "absolute" : "idle");
+        else sweep.keptCount += 1;
       }
       for (const id of this.#tombstones.forgettable(partition, nowMs, clockMarginMs)) {
         forgotten.push(id);
       }
     }
+    if (sweep.partitionsLeft === 0 || sweep.keptCount >= KEPT_PER_SWEEP_MAX)
+      this.#sweep = undefined;
+    this.#forgetTombstones(forgotten);
+    return this.#sweep !== undefined;
+  }
+
+  #forgetTombstones(forgotten: readonly SessionId[]): void {
     if (forgotten.length === 0) return;
     for (const id of forgotten) {
       this.#sums.change(id, this.#tombstoneDigest(id), undefined);
@@ -477,7 +520,7 @@ export class SessionTable {
 
   #expiredIn(partition: number, deadMs: Millis): SessionSummary[] {
     const expired: SessionSummary[] = [];
-    this.#records.visit(partition, (record) => {
+    this.#records.visitDue(partition, deadMs, (record) => {
       const recorded = isPlaceholder(record) ? undefined : lifetimesIn(record);
       if (recorded && lifetimeAt(recorded, deadMs) === "live") return;
       const id = sessionOf(record);
@@ -556,13 +599,13 @@ export class SessionTable {
     if (digest !== summedDigest) this.#sums.change(id, summedDigest, digest);
     session.summedDigest = digest;
     // The old record could claim a longer life than the session has now.
-    if (isInHotList(session)) return this.#records.set(id, PLACEHOLDER);
+    if (isInHotList(session)) return this.#records.set(id, PLACEHOLDER, expiresAtMs(session));
 
     session.close();
     if (!session.isRecorded) {
       this.#count(session);
       const record = session.toRecord();
-      this.#records.set(id, record ?? PLACEHOLDER);
+      this.#records.set(id, record ?? PLACEHOLDER, expiresAtMs(session));
       session.isRecorded = record !== undefined;
     }
     if (session.isRecorded) this.#release(session);

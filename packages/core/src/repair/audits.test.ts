@@ -1,11 +1,11 @@
 /** Audits between two real replicas whose pushes are lost. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Limits } from "./config.js";
-import { type NodeId, partitionOf } from "./ids.js";
-import type { Message } from "./messages.js";
-import { connect, dropping, settle, TestNode, TestRuntime } from "./model/node.suite.js";
-import { sessionId, START_MS } from "./session/model/table.suite.js";
+import type { Limits } from "../config.js";
+import { type NodeId, partitionOf } from "../ids.js";
+import type { Message } from "../messages.js";
+import { connect, dropping, settle, TestNode, TestRuntime } from "../model/node.suite.js";
+import { sessionId, START_MS } from "../session/model/table.suite.js";
 
 const NO_PUSH = dropping("push");
 const countOf = (messages: Message[], type: string) =>

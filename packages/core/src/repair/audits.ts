@@ -15,8 +15,8 @@
  *
  * What audits prove also decides when an expired session may be dropped: {@link Retention}.
  */
-import type { Context } from "./context.js";
-import type { EventBody } from "./events.js";
+import type { Context } from "../context.js";
+import type { EventBody } from "../events.js";
 import {
   type Bytes,
   type Millis,
@@ -24,8 +24,8 @@ import {
   PARTITION_COUNT,
   partitionOf,
   type SessionId,
-} from "./ids.js";
-import { type Membership, TICK_MS } from "./membership.js";
+} from "../ids.js";
+import { type Membership, TICK_MS } from "../membership.js";
 import {
   type AuditMessage,
   CELL_BYTES,
@@ -38,11 +38,10 @@ import {
   type PartitionsMessage,
   type SyncMessage,
   type WholeItem,
-} from "./messages.js";
-import { type ReplicatedSessions, UNASKED } from "./replicated-sessions.js";
-import type { AuditElement } from "./session/digests.js";
-import { lifetimeAt } from "./session/envelope.js";
-import type { SessionSummary } from "./session/table.js";
+} from "../messages.js";
+import { type ReplicatedSessions, UNASKED } from "../replicated-sessions.js";
+import type { AuditElement } from "../session/digests.js";
+import type { Retention } from "./retention.js";
 
 /** Enough to name two changed sessions nine times in ten. */
 const CELLS_FIRST = 8;
@@ -539,124 +538,4 @@ function cellsFor(partitionCount: number, sessionCount: number): number {
   const cells = Math.min(CELLS_MAX, Math.ceil(differences * CELLS_PER_SESSION) + 8);
   const listBytes = (sessionCount * partitionCount * LIST_ENTRY_BYTES) / PARTITION_COUNT;
   return cells * CELL_BYTES < listBytes ? cells : 0;
-}
-
-/** How many settled sessions one collection checks for having been dropped. */
-const SWEPT_MAX = 10_000;
-
-interface Moment {
-  /** By the slowest clock of a live member. The median could be wrong, and a drop is final. */
-  readonly earliestMs: Millis;
-  /** By the monotonic clock, on which changes of sessions are noted. */
-  readonly elapsedMs: Millis;
-}
-
-const NEVER: Moment = { earliestMs: 0, elapsedMs: Number.NEGATIVE_INFINITY };
-
-/**
- * Decides when an idle session may be dropped before its absolute end (P4): every member was seen
- * with the same copy or none after it had expired, so no member has a touch that would revive it.
- */
-export class Retention {
-  readonly #context: Context;
-  readonly #membership: Membership;
-  readonly #sessions: ReplicatedSessions;
-  /** The last comparison with each member, and when the partitions that differed were last equal. */
-  readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
-  /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
-  readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
-  /** Expired sessions, and when each member was seen with the same copy or none. */
-  readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
-  #sweep = this.#settled.keys();
-
-  constructor(context: Context, membership: Membership, sessions: ReplicatedSessions) {
-    this.#context = context;
-    this.#membership = membership;
-    this.#sessions = sessions;
-  }
-
-  /** All partitions except `differing` are equal on `peer` now. */
-  compared(peer: NodeId, differing: readonly number[]): void {
-    const earlier = new Map<number, Moment>();
-    for (const partition of differing) {
-      // The numbers may come from the peer.
-      if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
-    }
-    this.#comparisons.set(peer, { moment: this.#now(), earlier });
-  }
-
-  /**
-   * All sessions except `differing` are equal on `peer` now. Without this, two expired sessions in
-   * one partition could keep each other from being dropped.
-   */
-  comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
-    this.#exact.set(peer, { moment: this.#now(), differing: new Set(differing) });
-  }
-
-  /** When the session's partition was last equal on `peer`; 0 for never. */
-  comparedAtMs(peer: NodeId, session: SessionId): Millis {
-    return this.#equalAt(peer, partitionOf(session)).earliestMs;
-  }
-
-  /** `peer` has the same copy of a session, or none. Returns whether the session has expired. */
-  settleIfExpired(peer: NodeId, session: SessionId): boolean {
-    const local = this.#sessions.table.get(session);
-    const now = this.#now();
-    const deadMs = now.earliestMs - this.#context.limits.clockMarginMs;
-    if (!local || lifetimeAt(local.envelope, deadMs) === "live") return false;
-    const moments = this.#settled.get(session) ?? new Map<NodeId, Moment>();
-    this.#settled.set(session, moments.set(peer, now));
-    return true;
-  }
-
-  /** The peer's process ended, and its data with it. */
-  forget(peer: NodeId): void {
-    this.#comparisons.delete(peer);
-    this.#exact.delete(peer);
-    for (const moments of this.#settled.values()) moments.delete(peer);
-  }
-
-  /** Drops the dead sessions of one slice of the table. */
-  collect(): void {
-    const { table, unreadable, replaced } = this.#sessions;
-    const members = this.#membership.expected();
-    table.collect(this.#now().earliestMs, (summary) => {
-      return members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
-    });
-    unreadable.collect();
-    replaced.collect();
-    for (let i = 0; i < SWEPT_MAX; i++) {
-      const { value: session, done } = this.#sweep.next();
-      if (done === true) {
-        this.#sweep = this.#settled.keys();
-        return;
-      }
-      if (!table.has(session)) this.#settled.delete(session);
-    }
-  }
-
-  #cannotRevive(member: NodeId, summary: SessionSummary): boolean {
-    const { session, changedAtMs } = summary;
-    const exact = this.#exact.get(member);
-    const moments = [
-      exact && !exact.differing.has(session) ? exact.moment : NEVER,
-      this.#equalAt(member, partitionOf(session)),
-      this.#settled.get(session)?.get(member) ?? NEVER,
-    ];
-    return moments.some(({ earliestMs, elapsedMs }) => {
-      // A comparison from before the last change says nothing about this copy.
-      if (elapsedMs <= changedAtMs) return false;
-      return lifetimeAt(summary, earliestMs - this.#context.limits.clockMarginMs) !== "live";
-    });
-  }
-
-  #equalAt(member: NodeId, partition: number): Moment {
-    const comparison = this.#comparisons.get(member);
-    return comparison?.earlier.get(partition) ?? comparison?.moment ?? NEVER;
-  }
-
-  #now(): Moment {
-    const earliestMs = this.#context.wallMs() - this.#membership.clockAheadMs();
-    return { earliestMs, elapsedMs: this.#context.elapsedMs() };
-  }
 }
