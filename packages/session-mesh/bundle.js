@@ -54,6 +54,7 @@ async function make() {
   const { exports } = JSON.parse(readFileSync(`${HERE}/package.json`, "utf8"));
   // Apps get the command as a binary, and cannot import it.
   delete exports["./command"];
+  delete exports["./node-version"];
   const sources = Object.values(exports).flatMap((each) => each["session-mesh-source"] ?? []);
   await bundleModules([...sources, "./src/command/bin.ts"]);
   await bundleCommonJs(sources);

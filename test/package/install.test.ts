@@ -302,7 +302,9 @@ test("the packed manifest matches the source manifest", () => {
     JSON.parse(readFileSync(join(ROOT, path), "utf8")) as never;
   const [packed, sources] = [read("package.json"), read("packages/session-mesh/package.json")];
   // Only the sidecar imports the command. Apps get it as a binary.
-  const entries = Object.keys(sources.exports).filter((entry) => entry !== "./command");
+  const entries = Object.keys(sources.exports).filter(
+    (entry) => !["./command", "./node-version"].includes(entry),
+  );
   expect(Object.keys(packed.exports)).toEqual(entries);
   expect(packed.peerDependencies).toEqual(sources.peerDependencies);
 });

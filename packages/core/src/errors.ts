@@ -363,7 +363,7 @@ export const ERRORS = {
   },
   SM_CONFIG_NOT_JSON: { problem: "{place}: {problem}.", remedy: "{remedy}." },
   SM_CONFIG_NOT_OBJECT: {
-    problem: "{file} must contain one object.",
+    problem: "{file} must contain one object in JSON; YAML, TOML and env files are not read.",
     remedy: 'Write it as { "redis": {} }, for example.',
   },
   SM_CONFIG_UNREADABLE: {

@@ -10,6 +10,7 @@ import { createNameLookup } from "./discovery-lookup.js";
 import { Mesh } from "./mesh.js";
 import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 import { deriveNamingKeys } from "./naming-keys.js";
+import { falseSecrets } from "./settings/false-secrets.js";
 import { openDevelopmentStorage } from "./storage/development-storage.js";
 import { type Clock, systemClock } from "./timers.js";
 import { createCredentials } from "./transports/handshake.js";
@@ -62,7 +63,10 @@ async function assemble(
   const checked: CheckedOptions = storage ? { ...given, storage, durability: "disk" } : given;
   const { limits, seeds, durability, adminUrl } = checked;
   const node = (checked.node ?? createNodeName()) as NodeId;
-  const discovery = createDiscovery(checked, node);
+  const log = (line: string): void => checked.log(`[session-mesh] ${node}: ${line}`);
+  falseSecrets("secret", given.secrets).forEach((line) => log(line));
+  falseSecrets("idKey", given.idKey).forEach((line) => log(line));
+  const discovery = createDiscovery(checked, log);
   const signalling = new MeshSignalling(node);
   return new Mesh({
     options: checked,
@@ -112,11 +116,14 @@ function createTransport(
   return composeTransports({ webSockets, webRtc: webRtc(signalling, { frameBytesMax }) });
 }
 
-function createDiscovery({ seeds, discovery, log }: CheckedOptions, node: string): Discovery {
+function createDiscovery(
+  { seeds, discovery }: CheckedOptions,
+  log: (line: string) => void,
+): Discovery {
   return new Discovery(seeds, {
     lookup: createNameLookup(discovery.servers),
     intervalMs: discovery.intervalMs,
-    log: (line) => log(`[session-mesh] ${node}: ${line}`),
+    log,
   });
 }
 

@@ -12,13 +12,14 @@ import type { Millis } from "@session-mesh/core";
 import { dnsNameOf, withHost } from "./addresses.js";
 import type { NameLookup } from "./discovery-lookup.js";
 import { logLine } from "./log-lines.js";
+import type { Duration } from "./settings/units.js";
 
 /** How seeds that are names are looked up. */
 export interface DiscoveryOptions {
   /** DNS servers to ask, as `"10.0.0.10"` or `"10.0.0.10:5353"`. Default: as the machine does. */
   readonly servers?: readonly string[];
   /** How long between two lookups, give or take a fifth. @default 10_000 */
-  readonly intervalMs?: Millis;
+  readonly intervalMs?: Duration;
 }
 
 /** Addresses taken of one name: as many as a node remembers members by default. */

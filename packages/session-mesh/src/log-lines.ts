@@ -35,6 +35,10 @@ export const LOG_LINES = {
     problem: "{peer} knows no cookie secret of this node: users who change nodes are logged out.",
     remedy: "Set the same `secret` of meshSession on every node.",
   },
+  SM_FALSE_SECRET: {
+    problem: "`{key}` is no secret but {kind}, which anyone can guess.",
+    remedy: "Replace it with the output of `openssl rand -hex 32`, as SECRETS.md describes.",
+  },
   SM_LISTENER_FAILED: {
     problem: "An event listener of this app throws an error.",
     remedy: "Correct the app. Further errors of listeners are not logged.",
@@ -119,6 +123,23 @@ export const LOG_LINES = {
   SM_OPEN_FILES: {
     problem: "{bounds}, but this process can open only {filesMax} files.",
     remedy: "Raise LimitNOFILE (or ulimit -n) to at least {needed}, or lower `redis.clientsMax`.",
+  },
+  SM_SETTING_TWICE: {
+    problem:
+      "`{key}` stands twice in the configuration ({where}), and the earlier {lost} is ignored.",
+    remedy: "Join the two into one.",
+  },
+  SM_SETTING_DECIMAL_POINT: {
+    problem: "`{key}` ({where}) is read as {value}: its point is a decimal point.",
+    remedy: "Write the number without separators.",
+  },
+  SM_SETTING_AS_WRITTEN: {
+    problem: "The value of `{key}` includes {what}, and is used as it is.",
+    remedy: "Correct it only if no node, client or stored session depends on it yet.",
+  },
+  SM_SECRET_OR_COMMENT: {
+    problem: "A line of `secret` or `secretFile` begins with `#`, and counts as a secret.",
+    remedy: "If it is a comment, remove it or put a blank after the `#`.",
   },
   SM_UNKNOWN_VARIABLE: {
     problem: "The variable {name} is ignored: no configuration key has that name.",

@@ -24,6 +24,7 @@ import {
 import type { DiscoveryOptions } from "./discovery.js";
 import { meshError } from "./mesh-error.js";
 import { requireOptions } from "./required.js";
+import { type Duration, type InNumbers, inNumbers } from "./settings/units.js";
 import type { SessionStorage } from "./storage/session-storage.js";
 import {
   type DialTls,
@@ -48,7 +49,7 @@ export type ListenOptions =
     }
   | { readonly server: Server; readonly path?: string };
 
-/** How a node is set up. */
+/** How a node is set up. Durations and sizes can have units, as in `"30m"` and `"512MB"`. */
 export interface MeshOptions {
   /** @default { host: "127.0.0.1", port: 0 } */
   readonly listen?: ListenOptions;
@@ -82,9 +83,9 @@ export interface MeshOptions {
   /** This node's name, unique in the cluster. Default: host name and a random part. */
   readonly node?: string;
   /** How long after its last use a session expires. @default 86_400_000, one day */
-  readonly idleMs?: Millis;
+  readonly idleMs?: Duration;
   /** How long after its creation a session expires whatever happens; finite. @default 30 days */
-  readonly absoluteMs?: Millis;
+  readonly absoluteMs?: Duration;
   /**
    * Where a session names its user, as `"user.id"` or `["passport", "user"]`: for `sessions.revoke`
    * and `sessions.ofUser`. The same on every node.
@@ -93,13 +94,13 @@ export interface MeshOptions {
   /** How many peers a commit waits for, unless it says otherwise. @default 1 */
   readonly acks?: number | "all";
   /** How long a commit waits for acknowledgements. @default 100 */
-  readonly ackDeadlineMs?: Millis;
+  readonly ackDeadlineMs?: Duration;
   /** After how long a node whose seeds are all unreachable is ready alone. @default 10_000 */
-  readonly joinGraceMs?: Millis;
+  readonly joinGraceMs?: Duration;
   /** Never ready before a seed was joined. @default false */
   readonly requirePeers?: boolean;
   /** Bounds and periods; see {@link Limits}. */
-  readonly limits?: Partial<Limits>;
+  readonly limits?: { readonly [Name in keyof Limits]?: LimitValue<Name> };
   /**
    * The URL of this node's admin server, such as `http://10.0.0.5:9464`. Nodes exchange these URLs,
    * so that the visualizer finds all of them.
@@ -124,6 +125,10 @@ export interface MeshOptions {
   /** Takes the few lines that an operator must see. @default console.warn */
   readonly log?: (line: string) => void;
 }
+
+type LimitValue<Name> = Name extends `${string}${"Ms" | "Bytes"}${string}`
+  ? number | string
+  : number;
 
 /** Options that were checked, with their defaults. */
 export interface CheckedOptions {
@@ -175,7 +180,7 @@ const acks: Check = (value) =>
 const delayMs: Check = (value) =>
   value === 0 || durationMs(value) === undefined
     ? undefined
-    : "must be a finite number of milliseconds, 0 or more";
+    : 'must be a finite number of milliseconds, 0 or more, or a duration such as "30s"';
 
 const absoluteMs: Check = (value) =>
   value === Number.POSITIVE_INFINITY
@@ -213,7 +218,7 @@ type Check = (value: unknown) => string | undefined;
 const durationMs: Check = (value) =>
   typeof value === "number" && Number.isFinite(value) && value > 0
     ? undefined
-    : "must be a finite number of milliseconds above 0";
+    : 'must be a finite number of milliseconds above 0, or a duration such as "30m"';
 
 const address: Check = (value) => {
   const parsed = parseAddress(value);
@@ -417,8 +422,9 @@ const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
 };
 
 /** Checks every option by itself and fills in defaults. Throws a MeshError; nothing is opened. */
-export function checkOptions(options: MeshOptions): CheckedOptions {
-  requireOptions(options, Object.keys(CHECKS), "createMesh");
+export function checkOptions(written: MeshOptions): CheckedOptions {
+  requireOptions(written, Object.keys(CHECKS), "createMesh");
+  const options = inNumbers(written);
   const given: Readonly<Record<string, unknown>> = { ...options };
   for (const [option, value] of Object.entries(given)) {
     if (value === undefined) continue;
@@ -474,7 +480,7 @@ function withLifetimes({
   absoluteMs: lifetimeMs,
   ackDeadlineMs,
   limits,
-}: MeshOptions): Limits {
+}: InNumbers<MeshOptions>): Limits {
   const merged = { ...DEFAULT_LIMITS, ...limits };
   return {
     ...merged,

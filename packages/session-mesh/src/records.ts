@@ -29,10 +29,15 @@ export {
   type View,
   type WantedAcks,
 } from "@session-mesh/core";
+export { hostPort, parseAddress } from "./addresses.js";
 export { KeyedHash } from "./keyed-hash.js";
 export { logLine } from "./log-lines.js";
+export { VERSION } from "./observe/version.js";
 export { RecentMap } from "./recent-map.js";
 export type { SessionRecords } from "./session-records.js";
+export { falseSecrets, isComment } from "./settings/false-secrets.js";
+export { quantityOf, withoutUnit } from "./settings/units.js";
+export { SECRETS_MAX } from "./transports/handshake.js";
 export {
   type IssuedTokens,
   isTokenName,

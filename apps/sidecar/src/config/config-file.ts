@@ -5,13 +5,19 @@
  * jsonc-parser, because it is what editors read such files with, and it names the place of every error.
  */
 import { readFileSync } from "node:fs";
-import { getNodeValue, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser";
+import {
+  getNodeValue,
+  type Node,
+  type ParseError,
+  parseTree,
+  printParseErrorCode,
+} from "jsonc-parser";
+import { logLine } from "session-mesh/records";
 import { configError } from "./config-error.js";
+import { decodeText, hasDoubtfulPoint } from "./written-text.js";
 
 /** An object of the file. */
 export type Tree = { [name: string]: unknown };
-
-const UTF_16_MARK = Buffer.of(0xff, 0xfe);
 
 /** What is wrong and what to do, by the parser's names for it. */
 const PROBLEMS: Readonly<Record<string, readonly [problem: string, remedy: string]>> = {
@@ -33,47 +39,84 @@ const PROBLEMS: Readonly<Record<string, readonly [problem: string, remedy: strin
 };
 
 /** Reads a file. Throws a ConfigError that says where it is wrong. */
-export function readConfigFile(file: string): Tree {
+export function readConfigFile(file: string, warn: (line: string) => void): Tree {
   const text = readText(file);
   const errors: ParseError[] = [];
-  let tree: unknown;
   try {
     const root = parseTree(text, errors, { allowTrailingComma: true });
-    tree = root && getNodeValue(root);
+    if (root?.type !== "object") throw configError("SM_CONFIG_NOT_OBJECT", { file });
+    const [first] = errors;
+    if (first) {
+      const place = `${file}:${positionOf(text, first.offset)}`;
+      throw configError("SM_CONFIG_NOT_JSON", { place, ...describe(text, first) });
+    }
+    warnOfDoubts(root, [], { file, text, warn });
+    return getNodeValue(root) as Tree;
   } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    throw configError("SM_CONFIG_NOT_OBJECT", { file });
+    // Nested too deeply for the stack.
+    throw error instanceof RangeError ? configError("SM_CONFIG_NOT_OBJECT", { file }) : error;
   }
-  const [first] = errors;
-  if (first && tree !== undefined) {
-    const { position, ...message } = describe(text, first);
-    throw configError("SM_CONFIG_NOT_JSON", { place: `${file}:${position}`, ...message });
-  }
-  if (typeof tree === "object" && tree !== null && !Array.isArray(tree)) return tree as Tree;
-  throw configError("SM_CONFIG_NOT_OBJECT", { file });
 }
 
 function readText(file: string): string {
-  let bytes: Buffer;
   try {
-    bytes = readFileSync(file);
+    return decodeText(readFileSync(file));
   } catch (error) {
     throw configError("SM_CONFIG_UNREADABLE", { reason: (error as Error).message });
   }
-  // Some editors and shells of Windows write UTF-16.
-  const encoding = bytes.subarray(0, 2).equals(UTF_16_MARK) ? "utf-16le" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes);
+}
+
+interface Reading {
+  readonly file: string;
+  readonly text: string;
+  warn(line: string): void;
+}
+
+/** Valid JSON that may not mean what it says: a key that stands twice, and `100.000`. */
+function warnOfDoubts(node: Node, path: readonly string[], reading: Reading): void {
+  const { file, text, warn } = reading;
+  const placeOf = ({ offset }: Node): string => `${file}:${positionOf(text, offset)}`;
+  if (
+    node.type === "number" &&
+    hasDoubtfulPoint(text.slice(node.offset, node.offset + node.length))
+  ) {
+    const values = { key: path.join("."), where: placeOf(node), value: node.value as number };
+    warn(logLine("SM_SETTING_DECIMAL_POINT", values));
+  }
+  const earlier = new Map<string, Node>();
+  for (const child of node.children ?? []) {
+    const [name, value] = child.type === "property" ? (child.children ?? []) : [];
+    if (!name || !value) {
+      warnOfDoubts(child, path, reading);
+      continue;
+    }
+    const key = [...path, name.value as string];
+    const lost = earlier.get(name.value);
+    if (lost) {
+      const within = lost.type === "object" ? Object.keys(getNodeValue(lost)) : [];
+      const names = within.map((each) => `\`${[...key, each].join(".")}\``).join(", ");
+      const values = { key: key.join("."), where: placeOf(name), lost: names || "value" };
+      warn(logLine("SM_SETTING_TWICE", values));
+    }
+    earlier.set(name.value, value);
+    warnOfDoubts(value, key, reading);
+  }
+}
+
+function positionOf(text: string, offset: number): string {
+  const before = text.slice(0, offset).split(/\r\n|\r|\n/);
+  return `${before.length}:${(before.at(-1)?.length ?? 0) + 1}`;
 }
 
 function describe(
   text: string,
   { error, offset }: ParseError,
-): { readonly position: string; readonly problem: string; readonly remedy: string } {
-  const before = text.slice(0, offset).split(/\r\n|\r|\n/);
-  const column = (before.at(-1)?.length ?? 0) + 1;
+): { problem: string; remedy: string } {
+  if (text[offset] === "#")
+    return { problem: "this is not JSON", remedy: "Begin comments with `//`" };
   const [problem, remedy] = PROBLEMS[printParseErrorCode(error)] ?? [
     "this is not JSON",
     "Correct the syntax",
   ];
-  return { position: `${before.length}:${column}`, problem, remedy };
+  return { problem, remedy };
 }

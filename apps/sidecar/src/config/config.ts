@@ -52,7 +52,7 @@ export interface Config {
 export interface AdminConfig {
   readonly host: string;
   readonly port: number;
-  readonly token?: string | undefined;
+  readonly token?: string | readonly string[] | undefined;
   readonly tokenFile?: string | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly origins?: readonly string[] | undefined;

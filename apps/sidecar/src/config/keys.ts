@@ -2,8 +2,11 @@
  * The keys of the configuration, one by one: what each is called in a file, as a flag and as a
  * variable, found by walking the schema.
  */
+import { withoutUnit } from "session-mesh/records";
 import { z } from "zod";
+import { KEPT_AS_WRITTEN } from "./kept-values.js";
 import { configSchema, type KeyNotes } from "./schema.js";
+import { bare } from "./written-text.js";
 
 /** One key that holds a value, not further keys. */
 export interface ConfigKey {
@@ -19,9 +22,14 @@ export interface ConfigKey {
   readonly defaultValue: unknown;
   /** The value that a text of a flag or variable stands for; the schema judges it. */
   fromText(text: string): unknown;
-  /** What people mean by a value, wherever it was given: blanks and letter case aside. */
+  /** What people mean by a value, wherever it was given: blanks, letter case and units aside. */
   meant(value: unknown): unknown;
 }
+
+const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
+  ...["true", "yes", "on", "1"].map((word) => [word, true] as const),
+  ...["false", "no", "off", "0"].map((word) => [word, false] as const),
+]);
 
 /** Every key, in the order of the schema. */
 export const CONFIG_KEYS: readonly ConfigKey[] = walk(configSchema, []);
@@ -29,23 +37,24 @@ export const CONFIG_KEYS: readonly ConfigKey[] = walk(configSchema, []);
 function walk(schema: z.core.$ZodType, path: readonly string[]): ConfigKey[] {
   const { inner, defaultValue } = unwrap(schema);
   if (inner instanceof z.ZodObject) {
-    return Object.entries(inner.shape).flatMap(([name, child]) => walk(child, [...path, name]));
+    return Object.entries(inner.shape).flatMap(([key, child]) => walk(child, [...path, key]));
   }
   // What has a place and no meaning yet.
   if (inner instanceof z.ZodUndefined) return [];
   const noted = z.globalRegistry.get(schema) as Partial<KeyNotes> | undefined;
   const { description = "", isSecret = false } = noted ?? {};
+  const name = path.join(".");
+  const isKept = isSecret || KEPT_AS_WRITTEN.includes(name);
   return [
     {
-      name: path.join("."),
+      name,
       path,
       variable: `SESSION_MESH_${path.map(upperSnake).join("_")}`,
       description,
       isSecret,
       defaultValue,
-      fromText: (text) => valueOf(text, inner, isSecret),
-      // The bytes of a secret are what they are: all nodes must read the same.
-      meant: (value) => (isSecret ? value : meantBy(value, inner)),
+      fromText: (text) => valueOf(isKept ? text : bare(text), inner, isSecret),
+      meant: (value) => (isKept ? value : meantBy(withoutUnit(name, value), inner)),
     },
   ];
 }
@@ -69,7 +78,8 @@ function upperSnake(name: string): string {
 
 /** Text where text is wanted; else JSON, or a list with commas, or the text after all. */
 function valueOf(text: string, schema: z.core.$ZodType, isSecret: boolean): unknown {
-  if (schema instanceof z.ZodString || schema instanceof z.ZodEnum) return text;
+  const isWord = schema instanceof z.ZodEnum || schema instanceof z.ZodBoolean;
+  if (isWord || schema instanceof z.ZodString) return text;
   const isList = schema instanceof z.ZodArray;
   try {
     const value = JSON.parse(text) as unknown;
@@ -84,13 +94,14 @@ function valueOf(text: string, schema: z.core.$ZodType, isSecret: boolean): unkn
 function meantBy(value: unknown, schema: z.core.$ZodType): unknown {
   if (Array.isArray(value)) {
     return value
-      .map((item: unknown) => (typeof item === "string" ? item.trim() : item))
+      .map((item: unknown) => (typeof item === "string" ? bare(item) : item))
       .filter((item) => item !== "");
   }
   if (typeof value !== "string") return value;
-  if (schema instanceof z.ZodEnum || schema instanceof z.ZodUnion)
-    return value.trim().toLowerCase();
-  if (!(schema instanceof z.ZodBoolean)) return value;
   const word = value.trim().toLowerCase();
-  return word === "true" || word === "false" ? word === "true" : value;
+  if (schema instanceof z.ZodString) return value.trim();
+  if (schema instanceof z.ZodBoolean) return BOOLEANS.get(word) ?? value;
+  // Templates put numbers in quotes.
+  if (/^\d+$/.test(word)) return Number(word);
+  return schema instanceof z.ZodEnum || schema instanceof z.ZodUnion ? word : value;
 }

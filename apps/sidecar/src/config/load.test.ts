@@ -154,9 +154,9 @@ describe("lists", () => {
     expect([keys.localKeys, read]).toEqual([["12"], secret]);
   });
 
-  test("blanks in secrets stay: every node must read the same", () => {
+  test("a secret with a blank before it counts with and without the blank", () => {
     const environment = { SESSION_MESH_SECRET: `${KEY}-new, ${KEY}-old` };
-    expect(load({}, { environment }).secret).toEqual([`${KEY}-new`, ` ${KEY}-old`]);
+    expect(load({}, { environment }).secret).toEqual([`${KEY}-new`, ` ${KEY}-old`, `${KEY}-old`]);
   });
 });
 

@@ -4,14 +4,16 @@
  * Every problem says which key, where it was given, and the remedy; all of them at once.
  */
 import type { z } from "zod";
-import { errorMessage, logLine } from "session-mesh/records";
+import { errorMessage, logLine, quantityOf } from "session-mesh/records";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
 import { readConfigFile, type Tree } from "./config-file.js";
+import { reviewKeptValues } from "./kept-values.js";
 import { CONFIG_KEYS } from "./keys.js";
 import { checkPlacement } from "./placement.js";
 import { configSchema } from "./schema.js";
-import { readSecretFiles } from "./secret-files.js";
+import { readSecrets } from "./secrets.js";
+import { bare, hasDoubtfulPoint } from "./written-text.js";
 
 /** What the configuration is made of. */
 export interface ConfigSources {
@@ -28,18 +30,27 @@ export interface LoadedConfig {
   readonly warnings: readonly string[];
 }
 
+const WITH_UNIT = { duration: 'a duration such as "30s"', size: 'a size such as "512MB"' };
+
 /** Reads and checks everything. Throws a ConfigError; nothing was opened. */
 export function loadConfig(sources: ConfigSources): LoadedConfig {
-  const tree = sources.file === undefined ? {} : readConfigFile(sources.file);
+  const environment = withoutServiceLinks(sources.environment);
+  const warnings = unknownVariables(environment);
+  const warn = (line: string): void => void warnings.push(line);
+  const tree = sources.file === undefined ? {} : readConfigFile(sources.file, warn);
   const origins = new Map<string, string>();
   for (const { name, path, variable, fromText, meant } of CONFIG_KEYS) {
     for (const [origin, text] of [
-      [variable, sources.environment[variable]],
+      [variable, environment[variable]],
       [`--${name}`, sources.flags[name]],
     ] as const) {
       if (text === undefined) continue;
       setAt(tree, path, fromText(text));
       origins.set(name, origin);
+      if (hasDoubtfulPoint(text) && typeof fromText(text) === "number") {
+        const value = Number(bare(text));
+        warn(logLine("SM_SETTING_DECIMAL_POINT", { key: name, where: origin, value }));
+      }
     }
     changeAt(tree, path, meant);
   }
@@ -48,9 +59,23 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     const describe = (issue: z.core.$ZodIssue): string[] => describeIssue(issue, origins, sources);
     throw new ConfigError([...new Set(parsed.error.issues.flatMap(describe))]);
   }
-  const config = readSecretFiles(parsed.data);
+  const config = reviewKeptValues(
+    readSecrets(parsed.data, environment["SESSION_MESH_SECRET"], warn),
+    warn,
+  );
   checkPlacement(config);
-  return { config, warnings: unknownVariables(sources.environment) };
+  return { config, warnings };
+}
+
+/**
+ * Kubernetes describes each Service to every pod in variables. One named `session-mesh-admin` would
+ * set SESSION_MESH_ADMIN_PORT to `tcp://10.96.0.7:9464`.
+ */
+function withoutServiceLinks(all: ConfigSources["environment"]): ConfigSources["environment"] {
+  const isLink = ([name, value = ""]: [string, string | undefined]): boolean =>
+    /_SERVICE_(HOST|PORT)(_|$)|_PORT_\d+_(TCP|UDP|SCTP)(_|$)/.test(name) ||
+    (name.endsWith("_PORT") && /^(tcp|udp|sctp):\/\//.test(value));
+  return Object.fromEntries(Object.entries(all).filter((variable) => !isLink(variable)));
 }
 
 function setAt(tree: Tree, path: readonly string[], value: unknown): void {
@@ -88,7 +113,9 @@ function describeIssue(
   const key = CONFIG_KEYS.find((each) => name === each.name || name.startsWith(`${each.name}.`));
   const origin = origins.get(key?.name ?? name) ?? sources.file;
   const where = origin === undefined ? "" : ` (${origin})`;
-  return [errorMessage("SM_CONFIG_INVALID", { key: name, where, problem: issue.message })];
+  const quantity = issue.code === "invalid_type" ? quantityOf(name) : undefined;
+  const problem = issue.message + (quantity ? `, or ${WITH_UNIT[quantity]}` : "");
+  return [errorMessage("SM_CONFIG_INVALID", { key: name, where, problem })];
 }
 
 function describeUnknown(path: readonly string[], { file }: ConfigSources): string {

@@ -24,9 +24,8 @@ function idKeyProblems({ idKey, listen, advertise, seeds }: Config): string[] {
   if (idKey !== undefined) return [];
   const outside = [
     ...(isLoopbackHost(listen.host) ? [] : [listen.host]),
-    ...(advertise === undefined ? [] : [advertise]),
-    ...seeds,
-  ].find((address) => address === listen.host || !isLoopbackAddress(address));
+    ...[advertise ?? [], seeds].flat().filter((address) => !isLoopbackAddress(address)),
+  ].at(0);
   if (outside === undefined) return [];
   return [errorMessage("SM_CONFIG_ID_KEY_REQUIRED", { place: outside })];
 }

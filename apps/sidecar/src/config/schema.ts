@@ -6,6 +6,7 @@
  * path; JSON, because every tool writes it.
  */
 import { DEFAULT_LIMITS } from "session-mesh";
+import { parseAddress } from "session-mesh/records";
 import { z } from "zod";
 import { DEFAULT_REDIS_SETTINGS } from "../resp/redis-settings.js";
 import type { Config } from "./config.js";
@@ -50,6 +51,13 @@ const port = (): z.ZodInt => {
   const problem = "must be a port from 0 (any free port) to 65535";
   return z.int(problem).min(0, problem).max(65_535, problem);
 };
+const address = (): z.ZodString =>
+  z.string('must be an address, such as "10.0.0.6:7946"').superRefine((given, context) => {
+    const parsed = parseAddress(given.replace(/^dns:(?!\/\/)/i, ""));
+    if (parsed.ok) return;
+    const message = `${JSON.stringify(given)} ${parsed.problem}; write "10.0.0.6:7946"`;
+    context.addIssue({ code: "custom", message });
+  });
 const acks = () =>
   z.union([z.literal("all"), count(0)], 'must be "all" or a whole number of at least 0');
 const texts = (example: string): z.ZodArray<z.ZodString> =>
@@ -271,10 +279,11 @@ export const configSchema: z.ZodType<Config> = object({
     .default("default")
     .meta(notes("name of the cluster; nodes of other clusters are refused")),
   listen: listen.prefault({}),
-  advertise: text("10.0.0.5:7946")
+  advertise: address()
     .optional()
     .meta(notes("address that other nodes dial, if it differs from `listen`")),
-  seeds: texts("10.0.0.6:7946")
+  seeds: z
+    .array(address(), 'must be a list, such as ["10.0.0.6:7946"]')
     .default([])
     .meta(notes("nodes to connect to; the same list on all nodes")),
   discovery: discovery.prefault({}),

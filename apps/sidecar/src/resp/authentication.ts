@@ -10,7 +10,8 @@ import type { RedisSettings } from "./redis-settings.js";
 export function isAdmitted(settings: RedisSettings, user: Buffer, password: Buffer): boolean {
   const isUser = isSame(settings.user, user);
   if (settings.password === undefined) return isUser;
-  return isSame(settings.password, password) && isUser;
+  const spellings = [settings.password, ...(settings.otherPasswords ?? [])];
+  return spellings.map((each) => isSame(each, password)).includes(true) && isUser;
 }
 
 function isSame(expected: string, given: Buffer): boolean {

@@ -6,6 +6,8 @@ export interface RedisSettings {
   readonly user: string;
   /** What AUTH must say; without, everyone is let in. */
   readonly password?: string;
+  /** The same password as it was written, with its quotes or its line end. */
+  readonly otherPasswords?: readonly string[];
   /** How many namespaces SELECT knows. @default 16 */
   readonly databasesMax: number;
   /** Connections at once; a further one is told so and closed. @default 10_000 */

@@ -5,14 +5,21 @@
  */
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
-import { runCommand, VERBS } from "./run.js";
+import { refusesOldNode } from "./node-version.js";
 
-const args = process.argv.slice(2);
-const sidecar = args[0] === "doctor" || !VERBS.has(args[0] ?? "") ? findSidecar() : undefined;
 // A reader such as `head` may close the pipe early.
 process.stdout.on("error", () => {});
-if (sidecar) await import(pathToFileURL(sidecar).href);
-else process.exitCode = await runCommand(args);
+if (!refusesOldNode()) void main(process.argv.slice(2));
+
+async function main(args: readonly string[]): Promise<void> {
+  const [verb = ""] = args;
+  const { runCommand, VERBS } = await import("./run.js");
+  const { VERSION } = await import("../observe/version.js");
+  const sidecar = verb === "doctor" || !VERBS.has(verb) ? findSidecar() : undefined;
+  if (sidecar) await import(pathToFileURL(sidecar).href);
+  else if (verb === "--version" || verb === "-v") process.stdout.write(`${VERSION}\n`);
+  else process.exitCode = await runCommand(args);
+}
 
 function findSidecar(): string | undefined {
   try {

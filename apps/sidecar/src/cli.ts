@@ -1,0 +1,104 @@
+/**
+ * The verbs of the binary `session-mesh`, and how it ends.
+ *
+ * commander, because it prints a verb's help from what it parses and has no dependencies.
+ * Exit codes: of `serve` 0 and 1 as P7 says (session-mesh's drain-on-signal); 78 where the
+ * configuration is wrong, which no restart mends; 1 for everything else.
+ */
+import { Command, CommanderError, Option } from "commander";
+import { MeshError, type MeshOptions } from "session-mesh";
+import { runCommand, VERBS } from "session-mesh/command";
+import { VERSION } from "session-mesh/records";
+import { CONFIG_KEYS } from "./config/keys.js";
+import { loadConfig } from "./config/load.js";
+import { ConfigError, configError } from "./config/config-error.js";
+import { openFilesWarning, readLimits } from "./open-files.js";
+import { meshOptions, serve } from "./serve.js";
+import { tomcatJarVerb } from "./tomcat-jar.js";
+
+/** `EX_CONFIG` of sysexits.h. */
+const WRONG_CONFIGURATION = 78;
+
+const log = (line: string): void => {
+  process.stderr.write(`${line}\n`);
+};
+
+// A full disk beneath the log, or a reader that has gone, costs lines and not the process.
+for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
+
+const program = new Command("session-mesh").description(
+  "Shares HTTP sessions between app servers in any language, without a session server",
+);
+program.version(VERSION, "-v, --version", "prints the version");
+program.exitOverride().addCommand(serveVerb()).addCommand(tomcatJarVerb(log).exitOverride());
+for (const [name, { summary }] of VERBS) program.command(name).description(summary);
+const given = process.argv.slice(2);
+const args = given[0] === "help" ? [...given.slice(1), "--help"] : given;
+if (VERBS.has(args[0] ?? "")) process.exitCode = await runCommand(args, readForDoctor);
+else await program.parseAsync().catch(fail);
+
+/** Leaves out the storage, which a running node may have open. */
+async function readForDoctor(file: string): Promise<MeshOptions> {
+  const { config, warnings } = loadConfig({ file, environment: process.env, flags: {} });
+  for (const warning of warnings) log(`session-mesh: ${warning}`);
+  return meshOptions({ ...config, storage: undefined }, log);
+}
+
+function serveVerb(): Command {
+  const verb = new Command("serve").description(
+    "runs a node that speaks the Redis protocol, until SIGTERM",
+  );
+  const file = new Option("-c, --config <file>", "JSON file; variables and flags override it");
+  verb.addOption(file.env("SESSION_MESH_CONFIG"));
+  for (const { name, variable, description, isSecret } of CONFIG_KEYS) {
+    const option = new Option(`--${name} <value>`, `${description} [${variable}]`);
+    option.argParser((text: string, earlier: string | undefined) => {
+      if (isSecret) refuseSecret(name, variable);
+      if (earlier !== undefined) refuseSecond(name, [earlier, text]);
+      return text;
+    });
+    verb.addOption(option.hideHelp(isSecret || name.startsWith("limits.")));
+  }
+  verb.exitOverride();
+  return verb.action(async ({ config: path, ...flags }: Record<string, string>) => {
+    const { config, warnings } = loadConfig({ file: path, environment: process.env, flags });
+    const files = openFilesWarning(
+      config.redis.clientsMax,
+      readLimits(),
+      config.memcached?.clientsMax,
+    );
+    for (const warning of [...warnings, ...(files === undefined ? [] : [files])]) {
+      log(`session-mesh: ${warning}`);
+    }
+    const places = await serve(config, log);
+    process.stdout.write(`${JSON.stringify(places)}\n`);
+  });
+}
+
+/** Of two the first would be lost without a word. */
+function refuseSecond(name: string, texts: readonly string[]): never {
+  throw configError("SM_CONFIG_FLAG_TWICE", { key: name, list: texts.join(",") });
+}
+
+function refuseSecret(name: string, variable: string): never {
+  throw configError("SM_CONFIG_SECRET_FLAG", { key: name, variable });
+}
+
+function fail(error: unknown): void {
+  if (error instanceof ConfigError) {
+    for (const problem of error.problems) log(`session-mesh: ${problem}`);
+    process.exitCode = WRONG_CONFIGURATION;
+    return;
+  }
+  // Its help or its complaint was printed already.
+  if (error instanceof CommanderError) {
+    process.exitCode =
+      error.exitCode === 0 || error.code === "commander.help" ? 0 : WRONG_CONFIGURATION;
+    return;
+  }
+  log(
+    error instanceof MeshError ? error.message : `session-mesh: ${String((error as Error).stack)}`,
+  );
+  process.exitCode =
+    error instanceof MeshError && error.code === "option" ? WRONG_CONFIGURATION : 1;
+}

@@ -1,0 +1,103 @@
+/**
+ * The secrets of the configuration, given as values or in files.
+ *
+ * Another node or a client may read the same text with or without its quotes and line end, so a
+ * secret is accepted in each spelling. `idKey` can have only one, and is taken as it is written.
+ */
+import { readFileSync } from "node:fs";
+import { falseSecrets, isComment, logLine, SECRETS_MAX } from "session-mesh/records";
+import type { Config } from "./config.js";
+import { configError } from "./config-error.js";
+import { bare, decodeText } from "./written-text.js";
+
+const KEY_LENGTH_MIN = 16;
+
+/**
+ * Puts what the `…File` keys name into the keys they stand for. `variable` is the text of
+ * SESSION_MESH_SECRET. Throws a ConfigError.
+ */
+export function readSecrets(
+  config: Config,
+  variable: string | undefined,
+  warn: (line: string) => void,
+): Config {
+  const { redis, admin } = config;
+  const secrets = readList("secret", config.secret, config.secretFile);
+  const idKey = readOne("idKey", config.idKey, config.idKeyFile);
+  const password = readOne("redis.password", redis.password, redis.passwordFile);
+  const token = readOne("admin.token", admin?.token, admin?.tokenFile);
+  if (secrets.length > 1 && secrets.some((secret) => bare(secret).startsWith("#"))) {
+    warn(logLine("SM_SECRET_OR_COMMENT", {}));
+  }
+  // The mesh reports its own two keys.
+  falseSecrets("redis.password", password).forEach(warn);
+  falseSecrets("admin.token", token).forEach(warn);
+  const [meantPassword, ...otherPasswords] = spellings(password ?? "").reverse();
+  return {
+    ...config,
+    secret: oneOrList(meshSecrets(secrets, variable)),
+    idKey,
+    redis: { ...redis, password: meantPassword, otherPasswords },
+    admin: admin && {
+      ...admin,
+      // A header cannot carry blanks. The admin server refuses a token that has them within.
+      token: token && (oneOrList(spellings(token).filter(isBearer)) ?? token),
+    },
+  };
+}
+
+const isBearer = (token: string): boolean => !/\s/.test(token) && token.length >= KEY_LENGTH_MIN;
+
+/** As written, then as meant. */
+function spellings(text: string): string[] {
+  return [...new Set([text, bare(text)])].filter(Boolean);
+}
+
+/** Those as written come first: the first secret signs new ids, also on nodes that still run. */
+function meshSecrets(written: readonly string[], variable = ""): string[] {
+  const isQuoted = bare(variable) !== variable.trim();
+  // Quotes around a list: version 0.1 read it as one secret, and 0.5 split it with the quotes on.
+  const unquoted = isQuoted ? [bare(variable), ...bare(variable).split(",")] : [];
+  const others = [...written, ...unquoted].map(bare).filter((s) => s.length >= KEY_LENGTH_MIN);
+  const all = [...new Set([...written, ...others])];
+  return all.slice(0, Math.max(written.length, SECRETS_MAX));
+}
+
+function oneOrList(values: readonly string[]): string | readonly string[] | undefined {
+  return values.length > 1 ? values : values[0];
+}
+
+type Given = string | readonly string[] | undefined;
+
+function readOne(key: string, value: Given, file: string | undefined): string | undefined {
+  const [first, ...others] = readList(key, value, file);
+  if (others.length === 0) return first;
+  throw configError("SM_CONFIG_SECRET_FILE", { key, problem: "must contain only one line" });
+}
+
+function readList(key: string, value: Given, file: string | undefined): readonly string[] {
+  if (file === undefined) return [value ?? []].flat();
+  if (value !== undefined) throw configError("SM_CONFIG_SECRET_TWICE", { key });
+  const lines = readLines(key, file);
+  const real = lines.filter((line) => line.trim() !== "" && !isComment(line));
+  if (lines.length > 0) return real.length > 0 ? real : lines;
+  throw configError("SM_CONFIG_SECRET_FILE", { key, problem: "is empty" });
+}
+
+function readLines(key: string, file: string): string[] {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    // Not the path: the secret itself may stand in its place.
+    const { code = "" } = error as NodeJS.ErrnoException;
+    throw configError("SM_CONFIG_SECRET_FILE", { key, problem: `cannot be read (${code})` });
+  }
+  const linesOf = (text: string): string[] => text.split(/\r?\n/).filter(Boolean);
+  const written = linesOf(bytes.toString());
+  const isUtf16 = /^(fffe|feff)/.test(bytes.toString("hex", 0, 2));
+  // Without a line end, UTF-16 has always passed as UTF-8, and nodes may run with those keys.
+  const isInUse = written.length === 1 && (key === "idKey" || key === "secret");
+  if (!isUtf16 || (isInUse && key === "idKey")) return written;
+  return [...(isInUse ? written : []), ...linesOf(decodeText(bytes))];
+}

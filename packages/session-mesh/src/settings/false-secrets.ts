@@ -1,0 +1,44 @@
+/**
+ * What people leave in place of a secret. It is reported and still used, because a cluster that
+ * runs with it would otherwise fall apart in the middle of an upgrade.
+ */
+import { logLine } from "../log-lines.js";
+
+/** Each pattern is narrow enough that no generated secret matches it. */
+const KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
+  [
+    /^(\$\{.*\}|\$\(.*\)|`.*`|\$[A-Z_][A-Z\d_]*|%\w+%|\{\{.*\}\}|<[\w\s%=.-]+>|process\.env\..*)$/,
+    "a placeholder that nothing has replaced",
+  ],
+  [/^(file:|~\/|\.\.?\/|%d\/|[A-Z]:\\|\$\{?[A-Z_]+\}?\/)|^(\/[a-z\d._-]+){2,}$/, "a path"],
+  [
+    /^\/(etc|run|var|opt|srv|usr|tmp|mnt|home|root|data|app|config|vault|secrets?|Users)\//,
+    "a path",
+  ],
+  [/^openssl rand /, "the command that makes one"],
+  [
+    /^(please[ _-]?)?((change|replace)[ _-]?(me|this|it)|your[ _-].*(secret|key|password|token))/i,
+    "an example",
+  ],
+];
+
+/**
+ * Whether a line of a file of secrets is a comment. A generated password can begin with `#` too, so
+ * the line must also read as text: with blanks, or too short for a secret, or in plain words.
+ */
+export function isComment(line: string): boolean {
+  const [, text] = /^(?:#|\/\/|;)(.*)$/s.exec(line.trim()) ?? [];
+  if (text === undefined) return false;
+  return /\s/.test(text) || text.length < 14 || /^([A-Z]?[a-z\W_]*|[A-Z\W_]*)$/.test(text);
+}
+
+/** The log lines for those values of a setting that anyone could guess. They quote no value. */
+export function falseSecrets(key: string, value: string | readonly string[] | undefined): string[] {
+  const kinds = [value ?? []].flat().flatMap((secret) => kindOf(secret) ?? []);
+  return [...new Set(kinds)].map((kind) => logLine("SM_FALSE_SECRET", { key, kind }));
+}
+
+function kindOf(secret: string): string | undefined {
+  const text = secret.trim().replace(/^(["'])(.*)\1$/s, "$2");
+  return isComment(text) ? "a comment" : KINDS.find(([pattern]) => pattern.test(text))?.[1];
+}
