@@ -147,6 +147,9 @@ catalogs:
     lmdb:
       specifier: 3.5.9
       version: 3.5.9
+    lua-redis-wasm:
+      specifier: 1.5.0
+      version: 1.5.0
     marked:
       specifier: ^18.4.2
       version: 18.4.2
@@ -355,6 +358,9 @@ importers:
       jsonc-parser:
         specifier: 'catalog:'
         version: 3.3.1
+      lua-redis-wasm:
+        specifier: 'catalog:'
+        version: 1.5.0
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -2584,6 +2590,10 @@ packages:
 
   lodash.flatten@4.4.0:
     resolution: {integrity: sha512-C5N2Z3DgnnKr0LOpv/hKCgKdb7ZZwafIrsesve6lmzvZIRZRGaZ/l6Q8+2W7NaT+ZwO3fFlSCzCzrDCFdJfZ4g==}
+
+  lua-redis-wasm@1.5.0:
+    resolution: {integrity: sha512-iDrhx7hi+IFjfGzGnie78Una66XEFJ0ToBpchahT2xtAZbG9TfazewfEGURQWlflnIim05h834uY8SEOp484Aw==}
+    engines: {node: '>=22'}
 
   magic-string@0.30.21:
     resolution: {integrity: sha512-vd2F4YUyEXKGcLHoq+TEyCjxueSeHnFxyyjNp80yg0XV4vUhnDer/lvvlqM/arB5bXQN5K2/3oinyCRyx8T2CQ==}
@@ -5024,6 +5034,8 @@ snapshots:
   lodash.clonedeep@4.5.0: {}
 
   lodash.flatten@4.4.0: {}
+
+  lua-redis-wasm@1.5.0: {}
 
   magic-string@0.30.21:
     dependencies:

@@ -53,6 +53,7 @@ catalog:
   koa-compress: 5.2.2
   koa-session: 7.0.2
   lmdb: 3.5.9
+  lua-redis-wasm: 1.5.0
   marked: ^18.4.2
   marked-gfm-heading-id: ^4.1.4
   msgpackr: 2.1.3

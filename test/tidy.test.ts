@@ -35,6 +35,7 @@ const ENTRIES = new Set([
   "apps/visualizer/src/room/worker.ts",
   "apps/demo/src/app-server.ts",
   "apps/sidecar/src/main.ts",
+  "apps/sidecar/src/lua/lua-worker.ts",
   "apps/visualizer/src/main.tsx",
   "apps/demo/src/tomcat/main.ts",
   "apps/demo/src/tomcat/reaper-process.ts",

@@ -17,7 +17,7 @@ const read = (path) => JSON.parse(readFileSync(path, "utf8"));
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT, { recursive: true });
 await build({
-  entryPoints: ["src/main.ts"],
+  entryPoints: { main: "src/main.ts", "lua-worker": "src/lua/lua-worker.ts" },
   outdir: `${OUT}/dist`,
   bundle: true,
   splitting: true,
@@ -38,6 +38,13 @@ await build({
     js: 'import { createRequire as makeRequire } from "node:module";\nconst require = makeRequire(import.meta.url);',
   },
 });
+// The interpreter loads these two files from the directory of its bundle.
+const lua = "node_modules/lua-redis-wasm";
+for (const file of ["redis_lua.mjs", "redis_lua.wasm"]) {
+  cpSync(`${lua}/dist/${file}`, `${OUT}/dist/${file}`);
+}
+cpSync(`${lua}/THIRD_PARTY_NOTICES.md`, `${OUT}/dist/redis_lua.NOTICES.md`);
+cpSync(`${lua}/LICENSE`, `${OUT}/dist/redis_lua.LICENSE`);
 cpSync("../../packages/tomcat/dist/jars", `${OUT}/dist/jars`, { recursive: true });
 cpSync("../../packages/tomcat/java", `${OUT}/java`, { recursive: true });
 cpSync("../../LICENSE", `${OUT}/LICENSE`);

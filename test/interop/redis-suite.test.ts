@@ -1,11 +1,11 @@
 /**
- * Redis' own tests, unchanged, against a sidecar that has a neighbour: strings, hashes, numbers, ends,
- * keys, scans, transactions and the protocol.
+ * Redis' own tests against a sidecar that has a neighbour: strings, hashes, numbers, ends,
+ * keys, scans, transactions, scripts and the protocol.
  *
  * They are not in this repository: redis-suite/fetch.sh gets them from Debian's source package.
  */
 import { execFile } from "node:child_process";
-import { existsSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -17,14 +17,16 @@ import { LEFT_OUT } from "./redis-suite/left-out.js";
 
 const SUITE = process.env.REDIS_SUITE ?? join(homedir(), ".cache/session-mesh/redis-suite");
 
-const UNITS =
-  "type/string type/hash type/incr expire keyspace scan protocol quit other multi".split(" ");
+const UNITS = [
+  ..."type/string type/hash type/incr expire keyspace scan protocol quit other multi".split(" "),
+  "scripting",
+];
 
 /** Tests that need what a sidecar does not claim to have are marked so by the suite itself. */
 const TAGS = "-needs:debug -needs:repl -needs:save -needs:config-maxmemory -slow";
 
 /** How many tests pass at least: the suite of 7.0.15 has this many of what is supported. */
-const PASSED_MIN = 260;
+const PASSED_MIN = 330;
 
 const DEADLINE_MS = 400_000;
 
@@ -47,7 +49,9 @@ describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
     async () => {
       const skipFile = join(scratch.path, "left-out.txt");
       writeFileSync(skipFile, LEFT_OUT.flatMap(({ tests }) => tests).join("\n"));
-      const { passed, failed } = verdictsOf(await runSuite(sidecars[0]?.address.port, skipFile));
+      const suite = withoutFunctions(join(scratch.path, "suite"));
+      const output = await runSuite(suite, sidecars[0]?.address.port, skipFile);
+      const { passed, failed } = verdictsOf(output);
       // Lists and sets are also met in the midst of tests of something else.
       const real = failed.filter((failure) => !/ERR unknown command/i.test(failure));
       expect(real).toEqual([]);
@@ -57,14 +61,22 @@ describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
   );
 });
 
+/** Copies the suite. It would run each test of scripts as a FUNCTION too, under the same name. */
+function withoutFunctions(copy: string): string {
+  cpSync(SUITE, copy, { recursive: true });
+  const unit = join(copy, "tests/unit/scripting.tcl");
+  writeFileSync(unit, readFileSync(unit, "utf8").replace("is_eval {0 1}", "is_eval {1}"));
+  return copy;
+}
+
 /** What the suite says; it fails as a whole, since commands are missing. */
-async function runSuite(port: number | undefined, skipFile: string): Promise<string> {
+async function runSuite(cwd: string, port: number | undefined, skipFile: string): Promise<string> {
   const where = ["--host", "127.0.0.1", "--port", String(port), "--durable", "--verbose"];
   const what = ["--tags", TAGS, "--skipfile", skipFile, "--ignore-encoding", "--ignore-digest"];
   const units = UNITS.flatMap((unit) => ["--single", `unit/${unit}`]);
   const args = ["tests/test_helper.tcl", ...where, ...what, ...units];
   const options = {
-    cwd: SUITE,
+    cwd,
     env: { ...process.env, TERM: "dumb" },
     maxBuffer: 2 ** 26,
     timeout: DEADLINE_MS,

@@ -10,7 +10,7 @@ test("every command is in the table of REDIS.md, and nothing else is", () => {
   const rows = table.split("\n").filter((line) => line.startsWith("| `"));
   const documented = rows.flatMap((row) => {
     const [, commands = ""] = row.split("|");
-    return [...commands.matchAll(/`([A-Z.]+)`/g)].map((match) =>
+    return [...commands.matchAll(/`([A-Z._]+)`/g)].map((match) =>
       (match[1] as string).toLowerCase(),
     );
   });

@@ -32,12 +32,6 @@ export const DIFFERENCES: readonly Difference[] = [
       Boolean(ours.text?.startsWith("ERR unknown command")),
   },
   {
-    what: "scripts are those of phpredis, redis-py and Redisson, known by their SHA-1",
-    why: "there is no Lua in a sidecar; any other script is refused with a sentence of its own",
-    excuses: (step, _, ours) =>
-      ["EVAL", "SCRIPT"].includes(nameOf(step)) && /runs no Lua/.test(ours.text ?? ""),
-  },
-  {
     what: "a life longer than the sidecar's lifetime is shortened to it",
     why: "P4: every key ends some day, or a deleted one would have to be remembered for ever",
     excuses: (step, theirs, ours) =>

@@ -38,7 +38,7 @@ export const LEFT_OUT: readonly LeftOut[] = [
     ],
   },
   {
-    why: "transactions around Lua, SAVE, SHUTDOWN and maxmemory, which a sidecar does not have",
+    why: "transactions around -BUSY, SAVE, SHUTDOWN and maxmemory, which a sidecar does not have",
     tests: [
       "/.* and script timeout",
       "MULTI with SAVE",
@@ -49,6 +49,42 @@ export const LEFT_OUT: readonly LeftOut[] = [
   {
     why: "there is no SWAPDB, and these would leave their keys watched for the next test",
     tests: ["/SWAPDB .*touch.*"],
+  },
+  {
+    why: "scripts that call commands of lists, streams and clusters, which are unknown here",
+    tests: [
+      "/EVAL - Scripts can't run b.* command",
+      "/Call Redis command with many args from Lua.*",
+      "CLUSTER RESET can not be invoke from within a script",
+      "/EVAL - redis.call variant raises a Lua error on Redis cmd error.*",
+      "Script check unpack with massive arguments",
+    ],
+  },
+  {
+    why: "a long script keeps no other client waiting, so none is told -BUSY",
+    tests: ["/Timedout .*"],
+  },
+  {
+    why: "scripts under ACLs, maxmemory and replication, and the statistics of errors",
+    tests: [
+      "Script ACL check",
+      "not enough good replicas",
+      "reject script do not cause a Lua stack leak",
+      "Consistent eval error reporting",
+      "/LUA redis.error_reply API.*",
+    ],
+  },
+  {
+    why: "the same errors in other words; a reply that contains itself is refused as a whole",
+    tests: [
+      "Functions in the Redis namespace are able to report errors",
+      "LUA test pcall with error",
+      "Script return recursive object",
+    ],
+  },
+  {
+    why: "`redis` is a local variable of each script, which it may assign without effect on others",
+    tests: ["Try trick global protection 3"],
   },
   {
     why: "CLIENT TRACKING: no keys are kept at clients",

@@ -173,6 +173,9 @@ const redis = object({
   transactionMax: count(1)
     .default(bounds.transactionMax)
     .meta(notes("commands of a transaction, and its keys; with more it fails")),
+  scriptDeadlineMs: durationMs(10)
+    .default(bounds.scriptDeadlineMs)
+    .meta(notes("how long a Lua script may run; then it is stopped")),
   replyBacklogBytesMax: count(1_024)
     .default(bounds.replyBacklogBytesMax)
     .meta(

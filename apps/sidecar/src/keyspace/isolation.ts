@@ -4,10 +4,16 @@
  * Commands on its keys wait, because the keys are reserved. A peer's change cannot wait. If it is
  * for a session that the transaction has used, the rest of the transaction runs first, without a
  * pause. Everything else that happens in a pause could as well have happened before the transaction.
+ *
+ * A node that does not pause for long is suspected by its peers. So a transaction that cannot finish
+ * within `UNPAUSED_MS_MAX` pauses again, and from then on it can see the changes of peers.
  */
 import type { Millis, SessionId } from "session-mesh";
 import type { SessionRecords } from "session-mesh/records";
 import type { Steps } from "../slices.js";
+
+/** For all transactions in one turn of the event loop. Peers allow a heartbeat to be 1 s late. */
+const UNPAUSED_MS_MAX: Millis = 400;
 
 interface Run<T = unknown> {
   readonly work: Steps<T>;
@@ -17,6 +23,8 @@ interface Run<T = unknown> {
   readonly sessions: Set<SessionId>;
   readonly ended: Promise<void>;
   mayPause: boolean;
+  /** It was too long to finish without a pause. */
+  isOverlong?: boolean;
   isRunning?: boolean;
   awaited?: Promise<unknown> | undefined;
   /** Returns or throws what the work did, once it is done. */
@@ -28,6 +36,7 @@ export class Isolation {
   /** At most one for each connection. */
   readonly #runs = new Set<Run>();
   #current: Run | undefined;
+  #pauseAtMs: Millis | undefined;
 
   constructor(records: SessionRecords) {
     this.#records = records;
@@ -39,6 +48,8 @@ export class Isolation {
   }
 
   *run<T>(work: Steps<T>, nowMs: Millis): Steps<T> {
+    // A script within a transaction is a part of it.
+    if (this.#current) return yield* work;
     let end = (): void => {};
     const ended = new Promise<void>((resolve) => (end = resolve));
     const run: Run<T> = { work, nowMs, sessions: new Set(), ended, mayPause: true };
@@ -80,9 +91,17 @@ export class Isolation {
   }
 
   #finish(run: Run): void {
-    if (run.isRunning) return;
+    if (run.isRunning || run.isOverlong) return;
     run.mayPause = false;
     this.#advance(run);
+  }
+
+  #mustPause(): boolean {
+    if (this.#pauseAtMs === undefined) {
+      this.#pauseAtMs = performance.now() + UNPAUSED_MS_MAX;
+      setImmediate(() => (this.#pauseAtMs = undefined));
+    }
+    return performance.now() >= this.#pauseAtMs;
   }
 
   #advance<T>(run: Run<T>): void {
@@ -94,7 +113,8 @@ export class Isolation {
         const step = run.work.next();
         if (step.done) run.result = () => step.value;
         else run.awaited = step.value;
-        if (run.mayPause) break;
+        if (run.mayPause || run.isOverlong) break;
+        run.isOverlong = this.#mustPause();
       }
     } catch (failure) {
       run.result = () => {

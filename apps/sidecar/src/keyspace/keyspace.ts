@@ -14,7 +14,7 @@ import type { BlobRule } from "./blobs/blob.js";
 import { dbOf, type Key, type KeyId, keyIdOf, MEMCACHED_DB, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
 import { MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
-import { Reservations } from "./reservations.js";
+import { Reservations, type Scope } from "./reservations.js";
 import { Sessions } from "./sessions.js";
 import { Watches } from "./watches.js";
 
@@ -70,8 +70,6 @@ export interface Client {
 
 export class Keyspace {
   readonly mesh: Mesh;
-  /** The SHA-1 hashes of the known scripts that clients have loaded. */
-  readonly scripts: Set<string> = new Set<string>();
   /** What the MESH.* commands work on. */
   readonly sessions: Sessions;
   readonly watches: Watches = new Watches();
@@ -229,16 +227,35 @@ export class Keyspace {
   }
 
   /** Like `exclusively`, and neither a peer's change nor an expiry comes between the steps. */
-  atomically<T>({ clientId }: Client, ids: Iterable<KeyId>, work: Steps<T>): T | Promise<T> {
-    return inSlices(this.#exclusively(clientId, ids, this.#isolated(work)));
+  atomically<T>(
+    { clientId }: Client,
+    ids: Iterable<KeyId>,
+    work: Steps<T>,
+    scope: Scope = "fixed",
+  ): T | Promise<T> {
+    return inSlices(this.#exclusively(clientId, ids, this.#isolated(work), scope));
+  }
+
+  /** Fetches further keys for the client's open work, and reserves them until that is done. */
+  *alsoReserve({ clientId }: Client, wanted: readonly KeyId[]): Steps<void> {
+    const added = wanted.filter((id) => this.#reservations.of(id)?.clientId !== clientId);
+    if (added.length === 0) return;
+    const { distinct, settled } = yield* this.#pullMissing(added);
+    yield* this.#reservations.untilFree(distinct, clientId, "fixed");
+    this.#reservations.extend(distinct, settled);
   }
 
   *#isolated<T>(work: Steps<T>): Steps<T> {
     return yield* this.#keys.isolation.run(work, this.nowMs());
   }
 
-  *#exclusively<T>(clientId: number, ids: Iterable<KeyId>, work: Steps<T>): Steps<T> {
-    const { release } = yield* this.#reserve(clientId, ids);
+  *#exclusively<T>(
+    clientId: number,
+    ids: Iterable<KeyId>,
+    work: Steps<T>,
+    scope: Scope = "fixed",
+  ): Steps<T> {
+    const { release } = yield* this.#reserve(clientId, ids, scope);
     try {
       return yield* work;
     } finally {
@@ -246,14 +263,17 @@ export class Keyspace {
     }
   }
 
-  *#reserve(clientId: number, wanted: Iterable<KeyId>): Steps<{ ids: KeyId[]; release(): void }> {
+  *#reserve(
+    clientId: number,
+    wanted: Iterable<KeyId>,
+    scope: Scope = "fixed",
+  ): Steps<{ ids: KeyId[]; release(): void }> {
     const { ids, distinct, settled } = yield* this.#pullMissing(wanted);
-    for (;;) {
-      const released = this.#reservations.released(distinct, clientId);
-      if (!released)
-        return { ids, release: this.#reservations.reserve(distinct, clientId, settled) };
-      yield released;
-    }
+    yield* this.#reservations.untilFree(distinct, clientId, scope);
+    return {
+      ids,
+      release: this.#reservations.reserve({ clientId, ids: distinct, settled, scope }),
+    };
   }
 
   /** A reserved key has been fetched already. */
@@ -385,7 +405,7 @@ export class Keyspace {
     const settled = this.#acknowledgements.of(this.#keys.seq);
     if (!(settled instanceof Promise)) return this.#verdict(reply, settled.degraded);
     const waiting = settled.then(({ degraded }) => this.#verdict(reply, degraded));
-    return { kind: "deferred", reply: waiting };
+    return { kind: "deferred", reply: waiting, unconfirmed: reply };
   }
 
   #verdict(reply: Reply, isDegraded: boolean): Reply {

@@ -1,16 +1,24 @@
 /** Keys of work that runs in slices. Other clients wait for them, so the work appears atomic. */
+import type { Steps } from "../slices.js";
 import type { KeyId } from "./key.js";
+
+/**
+ * Open work, which contains a script, can ask for further keys while it holds some. Only one client
+ * has open work at a time, so two never wait for each other.
+ */
+export type Scope = "fixed" | "open";
 
 interface Reservation {
   readonly clientId: number;
-  readonly ids: ReadonlySet<KeyId>;
+  readonly scope: Scope;
+  readonly ids: Set<KeyId>;
   /** The missing keys about which the peers' answers were conclusive. */
-  readonly settled: ReadonlySet<KeyId>;
+  readonly settled: Set<KeyId>;
   readonly released: Promise<void>;
 }
 
 export class Reservations {
-  /** At most two for each connection: of a transaction, and of its running command. */
+  /** At most three for each connection: of a transaction, its script, and the running command. */
   readonly #all: Reservation[] = [];
 
   of(id: KeyId): Reservation | undefined {
@@ -27,11 +35,33 @@ export class Reservations {
     return undefined;
   }
 
+  /** Waits until the client can reserve these keys. */
+  *untilFree(ids: ReadonlySet<KeyId>, clientId: number, scope: Scope): Steps<void> {
+    for (;;) {
+      const open = scope === "open" ? this.#open : undefined;
+      const isTaken = open !== undefined && open.clientId !== clientId;
+      const released = isTaken ? open.released : this.released(ids, clientId);
+      if (!released) return;
+      yield released;
+    }
+  }
+
+  /** Adds free keys to the open reservation. */
+  extend(ids: Iterable<KeyId>, settled: Iterable<KeyId>): void {
+    const open = this.#open;
+    for (const id of ids) open?.ids.add(id);
+    for (const id of settled) open?.settled.add(id);
+  }
+
+  get #open(): Reservation | undefined {
+    return this.#all.find(({ scope }) => scope === "open");
+  }
+
   /** Returns the function that releases the keys. */
-  reserve(ids: ReadonlySet<KeyId>, clientId: number, settled: ReadonlySet<KeyId>): () => void {
+  reserve(wanted: Omit<Reservation, "released">): () => void {
     let resolve = (): void => {};
     const released = new Promise<void>((settle) => (resolve = settle));
-    const reservation = { clientId, ids, settled, released };
+    const reservation = { ...wanted, released };
     this.#all.push(reservation);
     return () => {
       this.#all.splice(this.#all.indexOf(reservation), 1);

@@ -22,6 +22,8 @@ export interface RedisSettings {
   readonly fieldsMax: number;
   /** The most commands, and the most keys, of one transaction. @default 20_000 */
   readonly transactionMax: number;
+  /** How long a script may run; then it is stopped. @default 5_000 */
+  readonly scriptDeadlineMs: number;
   /** Replies that a client has not read; beyond, nothing more of it is read. @default 1 MiB */
   readonly replyBacklogBytesMax: number;
   /** Commands of one connection whose replies wait; beyond, no further one starts. @default 1_024 */
@@ -46,6 +48,7 @@ export const DEFAULT_REDIS_SETTINGS: RedisSettings = {
   keysMax: 100_000,
   fieldsMax: 2_048,
   transactionMax: 20_000,
+  scriptDeadlineMs: 5_000,
   replyBacklogBytesMax: MEBIBYTE,
   repliesWaitingMax: 1_024,
   clientsBytesMax: 256 * MEBIBYTE,

@@ -108,6 +108,8 @@ export function map(items: readonly Reply[]): Reply {
 export interface Deferred {
   readonly kind: "deferred";
   readonly reply: Promise<Reply>;
+  /** The reply if the peers confirm the write. A script continues with it. */
+  readonly unconfirmed?: Reply;
 }
 
 /**

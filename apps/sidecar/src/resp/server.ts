@@ -8,6 +8,8 @@ import type { Socket } from "node:net";
 import { type DoorCounts, type DoorOptions, noCounts, SocketDoor } from "../door.js";
 import type { Keyspace } from "../keyspace/keyspace.js";
 import { isLoopbackHost } from "../loopback.js";
+import { Interpreter } from "../lua/interpreter.js";
+import { ScriptCache } from "../lua/script-cache.js";
 import { nextTurn, sliceEndMs } from "../slices.js";
 import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
 import {
@@ -54,6 +56,8 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
   /** Shared by all connections: each empties it before its turn ends. */
   readonly encoder: ReplyEncoder = new ReplyEncoder();
   readonly replyCache: ReplyCache;
+  readonly scripts: ScriptCache = new ScriptCache();
+  readonly interpreter: Interpreter;
   protected readonly fullReply = "-ERR max number of clients reached\r\n";
 
   constructor(options: RedisServerOptions) {
@@ -61,6 +65,13 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
     this.replyCache = new ReplyCache(options.keyspace);
     this.table = options.table;
     this.node = options.node;
+    this.interpreter = new Interpreter(options.settings.scriptDeadlineMs);
+  }
+
+  override async close(deadlineMs: number): Promise<void> {
+    await super.close(deadlineMs);
+    this.interpreter.kill();
+    this.interpreter.close();
   }
 
   /** For INFO: the counts since CONFIG RESETSTAT. Metrics are never reset. */

@@ -6,8 +6,8 @@
 import { type KeyId, keyIdOf } from "../keyspace/key.js";
 import { Watch } from "../keyspace/watches.js";
 import { type Steps, takeOver } from "../slices.js";
-import { type Command, type CommandContext, refusalOfName } from "./command.js";
-import { parseInteger } from "./commands/numbers.js";
+import { databaseOf, keyIdsOf, type KeyPositions } from "./command-keys.js";
+import type { CommandContext } from "./command.js";
 import type { RedisSettings } from "./redis-settings.js";
 import {
   array,
@@ -40,7 +40,7 @@ type Connection = CommandContext & {
 };
 
 interface Queued {
-  readonly command: Pick<Command, "name" | "firstKey" | "lastKey" | "step">;
+  readonly command: KeyPositions;
   readonly run: (args: readonly Buffer[]) => Outcome;
   readonly args: readonly Buffer[];
 }
@@ -90,14 +90,16 @@ export class Transaction {
     const { command, args } = next;
     if (!this.isOpen || IMMEDIATE.has(command.name)) return undefined;
     if (this.#isAborted) return QUEUED;
+    const { settings } = this.#connection.door;
+    const db = this.#db ?? this.#connection.db;
     const refusal = command.name.startsWith("mesh.")
       ? NOT_ALLOWED
-      : this.#admit(this.#idsOf(next), sizeOfAll(args));
+      : this.#admit(keyIdsOf(command, args, { db, settings }), sizeOfAll(args));
     if (refusal) {
       this.abort();
       return refusal;
     }
-    if (command.name === "select") this.#db = this.#databaseOf(args[1]) ?? this.#db;
+    if (command.name === "select") this.#db = databaseOf(args[1], settings) ?? this.#db;
     this.queued.push({ ...next, args: args.map((arg) => Buffer.from(arg)) });
     return QUEUED;
   }
@@ -110,7 +112,9 @@ export class Transaction {
   execute(): Outcome {
     const connection = this.#connection;
     if (!this.#isAborted) {
-      return connection.keyspace.atomically(connection, this.#ids, this.#run());
+      const hasScript = this.queued.some(({ command }) => /^(eval|script)/.test(command.name));
+      const scope = hasScript ? "open" : "fixed";
+      return connection.keyspace.atomically(connection, this.#ids, this.#run(), scope);
     }
     this.end();
     return ABORTED;
@@ -168,35 +172,6 @@ export class Transaction {
     this.heldBytes += bytes;
     return undefined;
   }
-
-  /** Every key that a command can touch. With one missing, two transactions could deadlock. */
-  #idsOf(queued: Queued): KeyId[] {
-    const { command, args } = queued;
-    const names = keyNamesOf(queued);
-    const ids = names.map((name) => keyIdOf(this.#db ?? this.#connection.db, name));
-    if (command.name !== "move" && command.name !== "copy") return ids;
-    for (const option of args.slice(command.lastKey + 1)) {
-      const db = this.#databaseOf(option);
-      if (db !== undefined) ids.push(keyIdOf(db, names.at(-1) as Buffer));
-    }
-    return ids;
-  }
-
-  #databaseOf(argument: Buffer | undefined): number | undefined {
-    const db = Number(parseInteger(argument));
-    return db >= 0 && db < this.#connection.door.settings.databasesMax ? db : undefined;
-  }
-}
-
-function keyNamesOf({ command, args }: Queued): Buffer[] {
-  const { name, firstKey, lastKey, step } = command;
-  if (name.startsWith("eval")) {
-    const names = args.slice(3, 3 + Number(parseInteger(args[2]) ?? 0));
-    return names.filter((each) => !refusalOfName(each));
-  }
-  if (firstKey === 0) return [];
-  const end = lastKey < 0 ? args.length : lastKey + 1;
-  return args.slice(firstKey, end).filter((_, at) => at % step === 0);
 }
 
 async function collect(results: readonly (Reply | Deferred)[]): Promise<Reply> {

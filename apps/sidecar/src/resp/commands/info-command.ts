@@ -74,11 +74,12 @@ function clientFields({ door }: Connection): Fields {
   };
 }
 
-function memoryFields(): Fields {
+function memoryFields({ door }: Connection): Fields {
   const { heapUsed, external, rss } = process.memoryUsage();
   return {
     used_memory: heapUsed + external,
     used_memory_rss: rss,
+    number_of_cached_scripts: door.scripts.size,
     maxmemory: 0,
     maxmemory_policy: "noeviction",
   };

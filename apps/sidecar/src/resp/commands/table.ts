@@ -23,7 +23,6 @@ export const dataCommands: readonly Command[] = [
   ...keyCommands,
   ...numberCommands,
   ...scanCommands,
-  ...scriptCommands,
   ...meshCommands,
 ];
 
@@ -36,6 +35,7 @@ export function createCommandTable(): CommandTable<Connection> {
     configCommands,
     infoCommands,
     dataCommands,
+    scriptCommands,
     transactionCommands,
     [watchCommand],
   );

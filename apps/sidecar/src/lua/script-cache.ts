@@ -1,0 +1,66 @@
+/** The scripts that clients have sent, by their SHA-1. */
+import { createHash } from "node:crypto";
+import { error, type Reply } from "../resp/reply.js";
+
+/** Beyond this the least recently used script goes. Clients send it again after `-NOSCRIPT`. */
+const BYTES_MAX = 32 * 1024 * 1024;
+
+/** The memory of a script beside its text. */
+const SCRIPT_BYTES = 256;
+
+const FLAGS = ["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"];
+
+export interface Script {
+  readonly sha: string;
+  /** One character for each byte. A shebang line is left empty. */
+  readonly body: string;
+  /** Its shebang has the flag `no-writes`. */
+  readonly isReadOnly: boolean;
+}
+
+/** Reads the text of a script, or returns the error for its shebang. */
+export function parseScript(bytes: Buffer): Script | Reply {
+  const sha = createHash("sha1").update(bytes).digest("hex");
+  const text = bytes.toString("latin1");
+  if (!text.startsWith("#!")) return { sha, body: text, isReadOnly: false };
+  const end = text.indexOf("\n");
+  if (end < 0) return error("ERR Invalid script shebang");
+  const [engine, ...options] = text.slice(0, end).trim().split(/\s+/);
+  if (engine !== "#!lua") return error(`ERR Unexpected engine in script shebang: ${engine}`);
+  const unknown = options.find((option) => !option.startsWith("flags="));
+  if (unknown) return error(`ERR Unknown lua shebang option: ${unknown}`);
+  const flags = options.flatMap((option) => option.slice("flags=".length).split(","));
+  const unexpected = flags.find((flag) => flag !== "" && !FLAGS.includes(flag));
+  if (unexpected) return error(`ERR Unexpected flag in script shebang: ${unexpected}`);
+  return { sha, body: text.slice(end), isReadOnly: flags.includes("no-writes") };
+}
+
+export class ScriptCache {
+  /** The least recently used comes first. */
+  readonly #scripts = new Map<string, Script>();
+  #bytes = 0;
+
+  get size(): number {
+    return this.#scripts.size;
+  }
+
+  get(sha: string): Script | undefined {
+    return this.#scripts.get(sha);
+  }
+
+  /** Adds a script, or marks it as used. */
+  keep(script: Script): void {
+    if (!this.#scripts.delete(script.sha)) this.#bytes += script.body.length + SCRIPT_BYTES;
+    for (const [sha, { body }] of this.#scripts) {
+      if (this.#bytes <= BYTES_MAX) break;
+      this.#scripts.delete(sha);
+      this.#bytes -= body.length + SCRIPT_BYTES;
+    }
+    this.#scripts.set(script.sha, script);
+  }
+
+  clear(): void {
+    this.#scripts.clear();
+    this.#bytes = 0;
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * One run of a script: reserves its keys, runs its commands in isolation, and lets its reply wait
+ * for the acknowledgements of its writes.
+ */
+import { keyIdOf } from "../keyspace/key.js";
+import type { Script } from "../lua/script-cache.js";
+import { type Steps, takeOver } from "../slices.js";
+import { type Command, refusalOf } from "./command.js";
+import { keyIdsOf } from "./command-keys.js";
+import { type Deferred, error, type Outcome, type Reply } from "./reply.js";
+import type { Connection } from "./server.js";
+
+const NO_COMMAND = error("ERR Please specify at least one argument for this redis lib call");
+const UNKNOWN = error("ERR Unknown Redis command called from script");
+const WRONG_ARITY = error("ERR Wrong number of args calling Redis command from script");
+const NOT_ALLOWED = error("ERR This Redis command is not allowed from script");
+const READ_ONLY = error("ERR Write commands are not allowed from read-only scripts.");
+
+export interface ScriptInput {
+  readonly keys: readonly Buffer[];
+  readonly args: readonly Buffer[];
+  readonly isReadOnly: boolean;
+}
+
+export class ScriptRun {
+  readonly #connection: Connection;
+  readonly #script: Script;
+  readonly #input: ScriptInput | undefined;
+  /** Acknowledgements are cumulative, so the last write stands for all. */
+  #lastWrite: Deferred | undefined;
+
+  /** Without `input`, the script is only compiled. */
+  constructor(connection: Connection, script: Script, input?: ScriptInput) {
+    this.#connection = connection;
+    this.#script = script;
+    this.#input = input;
+  }
+
+  start(): Outcome {
+    const connection = this.#connection;
+    const ids = this.#input?.keys.map((name) => keyIdOf(connection.db, name)) ?? [];
+    return connection.keyspace.atomically(connection, ids, this.#run(), "open");
+  }
+
+  *#run(): Steps<Reply | Deferred> {
+    const connection = this.#connection;
+    const { db, door } = connection;
+    const { sha, body } = this.#script;
+    const texts = (all: readonly Buffer[]): string[] => all.map((one) => one.toString("latin1"));
+    const input = this.#input && { keys: texts(this.#input.keys), args: texts(this.#input.args) };
+    let reply: Reply;
+    try {
+      const job = { sha, body, ...(input && { input }) };
+      reply = yield* door.interpreter.run(job, (args) => this.#call(args));
+    } finally {
+      // A SELECT lasts until the end of the script.
+      connection.db = db;
+    }
+    if (!isSyntaxError(reply)) door.scripts.keep(this.#script);
+    if (!this.#lastWrite) return reply;
+    const confirmed = this.#lastWrite.reply.then((last) => (last.kind === "error" ? last : reply));
+    return { kind: "deferred", reply: confirmed };
+  }
+
+  *#call(args: Buffer[]): Steps<Reply> {
+    const connection = this.#connection;
+    const { door, keyspace } = connection;
+    const found = this.#commandOf(args);
+    if ("kind" in found) return found;
+    const ids = keyIdsOf(found, args, { db: connection.db, settings: door.settings });
+    yield* keyspace.alsoReserve(connection, ids);
+    door.counts.commandCount++;
+    const result = yield* takeOver(found.run(args, connection));
+    if (result.kind !== "deferred") return result;
+    // A failure is reported with the script's reply.
+    result.reply.catch(() => {});
+    this.#lastWrite = result;
+    return result.unconfirmed ?? (yield* takeOver(result.reply));
+  }
+
+  #commandOf(args: Buffer[]): Command<Connection> | Reply {
+    const { table, settings } = this.#connection.door;
+    if (args.length === 0) return NO_COMMAND;
+    const found = table.lookUp(args);
+    if ("kind" in found) {
+      return found.kind === "error" && found.text.startsWith("ERR unknown") ? UNKNOWN : WRONG_ARITY;
+    }
+    if (found.flags.includes("noscript") || found.name.startsWith("mesh.")) return NOT_ALLOWED;
+    if (this.#input?.isReadOnly && found.flags.includes("write")) return READ_ONLY;
+    return refusalOf(found, { args, argumentCount: args.length }, settings) ?? found;
+  }
+}
+
+function isSyntaxError(reply: Reply): boolean {
+  return reply.kind === "error" && reply.text.startsWith("ERR Error compiling script");
+}

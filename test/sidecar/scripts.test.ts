@@ -1,0 +1,172 @@
+/** Lua scripts: their replies beside Redis, their isolation, and their bounds. */
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { startRedis } from "../bench/redis.js";
+import { type FrontDoor, openDoor, openTwoDoors } from "../kit/front-door.js";
+import { until } from "../kit/index.js";
+import { type Address, RespConnection } from "../kit/resp-connection.js";
+import { encodeCommand, encodeFrame } from "../kit/resp-frame.js";
+
+const redis = await startRedis();
+afterAll(() => redis?.stop());
+
+async function connect(address: Address): Promise<RespConnection> {
+  const connection = await RespConnection.open(address);
+  onTestFinished(() => connection.close());
+  return connection;
+}
+
+function closedAfterTest<Doors extends FrontDoor[]>(...doors: Doors): Doors {
+  onTestFinished(async () => {
+    for (const door of doors) await door.close();
+    expect(doors.flatMap(({ failures }) => failures)).toEqual([]);
+  });
+  return doors;
+}
+
+const SCRIPTS = String.raw`
+return {1.9, -1.9, true, false, 'a\0\255', {ok='x'}, {err='E y'}, nil, 3}
+return {KEYS, ARGV, #ARGV}
+return {redis.call('echo', 1e15), redis.call('echo', 2^53), redis.call('echo', 0.1)}
+return string.format('%d|%5d|%s|%%|%-15i|%.2f', 1766731200123, 7, 'x', -2^40 - 0.5, 1.005)
+return {redis.call('set', KEYS[1], 1), redis.call('get', 'none'), redis.call('incr', KEYS[1])}
+redis.call('hset', 'h', 'a', 1) return {redis.call('hgetall', 'h'), redis.call('hmget', 'h', 'x', 'a')}
+redis.setresp(3) return {redis.call('hgetall', 'h').map.a, redis.call('get', 'none') == nil, false}
+return {{double=1.5}, {map={a=1}}, {set={a=true}}}
+local a = 1⏎⏎redis.call('incr', 'h')⏎return a
+local call = redis.call⏎call('incr', 'h')
+local a = 1⏎return redis.call('incr', 'h')
+return redis.pcall('incr', 'h')
+return {pcall(redis.call, 'incr', 'h')}
+return redis.call('nonsense')
+return redis.call('get')
+return redis.call()
+return redis.call('get', {})
+return redis.call('multi')
+return redis.call('eval', 'return 1', 0)
+local a = 1⏎error('boom')
+error({err='MINE boom'})
+return {redis.error_reply('MY_CODE boom'), redis.error_reply('boom'), redis.error_reply('-a b')}
+return setmetatable({1}, {__index = function() return redis.call('del', KEYS[1]) end})
+return redis.status_reply('a b')
+return nothing
+something = 1
+redis.call = nil
+return {}⏎.x
+return 1 end, function()
+return cjson.encode(cjson.decode('{"a":[1,2.5,null,"\\u00e4"]}'))
+return {cmsgpack.unpack(cmsgpack.pack(2^40, 'x')), struct.pack('>I2', 258), bit.bxor(5, 1)}
+return {redis.sha1hex('a'), redis.replicate_commands(), redis.LOG_WARNING, 10 / 2 .. ''}
+redis.call('select', 3) return redis.call('exists', KEYS[1])
+return redis.call('exists', KEYS[1])
+#!lua flags=no-writes⏎return redis.call('del', KEYS[1])`
+  .trim()
+  .split("\n")
+  .map((script) => script.replaceAll("⏎", "\n"));
+
+describe.skipIf(!redis)(`beside Redis${redis ? "" : ", skipped: needs redis-server"}`, () => {
+  test.each(["2", "3"])("scripts get the same replies in RESP%s", async (protocol) => {
+    const [door] = closedAfterTest(await openDoor());
+    const replies = async (address: Address): Promise<string[][]> => {
+      const client = await connect(address);
+      await client.call("HELLO", protocol);
+      await client.call("FLUSHALL");
+      const commands = SCRIPTS.map((script) => encodeCommand(["EVAL", script, "1", "k", "", "v"]));
+      const frames = await client.send(Buffer.concat(commands), commands.length);
+      return frames.map((frame, at) => [SCRIPTS[at] as string, encodeFrame(frame).toString()]);
+    };
+    const port = Number(new URL(redis?.url as string).port);
+    expect(await replies(door)).toEqual(await replies({ port }));
+  });
+});
+
+test("the other machine has a script's writes when it answers, undeclared keys included", async () => {
+  const [a, b] = closedAfterTest(...(await openTwoDoors()));
+  const [here, there] = [await connect(a), await connect(b)];
+  await there.call("SET", "from", "5");
+  const script = "return redis.call('incrby', ARGV[1], redis.call('getdel', 'from'))";
+  expect(await here.call("EVAL", script, "0", "to")).toBe(5);
+  expect(await there.call("MGET", "from", "to")).toEqual([null, "5"]);
+});
+
+test("concurrent scripts and transactions lose no update, in whichever order they take keys", async () => {
+  const [door] = closedAfterTest(await openDoor());
+  const script = `for _, key in ipairs(ARGV) do
+    local count = redis.call('get', key) or 0
+    for i = 1, 3e5 do end
+    redis.call('set', key, count + 1)
+  end`;
+  const rounds = [
+    [["EVAL", script, "1", "x", "x", "y"]],
+    [["EVAL", script, "1", "y", "y", "x"]],
+    [["MULTI"], ["INCR", "y"], ["EVAL", script, "0", "x"], ["EXEC"]],
+    [
+      ["INCR", "x"],
+      ["INCR", "y"],
+    ],
+  ];
+  await Promise.all(
+    rounds.map(async (round) => {
+      const client = await connect(door);
+      for (let i = 0; i < 10; i++) for (const command of round) await client.call(...command);
+    }),
+  );
+  expect(await (await connect(door)).call("MGET", "x", "y")).toEqual(["40", "40"]);
+});
+
+test.each([
+  "while true do pcall(function() while true do end end) end",
+  "while true do redis.call('ping') end",
+  "return string.find(string.rep('a', 300), '.-.-.-.-.-.-.-b')",
+])("stops %s at the deadline, and runs the next script", async (script) => {
+  const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 1_000 }));
+  const client = await connect(door);
+  await expect(client.call("EVAL", script, "0")).rejects.toThrow("scriptDeadlineMs");
+  expect(await client.call("EVAL", "return 1", "0")).toBe(1);
+});
+
+test("refuses scripts that need too much memory or reach outside, and runs the next", async () => {
+  const [door] = closedAfterTest(await openDoor({ scriptDeadlineMs: 12_000 }));
+  const client = await connect(door);
+  for (const [script, reason] of [
+    ["local s = 'x' while true do s = s .. s end", "64 MiB"],
+    ["local function f() string.gsub('a', 'a', f) end f()", "nests too deeply"],
+    ["local t = {} t[1] = t return t", "128 levels"],
+    ["local t = {} for i = 1, 40 do t = {t, t} end return t", "262144 values"],
+    ["return loadstring(string.dump(function() end))()", "attempt to call a nil value"],
+    ["getmetatable('').__index = nil", "readonly table"],
+    ["return redis.call('mesh.idkey')", "not allowed"],
+    ...["os", "io", "require", "dofile", "loadfile", "debug", "package", "getfenv"].map((name) => [
+      `return ${name}`,
+      "nonexistent global",
+    ]),
+  ] as [string, string][]) {
+    await expect(client.call("EVAL", script, "0"), script).rejects.toThrow(reason);
+    expect(await client.call("EVAL", "return 1", "0")).toBe(1);
+  }
+});
+
+test("serves clients and peers while a script loops on a key that a peer writes", async () => {
+  const [a, b] = closedAfterTest(...(await openTwoDoors()));
+  const [looper, other, there] = [await connect(a), await connect(a), await connect(b)];
+  const script = "redis.call('set', 'k', 1) while true do end";
+  const stopped = looper.call("EVAL", script, "0").catch((error: Error) => error.message);
+  await until("the script has written", async () => (await there.call("GET", "k")) === "1");
+  await there.call("SET", "k", "2");
+  expect(await other.call("SET", "other", "1")).toBe("OK");
+  expect(await other.call("SCRIPT", "KILL")).toBe("OK");
+  expect(await stopped).toContain("killed by user");
+  expect(await other.call("GET", "k")).toBe("2");
+  await expect(other.call("SCRIPT", "KILL")).rejects.toThrow("NOTBUSY");
+});
+
+test("loads only scripts that compile, and drops the least recently used beyond its bound", async () => {
+  const [door] = closedAfterTest(await openDoor());
+  const client = await connect(door);
+  await expect(client.call("SCRIPT", "LOAD", "return (")).rejects.toThrow("Error compiling");
+  const shas: string[] = [];
+  for (let n = 0; n < 9; n++) {
+    shas.push((await client.call("SCRIPT", "LOAD", `return ${n} --`.padEnd(4e6))) as string);
+    expect(await client.call("EVALSHA", shas[0] as string, "0")).toBe(0);
+  }
+  expect(await client.call("SCRIPT", "EXISTS", ...shas.slice(0, 3))).toEqual([1, 0, 1]);
+});
