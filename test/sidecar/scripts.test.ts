@@ -145,16 +145,19 @@ test("refuses scripts that need too much memory or reach outside, and runs the n
   }
 });
 
-test("serves clients and peers while a script loops on a key that a peer writes", async () => {
+test("serves clients while a script loops, and merges a peer's write to its key afterwards", async () => {
   const [a, b] = closedAfterTest(...(await openTwoDoors()));
   const [looper, other, there] = [await connect(a), await connect(a), await connect(b)];
-  const script = "redis.call('set', 'k', 1) while true do end";
+  const script = "redis.call('set', 'k', 1) while redis.call('get', 'k') == '1' do end";
   const stopped = looper.call("EVAL", script, "0").catch((error: Error) => error.message);
   await until("the script has written", async () => (await there.call("GET", "k")) === "1");
-  await there.call("SET", "k", "2");
+  const written = there.call("SET", "k", "2");
+  const observer = await connect(b);
+  await until("the peer has written", async () => (await observer.call("GET", "k")) === "2");
   expect(await other.call("SET", "other", "1")).toBe("OK");
   expect(await other.call("SCRIPT", "KILL")).toBe("OK");
   expect(await stopped).toContain("killed by user");
+  expect(await written).toBe("OK");
   expect(await other.call("GET", "k")).toBe("2");
   await expect(other.call("SCRIPT", "KILL")).rejects.toThrow("NOTBUSY");
 });

@@ -325,7 +325,10 @@ export class Mesh {
         if (isCheckFrame(frame)) dialBack.answer(frame, (answer) => this.#links.send(link, answer));
         else this.records.receive(link, frame);
       },
-      closed: (link, reason) => runtime.feed((replica) => replica.linkClosed(link, reason)),
+      closed: (link, reason) => {
+        this.records.linkClosing(link);
+        runtime.feed((replica) => replica.linkClosed(link, reason));
+      },
       dialFailed: (address, failure) => {
         this.#log.dialFailed(address, failure);
         runtime.feed((replica) => replica.dialFailed(address, failure));

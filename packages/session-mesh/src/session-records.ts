@@ -32,6 +32,7 @@ import { isAlone } from "./others.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
 import type { SystemRuntime } from "./system-runtime.js";
+import { HeldFrames } from "./transports/held-frames.js";
 
 export interface SessionRecordsParts {
   readonly runtime: SystemRuntime;
@@ -46,8 +47,12 @@ export class SessionRecords {
   readonly changes: SessionChanges = new SessionChanges();
   /** Makes ids that say when they were made, and recognizes them. */
   readonly ids: RawIds;
-  /** Called before a peer's change to a session is merged. While it is set, frames cost more. */
-  beforeMerge: ((session: SessionId) => void) | undefined;
+  /**
+   * Called before a peer's change to a session is merged. If it returns a promise, the change waits
+   * for that, unless this node has asked for it. While it is set, frames cost more.
+   */
+  beforeMerge: ((session: SessionId) => unknown) | undefined;
+  readonly #held = new HeldFrames();
   readonly #runtime: SystemRuntime;
   readonly #idKey: Uint8Array;
   readonly #idHash: KeyedHash;
@@ -176,14 +181,28 @@ export class SessionRecords {
 
   /** Passes a peer's frame to the replica. */
   receive(link: LinkId, frame: Uint8Array): void {
-    if (this.beforeMerge) {
-      let news: Item[] = [];
-      this.#runtime.feed((replica) => {
-        news = itemsIn(frame).filter((item) => mayChange(item, replica));
-      });
-      for (const { session } of news) this.beforeMerge?.(session);
-    }
+    if ((this.beforeMerge || !this.#held.isEmpty) && this.#holds(link, frame)) return;
     this.#runtime.feed((replica) => replica.receive(link, frame));
+  }
+
+  /** Merges what a link has delivered before it closed. */
+  linkClosing(link: LinkId): void {
+    for (const frame of this.#held.take(link)) {
+      this.#runtime.feed((replica) => replica.receive(link, frame));
+    }
+  }
+
+  #holds(link: LinkId, frame: Uint8Array): boolean {
+    const message = decodeFrame(frame);
+    let news: Item[] = [];
+    this.#runtime.feed((replica) => {
+      news = itemsIn(message).filter((item) => mayChange(item, replica));
+    });
+    const results = news.map(({ session }) => this.beforeMerge?.(session));
+    const blocker = results.find((result) => result instanceof Promise);
+    const retry = (): void => this.#held.take(link).forEach((held) => this.receive(link, held));
+    void blocker?.then(retry, retry);
+    return this.#held.keep(link, frame, message.type, blocker !== undefined);
   }
 
   /** The sessions held here in one of `PARTITION_COUNT` partitions, expired ones included. */
@@ -192,8 +211,7 @@ export class SessionRecords {
   }
 }
 
-function itemsIn(frame: Uint8Array): readonly Item[] {
-  const message = decodeFrame(frame);
+function itemsIn(message: ReturnType<typeof decodeFrame>): readonly Item[] {
   if ("items" in message) return message.items;
   return message.type === "pulled" && message.item ? [message.item] : [];
 }

@@ -1,19 +1,19 @@
 /**
  * Lets a long transaction pause for other clients, although nothing may come between its commands.
  *
- * Commands on its keys wait, because the keys are reserved. A peer's change cannot wait. If it is
- * for a session that the transaction has used, the rest of the transaction runs first, without a
- * pause. Everything else that happens in a pause could as well have happened before the transaction.
+ * Commands on its keys wait, because the keys are reserved. If a peer's change is for a session that
+ * the transaction has used, the rest of the transaction runs first, without a pause. Everything else
+ * that happens in a pause could as well have happened before the transaction.
  *
  * A node that does not pause for long is suspected by its peers. So a transaction that cannot finish
- * within `UNPAUSED_MS_MAX` pauses again, and from then on it can see the changes of peers.
+ * within `UNPAUSED_MS_MAX` pauses again, and the peer's changes wait for its end.
  */
 import type { Millis, SessionId } from "session-mesh";
 import type { SessionRecords } from "session-mesh/records";
 import type { Steps } from "../slices.js";
 
 /** For all transactions in one turn of the event loop. Peers allow a heartbeat to be 1 s late. */
-const UNPAUSED_MS_MAX: Millis = 400;
+const UNPAUSED_MS_MAX: Millis = 250;
 
 interface Run<T = unknown> {
   readonly work: Steps<T>;
@@ -56,7 +56,7 @@ export class Isolation {
     this.#runs.add(run);
     try {
       for (this.#advance(run); !run.result; this.#advance(run)) {
-        this.#records.beforeMerge ??= (session) => this.finishUsersOf(session);
+        this.#records.beforeMerge ??= (session) => this.#beforeMerge(session);
         const { awaited } = run;
         yield awaited;
         if (awaited) run.awaited = undefined;
@@ -88,6 +88,11 @@ export class Isolation {
       if (this.#current) this.#finish(run);
       else yield run.ended;
     }
+  }
+
+  #beforeMerge(session: SessionId): Promise<void> | undefined {
+    this.finishUsersOf(session);
+    return [...this.#runs].find((run) => !run.result && run.sessions.has(session))?.ended;
   }
 
   #finish(run: Run): void {

@@ -165,6 +165,11 @@ export class Keyspace {
     return this.#lastKey instanceof MeshKey ? this.#lastKey.validity : undefined;
   }
 
+  /** Resolves when a key that another client has reserved is released; undefined if it is free. */
+  released({ clientId, db }: Client, name: Buffer): Promise<void> | undefined {
+    return this.#reservations.released([keyIdOf(db, name)], clientId);
+  }
+
   /** Starts to fetch a missing key that a pipelined command is about to need. */
   prefetch(db: number, name: Buffer): void {
     const id = keyIdOf(db, name);

@@ -330,6 +330,10 @@ export class Connection {
   }
 
   #call(found: Command<Connection>, args: readonly Buffer[]): Outcome {
+    // Other commands wait within the keyspace.
+    const isOfSession = found.firstKey === 1 && found.name.startsWith("mesh.");
+    const released = isOfSession && this.keyspace.released(this, args[1] as Buffer);
+    if (released) return released.then(() => this.#call(found, args));
     try {
       return found.run(args, this);
     } catch (failure) {
