@@ -416,6 +416,10 @@ export const ERRORS = {
     problem: "Cannot listen on {place} ({reason}).",
     remedy: "Stop memcached if it has this port, or correct `memcached.listen`.",
   },
+  SM_LUA_START: {
+    problem: "Cannot start the Lua interpreter ({reason}).",
+    remedy: "Install the sidecar again, and run Node without `--jitless`.",
+  },
   SM_REDIS_LISTEN: {
     problem: "Cannot listen on {place} ({reason}).",
     remedy: "Correct `redis.listen`, or create the directory of the socket.",

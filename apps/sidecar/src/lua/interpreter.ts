@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Millis } from "session-mesh";
+import { errorMessage } from "session-mesh/records";
 import { error, type Reply } from "../resp/reply.js";
 import type { Steps } from "../slices.js";
 import { Channel, createEnds, type Job, type Report } from "./channel.js";
@@ -76,7 +77,7 @@ export class Interpreter {
 
   *#start(): Steps<Thread> {
     const program = PROGRAMS.map((path) => new URL(path, import.meta.url)).find(existsSync);
-    if (!program) throw new Error("The installation lacks lua-worker.js. Install it again.");
+    if (!program) throw new Error(errorMessage("SM_LUA_START", { reason: "no lua-worker.js" }));
     const [near, far] = createEnds();
     // With `stderr`, what the interpreter prints as it crashes stays out of the node's log.
     const options = { workerData: far, transferList: [far.port], execArgv: [], stderr: true };
@@ -86,7 +87,7 @@ export class Interpreter {
     const report = yield* this.#receive(thread, performance.now() + START_DEADLINE_MS);
     if (report?.kind === "ready" || this.#isKilled) return thread;
     const reason = report?.kind === "crashed" ? report.reason : "it took too long";
-    throw new Error(`Could not start the Lua interpreter: ${reason}`);
+    throw new Error(errorMessage("SM_LUA_START", { reason }));
   }
 
   /** Undefined if the script has to stop. */

@@ -42,7 +42,7 @@ function isAllowed(flags: ReadonlySet<Flag>, key: Key, atMs: bigint): boolean {
 }
 
 /** Lets a key end as its arguments say: when, on which conditions. */
-export function expireKey(
+function expireKey(
   key: Key,
   { ms, unit, flags }: { ms: bigint; unit: TimeUnit; flags: ReadonlySet<Flag> },
 ): Reply {
