@@ -4,13 +4,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import { PROBLEM_IDS } from "../../packages/session-mesh/src/observe/finding.js";
 import { missing } from "../interop/debian.js";
 import { startNode, tempFolder } from "../kit/index.js";
+import { alertOf, alertsFiredBy, NAMED_ALERTS, RULES } from "./alert-rules.js";
 import { startAdmin } from "./reader.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const RULES = "docs/monitoring/alerts.yml";
-const CASES = "test/admin/alerts.test.yml";
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const { panels } = JSON.parse(read("docs/monitoring/dashboard.json")) as {
   panels: { targets: { expr: string }[] }[];
@@ -28,14 +28,17 @@ test("rules and dashboard use only metrics that a node exports", async () => {
   expect(used.filter((name) => !isExported(name))).toEqual([]);
 });
 
-test("each alert has a paragraph and a test case, and each paragraph an alert", () => {
-  const alerts = [...read(RULES).matchAll(/alert: (\w+).*?MONITORING\.md#(\S+)/gs)];
+test("each problem and each alert has a paragraph, and each paragraph names its alert", () => {
   const paragraphs = [...read("docs/MONITORING.md").matchAll(/^### (.+)\n\n`(SessionMesh\w+)`/gm)];
-  expect(alerts).toHaveLength(read(RULES).split("- alert:").length - 1);
-  expect(alerts.map(([, name, anchor]) => [name, anchor])).toEqual(
-    paragraphs.map(([, title, name]) => [name, title!.toLowerCase().replaceAll(" ", "-")]),
-  );
-  for (const [, name] of alerts) expect(read(CASES)).toContain(`"${name}"`);
+  const documented = paragraphs.map(([, title, name]) => [
+    title!.toLowerCase().replaceAll(" ", "-"),
+    name,
+  ]);
+  const expected = {
+    ...Object.fromEntries(PROBLEM_IDS.map((id) => [id, alertOf(id)])),
+    ...NAMED_ALERTS,
+  };
+  expect(Object.fromEntries(documented)).toEqual(expected);
 });
 
 const skipped = missing("prometheus");
@@ -57,7 +60,28 @@ describe.skipIf(skipped)(`promtool${skipped}`, { timeout: 60_000 }, () => {
     expectSuccess("check", "rules", RULES, file);
   });
 
-  test("fires each alert on its fault, and none in normal operation", () => {
-    expectSuccess("test", "rules", CASES);
+  test("accepts the metrics of a node", async () => {
+    const { origin } = await startAdmin(await startNode({}));
+    const input = await (await fetch(`${origin}/metrics`)).text();
+    const { status, stderr } = spawnSync("promtool", ["check", "metrics"], {
+      input,
+      encoding: "utf8",
+    });
+    expect(status, stderr).toBe(0);
+  });
+
+  const up = 'up{job="session-mesh"}';
+  const healthy = { [up]: 1, session_mesh_alive: 1, 'session_mesh_problems{id="clock-off"}': 0 };
+
+  test.each(PROBLEM_IDS)("fires exactly one alert for the problem %s", (id) => {
+    const series = { ...healthy, [`session_mesh_problems{id="${id}"}`]: 1 };
+    expect(alertsFiredBy(series)).toEqual([alertOf(id)]);
+  });
+
+  test("fires when nodes do not answer, vanish or are too old, and not when all is well", () => {
+    expect(alertsFiredBy(healthy)).toEqual([]);
+    expect(alertsFiredBy({ [up]: 0 })).toEqual(["SessionMeshNodeNotScraped"]);
+    expect(alertsFiredBy({ other: 1 })).toEqual(["SessionMeshTargetsVanished"]);
+    expect(alertsFiredBy({ [up]: 1, session_mesh_alive: 1 })).toEqual(["SessionMeshNodeTooOld"]);
   });
 });

@@ -45,8 +45,15 @@ export function messageOf(
   { problem, remedy }: MessageText,
   values: Readonly<Record<string, string | number>>,
 ): string {
-  const text = `${problem} ${remedy}`;
-  return `${text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]))} (${id})`;
+  return `${withValues(`${problem} ${remedy}`, values)} (${id})`;
+}
+
+/** Replaces each `{name}` in a text. */
+export function withValues(
+  text: string,
+  values: Readonly<Record<string, string | number>>,
+): string {
+  return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
 }
 
 /** The id that ends an error message. */
@@ -478,6 +485,32 @@ export const ERRORS = {
     problem: "No node answers in {folder}.",
     remedy:
       "Run this as the node's user, or set SESSION_MESH_CONTROL_DIR for both to a short, writable path.",
+  },
+  SM_CLI_NODE_STOPPED: {
+    problem: "No node is running: {folder} has no socket.",
+    remedy: "Start the node, or run this on another node's machine.",
+  },
+  SM_CLI_NODE_DEAD: {
+    problem: "The node on this machine (process {pid}) was killed or has crashed.",
+    remedy:
+      "Read its log and start it again; `status` on another machine shows the rest of the cluster.",
+  },
+  SM_CLI_NODE_FROZEN: {
+    problem: "The node in process {pid} does not answer: it is frozen or overloaded.",
+    remedy:
+      "Look at the process and restart it; `status` on another machine shows the rest of the cluster.",
+  },
+  SM_CLI_FORGET_NAME: {
+    problem: "`forget` needs one node.",
+    remedy: "Pass its name as `status` shows it, or the address of a seed.",
+  },
+  SM_CLI_FORGET_UNKNOWN: {
+    problem: "{name} is neither a known node nor a seed.",
+    remedy: "Pass its name as `status` shows it, or the address of a seed.",
+  },
+  SM_CLI_FORGET_RUNNING: {
+    problem: "{name} is running.",
+    remedy: "Stop it first; a node that shuts down in order needs no `forget`.",
   },
   SM_CLI_WHICH_NODE: {
     problem: "Cannot tell which node on this machine you mean.",

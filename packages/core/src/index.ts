@@ -38,6 +38,7 @@ export {
   InvariantError,
   messageOf,
   type MessageValues,
+  withValues,
 } from "./errors.js";
 export type { Event, EventBody, Law, MemberState, RefusalCode } from "./events.js";
 export {

@@ -69,6 +69,15 @@ export interface Refusal {
   readonly byPeer: boolean;
 }
 
+/** What this node knows of a seed other than itself. */
+export interface SeedStatus {
+  readonly address: string;
+  /** The member that was last known there. */
+  readonly node: NodeId | undefined;
+  /** At the last attempt, the machine or DNS answered that no node is there. */
+  readonly isEmpty: boolean;
+}
+
 /** A peer whose hello was accepted. */
 export interface Greeted {
   readonly peer: NodeId;
@@ -246,6 +255,10 @@ export class Membership {
   setSeeds(seeds: readonly string[]): void {
     this.#hasSeeds = seeds.length > 0;
     for (const removed of this.#dialer.setSeeds(seeds)) this.#refusals.delete(removed);
+  }
+
+  seeds(): SeedStatus[] {
+    return this.#dialer.seeds();
   }
 
   dialFailed(address: string, failure: DialFailure): void {
@@ -450,6 +463,13 @@ export class Membership {
   onLeave(from: NodeId): void {
     const member = this.roster.get(from);
     if (member) this.roster.setState(member, "left", "it said so");
+  }
+
+  /** An operator says that a member will not return. Has no effect while it answers. */
+  giveUp(node: NodeId): void {
+    const member = this.roster.get(node);
+    if (!member || member.link !== undefined || !isExpected(member.fact)) return;
+    if (member.fact.state !== "alive") this.roster.setState(member, "gone", "an operator said so");
   }
 
   startDraining(): void {
@@ -724,6 +744,12 @@ class Dialer {
     );
   }
 
+  seeds(): SeedStatus[] {
+    return [...this.#attempts]
+      .filter(([, { isSeed, isOwn }]) => isSeed && !isOwn)
+      .map(([address, { node, isEmpty }]) => ({ address, node, isEmpty }));
+  }
+
   isEmpty(address: string): boolean {
     return this.#attempts.get(address)?.isEmpty === true;
   }
@@ -935,10 +961,14 @@ export class CookieSecrets {
     this.#compare(peer);
   }
 
-  #compare(peer: NodeId): void {
+  /** Whether both nodes have cookie secrets, and none in common. */
+  differFrom(peer: NodeId): boolean {
     const prints = this.#peers.get(peer) ?? [];
-    if (prints.length === 0 || this.#own.size === 0) return;
-    if (prints.some((print) => this.#own.has(print))) return;
-    this.#context.emit({ type: "cookie-secrets-differ", peer });
+    if (prints.length === 0 || this.#own.size === 0) return false;
+    return !prints.some((print) => this.#own.has(print));
+  }
+
+  #compare(peer: NodeId): void {
+    if (this.differFrom(peer)) this.#context.emit({ type: "cookie-secrets-differ", peer });
   }
 }

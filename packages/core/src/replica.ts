@@ -40,6 +40,7 @@ import {
   type Greeted,
   Membership,
   type Refusal,
+  type SeedStatus,
   Signals,
   TICK_MS,
 } from "./membership.js";
@@ -328,6 +329,11 @@ export class Replica {
   /** Replaces the seeds. Links and members stay. */
   setSeeds(addresses: readonly string[]): void {
     if (!this.#isStopped) this.#membership.setSeeds(addresses);
+  }
+
+  /** Counts a member that is down as gone, without waiting for `goneAfterMs`. */
+  giveUp(node: NodeId): void {
+    if (!this.#isStopped) this.#membership.giveUp(node);
   }
 
   /** An app on this node signs cookies with the secrets that have these keyed hashes. */
@@ -648,6 +654,7 @@ export class Replica {
       knowsMembers: membership.expected() !== undefined,
       filling: this.#filling.status,
       refusals: membership.refusals(),
+      seeds: membership.seeds(),
       clockOffsetMs,
       isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
       members: this.members,
@@ -682,6 +689,7 @@ export class Replica {
       ackedSeq: stream?.mergedSeq,
       inFlightBytes: stream?.inFlightBytes,
       isBehind: this.#pusher.isBehind(fact.node),
+      hasOtherCookieSecrets: this.#cookieSecrets.differFrom(fact.node),
       lagMs: peer && isExpected(fact) ? this.#pusher.lagMs(fact.node) : 0,
       stateForMs: peer && Math.round(nowMs - peer.sinceMs),
       unlinkedForMs: lostAtMs === undefined ? undefined : Math.round(nowMs - lostAtMs),
@@ -715,6 +723,8 @@ export interface MemberStatus {
   readonly inFlightBytes: Bytes | undefined;
   /** It is linked, but has merged none of this node's changes for seconds. */
   readonly isBehind: boolean;
+  /** It is linked, and its apps have no cookie secret in common with those of this node. */
+  readonly hasOtherCookieSecrets?: boolean;
   /** The age of this node's oldest change that it has not confirmed; 0 if there is none. */
   readonly lagMs?: Millis;
   /** How long it has been in its state; undefined for this node. */
@@ -738,6 +748,7 @@ export interface ReplicaStatus {
   readonly filling: FillingStatus;
   /** Current refusals, of this node or by it. */
   readonly refusals: readonly Refusal[];
+  readonly seeds: readonly SeedStatus[];
   /** How far the cluster's median clock is ahead of this node's. */
   readonly clockOffsetMs: Millis;
   /** Whether the offset is within `clockMarginMs`. */

@@ -33,6 +33,7 @@ export { type Door, type DrainOnSignalOptions, drainOnSignal } from "./drain-on-
 export { liveness, type ProbeHandler, readiness } from "./http-probes.js";
 export type { CloseOptions, Mesh } from "./mesh.js";
 export { MeshError, type MeshErrorCode } from "./mesh-error.js";
+export type { Problem, ProblemId } from "./observe/finding.js";
 export type { ListenOptions, MeshOptions } from "./options.js";
 export type { Readiness } from "./readiness.js";
 export type {

@@ -16,12 +16,21 @@ export const LOG_LINES = {
     remedy: "Give each node its own `node` name, or none, and restart one of them.",
   },
   SM_NODE_DOWN: {
-    problem: "{peer} does not respond.",
-    remedy: "Start it again or check the network. It gets all changes when it is back.",
+    problem: "{node} has not reached {peer} for {age}.",
+    remedy:
+      "If {peer} has stopped, start it. If it runs, repair the network to {address}. If it is gone for good, run `session-mesh forget {peer}`.",
+  },
+  SM_LINK_CUT: {
+    problem: "{peer} runs and reaches other nodes, but has had no link to {node} for {age}.",
+    remedy: "Check the network and the firewall between them, in both directions ({address}).",
   },
   SM_NODE_BEHIND: {
-    problem: "{peer} is connected, but has accepted none of {changes} changes for 5 s.",
+    problem: "{peer} is {lag} behind {node}: it is connected, but accepts no changes.",
     remedy: "Check its log, its load and the network. Its users may see old sessions.",
+  },
+  SM_INVALID_DATA: {
+    problem: "{node} keeps receiving invalid data on its mesh port ({reason}).",
+    remedy: "Find out what else reaches the port, and restrict it to the nodes.",
   },
   SM_INVALID_MESSAGE: {
     problem: "{peer} sent an invalid message ({reason}), and its connection was closed.",
@@ -30,6 +39,11 @@ export const LOG_LINES = {
   SM_UNREADABLE_SESSION: {
     problem: "Cannot read a session from {peer} ({reason}), so its user gets a new one here.",
     remedy: "Run the same version on all nodes. The session is kept for nodes that can read it.",
+  },
+  SM_UNREADABLE_SESSIONS: {
+    problem: "Cannot read {count} sessions of another version, so their users get new ones there.",
+    remedy:
+      "Run the same version on all nodes. The sessions are kept for nodes that can read them.",
   },
   SM_COOKIE_SECRETS_DIFFER: {
     problem: "{peer} knows no cookie secret of this node: users who change nodes are logged out.",
@@ -44,12 +58,38 @@ export const LOG_LINES = {
     remedy: "Correct the app. Further errors of listeners are not logged.",
   },
   SM_CLOCK_OFF: {
-    problem: "The clock is {offsetMs} ms off the other nodes' clocks, so this node is not ready.",
+    problem: "The clock of {node} is {off}, so it is not ready.",
     remedy: "Set the clock, for example with NTP.",
   },
   SM_NO_SEED_REACHED: {
     problem: "Could not reach any seed ({failures}). This node runs alone.",
     remedy: "If other nodes are running, check their addresses and the firewall.",
+  },
+  SM_SEED_SILENT: {
+    problem: "Could not reach a seed ({failure}). A node there would not share its sessions.",
+    remedy:
+      "Open the port. If no node belongs there, remove it from `seeds`, or run `session-mesh forget {address}`.",
+  },
+  SM_NOT_READY: {
+    problem: "{node} is not ready: {reasons}.",
+    remedy: "Send it no traffic. If this lasts, read its log.",
+  },
+  SM_LIMIT_NEAR: {
+    problem: "{node} is at {percent} % of {name}.",
+    remedy: "Raise `limits.{name}`, or reduce the load.",
+  },
+  SM_LIMIT_REACHED: {
+    problem: "Refused {count} writes or waits at the limit {name}.",
+    remedy: "Raise `limits.{name}`, or find the client that causes them.",
+  },
+  SM_STALE_READS: {
+    problem: "{node} has recently marked {count} responses as stale.",
+    remedy:
+      "If a node crashed, these users lost changes. Otherwise look for a cut or a slow node, or raise `limits.tokenDeadlineMs`.",
+  },
+  SM_ACKS_DEGRADED: {
+    problem: "{node} has recently answered {count} writes before enough nodes had them.",
+    remedy: "Look for a missing or slow node or a failing disk, or raise `ackDeadlineMs`.",
   },
   SM_SEED_LOOKUP_FAILED: {
     problem: "Cannot look up {name} ({code}).",

@@ -8,6 +8,7 @@ import {
   type EventBody,
   type Limits,
   type Millis,
+  type NodeId,
   Replica,
   type ReplicaConfig,
   type ReplicaHealth,
@@ -16,11 +17,12 @@ import {
 import type { Discovery } from "./discovery.js";
 import { meshError } from "./mesh-error.js";
 import { Inspector } from "./observe/inspector.js";
+import { ProblemWatch } from "./observe/problem-watch.js";
 import { OperatorLog } from "./operator-log.js";
 import type { CheckedOptions } from "./options.js";
 import { isStaying } from "./others.js";
 import { rawIdHasher, RawIds, rawIdKeys } from "./session-ids.js";
-import { judgeReadiness, type Readiness } from "./readiness.js";
+import { judgeReadiness, type Readiness, type Verdict } from "./readiness.js";
 import { SessionRecords } from "./session-records.js";
 import { Sessions } from "./sessions.js";
 import { StoredSessions } from "./storage/stored-sessions.js";
@@ -91,6 +93,8 @@ export class Mesh {
   readonly signalling: MeshSignalling;
   /** For the admin endpoint and the command. */
   readonly inspector: Inspector;
+  /** What needs an operator: `problems.list()`. */
+  readonly problems: ProblemWatch;
   readonly #parts: MeshParts;
   readonly #events = new EventEmitter<{ event: [Event] }>();
   readonly #beginning: Event[] = [];
@@ -144,7 +148,9 @@ export class Mesh {
       owner: { cluster: config.cluster, idKey },
       runtime: this.#runtime,
       log: this.#log.say,
+      failureChanged: () => this.problems.review(),
     });
+    this.problems = this.#watchProblems();
     const own = { runtime: this.#runtime, idKey, limits: config.limits, emit: this.#emitNow };
     this.#users = options.userPath && new Users({ ...own, path: options.userPath });
     this.records = new SessionRecords({ ...own, ids });
@@ -191,7 +197,7 @@ export class Mesh {
     }
     this.#runtime.run((replica) => replica.start());
     if (this.#stored.isOpen) this.#users?.restored();
-    this.#log.lookForPeers(options.joinGraceMs, () => this.#isLeaving);
+    this.problems.start();
     this.#parts.discovery.start(this.#address, (found) =>
       this.#runtime.feed((replica) => replica.setSeeds(found)),
     );
@@ -231,13 +237,12 @@ export class Mesh {
 
   /** Whether this node may have traffic. Losing peers later does not make it unready. */
   readiness(): Readiness {
-    const { options, discovery } = this.#parts;
-    return judgeReadiness(this.health(), {
-      isAlive: this.isAlive,
-      isLeaving: this.#isLeaving,
-      seeds: discovery.seeds(),
-      requirePeers: options.requirePeers && options.seeds.length > 0,
-    });
+    const problems = this.problems.list();
+    return {
+      ...this.#judge(this.health()),
+      warnings: problems.filter(({ id }) => id !== "node-not-ready").map(({ text }) => text),
+      ...(problems.length > 0 && { problems }),
+    };
   }
 
   /** Not ready from now on; everything else goes on. The first step of leaving behind a balancer. */
@@ -282,6 +287,38 @@ export class Mesh {
     return this.#requireReplica().health();
   }
 
+  #judge(health: ReplicaHealth): Verdict {
+    const { options, discovery } = this.#parts;
+    return judgeReadiness(health, {
+      isAlive: this.isAlive,
+      isLeaving: this.#isLeaving,
+      seeds: discovery.seeds(),
+      requirePeers: options.requirePeers && options.seeds.length > 0,
+    });
+  }
+
+  #watchProblems(): ProblemWatch {
+    return new ProblemWatch({
+      clock: this.#parts.clock,
+      signalling: this.signalling.about("absent"),
+      membersMax: this.limits.membersMax,
+      joinGraceMs: this.#parts.options.joinGraceMs,
+      state: () => {
+        const health = this.health();
+        return {
+          health,
+          limits: this.limits,
+          isAlive: this.isAlive,
+          isLeaving: this.#isLeaving,
+          obstacles: this.#judge(health).reasons,
+          disk: this.#stored.failure,
+        };
+      },
+      giveUp: (node) => this.#runtime.feed((replica) => replica.giveUp(node as NodeId)),
+      log: this.#log.say,
+    });
+  }
+
   #requireReplica(): Replica {
     if (!this.#replica) throw meshError("SM_MESH_NOT_STARTED", {});
     return this.#replica;
@@ -293,6 +330,7 @@ export class Mesh {
     const outcome = await this.#drainUnlessHurried(deadlineMs);
     const isStored = this.isAlive && (await this.#stored.finish());
     const isLast = !this.health().members.some(isStaying);
+    this.problems.stop();
     this.#runtime.feed((replica) => replica.stop());
     this.#runtime.end(meshError("SM_MESH_CLOSED", {}));
     await this.#links.closeAll("the node leaves");
@@ -330,7 +368,7 @@ export class Mesh {
         runtime.feed((replica) => replica.linkClosed(link, reason));
       },
       dialFailed: (address, failure) => {
-        this.#log.dialFailed(address, failure);
+        this.problems.dialFailed(address, failure);
         runtime.feed((replica) => replica.dialFailed(address, failure));
       },
       refused: ({ remote: address, ...refusal }) =>
@@ -343,8 +381,7 @@ export class Mesh {
   readonly #emitNow = (event: EventBody): void => this.#emit(event, this.nowMs());
 
   #emit(body: EventBody, atMs: Millis): void {
-    this.#log.hear(body);
-    if (body.type === "persist-failed" || body.type === "peer-refused") this.inspector.hear(body);
+    this.problems.hear(body);
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
     // Not a copy: copying would compute `digest`, which few listeners read.
@@ -359,6 +396,7 @@ export class Mesh {
 
   #fail(error: unknown): void {
     this.#failure = error;
+    this.problems.stop();
     this.#parts.discovery.stop();
     this.#log.failed(logLine("SM_NODE_FAILED", {}), error);
     void this.#links.closeAll("the node met a bug of its own");

@@ -12,8 +12,6 @@ const status = {
   clockOffsetMs: 0,
   isDraining: false,
   filling: { isFilled: true, share: 1, graceLeftMs: 0 },
-  storage: { waiting: 0, inFlightBytes: 0, isFailing: false },
-  unreadableCount: 0,
 };
 const peer = { isLinked: true } as ReplicaStatus["members"][number];
 const fillingTo = (share: number, graceLeftMs: number) => ({
@@ -37,7 +35,6 @@ test("a node is ready once it has loaded its peers' sessions", () => {
   expect(judgeReadiness(status, facts)).toEqual({
     ready: true,
     reasons: [],
-    warnings: [],
     filled: 1,
   });
 });
@@ -48,7 +45,6 @@ test("a node that has met no peer is not ready, and reports for how long", () =>
     ready: false,
     reasons,
     message: expect.stringMatching(/^Not ready: no other node .* check `seeds`/),
-    warnings: [],
     filled: 0,
   });
 });
@@ -57,7 +53,6 @@ test("a node that is loading sessions is not ready, and reports its progress", (
   const judged = judgeReadiness({ ...fillingTo(0.456, 9_500), members: [peer] }, facts);
   expect(judged).toEqual({
     ready: false,
-    warnings: [],
     filled: 0.456,
     message: expect.stringContaining("Wait for the transfer"),
     reasons: [
@@ -99,26 +94,4 @@ test("leaving, an unsafe clock and a bug each make a node unready, and all are r
     "the node is leaving",
     "the clock is 70000 ms off the other nodes'",
   ]);
-});
-
-test("a node reports replication problems and stays ready", () => {
-  const members = [
-    { node: "b", state: "down", isBehind: false },
-    { node: "c", state: "alive", isBehind: true },
-  ] as unknown as ReplicaStatus["members"];
-  const storage = { waiting: 3, inFlightBytes: 0, isFailing: true };
-  const troubled = { ...status, hasJoined: true, members, storage, unreadableCount: 2 };
-  const judged = judgeReadiness({ ...troubled, refusals: [refused] }, facts);
-  expect(judged).toEqual({
-    ready: true,
-    reasons: [],
-    warnings: [
-      `${SEED} refuses this node (proof): it does not know the secret`,
-      "not reached: b",
-      "connected, but accepting no changes: c",
-      "the disk is failing: changes are not stored",
-      "2 sessions of another version cannot be read here",
-    ],
-    filled: 1,
-  });
 });

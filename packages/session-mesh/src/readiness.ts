@@ -1,5 +1,6 @@
 /** Whether a node may have traffic: a judgement of facts, without a clock or a socket. */
 import type { Refusal, ReplicaStatus } from "@session-mesh/core";
+import type { Problem } from "./observe/finding.js";
 
 /** Whether a node may have traffic, and if not, why. */
 export interface Readiness {
@@ -8,11 +9,16 @@ export interface Readiness {
   readonly message?: string;
   /** Why the node is not ready, one line each. */
   readonly reasons: readonly string[];
-  /** Problems with replication or the disk, one line each. The node may still be ready. */
+  /** The text of each problem that is not just the lack of readiness. The node may still be ready. */
   readonly warnings: readonly string[];
+  /** What needs an operator, causes first. Absent when nothing does. */
+  readonly problems?: readonly Problem[];
   /** Which part of what the other nodes held when this one started it holds by now, from 0 to 1. */
   readonly filled: number;
 }
+
+/** Readiness without the problems, which depend on it. */
+export type Verdict = Omit<Readiness, "warnings" | "problems">;
 
 /** What readiness depends on beside the replica's status. */
 export interface ReadinessFacts {
@@ -26,7 +32,7 @@ export interface ReadinessFacts {
 type Status = Pick<
   ReplicaStatus,
   | ("hasJoined" | "refusals" | "isClockSafe" | "clockOffsetMs" | "isDraining" | "members")
-  | ("filling" | "storage" | "unreadableCount")
+  | "filling"
 >;
 
 interface Obstacle {
@@ -52,7 +58,7 @@ function remedyFor({ code }: Refusal): string {
 }
 
 /** Judges. Once a node is filled, peers that are lost do not make it unready. */
-export function judgeReadiness(status: Status, facts: ReadinessFacts): Readiness {
+export function judgeReadiness(status: Status, facts: ReadinessFacts): Verdict {
   const obstacles: Obstacle[] = [];
   if (!facts.isAlive) {
     obstacles.push({
@@ -79,22 +85,8 @@ export function judgeReadiness(status: Status, facts: ReadinessFacts): Readiness
     ready,
     ...(!ready && { message }),
     reasons: obstacles.map(({ reason }) => reason),
-    warnings: warningsOf(status),
     filled: status.filling.share,
   };
-}
-
-function warningsOf({ members, refusals, storage, unreadableCount }: Status): string[] {
-  const silent = members.filter(({ state }) => state === "down").map(({ node }) => node);
-  const behind = members.filter(({ isBehind }) => isBehind).map(({ node }) => node);
-  const warnings = refusals.map(describeRefusal);
-  if (silent.length > 0) warnings.push(`not reached: ${silent.join(", ")}`);
-  if (behind.length > 0) warnings.push(`connected, but accepting no changes: ${behind.join(", ")}`);
-  if (storage.isFailing) warnings.push("the disk is failing: changes are not stored");
-  if (unreadableCount > 0) {
-    warnings.push(`${unreadableCount} sessions of another version cannot be read here`);
-  }
-  return warnings;
 }
 
 function describeRefusal({ address, code, detail, byPeer }: Refusal): string {

@@ -33,6 +33,7 @@ export { hostPort, parseAddress } from "./addresses.js";
 export { KeyedHash } from "./keyed-hash.js";
 export { logLine } from "./log-lines.js";
 export { VERSION } from "./observe/version.js";
+export { type Finding, finding } from "./observe/finding.js";
 export { RecentMap } from "./recent-map.js";
 export type { SessionRecords } from "./session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";

@@ -206,7 +206,7 @@ export class SessionRecords {
   }
 
   /** The sessions held here in one of `PARTITION_COUNT` partitions, expired ones included. */
-  held(partition: number): SessionId[] {
+  held(partition?: number): SessionId[] {
     return this.#runtime.run((replica) => replica.held(partition));
   }
 }

@@ -1,4 +1,4 @@
-/** What a node does for its control socket: the admin's reads, a logout, and a drain. */
+/** What a node does for its control socket: the admin's reads, and the verbs that change it. */
 import type { IncomingMessage, RequestListener } from "node:http";
 import { errorMessage, type SessionId } from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";
@@ -38,6 +38,8 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
       return inspector.lookup(queryOf(request), inspector.isRevealing);
     case "POST /logout":
       return logOut(mesh, queryOf(request));
+    case "POST /forget":
+      return forget(mesh, new URLSearchParams(query).get("name") ?? "");
     case "POST /drain": {
       const deadlineMs = Number(new URLSearchParams(query).get("deadlineMs"));
       return mesh.drain(Number.isSafeInteger(deadlineMs) && deadlineMs > 0 ? { deadlineMs } : {});
@@ -45,6 +47,13 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
     default:
       throw new Error(errorMessage("SM_CLI_UNKNOWN_REQUEST", {}));
   }
+}
+
+function forget(mesh: Mesh, name: string): { forgotten: string } {
+  const outcome = mesh.problems.forget(name);
+  if (outcome === "forgotten") return { forgotten: name };
+  const id = outcome === "running" ? "SM_CLI_FORGET_RUNNING" : "SM_CLI_FORGET_UNKNOWN";
+  throw new Error(errorMessage(id, { name }));
 }
 
 async function logOut(mesh: Mesh, query: SessionQuery): Promise<Logout> {

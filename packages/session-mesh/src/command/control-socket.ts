@@ -3,13 +3,13 @@ import { randomBytes } from "node:crypto";
 import { lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { errorMessage } from "@session-mesh/core";
 
 /** Systems cut longer socket paths short. */
 const PATH_BYTES_MAX = 103;
 const CONNECTIONS_MAX = 64;
-const SOCKET_NAME = /^node-\d+-[0-9a-f]{8}\.sock$/;
+const SOCKET_NAME = /^node-(\d+)-[0-9a-f]{8}\.sock$/;
 
 const openPaths = new Set<string>();
 let isSwept = false;
@@ -32,6 +32,11 @@ export function controlSockets(): string[] {
   return readdirSync(folder)
     .filter((name) => SOCKET_NAME.test(name))
     .map((name) => join(folder, name));
+}
+
+/** The id of the process that opened a socket. */
+export function processOf(socketPath: string): number {
+  return Number(SOCKET_NAME.exec(basename(socketPath))?.[1]);
 }
 
 /** Never keeps the process alive, and never fails. */

@@ -4,7 +4,8 @@ import { decodeFrame, type Millis } from "@session-mesh/core";
 import { isLoopbackAddress } from "../addresses.js";
 import { REFUSAL_REMEDIES } from "../log-lines.js";
 import { deriveNamingKeys } from "../naming-keys.js";
-import { duration } from "../observe/node-report.js";
+import { duration } from "../observe/finding.js";
+import type { ClusterReport } from "../observe/inspector.js";
 import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "../options.js";
 import {
   bareLinks,
@@ -18,7 +19,9 @@ import {
 import { createCredentials } from "../transports/handshake.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import { createWebSocketTransport } from "../transports/ws.js";
+import { ask, findLocalNodes } from "./node-client.js";
 import { counted, EXIT, type Outcome } from "./output.js";
+import { problemLine } from "./status.js";
 
 const RETRY_MS: Millis = 500;
 
@@ -57,6 +60,7 @@ class Examination {
   readonly #checks: Check[] = [{ result: "ok", text: "The configuration is valid." }];
   #address = "";
   #mayBeNeeded = false;
+  #isRunning = false;
 
   constructor(options: CheckedOptions) {
     const { cluster, secrets, idKey, listen, limits, tls } = options;
@@ -98,7 +102,21 @@ class Examination {
     } finally {
       await links.closeAll("checked");
     }
-    return this.#checks;
+    return [...this.#checks, ...(await this.#problemsOfOwnNode())];
+  }
+
+  /** If the node that this file configures is running, its problems fail the examination. */
+  async #problemsOfOwnNode(): Promise<Check[]> {
+    if (!this.#isRunning) return [];
+    const { nodes } = await findLocalNodes();
+    const own = nodes.find(({ report }) => report.members[0]?.address === this.#address);
+    if (!own) {
+      const text = "The problems of the running node: run this as its user, on its machine.";
+      return [{ result: "untested", text }];
+    }
+    const { problems } = await ask<ClusterReport>(own.target, "/cluster");
+    if (problems.length === 0) return [{ result: "ok", text: "The running node has no problem." }];
+    return problems.map((problem) => ({ result: "failed", text: problemLine(problem) }));
   }
 
   /** The port may be taken by the node that this file configures. */
@@ -107,11 +125,8 @@ class Examination {
     if (!("port" in listen)) throw error;
     const host = listen.host.includes(":") ? `[${listen.host}]` : listen.host;
     const address = advertise ?? `${listen.tls ? "wss" : "ws"}://${host}:${listen.port}`;
-    this.#check(
-      !(await visit(this.#endpoint, address)),
-      `A node of this cluster runs at ${address}.`,
-      error.message,
-    );
+    this.#isRunning = !(await visit(this.#endpoint, address));
+    this.#check(this.#isRunning, `A node of this cluster runs at ${address}.`, error.message);
     return address;
   }
 

@@ -1,9 +1,10 @@
 /** Finds the node that the operator means, and asks it. */
+import { existsSync } from "node:fs";
 import http, { type IncomingMessage, type RequestOptions } from "node:http";
 import https from "node:https";
 import { text } from "node:stream/consumers";
 import type { NodeReport } from "../observe/node-report.js";
-import { controlFolder, controlSockets } from "./control-socket.js";
+import { controlFolder, controlSockets, processOf } from "./control-socket.js";
 import { CommandError, EXIT, unreachableError, usageError } from "./output.js";
 
 const ANSWER_MS = 15_000;
@@ -45,7 +46,7 @@ export async function ask<Answer>(
 
 /** Without a name, any local node will do if all are in one cluster, unless `isExact` is set. */
 export async function localNode(name: string | undefined, isExact: boolean): Promise<Target> {
-  const all = await localNodes();
+  const { nodes: all } = await localNodes();
   const nodes = all.filter(({ report }) => name === undefined || report.node === name);
   const [first] = nodes;
   const isMember = ({ report }: LocalNode): boolean =>
@@ -60,18 +61,36 @@ interface LocalNode {
   readonly report: NodeReport;
 }
 
-/** The nodes that answer on this machine, by name. Throws if there is none. */
-export async function localNodes(): Promise<LocalNode[]> {
+/** The nodes that answer on this machine, by name, and the processes whose nodes do not. */
+export async function findLocalNodes(): Promise<{
+  nodes: LocalNode[];
+  frozen: number[];
+  dead: number[];
+}> {
+  const found = { nodes: [] as LocalNode[], frozen: [] as number[], dead: [] as number[] };
   const asked = controlSockets().map(async (socketPath) => {
     const target = { socketPath };
-    return {
-      target,
-      report: await ask<NodeReport>(target, "/status", { timeout: LOCAL_ANSWER_MS }),
-    };
+    try {
+      const report = await ask<NodeReport>(target, "/status", { timeout: LOCAL_ANSWER_MS });
+      found.nodes.push({ target, report });
+    } catch (error) {
+      // The system accepts connections for a process that is stopped or blocked.
+      const isDead = /ECONNREFUSED|ENOENT/.test((error as Error).message);
+      found[isDead ? "dead" : "frozen"].push(processOf(socketPath));
+    }
   });
-  const nodes = (await Promise.allSettled(asked)).flatMap((each) =>
-    each.status === "fulfilled" ? [each.value] : [],
-  );
-  if (nodes.length > 0) return nodes.sort((a, b) => a.report.node.localeCompare(b.report.node));
-  throw unreachableError("SM_CLI_NO_NODE", { folder: controlFolder() });
+  await Promise.all(asked);
+  found.nodes.sort((a, b) => a.report.node.localeCompare(b.report.node));
+  return found;
+}
+
+/** The same, but throws with the likely reason if no node answers. */
+export async function localNodes(): ReturnType<typeof findLocalNodes> {
+  const found = await findLocalNodes();
+  const { nodes, frozen, dead } = found;
+  if (nodes.length > 0) return found;
+  if (frozen.length > 0) throw unreachableError("SM_CLI_NODE_FROZEN", { pid: frozen.join(", ") });
+  if (dead.length > 0) throw unreachableError("SM_CLI_NODE_DEAD", { pid: dead.join(", ") });
+  const folder = controlFolder();
+  throw unreachableError(existsSync(folder) ? "SM_CLI_NODE_STOPPED" : "SM_CLI_NO_NODE", { folder });
 }

@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import type { MeshOptions } from "../options.js";
 import { doctor } from "./doctor.js";
 import { drain } from "./drain.js";
+import { forget } from "./forget.js";
 import { localNode, type Target } from "./node-client.js";
 import { CommandError, EXIT, type Outcome, printable, table, usageError } from "./output.js";
 import { census, logOut, lookUp, readQuery } from "./sessions.js";
@@ -16,6 +17,7 @@ const DRAIN_SECONDS = 25;
 
 const ARGUMENTS = {
   address: ["ADDRESS", "an admin endpoint, with SESSION_MESH_ADMIN_TOKEN; default: a local node"],
+  name: ["NODE", "the name of a node, or the address of a seed"],
   stdin: ["--stdin", "asks for the cookie or id; not needed after a pipe"],
   user: ["--user U", "all sessions of this user"],
   node: ["--node NAME", "one of several nodes on this machine"],
@@ -57,6 +59,12 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
       takes: ["node", "wait", "json"],
       example: "session-mesh drain && systemctl restart shop",
       exits: "0 it may stop, 1 it has no peer, 2 not confirmed by all",
+    },
+    forget: {
+      summary: "tells the cluster that a vanished node will not return",
+      takes: ["name", "node", "json"],
+      example: "session-mesh forget app-3",
+      exits: "0 forgotten",
     },
     doctor: {
       summary: "checks a configuration, and the network to its seeds",
@@ -100,13 +108,15 @@ export async function runCommand(
   }
 }
 
-type Given = { [Name in "address" | "user" | "node" | "config" | "wait"]?: string | undefined } & {
+type Given = {
+  [Name in "address" | "name" | "user" | "node" | "config" | "wait"]?: string | undefined;
+} & {
   stdin?: boolean;
 };
 
 function parse({ takes, example }: Verb, args: string[]): Given {
   const flags = takes
-    .filter((name) => name !== "address")
+    .filter((name) => ARGUMENTS[name][0].startsWith("--"))
     .map(
       (name) => [name, { type: ARGUMENTS[name][0].includes(" ") ? "string" : "boolean" }] as const,
     );
@@ -120,6 +130,10 @@ function parse({ takes, example }: Verb, args: string[]): Given {
   }
   const { values, positionals } = parsed;
   const [address] = positionals;
+  if (takes.includes("name")) {
+    if (positionals.length !== 1) throw usageError("SM_CLI_FORGET_NAME", {});
+    return { ...values, name: positionals[0] };
+  }
   // A cookie that is given by mistake must not be looked up as a host name.
   const isAddress = takes.includes("address") && /^https?:\/\/|:\d+(\/|$)/.test(address ?? "");
   if (positionals.length > Number(isAddress)) {
@@ -136,6 +150,7 @@ async function run(name: string, given: Given, readJson: ReadConfig): Promise<Ou
   const target = async (): Promise<Target> => (url ? { url } : localNode(node, name === "drain"));
   if (name === "status") return (url ?? node) ? status(await target()) : localStatus();
   if (name === "drain") return drain(await target(), millisOf(given.wait) ?? DRAIN_SECONDS * 1_000);
+  if (name === "forget") return forget(await target(), given.name ?? "");
   if (name === "doctor") {
     if (!config) throw usageError("SM_CLI_CONFIG_REQUIRED", {});
     const read = /\.[cm]?js$/.test(config) ? importOptions : readJson;

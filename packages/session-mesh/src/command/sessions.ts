@@ -1,7 +1,8 @@
 /** `session-mesh sessions` and `session-mesh logout`. */
 import type { OutgoingHttpHeaders } from "node:http";
-import type { Census, Lookup } from "../observe/inspector.js";
-import { duration } from "../observe/node-report.js";
+import type { Census } from "../observe/census.js";
+import type { Lookup } from "../observe/inspector.js";
+import { duration } from "../observe/finding.js";
 import type { Logout } from "./control-handler.js";
 import { ask, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, size, table, usageError } from "./output.js";

@@ -1,28 +1,32 @@
 /** `session-mesh status`: a verdict, the members, and the other problems. */
+import { errorMessage } from "@session-mesh/core";
 import type { ClusterReport } from "../observe/inspector.js";
-import { duration } from "../observe/node-report.js";
+import { duration, type Problem } from "../observe/finding.js";
 import { ask, localNodes, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, size, table } from "./output.js";
 
 const HEADINGS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 
-/** Asks the first local node, and names local nodes outside its cluster. */
+/** Asks the first local node, and names local nodes that are frozen or outside its cluster. */
 export async function localStatus(): Promise<Outcome> {
-  const nodes = await localNodes();
+  const { nodes, frozen } = await localNodes();
   const first = nodes.reduce((a, b) => (b.report.members.length > a.report.members.length ? b : a));
   const known = new Set<string>(first.report.members.map(({ node }) => node));
   const others = nodes.map(({ report }) => report.node).filter((node) => !known.has(node));
   const outcome = await status(first.target);
-  if (others.length === 0) return outcome;
-  const line = `On this machine but not in this cluster: ${others.join(", ")}. Ask with --node.`;
-  return { ...outcome, lines: [...outcome.lines, line] };
+  const notes = frozen.map((pid) => errorMessage("SM_CLI_NODE_FROZEN", { pid }));
+  if (others.length > 0) {
+    notes.push(`On this machine but not in this cluster: ${others.join(", ")}. Ask with --node.`);
+  }
+  return { ...outcome, lines: [...outcome.lines, ...notes] };
 }
 
 /** The cluster as one node sees it. */
 export async function status(target: Target): Promise<Outcome> {
   const cluster = await ask<ClusterReport>(target, "/cluster");
   const members = [...cluster.members].sort((a, b) => a.node.localeCompare(b.node));
-  const [worst, ...rest] = cluster.problems.map(({ text, remedy }) => `${text} ${remedy}`);
+  const vanished = cluster.vanished ?? [];
+  const [worst, ...rest] = cluster.problems.map(problemLine);
   const headline = worst ?? calmHeadline(members);
   const guides = new Set(cluster.problems.map(({ id }) => `See docs/MONITORING.md#${id}`));
   return {
@@ -31,7 +35,11 @@ export async function status(target: Target): Promise<Outcome> {
     lines: [
       headline,
       "",
-      ...table([HEADINGS, ...members.map(rowOf)]),
+      ...table([
+        HEADINGS,
+        ...members.filter(({ node }) => !vanished.some((each) => each.node === node)).map(rowOf),
+        ...vanished.map(({ node, sinceMs }) => [node, `missing ${duration(Date.now() - sinceMs)}`]),
+      ]),
       "",
       ...rest,
       ...guides,
@@ -40,10 +48,16 @@ export async function status(target: Target): Promise<Outcome> {
   };
 }
 
+/** A problem and its remedy. Nodes of version 0.5 do not say since when it stands. */
+export function problemLine({ text, remedy, sinceMs }: Problem): string {
+  const since = sinceMs ? ` (since ${new Date(sinceMs).toISOString().slice(0, 19)}Z)` : "";
+  return `${text} ${remedy}${since}`;
+}
+
 function calmHeadline(members: ClusterReport["members"]): string {
   const alive = members.filter(({ state }) => state === "alive");
   const notes = members.flatMap(({ node, state, isDraining, report }) => {
-    if (state === "gone") return `${node} was down for so long that it no longer counts.`;
+    if (state === "gone") return `${node} no longer counts as a member.`;
     if (isDraining) return `${node} is draining.`;
     return report ? [] : `${node} gave no details: it is busy, or runs an older version.`;
   });
@@ -56,12 +70,18 @@ function calmHeadline(members: ClusterReport["members"]): string {
 
 function rowOf(member: ClusterReport["members"][number]): string[] {
   const { node, report, lagMs = 0 } = member;
-  const offsetMs = report?.clockOffsetMs ?? member.clockOffsetMs;
+  const aheadMs = report ? -report.clockOffsetMs : member.clockOffsetMs;
   const figures = report
     ? [report.version, duration(report.uptimeMs), String(report.sessions), size(report.memoryBytes)]
     : ["-", "-", "-", "-"];
-  const clock = offsetMs === undefined ? "-" : `${offsetMs > 0 ? "+" : ""}${duration(offsetMs)}`;
-  return [node, stateOf(member), ...figures, clock, duration(lagMs)];
+  const lag = member.state === "gone" ? "-" : duration(lagMs);
+  return [node, stateOf(member), ...figures, aheadMs === undefined ? "-" : clockOf(aheadMs), lag];
+}
+
+function clockOf(aheadMs: number): string {
+  return aheadMs === 0
+    ? "0 ms"
+    : `${duration(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead" : "behind"}`;
 }
 
 function stateOf(member: ClusterReport["members"][number]): string {

@@ -17,22 +17,22 @@ const QUANTILES: readonly number[] = [0.5, 0.9, 0.99, 1];
 export function watchEventLoop(registry: Registry): () => void {
   const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   delay.enable();
-  registry.registerMetric(
-    new Gauge({
-      name: "session_mesh_event_loop_delay_seconds",
-      help: "Delay of the event loop since the last scrape, by quantile; 1 is the worst",
-      labelNames: ["quantile"],
-      registers: [],
-      collect() {
-        for (const quantile of QUANTILES) {
-          const measured = delay.count === 0 ? 0 : delay.percentile(quantile * 100) / NANOSECONDS;
-          // Node measures the time between two firings of a timer, so subtract its interval.
-          this.set({ quantile }, Math.max(0, measured - RESOLUTION_MS / 1_000));
-        }
-        delay.reset();
-      },
-    }),
-  );
+  const quantiles = new Gauge({
+    name: "session_mesh_event_loop_delay_seconds",
+    help: "Delay of the event loop since the last scrape, by quantile; 1 is the worst",
+    labelNames: ["quantile"],
+    registers: [],
+    collect() {
+      for (const quantile of QUANTILES) {
+        const measured = delay.count === 0 ? 0 : delay.percentile(quantile * 100) / NANOSECONDS;
+        // Node measures the time between two firings of a timer, so subtract its interval.
+        this.set({ quantile }, Math.max(0, measured - RESOLUTION_MS / 1_000));
+      }
+      delay.reset();
+    },
+  });
+  // Prometheus reserves the label `quantile` for summaries.
+  registry.registerMetric(Object.assign(quantiles, { type: "summary" }));
   return () => {
     delay.disable();
   };

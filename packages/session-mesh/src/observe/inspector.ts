@@ -1,14 +1,10 @@
 /** Answers an operator's questions about this node and its peers. It changes no session. */
-import { setImmediate } from "node:timers/promises";
 import {
   type ReplicaHealth,
   type Bytes,
-  type EventBody,
   isSessionId,
   type JsonObject,
   type Millis,
-  PARTITION_COUNT,
-  type Refusal,
   type SessionDescription,
   type SessionId,
   readSnapshot,
@@ -18,13 +14,10 @@ import type { SessionRecords } from "../session-records.js";
 import type { Sessions } from "../sessions.js";
 import type { MeshSignalling } from "../transports/mesh-signalling.js";
 import type { Users } from "../users.js";
-import {
-  byCause,
-  type NodeReport,
-  type Problem,
-  type ReportedMesh,
-  reportOf,
-} from "./node-report.js";
+import type { Absence } from "./absences.js";
+import { type Census, SessionCounter } from "./census.js";
+import { byCause, type Problem } from "./finding.js";
+import { type NodeReport, type ReportedMesh, reportOf } from "./node-report.js";
 import { PeerQuestions } from "./peer-questions.js";
 import { idsIn, type SessionQuery } from "./session-query.js";
 
@@ -33,12 +26,6 @@ const SESSIONS_MAX = 50;
 const PROBLEMS_MAX = 12;
 const LAGS_MAX = 64;
 const NAMES_MAX = 500;
-
-/** A refused node dials again within seconds, so an older refusal is over. */
-const REFUSAL_MS: Millis = 15_000;
-
-/** A census yields to requests after this long. */
-const SLICE_MS: Millis = 5;
 
 type Mesh = ReportedMesh & {
   readonly node: string;
@@ -69,22 +56,16 @@ export interface Lookup {
   readonly peers: readonly { node: string; sessions: readonly SessionCopy[] | undefined }[];
 }
 
-/** The answer of `/census`. */
-export interface Census {
-  readonly node: string;
-  readonly live: number;
-  readonly expired: number;
-  readonly bytes: Bytes;
-  readonly ageMs: { newest: Millis; median: Millis; oldest: Millis };
-}
-
-type Vitals = Omit<NodeReport, "members"> & { readonly lags: readonly [string, Millis][] };
+type Vitals = Omit<NodeReport, "members" | "vanished"> & {
+  readonly lags: readonly [string, Millis][];
+};
 
 /** The answer of `/cluster`. A member without `report` did not answer. */
 export interface ClusterReport {
   readonly node: string;
   readonly problems: readonly Problem[];
   readonly members: readonly (NodeReport["members"][number] & { report: Vitals | undefined })[];
+  readonly vanished?: readonly Absence[] | undefined;
 }
 
 /** The operator's view of a mesh. */
@@ -98,47 +79,27 @@ export class Inspector {
     [...this.prefixes].map((prefix) => this.#mesh.records.nameOf(prefix + id));
   readonly #mesh: Mesh;
   readonly #cluster: string;
-  readonly #users: Users | undefined;
+  readonly #counter: SessionCounter;
   readonly #questions: PeerQuestions<"vitals" | SessionId[]>;
   readonly #startedAtMs = performance.now();
-  #diskError = "";
-  #refused: { readonly refusal: Refusal; readonly atMs: Millis } | undefined;
-  #lastRefusalAtMs = 0;
-  #census: Promise<Census> | undefined;
 
   constructor(mesh: Mesh, cluster: string, users: Users | undefined) {
     this.#mesh = mesh;
     this.#cluster = cluster;
-    this.#users = users;
+    this.#counter = new SessionCounter(mesh, (name) => !users?.isHolder(name));
     this.#questions = new PeerQuestions(mesh.signalling.about("inspect"), (question) =>
       question === "vitals"
-        ? vitalsOf(this.report())
+        ? withPeersSign(vitalsOf(this.report()))
         : this.#copies(question.filter(isSessionId), false),
     );
   }
 
-  /** Keeps what the replica's status does not say. */
-  hear(event: Extract<EventBody, { type: "persist-failed" | "peer-refused" }>): void {
-    if (event.type === "persist-failed") this.#diskError = event.reason;
-    if (event.type === "peer-refused") this.#lastRefusalAtMs = performance.now();
-    if (event.type === "peer-refused" && event.code === "proof" && !event.byPeer) {
-      this.#refused = { refusal: event, atMs: performance.now() };
-    }
-  }
-
   /** This node's own view. */
   report(): NodeReport {
-    const nowMs = performance.now();
-    const isRecent = nowMs - this.#lastRefusalAtMs < REFUSAL_MS;
-    const refusals = isRecent ? [...this.#mesh.health().refusals] : [];
-    if (this.#refused && nowMs - this.#refused.atMs < REFUSAL_MS)
-      refusals.push(this.#refused.refusal);
-    const uptimeMs = Math.round(nowMs - this.#startedAtMs);
     return reportOf(this.#mesh, {
       cluster: this.#cluster,
-      uptimeMs,
-      diskError: this.#diskError,
-      refusals,
+      uptimeMs: Math.round(performance.now() - this.#startedAtMs),
+      sessions: this.liveCount(),
     });
   }
 
@@ -149,9 +110,9 @@ export class Inspector {
     const reports = await Promise.all(
       members.map(async ({ node, isSelf, state }) => {
         if (isSelf) return vitalsOf(own);
-        return state === "down" || state === "gone"
-          ? undefined
-          : this.#questions.ask<Vitals>(node, "vitals");
+        if (state === "down" || state === "gone") return undefined;
+        const vitals = await this.#questions.ask<Vitals>(node, "vitals");
+        return vitals && withPeersSign(vitals);
       }),
     );
     const problems = new Map<string, Problem>();
@@ -167,6 +128,7 @@ export class Inspector {
         const seen = lags.filter(([node]) => node === member.node).map(([, lagMs]) => lagMs);
         return { ...member, lagMs: Math.max(member.lagMs ?? 0, ...seen), report: reports[i] };
       }),
+      vanished: own.vanished,
     };
   }
 
@@ -190,33 +152,14 @@ export class Inspector {
     return { node: mesh.node, count, sessions, peers: await Promise.all(peers) };
   }
 
-  /** Counts this node's sessions without unpacking them. Concurrent callers share one pass. */
+  /** Counts this node's sessions by their state and age. */
   census(): Promise<Census> {
-    return (this.#census ??= this.#count().finally(() => (this.#census = undefined)));
+    return this.#counter.census();
   }
 
-  async #count(): Promise<Census> {
-    const { records, node } = this.#mesh;
-    const nowMs = records.nowMs();
-    const ages: Millis[] = [];
-    let expired = 0;
-    let yieldedAtMs = performance.now();
-    for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-      for (const name of records.held(partition)) {
-        if (this.#users?.isHolder(name)) continue;
-        const copy = records.get(name, "envelope");
-        if (copy.status === "held" && copy.lifetime === "live")
-          ages.push(Math.max(0, nowMs - copy.createdAtMs));
-        else expired += 1;
-      }
-      if (performance.now() - yieldedAtMs < SLICE_MS) continue;
-      await setImmediate();
-      yieldedAtMs = performance.now();
-    }
-    const sorted = Float64Array.from(ages).sort();
-    const at = (index: number): Millis => Math.round(sorted.at(index) ?? 0);
-    const ageMs = { newest: at(0), median: at(ages.length >> 1), oldest: at(-1) };
-    return { node, live: ages.length, expired, bytes: this.#mesh.health().sessions.bytes, ageMs };
+  /** The number of sessions that have not ended. */
+  liveCount(): number {
+    return this.#counter.liveCount();
   }
 
   #copies(names: readonly SessionId[], withValues: boolean): SessionCopy[] {
@@ -242,7 +185,12 @@ export class Inspector {
   }
 }
 
-function vitalsOf({ members, ...report }: NodeReport): Vitals {
+/** Between nodes, the clock's offset has the sign that version 0.5 sends and expects. */
+function withPeersSign(vitals: Vitals): Vitals {
+  return { ...vitals, clockOffsetMs: 0 - vitals.clockOffsetMs };
+}
+
+function vitalsOf({ members, vanished: _, ...report }: NodeReport): Vitals {
   const lags = members.flatMap(({ node, lagMs }): [string, Millis][] =>
     lagMs ? [[node, lagMs]] : [],
   );

@@ -5,6 +5,7 @@
 import type { Limits, MemberState, ReplicaHealth } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";
 import type { Mesh } from "../mesh.js";
+import { PROBLEM_IDS } from "./finding.js";
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
 
@@ -14,8 +15,9 @@ type Fills = Readonly<Partial<Record<keyof Limits, number>>>;
 export function createStatusMetrics(registry: Registry, mesh: Mesh): () => void {
   const show = [
     nodeGauges(registry, mesh),
+    problemGauges(registry, mesh),
     memberGauges(registry),
-    sessionGauges(registry),
+    sessionGauges(registry, mesh),
     storageGauges(registry),
     fillGauges(registry, mesh.limits),
   ];
@@ -54,6 +56,19 @@ function nodeGauges(registry: Registry, mesh: Mesh): Setter {
   };
 }
 
+function problemGauges(registry: Registry, mesh: Mesh): Setter {
+  const problems = gauge(registry, "problems", {
+    help: "Standing problems of this node, by the id that `session-mesh status` shows",
+    labels: ["id"],
+  });
+  return () => {
+    const standing = mesh.problems.list();
+    for (const id of PROBLEM_IDS) {
+      problems.set({ id }, standing.filter((problem) => problem.id === id).length);
+    }
+  };
+}
+
 function memberGauges(registry: Registry): Setter {
   const members = gauge(registry, "members", {
     help: "Other members that this node knows, by their state",
@@ -86,7 +101,8 @@ function memberGauges(registry: Registry): Setter {
   };
 }
 
-function sessionGauges(registry: Registry): Setter {
+function sessionGauges(registry: Registry, mesh: Mesh): Setter {
+  const live = gauge(registry, "sessions_live", { help: "Sessions that have not ended" });
   const sessions = gauge(registry, "sessions", {
     help: "Sessions held: hot ones as live documents, cold ones as bytes",
     labels: ["kind"],
@@ -97,6 +113,7 @@ function sessionGauges(registry: Registry): Setter {
     help: "Sessions of another version that are kept for nodes that can read them",
   });
   return (status) => {
+    live.set(mesh.inspector.liveCount());
     sessions.set({ kind: "hot" }, status.sessions.hot);
     sessions.set({ kind: "cold" }, status.sessions.cold);
     tombstones.set(status.sessions.tombstones);

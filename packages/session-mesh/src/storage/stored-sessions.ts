@@ -1,6 +1,5 @@
 /**
- * A node's hold on its storage: opens it, gives back what is in it, writes batches, and tells the log
- * when the disk begins or ceases to fail.
+ * A node's hold on its storage: opens it, gives back what is in it, and writes batches.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type {
@@ -26,6 +25,8 @@ export interface StoredSessionsParts {
   readonly owner: StorageOwner;
   readonly runtime: SystemRuntime;
   log(line: string): void;
+  /** The disk has begun or ceased to fail. */
+  failureChanged(): void;
 }
 
 /** What a disk says that is full, read-only, broken or gone, by name and by number (Linux). */
@@ -62,7 +63,7 @@ function reasonOf(error: unknown): string {
 export class StoredSessions {
   readonly #parts: StoredSessionsParts;
   #open: OpenStorage | undefined;
-  #isFailing = false;
+  #failure: string | undefined;
   #needsManifest = false;
   #writtenAtMs: Millis = 0;
 
@@ -73,6 +74,11 @@ export class StoredSessions {
   /** Whether anything is stored. */
   get isOpen(): boolean {
     return this.#open !== undefined;
+  }
+
+  /** Where and why the disk fails; undefined while it works. */
+  get failure(): { place: string; reason: string } | undefined {
+    return this.#failure === undefined ? undefined : { place: this.#place, reason: this.#failure };
   }
 
   /**
@@ -165,8 +171,7 @@ export class StoredSessions {
     if (!this.#open) return;
     this.#store(batch).then(
       () => {
-        if (this.#isFailing) this.#parts.log(`Can write to the storage in ${this.#place} again.`);
-        this.#isFailing = false;
+        this.#failing(undefined);
         this.#writtenAtMs = performance.now();
         this.#parts.runtime.feed((replica) => replica.persisted());
       },
@@ -229,11 +234,10 @@ export class StoredSessions {
     this.#needsManifest = false;
   }
 
-  #failing(reason: string): void {
-    if (!this.#isFailing) {
-      this.#parts.log(logLine("SM_STORAGE_FAILING", { place: this.#place, reason }));
-    }
-    this.#isFailing = true;
+  #failing(reason: string | undefined): void {
+    const hasChanged = (reason === undefined) !== (this.#failure === undefined);
+    this.#failure = reason;
+    if (hasChanged) this.#parts.failureChanged();
   }
 
   get #place(): string {
