@@ -62,8 +62,8 @@ export interface NodeFacts {
 }
 
 const METHODS = [
-  ...["awaitAcks", "awaitRevisions", "blank", "commit", "describe", "destroy", "held"],
-  ...["inspect", "isStored", "pull", "read", "status", "touch", "unshared"],
+  ...["ask", "awaitAcks", "awaitRevisions", "blank", "commit", "describe", "destroy", "held"],
+  ...["inspect", "isStored", "open", "pull", "read", "status", "touch", "unshared"],
 ] as const satisfies readonly (keyof ReplicaPort)[];
 
 /** One run of a process. */

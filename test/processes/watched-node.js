@@ -18,7 +18,7 @@ process.on("disconnect", () => process.exit(1));
 const ACKS = new Set([2, 4, 8]);
 const PUSH = 7;
 const EMPTY_PUSH_BYTES_MAX = 40;
-const OUTCOMES = { awaitAcks: "acks", pull: "pull", awaitRevisions: "freshness" };
+const OUTCOMES = { ask: "answers", awaitAcks: "acks", pull: "pull", awaitRevisions: "freshness" };
 
 const options = JSON.parse(process.argv[2]);
 const log = openSync(options.log, "a");

@@ -52,6 +52,8 @@ const CORE_LAYERS = [
   "local-sessions",
   "reads",
   "lifecycle",
+  "catch-up",
+  "open",
   "replica",
   "index",
 ];

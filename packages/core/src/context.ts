@@ -56,6 +56,17 @@ export interface FreshnessOutcome {
   readonly lost: VersionVector;
 }
 
+/** What the peers answered when a session was opened. Pass it to `Replica.open`. */
+export interface Answers extends Pick<FreshnessOutcome, "missing" | "lost"> {
+  readonly kind: "answers";
+  /** The answers prove that no member has a live copy. */
+  readonly isAbsent: boolean;
+  /** Every member that is neither left nor gone has answered. */
+  readonly isCertain: boolean;
+  /** This node was behind, and the answers have made its copy current. */
+  readonly isCurrent: boolean;
+}
+
 /** How a drain ended. */
 export interface DrainOutcome {
   readonly kind: "drain";
@@ -74,7 +85,13 @@ export interface StoredOutcome {
 }
 
 /** What a {@link Ticket} is settled with. */
-export type Outcome = AckOutcome | PullOutcome | FreshnessOutcome | DrainOutcome | StoredOutcome;
+export type Outcome =
+  | AckOutcome
+  | Answers
+  | PullOutcome
+  | FreshnessOutcome
+  | DrainOutcome
+  | StoredOutcome;
 
 /** A session as it is stored: opaque bytes under its name. */
 export interface StoredRecord {

@@ -16,6 +16,7 @@ export {
 } from "./config.js";
 export {
   type AckOutcome,
+  type Answers,
   createPrng,
   type DrainOutcome,
   type FreshnessOutcome,
@@ -79,6 +80,7 @@ export {
   SIGNAL_LENGTH_MAX,
   type VersionVector,
 } from "./messages.js";
+export type { Opened, Reader, Staleness } from "./open.js";
 export type { Restored } from "./persister.js";
 export type { Unshared, WantedRevisions } from "./reads.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";

@@ -34,9 +34,6 @@ const IN_FLIGHT_MAX = 4;
 /** While other donors are idle, a donor gets only this share of `rangeDeadlineMs`. */
 const STRAGGLER_SHARE = 1 / 4;
 
-/** Ticks further apart than this mean that this node stalled, and not its donors. */
-const STALLED_MS: Millis = 500;
-
 /** No join delays audits for longer than this. */
 const JOIN_MS_MAX: Millis = 5 * 60_000;
 
@@ -82,7 +79,6 @@ export class BulkJoin {
   #isHalfDone = false;
   #isOver = false;
   #requestCount = 0;
-  #tickedAtMs: Millis;
 
   constructor(
     context: Context,
@@ -94,7 +90,6 @@ export class BulkJoin {
     this.#membership = membership;
     this.#sessions = sessions;
     this.#audits = audits;
-    this.#tickedAtMs = context.elapsedMs();
   }
 
   /** How much has arrived, from 0 to 1; undefined unless a join is running. */
@@ -185,8 +180,7 @@ export class BulkJoin {
   /** Dismisses slow donors. */
   tick(): void {
     const nowMs = this.#context.elapsedMs();
-    const isStalled = nowMs - this.#tickedAtMs > STALLED_MS;
-    this.#tickedAtMs = nowMs;
+    const isStalled = this.#membership.stallMs > 0;
     const attempt = this.#attempt;
     if (!attempt) return;
     if (nowMs - attempt.startedAtMs > JOIN_MS_MAX) return this.#finish(attempt, "incomplete");

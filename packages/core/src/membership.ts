@@ -156,6 +156,11 @@ export class Membership {
     return this.#linkTo(peer)?.isOverdue === false;
   }
 
+  /** Whether a member is trusted and responsive, so that its answer is worth waiting for. */
+  isAnswering(peer: NodeId): boolean {
+    return this.roster.isTrusted(peer) && this.isResponsive(peer);
+  }
+
   #linkTo(peer: NodeId): Link | undefined {
     const link = this.roster.get(peer)?.link;
     return link === undefined ? undefined : this.#links.get(link);
@@ -197,6 +202,23 @@ export class Membership {
       if (!(isAlone || isListed) || this.#dialer.hasSilentSeed(this.roster)) return undefined;
     }
     return this.roster.expectedNodes();
+  }
+
+  /** Whether a member that may hold a session cannot be asked now. */
+  get isAnyoneMissing(): boolean {
+    if (this.silentLeaverAgeMs !== undefined) return true;
+    return this.expected()?.some((node) => !this.isResponsive(node)) ?? true;
+  }
+
+  /** Whether it is certain that no other node holds a session. */
+  get isAlone(): boolean {
+    return this.expected()?.length === 0 && !this.isAnyoneMissing;
+  }
+
+  /** Whether this node has a sign of another one: a member, or a seed that may yet answer. */
+  get mayHavePeers(): boolean {
+    if (this.roster.expectedNodes().length > 0) return true;
+    return this.#uptimeMs < this.#context.limits.goneAfterMs && this.#dialer.maySeedAnswer;
   }
 
   /**
@@ -244,6 +266,17 @@ export class Membership {
   /** How far this node's clock is ahead of the cluster's slowest. */
   clockAheadMs(): Millis {
     return this.roster.clocks.aheadMs(this.#context.wallMs() - this.#context.elapsedMs());
+  }
+
+  /** For how long this process has stalled since the last tick; 0 if the next one is not late. */
+  get stallMs(): Millis {
+    const lateMs = this.#context.elapsedMs() - this.#tickedAtMs - TICK_MS;
+    return lateMs > TICK_MS ? lateMs : 0;
+  }
+
+  /** Ends a tick. Until then, every machine sees the same `stallMs`. */
+  ticked(): void {
+    this.#tickedAtMs = this.#context.elapsedMs();
   }
 
   get #uptimeMs(): Millis {
@@ -515,11 +548,10 @@ export class Membership {
    */
   suspectSilent(): boolean {
     const nowMs = this.#context.elapsedMs();
-    const stallMs = nowMs - this.#tickedAtMs - TICK_MS;
-    this.#tickedAtMs = nowMs;
+    const { stallMs } = this;
     let hasSuspected = false;
     for (const link of this.#links.values()) {
-      if (stallMs > TICK_MS) link.silence.forgive(stallMs, nowMs);
+      if (stallMs > 0) link.silence.forgive(stallMs, nowMs);
       if (!link.silence.isSilent(nowMs)) continue;
       const member = this.#memberAt(link);
       const isNewlySilent = link.silentSinceMs === undefined;

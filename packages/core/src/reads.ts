@@ -9,7 +9,7 @@
  * says which revisions a user must carry to the next node (P5).
  */
 import { setNewest } from "./config.js";
-import type { Context, PullOutcome, Ticket } from "./context.js";
+import type { Context, FreshnessOutcome, PullOutcome, Ticket } from "./context.js";
 import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { PulledMessage, PullMessage, VersionVector } from "./messages.js";
@@ -65,9 +65,20 @@ export function existenceOf(evidence: Evidence): Existence {
 export interface PullOptions {
   /** Wait for all peers, so that every earlier write is here afterwards. */
   readonly thorough?: boolean | undefined;
+  /** This node is behind: wait for every peer that is answering, and not only for the first copy. */
+  readonly isCatchUp?: boolean | undefined;
   /** When the session's id was made. This can prove that no missing member holds it. */
   readonly bornAtMs?: Millis | undefined;
 }
+
+/** How a pull ended. */
+export interface PullEnd {
+  readonly outcome: PullOutcome;
+  readonly answered: ReadonlySet<NodeId>;
+}
+
+/** A request that waits for a pull. It is called once, within the input that ends the pull. */
+type PullWaiter = (end: PullEnd) => void;
 
 /** How the pull of a search ended. {@link Freshness} must be told. */
 export interface SearchEnd {
@@ -93,14 +104,15 @@ interface Pull {
   readonly startedAtMs: Millis;
   readonly waitingFor: Set<NodeId>;
   readonly answered: Set<NodeId>;
-  tickets: readonly Ticket[];
+  waiters: readonly PullWaiter[];
   /** Requests that came while the pull was running. An answer may be too old for them. */
-  readonly lateTickets: Ticket[];
-  /** It has no tickets, and its end is returned instead. */
+  readonly lateWaiters: PullWaiter[];
+  /** It has no waiters, and its end is returned instead. */
   isSearch: boolean;
 }
 
 const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false };
+const NO_PEERS: ReadonlySet<NodeId> = new Set();
 
 /** Asks peers for single sessions. The first live copy ends a wait; later ones are merged too. */
 export class Pulls {
@@ -131,13 +143,21 @@ export class Pulls {
     return this.#pulls.size;
   }
 
-  pull(ticket: Ticket, session: SessionId, options: PullOptions): void {
+  pull(session: SessionId, options: PullOptions, waiter: PullWaiter): void {
     const running = options.thorough ? undefined : this.#bySession.get(session);
-    if (running) running.lateTickets.push(ticket);
-    else this.#pullFor([ticket], session, options);
+    if (running && (running.options.isCatchUp || !options.isCatchUp)) {
+      running.lateWaiters.push(waiter);
+    } else {
+      this.#pullFor([waiter], session, options);
+    }
   }
 
-  #pullFor(tickets: readonly Ticket[], session: SessionId, options: PullOptions): void {
+  /** Whether a session exists, as far as this node can tell without asking. */
+  existence(session: SessionId): Existence {
+    return this.#judge(session, NO_PEERS).status;
+  }
+
+  #pullFor(waiters: readonly PullWaiter[], session: SessionId, options: PullOptions): void {
     // A node that has just started also waits for the members that are about to dial it.
     const deadlineMs = Math.max(
       this.#context.limits.pullDeadlineMs,
@@ -145,10 +165,10 @@ export class Pulls {
     );
     const pull = this.#start(session, options, deadlineMs);
     if (!pull) {
-      for (const ticket of tickets) this.#context.settle(ticket, UNKNOWN);
+      for (const waiter of waiters) waiter({ outcome: UNKNOWN, answered: NO_PEERS });
       return;
     }
-    pull.tickets = tickets;
+    pull.waiters = waiters;
     if (!options.thorough) this.#bySession.set(session, pull);
     if (this.#hasAllAnswers(pull)) this.#finish(pull.request);
   }
@@ -201,13 +221,20 @@ export class Pulls {
     }
     const pull = this.#pulls.get(request);
     if (!pull?.waitingFor.delete(peer)) return {};
-    const { session, answered, options } = pull;
-    answered.add(peer);
-    const isDecided =
-      item &&
-      !options.thorough &&
-      this.judge(session, answered, options.bornAtMs).status !== "unknown";
-    return isDecided || this.#hasAllAnswers(pull) ? { searchEnd: this.#finish(request) } : {};
+    pull.answered.add(peer);
+    const isOver = this.#hasAllAnswers(pull) || this.#isDecided(pull, item !== undefined);
+    return isOver ? { searchEnd: this.#finish(request) } : {};
+  }
+
+  /** Whether the answers that are still due can be done without. */
+  #isDecided({ session, answered, waitingFor, options }: Pull, hasCopy: boolean): boolean {
+    if (options.thorough) return false;
+    if (!options.isCatchUp) {
+      return hasCopy && this.#judge(session, answered, options.bornAtMs).status !== "unknown";
+    }
+    if (this.#sessions.table.tombstone(session)) return true;
+    if ([...waitingFor].some((peer) => this.#membership.isAnswering(peer))) return false;
+    return this.#judge(session, answered).status === "found";
   }
 
   peerUp(peer: NodeId): void {
@@ -236,23 +263,23 @@ export class Pulls {
   #finish(request: number): SearchEnd | undefined {
     const pull = this.#pulls.get(request);
     if (!pull) return undefined;
-    const { session, answered, waitingFor, lateTickets, options } = pull;
+    const { session, answered, waitingFor, lateWaiters, options } = pull;
     this.#pulls.delete(request);
     if (this.#bySession.get(session) === pull) this.#bySession.delete(session);
-    const outcome = this.judge(session, answered, options.bornAtMs);
+    const outcome = this.#judge(session, answered, options.bornAtMs);
     const { status, isCertain } = outcome;
     if (pull.isSearch) return { session, request, isComplete: waitingFor.size === 0, isCertain };
     const tookMs = this.#context.elapsedMs() - pull.startedAtMs;
     const asked = answered.size + waitingFor.size;
     this.#context.emit({ type: "pull-finished", session, outcome: status, asked, tookMs });
-    for (const ticket of pull.tickets) this.#context.settle(ticket, outcome);
-    if (status === "absent" && lateTickets.length > 0) this.#pullFor(lateTickets, session, options);
-    else for (const ticket of lateTickets) this.#context.settle(ticket, outcome);
+    for (const waiter of pull.waiters) waiter({ outcome, answered });
+    if (status === "absent" && lateWaiters.length > 0) this.#pullFor(lateWaiters, session, options);
+    else for (const waiter of lateWaiters) waiter({ outcome, answered });
     return undefined;
   }
 
   /** Collects the evidence and applies the rule. */
-  judge(session: SessionId, answered: ReadonlySet<NodeId>, bornAtMs?: Millis): PullOutcome {
+  #judge(session: SessionId, answered: ReadonlySet<NodeId>, bornAtMs?: Millis): PullOutcome {
     const { clockMarginMs, auditDeadlineMs } = this.#context.limits;
     const { table, unreadable } = this.#sessions;
     const missing = this.#membership.expected()?.filter((member) => !answered.has(member));
@@ -288,8 +315,8 @@ export class Pulls {
       startedAtMs: this.#context.elapsedMs(),
       waitingFor: new Set(),
       answered: new Set(),
-      tickets: [],
-      lateTickets: [],
+      waiters: [],
+      lateWaiters: [],
       isSearch: false,
     };
     this.#pulls.set(request, pull);
@@ -326,6 +353,7 @@ interface Waiter {
   /** Revisions that the user has seen, and that were known to be lost before this wait. */
   readonly lost: VersionVector;
   readonly startedAtMs: Millis;
+  readonly done: (outcome: FreshnessOutcome) => void;
   search: Search | undefined;
 }
 
@@ -376,13 +404,19 @@ export class Freshness {
     return this.#waiters.size;
   }
 
-  wait(ticket: Ticket, session: SessionId, { revisions, deadlineMs }: WantedRevisions): void {
+  /** `ticket` names the wait in its timer. */
+  wait(
+    ticket: Ticket,
+    session: SessionId,
+    { revisions, deadlineMs }: WantedRevisions,
+    done: Waiter["done"],
+  ): void {
     const { lost, wanted } = this.#unreached.split(session, this.#missing(session, revisions));
     const startedAtMs = this.#context.elapsedMs();
-    const waiter: Waiter = { ticket, session, wanted, lost, startedAtMs, search: undefined };
+    const waiter: Waiter = { ticket, session, wanted, lost, startedAtMs, done, search: undefined };
     const { tokenWaitersMax, tokenDeadlineMs } = this.#context.limits;
     if (wanted.length === 0) {
-      this.#context.settle(ticket, { kind: "freshness", status: "fresh", missing: wanted, lost });
+      done({ kind: "freshness", status: "fresh", missing: wanted, lost });
     } else if (this.waiterCount >= tokenWaitersMax) {
       this.#context.emit({
         type: "limit-refused",
@@ -497,7 +531,6 @@ export class Freshness {
     this.#waiters.delete(ticket);
     const outcome = missing.length === 0 ? "fresh" : "stale";
     const lost = [...waiter.lost, ...this.#unreached.split(session, missing).lost];
-    this.#context.settle(ticket, { kind: "freshness", status: outcome, missing, lost });
     this.#context.emit({
       type: "token-waited",
       session,
@@ -506,6 +539,7 @@ export class Freshness {
       lostCount: lost.length / 2,
       waitedMs: this.#context.elapsedMs() - waiter.startedAtMs,
     });
+    waiter.done({ kind: "freshness", status: outcome, missing, lost });
   }
 }
 

@@ -8,9 +8,11 @@
  * A machine calls only machines that the constructor creates before it. It returns what later ones
  * must do, and this file passes that on.
  */
+import { CatchUp } from "./catch-up.js";
 import type { ReplicaConfig } from "./config.js";
 import {
   type AckOutcome,
+  type Answers,
   type Context,
   createContext,
   type Runtime,
@@ -54,9 +56,9 @@ import type {
   VersionVector,
   WholeItem,
 } from "./messages.js";
+import { type Opened, Opener, type Reader } from "./open.js";
 import { Persister, type Restored } from "./persister.js";
 import {
-  type Existence,
   Freshness,
   type PullOptions,
   Pulls,
@@ -80,8 +82,6 @@ const AUDITS_AFTER_LOSS = 2;
 /** Between two slices of a sweep, so that requests get most of the processor. */
 const SWEEP_PAUSE_MS: Millis = 20;
 
-const NO_PEERS: ReadonlySet<NodeId> = new Set();
-
 /** A node without its clock, sockets and disk. */
 export class Replica {
   readonly #context: Context;
@@ -103,6 +103,8 @@ export class Replica {
   readonly #join: BulkJoin;
   readonly #filling: Filling;
   readonly #drain: Drain;
+  readonly #catchUp: CatchUp;
+  readonly #opener: Opener;
   #isStopped = false;
 
   constructor(config: ReplicaConfig, runtime: Runtime) {
@@ -129,6 +131,14 @@ export class Replica {
     this.#join = new BulkJoin(context, membership, sessions, this.#audits);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower, this.#join);
     this.#drain = new Drain(context, membership, sessions, this.#audits, this.#pusher);
+    this.#catchUp = new CatchUp(context, membership, this.#audits, this.#filling);
+    this.#opener = new Opener(context, {
+      membership,
+      local: this.#local,
+      pulls: this.#pulls,
+      freshness: this.#freshness,
+      catchUp: this.#catchUp,
+    });
   }
 
   // Messages from peers
@@ -203,7 +213,7 @@ export class Replica {
         return this.#audits.onListed(peer, message);
       case "sync":
         // An empty one says that a peer with other digests has sent all of its sessions.
-        if (message.items.length === 0) return this.#filling.audited(peer, true);
+        if (message.items.length === 0) return this.#audited(peer, true);
         this.#mergeMissed(peer, message.items, "audit");
         return this.#audits.onSync(peer, message);
       case "synced":
@@ -280,7 +290,9 @@ export class Replica {
   }
 
   #mergeMissed(peer: NodeId, items: readonly WholeItem[], path: MergePath): void {
-    if (items.length > 0) this.#filling.progressed();
+    if (items.length === 0) return;
+    this.#filling.progressed();
+    this.#catchUp.progressed();
     for (const item of items) this.#merge(peer, item, path);
   }
 
@@ -293,12 +305,18 @@ export class Replica {
 
   #onAuditResult(result: AuditResult): void {
     const { peer } = result;
-    if (result.kind === "equal") return this.#filling.audited(peer, true);
+    if (result.kind === "equal") return this.#audited(peer, true);
     if (result.isComplete) this.#join.audited();
     // A round with a peer that has other digests only sends. It proves nothing about this node.
-    if (this.#membership.isComparable(peer)) this.#filling.audited(peer, result.isComplete);
+    if (this.#membership.isComparable(peer)) this.#audited(peer, result.isComplete);
     this.#drain.audited(peer, result);
     this.#audits.startNext();
+  }
+
+  /** After a complete audit, this node has everything that the peer had. */
+  #audited(peer: NodeId, isComplete: boolean): void {
+    this.#catchUp.audited(peer, isComplete);
+    this.#filling.audited(peer, isComplete);
   }
 
   // Links and peers
@@ -359,6 +377,7 @@ export class Replica {
     this.#audits.peerDown(peer);
     this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
+    this.#catchUp.peerUp(peer);
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
     this.#freshness.peerUp();
@@ -373,6 +392,7 @@ export class Replica {
   }
 
   #peerDown(peer: NodeId): void {
+    this.#catchUp.peerDown(peer);
     this.#sharing.peerDown(peer);
     this.#pusher.peerDown(peer);
     this.#follower.peerDown(peer);
@@ -441,11 +461,13 @@ export class Replica {
     this.#sessions.table.tick();
     this.#join.tick();
     this.#audits.tick();
+    this.#catchUp.tick();
     this.#actOnAudits();
     this.#filling.review();
     this.#drain.review();
     this.#follower.tick();
     this.#pusher.tick();
+    this.#membership.ticked();
     this.#context.schedule({ kind: "tick" }, TICK_MS);
   }
 
@@ -469,7 +491,17 @@ export class Replica {
     return this.#local.blank();
   }
 
-  /** Reads a session. `read`, `look` and `describe` only convert its result. */
+  /** Reads a session for a request. If the result says `mustAsk`, call `ask` and open it again. */
+  open(session: SessionId, reader: Reader, answers?: Answers): Opened {
+    return this.#opener.open(session, reader, answers);
+  }
+
+  /** Asks the peers for what `open` lacked, and settles `ticket` with their answers. */
+  ask(ticket: Ticket, session: SessionId, reader: Reader): void {
+    this.#opener.ask(ticket, session, reader);
+  }
+
+  /** This node's copy of a session, however old. `read`, `look` and `describe` only convert its result. */
   get(session: SessionId, depth: ReadDepth): SessionLookup {
     return this.#local.get(session, depth);
   }
@@ -494,6 +526,8 @@ export class Replica {
 
   /** Commits a local change and pushes it. */
   commit(session: SessionId, change: LocalCommit): CommitResult {
+    const isNew = change.birth !== undefined && !this.#sessions.table.has(session);
+    if (isNew && change.birth?.isStandIn !== true) this.#catchUp.created(session);
     return this.#local.commit(session, change);
   }
 
@@ -519,17 +553,12 @@ export class Replica {
 
   /** Asks the peers for a session that is missing here, or that seems to have expired. */
   pull(ticket: Ticket, session: SessionId, options: PullOptions = {}): void {
-    this.#pulls.pull(ticket, session, options);
-  }
-
-  /** Whether a session exists, as far as this node can tell without asking. */
-  existence(session: SessionId): Existence {
-    return this.#pulls.judge(session, NO_PEERS).status;
+    this.#pulls.pull(session, options, ({ outcome }) => this.#context.settle(ticket, outcome));
   }
 
   /** Settles `ticket` when these revisions are here, no reachable peer has them, or time is up (P5). */
   awaitRevisions(ticket: Ticket, session: SessionId, wanted: WantedRevisions): void {
-    this.#freshness.wait(ticket, session, wanted);
+    this.#freshness.wait(ticket, session, wanted, (end) => this.#context.settle(ticket, end));
   }
 
   /** Which of these revisions of a session some member may lack (P5). */
@@ -539,9 +568,17 @@ export class Replica {
 
   /** Whether a member that may hold a session cannot be asked now. */
   get isAnyoneMissing(): boolean {
-    const membership = this.#membership;
-    if (membership.silentLeaverAgeMs !== undefined) return true;
-    return membership.expected()?.some((node) => !membership.isResponsive(node)) ?? true;
+    return this.#membership.isAnyoneMissing;
+  }
+
+  /** Whether it is certain that no other node holds a session. */
+  get isAlone(): boolean {
+    return this.#membership.isAlone;
+  }
+
+  /** Whether `open` may have to ask for sessions that this node holds. */
+  get isBehind(): boolean {
+    return this.#catchUp.isBehind;
   }
 
   /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */

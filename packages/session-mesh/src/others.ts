@@ -3,11 +3,6 @@ import type { ReplicaStatus } from "@session-mesh/core";
 
 type MemberStatus = ReplicaStatus["members"][number];
 
-/** Whether there is no other member to ask. */
-export function isAlone({ members }: Pick<ReplicaStatus, "members">): boolean {
-  return members.every(({ isSelf, state }) => isSelf || state === "left" || state === "gone");
-}
-
 /** Whether a member can be asked now. */
 export function isLinkedPeer({ isSelf, isLinked }: MemberStatus): boolean {
   return !isSelf && isLinked;

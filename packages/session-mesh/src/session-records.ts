@@ -6,6 +6,7 @@
 import { hkdfSync } from "node:crypto";
 import type {
   AckOutcome,
+  Answers,
   CommitResult,
   EventBody,
   FreshnessOutcome,
@@ -15,7 +16,9 @@ import type {
   LocalDestroy,
   LookResult,
   Millis,
+  Opened,
   PullOutcome,
+  Reader,
   ReadDepth,
   ReadResult,
   Replica,
@@ -28,7 +31,6 @@ import type {
 } from "@session-mesh/core";
 import { beyond, decodeFrame } from "@session-mesh/core";
 import { KeyedHash } from "./keyed-hash.js";
-import { isAlone } from "./others.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
 import type { SystemRuntime } from "./system-runtime.js";
@@ -81,6 +83,23 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.nowMs());
   }
 
+  /** Reads a session for a request. If the result says `mustAsk`, call `ask` and open it again. */
+  open(session: SessionId, reader: Reader, answers?: Answers): Opened {
+    return this.#runtime.run((replica) => replica.open(session, reader, answers));
+  }
+
+  /** Asks the peers for what `open` lacked. */
+  ask(session: SessionId, reader: Reader): Promise<Answers> {
+    return this.#runtime.ask<Answers>("answers", (replica, ticket) =>
+      replica.ask(ticket, session, reader),
+    );
+  }
+
+  /** Whether `open` may have to ask for sessions that this node holds. */
+  get isBehind(): boolean {
+    return this.#runtime.run((replica) => replica.isBehind);
+  }
+
   /** This node's copy by reference, expired or not. Below `content`, a packed one may stay packed. */
   get(session: SessionId, depth: ReadDepth = "content"): SessionLookup {
     return this.#runtime.run((replica) => replica.get(session, depth));
@@ -118,7 +137,7 @@ export class SessionRecords {
 
   /** Whether it is certain that no other member holds anything. */
   get isAlone(): boolean {
-    return this.#runtime.run((replica) => !replica.isAnyoneMissing && isAlone(replica));
+    return this.#runtime.run((replica) => replica.isAlone);
   }
 
   /** Whether some member that may hold a session cannot be asked now. */

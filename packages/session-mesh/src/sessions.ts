@@ -10,25 +10,25 @@
  */
 import {
   type AckOutcome,
+  type Answers,
   type Base,
   baseAfter,
-  beyond,
   type CommitResult,
   type Difference,
   differenceOf,
   type EventBody,
-  type FreshnessOutcome,
   keepBase,
   LIFE_MS_MAX,
   type Limits,
   type Millis,
-  type PullOutcome,
+  type Opened,
   type ReadDepth,
   type ReadResult,
   readSnapshot,
   type SessionId,
   type SessionLookup,
   type Snapshot,
+  type Staleness,
   toReadResult,
   type Unshared,
   UnsupportedValueError,
@@ -61,13 +61,7 @@ export interface DestroyOptions {
   readonly deadlineMs?: Millis;
 }
 
-/** What the user has seen on other nodes and this copy lacks. */
-export interface Staleness {
-  /** Revisions that cannot be fetched now. May be incomplete with `hasSeenMore`. */
-  readonly missing: VersionVector;
-  /** Missing revisions that no member has. They are not requested again. */
-  readonly lost: VersionVector;
-}
+export type { Staleness };
 
 /** What a reader has seen of a session on other nodes. */
 export interface Seen {
@@ -207,9 +201,12 @@ export class Sessions {
     return this.#context.limits.regenerateGraceMs;
   }
 
-  /** Reads this node's copy synchronously. If the status is `unknown`, `load` can ask the peers. */
+  /**
+   * Reads this node's copy synchronously. If the status is `unknown` or `staleness` is set, `load`
+   * can ask the peers.
+   */
   open<Value extends object = SessionValue>(id: string): LoadResult<Value> {
-    return withHandle(open(this.#context, id));
+    return withHandle(open(this.#context, id).reading);
   }
 
   /**
@@ -231,8 +228,9 @@ export class Sessions {
    */
   async refresh<Value extends object = SessionValue>(id: string): Promise<OpenResult<Value>> {
     if (!isRawId(id)) return { status: "absent" };
-    const { result } = await pull(this.#context, id, { thorough: true });
-    return withHandle(admit(this.#context, id, this.nameOf(id), result));
+    // Asking for more than any cookie can name makes every member answer.
+    const { staleness: _, ...reading } = await load(this.#context, id, { hasSeenMore: true });
+    return withHandle(reading);
   }
 
   /** Whether any peer is linked that could be asked. */
@@ -299,7 +297,9 @@ export class Sessions {
   }
 }
 
-function withHandle<Value extends object>(reading: Reading): LoadResult<Value> {
+export function withHandle<Value extends object>(reading: Reading): LoadResult<Value> {
+  // This status says by itself that the answer may be stale.
+  if (reading.status === "unknown" && !reading.staleness?.missing.length) return UNKNOWN;
   if (reading.status !== "found") return reading;
   const { status, staleness } = reading;
   const session = new SessionHandle<Value>(reading);
@@ -498,48 +498,69 @@ export type Reading = (
   | Exclude<OpenResult, { status: "found" }>
 ) & { readonly staleness?: Staleness };
 
-/** This node's copy, or the admission that an unreachable member may hold the session. */
-type Lookup = SessionLookup | { readonly status: "unknown" };
+const UNKNOWN = { status: "unknown" } as const;
+const NOT_SEEN: Seen = {};
 
 function get({ runtime }: SessionContext, name: SessionId, depth: ReadDepth): SessionLookup {
   return runtime.run((replica) => replica.get(name, depth));
 }
 
-/** Reads without asking the peers. */
-export function open(context: SessionContext, id: string): Reading {
-  if (!isRawId(id)) return { status: "absent" };
+/** Reads without asking the peers. If `mustAsk` is set, `load` can give a better answer. */
+export function open(
+  context: SessionContext,
+  id: string,
+  seen: Seen = NOT_SEEN,
+): { readonly reading: Reading; readonly mustAsk: boolean } {
+  if (!isRawId(id)) return { reading: { status: "absent" }, mustAsk: false };
   const name = context.nameOf(id);
-  const result = get(context, name, "live");
-  const isUnknown =
-    isMiss(result) && context.runtime.run((replica) => replica.existence(name)) === "unknown";
-  return isUnknown ? { status: "unknown" } : admit(context, id, name, result);
+  const opened = context.runtime.run((replica) => replica.open(name, seen));
+  return { reading: admit(context, id, name, opened), mustAsk: opened.mustAsk };
 }
 
 /** Reads once the peers have supplied what is missing here. */
 export async function load(context: SessionContext, id: string, seen: Seen): Promise<Reading> {
   if (!isRawId(id)) return { status: "absent" };
-  const { result, staleness } = await find(context, id, seen);
-  const reading = admit(context, id, context.nameOf(id), result);
+  const { runtime, ids } = context;
+  const name = context.nameOf(id);
+  const here = runtime.run((replica) => replica.open(name, seen));
+  if (!here.mustAsk) return admit(context, id, name, here);
+  const reader = { seen: seen.seen, hasSeenMore: seen.hasSeenMore, bornAtMs: ids.bornAtMs(id) };
+  const answers = await runtime.ask<Answers>("answers", (replica, ticket) =>
+    replica.ask(ticket, name, reader),
+  );
+  const opened = runtime.run((replica) => replica.open(name, reader, answers));
+  return admit(context, id, name, opened);
+}
+
+/** The revisions of this node's copy. */
+export function revisionsOf(context: SessionContext, id: string): VersionVector {
+  const copy = isRawId(id) ? get(context, context.nameOf(id), "envelope") : undefined;
+  return copy?.status === "held" ? copy.revisions : [];
+}
+
+function admit(context: SessionContext, id: string, name: SessionId, opened: Opened): Reading {
+  const { copy, isUnknown, staleness } = opened;
+  const reading = isUnknown ? UNKNOWN : readCopy(context, id, name, copy);
   return staleness ? { ...reading, staleness } : reading;
 }
 
 /** Gives a live session its baseline, unless its user was logged out everywhere (P13). */
-function admit(context: SessionContext, id: string, name: SessionId, result: Lookup): Reading {
-  if (result.status !== "held") return result;
-  if (result.lifetime !== "live") return { status: "expired" };
+function readCopy(
+  context: SessionContext,
+  id: string,
+  name: SessionId,
+  copy: SessionLookup,
+): Reading {
+  if (copy.status !== "held") return copy;
+  if (copy.lifetime !== "live") return { status: "expired" };
   const { runtime, users } = context;
-  const snapshot = readSnapshot(result.root);
+  const snapshot = readSnapshot(copy.root);
   const { value } = snapshot;
-  if (users?.isCutOff(name, value, result.createdAtMs) === true) {
+  if (users?.isCutOff(name, value, copy.createdAtMs) === true) {
     runtime.run((replica) => replica.destroy(name));
     return { status: "destroyed", regeneratedAtMs: 0 };
   }
-  const status = "found";
-  const baseline = baselineOf(context, id, name, snapshot, result);
-  // A stand-in may lack what the user has seen of the original on an unreachable node.
-  return result.isStandIn && runtime.run((replica) => replica.isAnyoneMissing)
-    ? { status, value, baseline, staleness: { missing: [], lost: [] } }
-    : { status, value, baseline };
+  return { status: "found", value, baseline: baselineOf(context, id, name, snapshot, copy) };
 }
 
 /** An empty session, which its first commit creates. */
@@ -578,58 +599,6 @@ export function reset(baseline: Baseline, reading: Reading): SessionValue | unde
   if (reading.status !== "found") return undefined;
   Object.assign(baseline, reading.baseline, { isDestroyed: baseline.isDestroyed });
   return reading.value;
-}
-
-function isMiss(copy: SessionLookup): boolean {
-  return copy.status === "held" ? copy.lifetime !== "live" : copy.status === "absent";
-}
-
-/** Asks the peers until one has the session or, if `thorough`, until all have answered. Then reads. */
-async function pull(
-  context: SessionContext,
-  id: string,
-  { thorough }: { readonly thorough: boolean },
-): Promise<{ result: Lookup; copy: SessionLookup }> {
-  const name = context.nameOf(id);
-  const bornAtMs = context.ids.bornAtMs(id);
-  const { status } = await context.runtime.ask<PullOutcome>("pull", (replica, ticket) =>
-    replica.pull(ticket, name, { thorough, bornAtMs }),
-  );
-  const copy = get(context, name, "live");
-  return { result: isMiss(copy) && status !== "absent" ? { status: "unknown" } : copy, copy };
-}
-
-/** Reads, fetches a missing session from the peers (P9), and waits for what the user has seen (P5). */
-async function find(
-  context: SessionContext,
-  id: string,
-  { seen = [], hasSeenMore }: Seen,
-): Promise<{ result: Lookup; staleness: Staleness | undefined }> {
-  const { runtime, limits } = context;
-  const name = context.nameOf(id);
-  const readOrPull = async (): ReturnType<typeof pull> => {
-    const copy = get(context, name, "live");
-    return isMiss(copy) ? pull(context, id, { thorough: false }) : { result: copy, copy };
-  };
-  let staleness: Staleness | undefined;
-  if (hasSeenMore === true) {
-    const { isCertain } = await runtime.ask<PullOutcome>("pull", (replica, ticket) =>
-      replica.pull(ticket, name, { thorough: true }),
-    );
-    if (!isCertain) staleness = { missing: [], lost: [] };
-  }
-  const deadlineAtMs = performance.now() + limits.tokenDeadlineMs;
-  const { result, copy } = await readOrPull();
-  if (copy.status === "absent" && seen.length > 0) staleness = { missing: seen, lost: [] };
-  if (copy.status !== "held" || isMiss(copy) || beyond(seen, copy.revisions).length === 0)
-    return { result, staleness };
-  const wanted = { revisions: seen, deadlineMs: Math.max(1, deadlineAtMs - performance.now()) };
-  const { missing, lost } = await runtime.ask<FreshnessOutcome>("freshness", (replica, ticket) =>
-    replica.awaitRevisions(ticket, name, wanted),
-  );
-  if (missing.length > 0) staleness = { missing, lost };
-  // The session may have expired here during the wait, and still live elsewhere.
-  return { result: (await readOrPull()).result, staleness };
 }
 
 // Writing

@@ -283,8 +283,9 @@ export class Keyspace {
 
   /** A reserved key has been fetched already. */
   #pullIfMissing(id: KeyId, key: Key): Promise<boolean> | undefined {
-    const isMissing = key instanceof MeshKey && key.mayLiveOn;
-    return isMissing && !this.#reservations.of(id) ? key.pullOnce() : undefined;
+    if (!(key instanceof MeshKey) || !(key.mayLiveOn || key.mustCatchUp)) return undefined;
+    if (this.#reservations.of(id)) return undefined;
+    return key.isLive ? key.catchUp() : key.pullOnce();
   }
 
   /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */

@@ -115,6 +115,7 @@ export class MeshKeys {
   /** As of the last call of `nowMs`. */
   isAlone = false;
   isAnyoneMissing = true;
+  isBehind = true;
   readonly #blobs: BlobRules;
   readonly #isLocal: (id: KeyId) => boolean;
   readonly #cache = new RecentMap<KeyId, CacheEntry>(CACHED_MAX);
@@ -141,6 +142,7 @@ export class MeshKeys {
       this.#offsetMs = Math.floor(this.records.nowMs()) - Date.now();
       this.isAlone = this.records.isAlone;
       this.isAnyoneMissing = this.records.isAnyoneMissing;
+      this.isBehind = this.records.isBehind;
     }
     return this.isolation.nowMs ?? wallMs + this.#offsetMs;
   }
@@ -325,7 +327,7 @@ export class MeshKey implements Key {
         : nowMs + this.#absentMs;
     const untilMs = Math.min(endMs, (window + 1) * lifetimeMs - mesh.limits.clockMarginMs);
     // Every read of a split blob has to be recorded.
-    if (untilMs <= nowMs || this.#entry.blobFormat) return undefined;
+    if (untilMs <= nowMs || this.#entry.blobFormat || this.#keys.isBehind) return undefined;
     const newer = this.#cachedInstance(window).session;
     // A live instance hides the window before it.
     const older = this.isLive ? this.session : this.#cachedInstance(window - 1).session;
@@ -424,6 +426,18 @@ export class MeshKey implements Key {
   /** Whether the key is not live here, but may be on another member (P9). */
   get mayLiveOn(): boolean {
     return !this.isLive && !this.#isRevived && !this.#isSettled;
+  }
+
+  /** Whether the key is live here, but this node may have missed a change to it (P3). */
+  get mustCatchUp(): boolean {
+    if (!this.#keys.isBehind || !this.isLive) return false;
+    return this.#keys.records.open(this.session, { depth: "envelope" }).mustAsk;
+  }
+
+  /** Fetches what this node has missed of a live key. Resolves like `pull`. */
+  async catchUp(): Promise<boolean> {
+    await this.#keys.records.ask(this.session, {});
+    return !this.read(this.#keys.nowMs()).mayLiveOn || this.pullOnce();
   }
 
   /** Takes a key of which this node has no copy for absent, if the node is caught up. */

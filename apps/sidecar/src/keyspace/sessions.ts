@@ -7,6 +7,8 @@
  */
 import type { AckResult, Millis, SessionId } from "session-mesh";
 import {
+  type Opened,
+  type Reader,
   type SessionRecords,
   type Shown,
   shownSince,
@@ -106,15 +108,16 @@ export class Sessions {
     this.#secrets = [Buffer.from(secret).toString("base64url")];
   }
 
-  /** Reads a session. Asks the peers only if it is missing, or older than the user's tokens. */
+  /** Reads a session. Asks the peers only if it is missing, or may be out of date. */
   load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
     const key = this.#keys.sessionKey(id);
     if (load.lease) this.leases.release(key.session, load.lease);
-    const isHere = key.isLive && this.#covers(key, load.tokens);
-    return isHere ? this.#loadLive(key, load) : this.#loadFromPeers(key, load);
+    const opened = key.isLive ? this.#open(key, load.tokens) : undefined;
+    if (opened && !opened.mustAsk) return this.#loadLive(key, load, opened);
+    return this.#loadFromPeers(key, load);
   }
 
-  #loadLive(key: MeshKey, load: Load): Loaded {
+  #loadLive(key: MeshKey, load: Load, { staleness }: Opened): Loaded {
     const { version, isTouch } = load;
     const copy = key.copy as Copy;
     const ttlMs = key.expiresAtMs === undefined ? 0 : copy.idleMs;
@@ -122,7 +125,7 @@ export class Sessions {
     const before = versionOf(copy);
     const fields = before === version ? undefined : [...key.fields()];
     const isUnshared = this.#records.unshared(key.session, copy.revisions).revisions.length > 0;
-    const isStale = copy.isStandIn && this.#records.isAnyoneMissing;
+    const isStale = staleness !== undefined;
     if (isTouch) key.expire(expiryOf(key, ttlMs));
     const after = key.writtenSeq === 0 ? before : versionOf(key.copy);
     const leaseMs = isUnshared ? 0 : this.#lease(key, load);
@@ -133,12 +136,18 @@ export class Sessions {
     const { ids } = this.#records;
     const { rawId, tokens } = load;
     const isOwnId = rawId !== undefined && ids.isOwn(rawId);
-    const isSettled = key.isLive || (await key.pull(isOwnId ? ids.bornAtMs(rawId) : undefined));
-    const isStale = tokens.size > 0 && (await this.#catchUp(this.#reread(key), tokens));
-    if (this.#reread(key).isLive) {
-      const loaded = this.#loadLive(key, load);
-      return { ...loaded, isStale: isStale || loaded.isStale };
+    const bornAtMs = isOwnId ? ids.bornAtMs(rawId) : undefined;
+    // A key is a series of sessions. The pull finds the current one, and that one is opened.
+    let isSettled = key.isLive || (await key.pull(bornAtMs));
+    let opened = this.#open(this.#reread(key), tokens);
+    if (key.isLive && opened.mustAsk) {
+      const { session } = key;
+      const reader = { ...this.#readerOf(key, tokens), bornAtMs };
+      opened = this.#records.open(session, reader, await this.#records.ask(session, reader));
+      isSettled = !opened.isUnknown;
+      if (this.#reread(key).session !== session) opened = this.#open(key, tokens);
     }
+    if (key.isLive) return this.#loadLive(key, load, opened);
     const status = this.#whyMissing(key, isSettled);
     const isUnknown = status === "unknown";
     const leftMs = isUnknown ? this.#graceLeftMs(key) : 0;
@@ -148,7 +157,7 @@ export class Sessions {
       ttlMs: 0,
       leftMs,
       fields: [],
-      isStale: isStale || isUnknown,
+      isStale: isUnknown || (opened.staleness?.missing.length ?? 0) > 0,
       isUnshared: false,
       version: NO_VERSION,
       leaseMs: 0,
@@ -203,7 +212,8 @@ export class Sessions {
   #lease(key: MeshKey, { lease, tokens }: Load | Save): Millis {
     if (!lease) return 0;
     const { copy, validity } = key;
-    if (!copy || !key.isLive || !validity || copy.isStandIn || !this.#covers(key, tokens)) return 0;
+    if (!copy || !key.isLive || !validity || copy.isStandIn) return 0;
+    if (this.#open(key, tokens).staleness) return 0;
     const untilMs = Math.min(validity.untilMs, (key.expiresAtMs ?? Infinity) - copy.idleMs);
     return this.leases.grant(validity.sessions, lease, untilMs - key.nowMs);
   }
@@ -223,26 +233,16 @@ export class Sessions {
     return Math.max(0, key.regeneratedAtMs + this.#keys.mesh.limits.regenerateGraceMs - key.nowMs);
   }
 
-  /** Whether this node's copy has everything that the user's tokens name. */
-  #covers({ session, copy }: MeshKey, cookies: ReadonlyMap<string, string>): boolean {
-    if (cookies.size === 0) return true;
-    const tokens = this.#tokens(cookies);
-    return !tokens.hasSeenMore && tokens.seenBeyond(session, copy?.revisions ?? []).length === 0;
+  #open(key: MeshKey, cookies: ReadonlyMap<string, string>): Opened {
+    return this.#records.open(key.session, this.#readerOf(key, cookies));
   }
 
-  /** Waits for what the user has seen elsewhere. Resolves with whether any of it is missing. */
-  async #catchUp(
-    { session, copy }: MeshKey,
-    cookies: ReadonlyMap<string, string>,
-  ): Promise<boolean> {
+  /** What the user's tokens say about a session. The key has read its content already. */
+  #readerOf({ session, copy }: MeshKey, cookies: ReadonlyMap<string, string>): Reader {
+    if (cookies.size === 0) return { depth: "envelope" };
     const tokens = this.#tokens(cookies);
-    if (tokens.hasSeenMore && !(await this.#records.pullAll(session))) return true;
     const seen = tokens.seenBeyond(session, copy?.revisions ?? []);
-    if (seen.length === 0) return false;
-    if (!copy) return true;
-    const { tokenDeadlineMs } = this.#keys.mesh.limits;
-    const { missing } = await this.#records.awaitRevisions(session, seen, tokenDeadlineMs);
-    return missing.length > 0;
+    return { depth: "envelope", seen, hasSeenMore: tokens.hasSeenMore };
   }
 
   /** Issues tokens for what a member may lack. If they cannot say it all, waits for all peers. */

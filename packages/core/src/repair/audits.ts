@@ -25,7 +25,7 @@ import {
   partitionOf,
   type SessionId,
 } from "../ids.js";
-import { type Membership, TICK_MS } from "../membership.js";
+import type { Membership } from "../membership.js";
 import {
   type AuditMessage,
   CELL_BYTES,
@@ -113,7 +113,6 @@ export class Audits {
   readonly #outboxes = new Map<NodeId, Outbox>();
   /** Peers that were compared with this node since they were last lost or suspected. */
   readonly #compared = new Set<NodeId>();
-  #tickedAtMs: Millis = 0;
   #syncCount = 0;
   #sentBytes: Bytes = 0;
 
@@ -139,7 +138,7 @@ export class Audits {
 
   /** Peers stop waiting for a paused node, so their changes may have piled up. */
   get #wasPaused(): boolean {
-    return this.#context.elapsedMs() - this.#tickedAtMs > 2 * TICK_MS;
+    return this.#membership.stallMs > 0;
   }
 
   // Which peer is next
@@ -453,7 +452,6 @@ export class Audits {
     for (const peer of this.#compared) {
       if (this.#wasPaused || !this.#membership.roster.isTrusted(peer)) this.#compared.delete(peer);
     }
-    this.#tickedAtMs = this.#context.elapsedMs();
     if (!this.#round) return;
     const idleMs = this.#context.elapsedMs() - this.#round.progressAtMs;
     if (idleMs > this.#context.limits.auditDeadlineMs) this.#finish(this.#round, "abandoned");

@@ -27,6 +27,8 @@ import {
   outcomeOf,
   type Reading,
   reset,
+  revisionsOf,
+  type Seen,
   type SessionBirth,
   type SessionValue,
   snapshotOf,
@@ -176,26 +178,28 @@ export class Session {
     if (candidates.length === 0) return this.#beginNew();
     // After `domain` or `path` was changed, a browser sends the old cookie too, and sends it first.
     for (const candidate of candidates) {
-      const here = open(this.#adapter.mesh.sessions.context, candidate.id);
-      if (here.status !== "found" && candidates.length > 1) continue;
-      if (here.status === "destroyed") return this.#adopt(candidate, here);
-      const revisions = here.status === "found" ? here.baseline.revisions : [];
-      const isMiss = here.status === "unknown" || here.status === "expired";
-      const isBehind =
-        this.#tokens.hasSeenMore || this.#tokens.seenBeyond(candidate.id, revisions).length > 0;
-      return isMiss || isBehind
-        ? this.#fetch([candidate], revisions)
-        : this.#adopt(candidate, here);
+      const { context } = this.#adapter.mesh.sessions;
+      const { reading, mustAsk } = open(context, candidate.id, this.#seenOf(candidate));
+      if (reading.status !== "found" && candidates.length > 1) continue;
+      return mustAsk ? this.#fetch([candidate]) : this.#adopt(candidate, reading);
     }
-    return this.#fetch(candidates, []);
+    return this.#fetch(candidates);
   }
 
-  async #fetch(candidates: readonly VerifiedId[], revisions: VersionVector): Promise<void> {
+  /** What the version cookies say about a session. */
+  #seenOf({ id }: VerifiedId): Seen | undefined {
+    if (this.#host.cookies.tokens.size === 0) return undefined;
+    const held = revisionsOf(this.#adapter.mesh.sessions.context, id);
+    return { seen: this.#tokens.seenBeyond(id, held), hasSeenMore: this.#tokens.hasSeenMore };
+  }
+
+  async #fetch(candidates: readonly VerifiedId[]): Promise<void> {
     const { context } = this.#adapter.mesh.sessions;
-    const { hasSeenMore } = this.#tokens;
     const loading = candidates.map(async (candidate) => {
-      const seen = this.#tokens.seenBeyond(candidate.id, revisions);
-      return { candidate, result: await load(context, candidate.id, { seen, hasSeenMore }) };
+      return {
+        candidate,
+        result: await load(context, candidate.id, this.#seenOf(candidate) ?? {}),
+      };
     });
     const loaded = await Promise.all(loading);
     const withStatus = (status: Reading["status"]) =>
@@ -208,8 +212,8 @@ export class Session {
     const { id } = incoming;
     const { sessions } = this.#adapter.mesh;
     this.#incoming = incoming;
-    if (result.staleness !== undefined || result.status === "unknown") {
-      this.#lost = result.staleness?.lost ?? [];
+    if (result.staleness) {
+      this.#lost = result.staleness.lost;
       this.#adapter.mesh.note("stale-served", id);
       this.#host.markStale();
     }

@@ -17,7 +17,13 @@ import type { Millis, SessionId } from "@session-mesh/core";
 import session, { type Session, type SessionData } from "express-session";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
-import type { OpenResult, SessionHandle, Sessions } from "../sessions.js";
+import {
+  open,
+  type OpenResult,
+  type SessionHandle,
+  type Sessions,
+  withHandle,
+} from "../sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import {
   type Saved,
@@ -214,12 +220,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     if (this.#settings.freshReads && this.#sessions.hasPeers) {
       return this.#sessions.refresh(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
     }
-    const here = this.#sessions.open(rawId);
-    const isMissHere = here.status === "unknown" || here.status === "expired";
-    if (isMissHere && (here.status === "unknown" || this.#sessions.hasPeers)) {
-      return this.#sessions.load(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
-    }
-    return this.#handOut(sid, rawId, here, ctx);
+    const { reading, mustAsk } = open(this.#sessions.context, rawId);
+    if (!mustAsk) return this.#handOut(sid, rawId, withHandle(reading), ctx);
+    return this.#sessions.load(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
   }
 
   #handOut(sid: string, rawId: string, opened: OpenResult, ctx: object | undefined): T | null {

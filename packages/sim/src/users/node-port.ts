@@ -35,6 +35,7 @@ export interface Course {
 /** What is asked of a replica. */
 export type ReplicaPort = Pick<
   Replica,
+  | "ask"
   | "awaitAcks"
   | "awaitRevisions"
   | "blank"
@@ -43,8 +44,8 @@ export type ReplicaPort = Pick<
   | "destroy"
   | "held"
   | "inspect"
-  | "isAnyoneMissing"
   | "isStored"
+  | "open"
   | "pull"
   | "read"
   | "status"

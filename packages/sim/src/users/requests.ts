@@ -4,8 +4,9 @@
  * is acknowledged is written down.
  */
 import {
-  beyond,
   joinVectors,
+  type Millis,
+  type Opened,
   type ReadResult,
   type SessionId,
   type VersionVector,
@@ -66,6 +67,7 @@ export type Miss = "destroyed" | "expired" | "absent" | "unknown";
 /** A request on its way. */
 interface Visiting extends Pick<Visit, "run" | "session" | "jar"> {
   readonly brought: VersionVector;
+  readonly askedAtMs: Millis;
 }
 
 const NOTHING: VersionVector = [];
@@ -80,35 +82,27 @@ export class Requests {
     this.#acks = acks;
   }
 
-  /** Reads here, else asks the peers; then waits for what the user has seen elsewhere. */
+  /** Opens a session with the user's tokens, as the library and the sidecar do. */
   open(run: NodePort, session: SessionId, jar: Jar, done: (opened: Visit | Miss) => void): void {
-    this.#parts.accounts.settle(run);
-    jar.openFor(this.#parts.ledger.record(session));
-    const brought = jar.tokens(this.#parts.simulator.nowMs);
-    this.#find({ run, session, jar, brought }, done);
-  }
-
-  #find(visiting: Visiting, done: (opened: Visit | Miss) => void): void {
-    const { run, session } = visiting;
-    const first = this.#read(run, session);
-    if (first.status !== "absent" && first.status !== "expired") {
-      this.#freshen(visiting, first, done);
-      return;
-    }
-    const record = this.#parts.ledger.record(session);
-    const askedAtMs = this.#parts.simulator.nowMs;
-    const ticket = run.ticket((outcome) => {
-      if (outcome.kind !== "pull") return;
-      this.#parts.accounts.settle(run);
-      const second = this.#read(run, session);
-      const isMiss = second.status === "absent" || second.status === "expired";
-      const isAbsent = outcome.status !== "unknown";
-      if (isMiss && record) this.#parts.visitors.missed(run, record, { askedAtMs, isAbsent });
-      if (isMiss && !isAbsent) done("unknown");
-      else this.#freshen(visiting, second, done);
+    const { simulator, ledger, accounts, tokens, bounds } = this.#parts;
+    accounts.settle(run);
+    const record = ledger.record(session);
+    jar.openFor(record);
+    const brought = jar.tokens(simulator.nowMs);
+    const visiting = { run, session, jar, brought, askedAtMs: simulator.nowMs };
+    const reader = { seen: brought, bornAtMs: record?.bornAtMs, depth: "envelope" } as const;
+    const here = run.input((replica) => replica.open(session, reader));
+    if (!here.mustAsk) return done(this.#conclude(visiting, here));
+    this.#read(run, session);
+    if (here.staleness?.missing.length) tokens.counts.waits += 1;
+    const ticket = run.ticket((answers) => {
+      if (answers.kind !== "answers") return;
+      accounts.settle(run);
+      const opened = run.input((replica) => replica.open(session, reader, answers));
+      done(this.#conclude(visiting, opened, answers.lost));
     });
-    run.input((replica) => replica.pull(ticket, session, { bornAtMs: record?.bornAtMs }));
-    this.#parts.bounds.waits(run);
+    run.input((replica) => replica.ask(ticket, session, reader));
+    bounds.waits(run);
   }
 
   /** Says that the session was used. */
@@ -207,38 +201,29 @@ export class Requests {
     return result;
   }
 
-  #freshen(visiting: Visiting, result: ReadResult, done: (opened: Visit | Miss) => void): void {
-    const { run, session, brought } = visiting;
-    if (result.status !== "found") return done(result.status);
-    const missing = beyond(brought, result.revisions);
-    if (missing.length === 0) {
-      return done(this.#visit(visiting, result, { isStale: false, lost: NOTHING }));
+  #conclude(visiting: Visiting, opened: Opened, lost: VersionVector = NOTHING): Visit | Miss {
+    const { run, session, askedAtMs } = visiting;
+    const result = this.#read(run, session);
+    if (result.status === "destroyed") return result.status;
+    if (result.status === "found") {
+      return this.#visit(visiting, result, { isMarked: opened.staleness !== undefined, lost });
     }
-    this.#parts.tokens.counts.waits += 1;
-    const ticket = run.ticket((outcome) => {
-      if (outcome.kind !== "freshness") return;
-      this.#parts.accounts.settle(run);
-      const fresh = this.#read(run, session);
-      // It may have expired here meanwhile, and live elsewhere.
-      if (fresh.status !== "found") return this.#find(visiting, done);
-      const { status, lost } = outcome;
-      done(this.#visit(visiting, fresh, { isStale: status === "stale", lost }));
-    });
-    run.input((replica) => replica.awaitRevisions(ticket, session, { revisions: missing }));
-    this.#parts.bounds.waits(run);
+    const record = this.#parts.ledger.record(session);
+    if (record)
+      this.#parts.visitors.missed(run, record, { askedAtMs, isAbsent: !opened.isUnknown });
+    return opened.isUnknown ? "unknown" : result.status;
   }
 
   #visit(
     { run, session, jar, brought }: Visiting,
     found: Found,
-    { isStale, lost }: { isStale: boolean; lost: VersionVector },
+    { isMarked, lost }: { isMarked: boolean; lost: VersionVector },
   ): Visit {
     const held = found.revisions;
     const isNameShared = this.#parts.cluster.isNameShared(run);
     const record = this.#parts.ledger.record(session);
     if (record) this.#parts.visitors.found(run, record, found);
     jar.openFor(record);
-    const isMarked = isStale || (found.isStandIn && run.replica.isAnyoneMissing);
     const visited = { run, session, held, brought, isMarked, isNameShared, lost };
     this.#parts.tokens.read(jar, visited);
     this.#parts.accounts.read(run, session);

@@ -278,7 +278,8 @@ export class NodeRun implements Endpoint, Runtime {
     const callersLeftMs = this.#startedAtMs + CALLERS_MS - this.elapsedMs();
     // A request that joins a running pull may need a second pull.
     const pullMs = Math.max(pullDeadlineMs, callersLeftMs) + pullDeadlineMs;
-    return Math.max(ackDeadlineMs, pullMs, tokenDeadlineMs);
+    // A session that expires during the wait for its revisions is pulled once more.
+    return Math.max(ackDeadlineMs, Math.max(pullMs, tokenDeadlineMs) + 2 * pullDeadlineMs);
   }
 
   /** As the shell judges. */

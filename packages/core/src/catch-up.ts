@@ -1,0 +1,180 @@
+/**
+ * Decides whether this node may have missed changes, such as a logout, that a peer could tell it
+ * about. A read then asks the peers first, once for each session (P3).
+ *
+ * The node is behind:
+ * - after a start with a disk or a stall of its process, until it has compared with a peer;
+ * - while it starts and a live member is not linked yet;
+ * - after a link comes up to a peer that has been serving, until it has compared with that peer.
+ *
+ * Losing a peer is not among these: the peer cannot be asked, and this node missed nothing of the
+ * others. Nor is the start of another node, which has nothing new.
+ */
+import { setNewest } from "./config.js";
+import type { Context } from "./context.js";
+import type { NodeId, SessionId } from "./ids.js";
+import type { Filling } from "./lifecycle.js";
+import type { Membership } from "./membership.js";
+import type { Audits } from "./repair/audits.js";
+
+/** How many sessions are remembered as current. A forgotten one costs one more question. */
+const CURRENT_MAX = 200_000;
+
+export class CatchUp {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #audits: Audits;
+  readonly #filling: Filling;
+  /** Linked peers that may have changes which this node missed, and whether an audit is requested. */
+  readonly #ahead = new Map<NodeId, boolean>();
+  /** Sessions that were fetched or created since this node last fell behind. */
+  readonly #current = new Map<SessionId, true>();
+  /** Grows with each stall, which outdates the answers that are under way. */
+  #epoch = 0;
+  /** The cluster went on without this node, and it has not compared with any peer since. */
+  #wasAway: boolean;
+  /** A read had to ask since the last tick. */
+  #wasAsked = false;
+  /** Missed sessions arrived since the last tick. */
+  #hasProgressed = false;
+
+  constructor(context: Context, membership: Membership, audits: Audits, filling: Filling) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#audits = audits;
+    this.#filling = filling;
+    this.#wasAway = this.#hasDisk;
+  }
+
+  /** Whether any session here may lack changes for one of the reasons above. */
+  get isBehind(): boolean {
+    this.#noteStall();
+    const { roster } = this.#membership;
+    if (this.#ahead.size > 0 && this.#trustedAhead().length > 0) return true;
+    if (this.#isReturning) return this.#membership.mayHavePeers;
+    return this.#isStarting && roster.unlinked().length > 0;
+  }
+
+  mayLack(session: SessionId): boolean {
+    return this.isBehind && !this.#current.has(session);
+  }
+
+  /** Whether a question has a chance of an answer. */
+  get canAsk(): boolean {
+    const membership = this.#membership;
+    if (membership.callersLeftMs > 0) return true;
+    return membership.roster.linked().some((peer) => membership.isAnswering(peer));
+  }
+
+  /** Returns the number to pass to `answered`. */
+  startAsking(): number {
+    this.#wasAsked = true;
+    return this.#epoch;
+  }
+
+  /** These peers have sent their copies of a session. Returns whether that makes it current. */
+  answered(session: SessionId, peers: ReadonlySet<NodeId>, epoch: number): boolean {
+    const { roster } = this.#membership;
+    if (epoch !== this.#epoch || peers.size === 0) return false;
+    if (!this.#trustedAhead().every((peer) => peers.has(peer))) return false;
+    // Peers that have just started may be as far behind as this node.
+    const isVouchedFor =
+      [...peers].some((peer) => roster.get(peer)?.isFilled) ||
+      roster.expectedNodes().every((member) => peers.has(member));
+    if (this.#isReturning && !isVouchedFor) return false;
+    setNewest(this.#current, session, true, CURRENT_MAX);
+    return true;
+  }
+
+  /** This node created a session, so no peer knows more of it. */
+  created(session: SessionId): void {
+    if (this.isBehind) setNewest(this.#current, session, true, CURRENT_MAX);
+  }
+
+  peerUp(peer: NodeId): void {
+    const hasServed = this.#membership.roster.get(peer)?.isFilled === true;
+    if (hasServed || this.#isStarting || this.#wasAway) this.#fallBehind([peer]);
+    else this.#ahead.delete(peer);
+  }
+
+  peerDown(peer: NodeId): void {
+    // The peer may have closed the link because this node stalled.
+    if (this.#hasStalled) this.#goAway();
+    this.#ahead.delete(peer);
+  }
+
+  /** Missed sessions arrived. */
+  progressed(): void {
+    this.#hasProgressed = true;
+  }
+
+  /** An audit ended. After a complete one, this node has everything that the peer had. */
+  audited(peer: NodeId, isComplete: boolean): void {
+    if (isComplete) {
+      this.#ahead.delete(peer);
+      this.#wasAway = false;
+    } else if (this.#ahead.has(peer)) {
+      this.#ahead.set(peer, false);
+    }
+  }
+
+  tick(): void {
+    this.#noteStall();
+    for (const peer of this.#ahead.keys()) {
+      // A request for an audit is dropped while its peer is suspected.
+      if (!this.#membership.roster.isTrusted(peer)) this.#ahead.set(peer, false);
+    }
+    if (!this.#membership.mayHavePeers && !this.#isStarting) this.#wasAway = false;
+    // An audit that the peer started proves nothing here, so this node starts one when that is over.
+    if (this.#wasAsked && !this.#hasProgressed) this.#requestAudits();
+    this.#hasProgressed = false;
+    if (!this.isBehind) this.#current.clear();
+  }
+
+  #requestAudits(): void {
+    this.#wasAsked = false;
+    for (const peer of this.#trustedAhead()) {
+      if (this.#ahead.get(peer) === true) continue;
+      this.#ahead.set(peer, true);
+      this.#audits.request(peer, { thorough: true });
+    }
+  }
+
+  #trustedAhead(): NodeId[] {
+    return [...this.#ahead.keys()].filter((peer) => this.#membership.roster.isTrusted(peer));
+  }
+
+  get #isStarting(): boolean {
+    return this.#filling.filledForMs === 0;
+  }
+
+  get #hasDisk(): boolean {
+    return (this.#context.config.durability ?? "none") !== "none";
+  }
+
+  /** Whether the copies here may be older than the time for which peers have waited for this node. */
+  get #isReturning(): boolean {
+    return this.#wasAway || (this.#isStarting && this.#hasDisk);
+  }
+
+  /** Peers stop waiting for a node that is silent for `suspectFloorMs`. Half of it is a margin. */
+  get #hasStalled(): boolean {
+    return this.#membership.stallMs > this.#context.limits.suspectFloorMs / 2;
+  }
+
+  #noteStall(): void {
+    if (this.#hasStalled && this.#membership.roster.linked().length > 0) this.#goAway();
+  }
+
+  #goAway(): void {
+    this.#wasAway = true;
+    this.#epoch += 1;
+    this.#fallBehind(this.#membership.roster.linked());
+  }
+
+  #fallBehind(peers: readonly NodeId[]): void {
+    this.#current.clear();
+    // No audit with a peer that has other digests is ever complete.
+    for (const peer of peers) if (this.#membership.isComparable(peer)) this.#ahead.set(peer, false);
+  }
+}
