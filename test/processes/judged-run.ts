@@ -8,7 +8,7 @@ import {
   type Comparison,
   difference,
   type NodePort,
-  Oversight,
+  CheckedWorkload,
   type WorkloadOptions,
 } from "@session-mesh/sim";
 import { until } from "../kit/until.js";
@@ -36,7 +36,7 @@ export interface JudgedRunOptions {
 export class JudgedRun {
   readonly network: NamespaceNetwork;
   readonly cluster: ProcessCluster;
-  readonly oversight: Oversight;
+  readonly checked: CheckedWorkload;
   readonly #options: JudgedRunOptions;
   #isQuiet = false;
 
@@ -46,8 +46,8 @@ export class JudgedRun {
     const { machines } = network;
     this.cluster = new ProcessCluster({ ...options, machines });
     const { course } = this.cluster;
-    this.oversight = new Oversight(course, { cluster: this.cluster }, options.workload);
-    const { ledger } = this.oversight;
+    this.checked = new CheckedWorkload(course, { cluster: this.cluster }, options.workload);
+    const { ledger } = this.checked;
     this.cluster.onSent = (from, to, frame) => ledger.sent(from, to, frame);
     this.cluster.onEvent((node, event) => {
       if (!this.#isQuiet || event.type !== "session-integrated") return;
@@ -75,10 +75,10 @@ export class JudgedRun {
    */
   async brokenBy(fault: () => Promise<void>): Promise<string | undefined> {
     const { course } = this.cluster;
-    course.step(() => this.oversight.workload.start());
+    course.step(() => this.checked.workload.start());
     this.#watchBounds();
     await fault();
-    course.step(() => this.oversight.workload.stop());
+    course.step(() => this.checked.workload.stop());
     await this.network.heal();
     await sleep(LAST_REQUESTS_MS);
     const { idleMs } = this.#options.workload;
@@ -86,17 +86,17 @@ export class JudgedRun {
     const isShortLived = idleMs < EQUAL_WITHIN_MS;
     // Each drops what has expired in its own time.
     await this.#untilEqual({ arePrintsCompared: !isShortLived });
-    course.step(() => this.oversight.converged());
+    course.step(() => this.checked.converged());
     if (isShortLived) await sleep(idleMs * 2 + clockMarginMs * 2);
     await this.#untilEqual();
     await this.#restQuietly();
-    course.step(() => this.oversight.atRest());
+    course.step(() => this.checked.atRest());
     return this.#failed;
   }
 
   /** How many acknowledged writes were confirmed by a process that was killed, or made on it. */
   outlived(killed: readonly NodePort[]): number {
-    const writes = [...this.oversight.ledger.records()].flatMap((record) => record.writes);
+    const writes = [...this.checked.ledger.records()].flatMap((record) => record.writes);
     const isOutlived = ({ holders }: (typeof writes)[number]): boolean =>
       killed.some((node) => holders.has(node)) && [...holders].some(({ isAlive }) => isAlive);
     return writes.filter(isOutlived).length;
@@ -118,7 +118,7 @@ export class JudgedRun {
   #watchBounds(): void {
     this.cluster.course.after(BOUNDS_INTERVAL_MS, () => {
       this.#watchBounds();
-      this.oversight.moment();
+      this.checked.moment();
     });
   }
 
@@ -134,7 +134,7 @@ export class JudgedRun {
   /** Resolves when all nodes are equal or the run is over anyway; rejects when they are never (P8). */
   async #untilEqual(comparison: Comparison = {}): Promise<void> {
     const { course } = this.cluster;
-    const sessions = [...this.oversight.ledger.records()].map(({ session }) => session);
+    const sessions = [...this.checked.ledger.records()].map(({ session }) => session);
     let differing: string | undefined = "nothing was compared";
     const areEqual = async (): Promise<boolean> => {
       course.step(() => {

@@ -109,7 +109,7 @@ describe.skipIf(reason !== undefined)("the simulator's users on four real machin
     "P1, P3, P5, P8, P9, P13, M1-M13: the promises hold through a split, kill -9, packet loss and a one-way cut",
     async () => {
       const judged = await open(LASTING);
-      const { network, cluster, oversight } = judged;
+      const { network, cluster, checked } = judged;
       let outlivedCount = 0;
       const broken = await judged.brokenBy(async () => {
         await sleep(1_000);
@@ -133,8 +133,8 @@ describe.skipIf(reason !== undefined)("the simulator's users on four real machin
       });
       expect(broken).toBeUndefined();
       expect(outlivedCount).toBeGreaterThan(20);
-      const { logouts, regenerations, revokes, drafts } = oversight.counts;
-      const { modelled, acks, whole, waits, copies } = oversight.checks;
+      const { logouts, regenerations, revokes, drafts } = checked.counts;
+      const { modelled, acks, whole, waits, copies } = checked.checks;
       const rare = Math.min(logouts, regenerations, revokes, drafts);
       expect(rare).toBeGreaterThan(0);
       expect(Math.min(modelled!, acks!, whole!, copies!)).toBeGreaterThan(100);
@@ -147,7 +147,7 @@ describe.skipIf(reason !== undefined)("the simulator's users on four real machin
     "P3, P4, P8, P13: sessions end on time through a split and a paused process",
     async () => {
       const judged = await open(SHORT_LIVED);
-      const { network, cluster, oversight } = judged;
+      const { network, cluster, checked } = judged;
       let collectedCount = 0;
       cluster.onEvent((_node, event) => {
         if (event.type === "session-collected") collectedCount += 1;
@@ -164,7 +164,7 @@ describe.skipIf(reason !== undefined)("the simulator's users on four real machin
         await sleep(2_000);
       });
       expect(broken).toBeUndefined();
-      const { boundaries, misses, touches, idleChanges, revokes } = oversight.counts;
+      const { boundaries, misses, touches, idleChanges, revokes } = checked.counts;
       expect(Math.min(boundaries, misses, touches, idleChanges, revokes)).toBeGreaterThan(0);
       expect(collectedCount).toBeGreaterThan(0);
     },

@@ -1,9 +1,9 @@
 /**
  * @session-mesh/sim: real replicas under virtual time, on a network, machines and clocks that fail.
  *
- * A run is a function of its seed: {@link runSeed} draws a cluster and its faults and checks the
- * promises; {@link scenario} writes a particular bad day down. {@link Oversight} is the users of a run and
- * its checkers, which know the world through {@link NodePort} alone: it may be real processes.
+ * A run is a function of its seed. {@link runSeed} draws a cluster and its faults and checks the
+ * promises, and {@link scenario} plays a script. {@link CheckedWorkload} has the users and their
+ * checkers. They reach nodes only through {@link NodePort}, so they also run against real processes.
  */
 export {
   type ComparedNode,
@@ -11,9 +11,9 @@ export {
   type Comparison,
   difference,
 } from "./checks/convergence.js";
-export type { Trace } from "./checks/session-record.js";
-export { Oversight } from "./checks/oversight.js";
-export { breachOf, type FilledValue } from "./checks/value-checker.js";
+export type { Trace } from "./model/ledger.js";
+export { CheckedWorkload } from "./checked-workload.js";
+export { breachOf, type FilledValue } from "./model/expected-values.js";
 export { Cluster, type ClusterOptions, isSafeEnd } from "./world/cluster.js";
 export type { Dialect } from "./world/dialect.js";
 export { Network, type NetworkOptions } from "./world/network.js";

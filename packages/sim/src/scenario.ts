@@ -25,11 +25,7 @@ import {
   type ReplicaStatus,
   type Ticket,
 } from "@session-mesh/core";
-import { Cluster, type Farewell } from "./world/cluster.js";
 import { canonical, difference } from "./checks/convergence.js";
-import type { Death } from "./world/endpoint.js";
-import { Network } from "./world/network.js";
-import type { NodeRun } from "./world/node-run.js";
 import {
   type Asked,
   type Change,
@@ -44,6 +40,10 @@ import {
   type Settling,
 } from "./scenario-terms.js";
 import { sessionIdOf } from "./users/session-id.js";
+import { Cluster, type Farewell } from "./world/cluster.js";
+import type { Death } from "./world/endpoint.js";
+import { Network } from "./world/network.js";
+import type { NodeRun } from "./world/node-run.js";
 import { Simulator } from "./world/simulator.js";
 
 const BYTES_MAX = 1 << 20;

@@ -6,27 +6,26 @@
  * nodes must be equal within {@link CONVERGENCE_MS_MAX} and have nothing left to deliver.
  */
 import { CALLERS_MS, type EventBody, type Millis } from "@session-mesh/core";
-import { Cluster } from "./world/cluster.js";
-import { type Comparison, difference } from "./checks/convergence.js";
-import type { DiskCounts } from "./world/disk.js";
+import { CheckedWorkload } from "./checked-workload.js";
+import { type Comparison, difference, unexpectedActivity } from "./checks/convergence.js";
+import { heirsOf } from "./checks/deploys.js";
+import { NewerVersions } from "./checks/newer-versions.js";
+import { Recovery } from "./checks/recovery.js";
+import { Nemesis } from "./faults/nemesis.js";
+import { finishRollout, isHalfDeployed } from "./faults/rollout-end.js";
+import { overridden, type Override } from "./override.js";
+import { drawOptions, type SwarmOptions } from "./swarm-draw.js";
 import { EventCounts } from "./trace/event-counts.js";
 import type { Recorder } from "./trace/happening.js";
-import { heirsOf } from "./checks/handovers.js";
-import { Nemesis } from "./faults/nemesis.js";
+import type { Report } from "./trace/report.js";
+import type { TraceLog } from "./trace/trace.js";
+import type { NodePort } from "./users/node-port.js";
+import { Cluster } from "./world/cluster.js";
+import type { DiskCounts } from "./world/disk.js";
 import type { LinkEnd } from "./world/link-end.js";
 import { Network } from "./world/network.js";
-import type { NodePort } from "./users/node-port.js";
 import type { NodeRun } from "./world/node-run.js";
-import { Oversight } from "./checks/oversight.js";
-import { type Override, overridden } from "./override.js";
-import { Recovery } from "./checks/recovery.js";
-import type { Report } from "./trace/report.js";
-import { finishRollout, isHalfDeployed } from "./faults/rollout-end.js";
 import { type Failure, Halted, SimulationFailure, Simulator } from "./world/simulator.js";
-import { drawOptions, type SwarmOptions } from "./swarm-draw.js";
-import type { TraceLog } from "./trace/trace.js";
-import { unrestOf } from "./checks/unrest.js";
-import { UnknownThings } from "./checks/unknown-things.js";
 
 /** How long after the heal all nodes must be equal, in virtual time. */
 export const CONVERGENCE_MS_MAX: Millis = 60_000;
@@ -64,8 +63,8 @@ export class SwarmRun {
   readonly network: Network;
   readonly cluster: Cluster;
   readonly #options: SwarmOptions;
-  readonly #oversight: Oversight;
-  readonly #unknown: UnknownThings;
+  readonly #checked: CheckedWorkload;
+  readonly #unknown: NewerVersions;
   readonly #nemesis: Nemesis;
   readonly #recovery: Recovery;
   readonly #events = new EventCounts();
@@ -86,9 +85,9 @@ export class SwarmRun {
     this.network = new Network(simulator, options.network);
     this.cluster = new Cluster(simulator, this.network, options);
     const parts = { cluster: this.cluster, network: this.network };
-    this.#oversight = new Oversight(simulator, parts, options.workload);
-    const { ledger, commits } = this.#oversight;
-    this.#unknown = new UnknownThings(simulator, { ...parts, ledger, commits });
+    this.#checked = new CheckedWorkload(simulator, parts, options.workload);
+    const { ledger, commits } = this.#checked;
+    this.#unknown = new NewerVersions(simulator, { ...parts, ledger, commits });
     this.#nemesis = new Nemesis(simulator, { ...parts, ledger }, options.nemesis);
     this.#recovery = new Recovery(simulator, parts);
     this.#watch();
@@ -117,7 +116,7 @@ export class SwarmRun {
     this.#isQuiet = false;
     this.#unknown.stop();
     this.#nemesis.rest();
-    this.#oversight.retire();
+    this.#checked.retire();
   }
 
   /** Faults and users together. */
@@ -133,7 +132,7 @@ export class SwarmRun {
       this.cluster.add(name, { offsetMs, rate });
     }
     for (const name of this.cluster.names) this.cluster.start(name);
-    this.#oversight.workload.start();
+    this.#checked.workload.start();
     this.#unknown.start();
     this.#nemesis.start();
     this.#checkBounds();
@@ -143,11 +142,11 @@ export class SwarmRun {
   /** Heals, and waits until all are equal. */
   #converge(): void {
     this.simulator.tell({ type: "phase", phase: "heal" });
-    this.#oversight.workload.stop();
+    this.#checked.workload.stop();
     this.#unknown.stop();
     this.#nemesis.heal();
     // A deploy makes a difference of its own.
-    if (!isHalfDeployed(this.cluster)) this.#oversight.healed();
+    if (!isHalfDeployed(this.cluster)) this.#checked.healed();
     this.#waitForDeploys();
     finishRollout(this.simulator, this.cluster);
     const { sendBufferBytesMax: _tiny, ...network } = this.#options.network;
@@ -155,7 +154,7 @@ export class SwarmRun {
     const arePrintsCompared = this.#shortLifeMs === 0;
     this.#convergenceMs = this.#untilEqual(CONVERGENCE_MS_MAX, { arePrintsCompared });
     this.simulator.note("-", "has converged");
-    this.#oversight.converged();
+    this.#checked.converged();
     this.#unknown.check();
   }
 
@@ -184,13 +183,13 @@ export class SwarmRun {
     // Each node drops expired sessions at its own time, and a thorough audit fetches them again.
     this.#isQuiet = this.#shortLifeMs === 0;
     this.simulator.tell({ type: "phase", phase: "quiet" });
-    if (this.#isQuiet) this.#oversight.quiet();
+    if (this.#isQuiet) this.#checked.quiet();
     this.simulator.runFor(this.#quietMs());
     // Each node drops what has expired in its own time, once it has audited all others.
     // But not as long as it misses one that may still come back and revive it (P4).
     const arePrintsCompared = this.#shortLifeMs === 0 || !this.#isAnyoneMissed();
     this.#untilEqual(CONVERGENCE_MS_MAX * 2 + this.#shortLifeMs, { arePrintsCompared });
-    this.#oversight.atRest();
+    this.#checked.atRest();
     this.#checkReadiness();
   }
 
@@ -266,13 +265,13 @@ export class SwarmRun {
         "unknown-write": this.#unknown.writeCount,
       },
       network: { ...this.network.counts },
-      workload: { ...this.#oversight.counts },
+      workload: { ...this.#checked.counts },
       ledger: {
-        acknowledged: this.#oversight.ledger.ackedCount,
-        degraded: this.#oversight.ledger.degradedCount,
-        reads: this.#oversight.readCount,
+        acknowledged: this.#checked.ledger.ackedCount,
+        degraded: this.#checked.ledger.degradedCount,
+        reads: this.#checked.readCount,
       },
-      checks: this.#oversight.checks,
+      checks: this.#checked.checks,
       events: this.#events.toRecord(),
     };
   }
@@ -297,7 +296,7 @@ export class SwarmRun {
     const isLate = ({ peer }: LinkEnd): boolean => !peer.owner.isAlive && peer.bufferedBytes > 0;
     const late = this.cluster.runs().find((run) => this.network.endsOf(run).some(isLate));
     if (late) return `${late.machine} has yet to hear the last words of a process that ended`;
-    const sessions = [...this.#oversight.ledger.records()].map(({ session }) => session);
+    const sessions = [...this.#checked.ledger.records()].map(({ session }) => session);
     return difference(this.cluster.runs(), sessions, comparison);
   }
 
@@ -312,9 +311,9 @@ export class SwarmRun {
       }
       if (this.#isQuiet) this.#checkQuiet(run, event);
     });
-    this.cluster.onRestore((run) => this.#oversight.ledger.restored(run));
+    this.cluster.onRestore((run) => this.#checked.ledger.restored(run));
     this.cluster.onEnd((run, drained) => {
-      const { ledger } = this.#oversight;
+      const { ledger } = this.#checked;
       const drain = this.#drains.get(run);
       if (drain && drained?.confirmed) ledger.handedOver(run, drain.heirs, drain.seq);
       if (drained?.isStored) ledger.stored(run);
@@ -322,8 +321,11 @@ export class SwarmRun {
   }
 
   #checkQuiet({ machine }: NodeRun, event: EventBody): void {
-    const unrest = unrestOf(event, new Set(this.cluster.runs().map(({ node }) => node)));
-    if (unrest !== undefined) this.simulator.fail("quiet", `${machine} ${unrest}`);
+    const activity = unexpectedActivity(
+      event,
+      new Set(this.cluster.runs().map(({ node }) => node)),
+    );
+    if (activity !== undefined) this.simulator.fail("quiet", `${machine} ${activity}`);
   }
 
   #waitForDeploys(): void {
@@ -334,7 +336,7 @@ export class SwarmRun {
   }
 
   #checkBounds(): void {
-    this.#oversight.moment();
+    this.#checked.moment();
     this.simulator.after(1_000, () => this.#checkBounds());
   }
 }

@@ -1,8 +1,7 @@
 /**
- * Every bound of a node's memory and queues, at every moment; and that nothing waits any more once a
- * cluster is quiet.
+ * Checks that memory and queues keep their limits, and that every wait keeps its deadline.
  */
-import type { Bytes } from "@session-mesh/core";
+import type { Bytes, Millis, NodeId } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
@@ -94,4 +93,49 @@ export class Bounds {
 /** Limits of queues: merging can bring what is held above the others. */
 function isQueueLimit(limit: string): limit is "ackWaitersMax" | "pullsMax" | "tokenWaitersMax" {
   return limit === "ackWaitersMax" || limit === "pullsMax" || limit === "tokenWaitersMax";
+}
+
+/** Timers are looked at now and then. */
+const SLACK_MS: Millis = 1_000;
+
+/** Checks deadlines. */
+export class Deadlines {
+  readonly #simulator: Course;
+  readonly #cluster: ClusterPort;
+  /** Since when each node holds each other one for down, on its own monotonic clock. */
+  readonly #downSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
+
+  constructor(simulator: Course, cluster: ClusterPort) {
+    this.#simulator = simulator;
+    this.#cluster = cluster;
+    cluster.onEvent((run, event) => {
+      if (event.type !== "member-changed") return;
+      const since = this.#downSinceMs.get(run) ?? new Map<NodeId, Millis>();
+      this.#downSinceMs.set(run, since);
+      if (event.to !== "down") since.delete(event.member);
+      else if (event.from !== "down") since.set(event.member, run.elapsedMs());
+    });
+  }
+
+  /** What holds at every moment. */
+  moment(): void {
+    for (const run of this.#cluster.runs()) {
+      if (run.isPaused) continue;
+      if (run.overdueMs !== undefined && run.overdueMs > SLACK_MS) {
+        const detail = `a request waits ${Math.round(run.overdueMs)} ms past its deadline`;
+        this.#simulator.fail("waits end", `on ${run.machine}: ${detail}`);
+      }
+      this.#checkDown(run);
+    }
+  }
+
+  #checkDown(run: NodePort): void {
+    const maxMs = run.config.limits.goneAfterMs + SLACK_MS;
+    for (const [member, sinceMs] of this.#downSinceMs.get(run) ?? []) {
+      const downMs = run.elapsedMs() - sinceMs;
+      if (downMs <= maxMs) continue;
+      const detail = `${member} is down for ${Math.round(downMs)} ms, and not given up`;
+      this.#simulator.fail("waits end", `on ${run.machine}: ${detail}`);
+    }
+  }
 }

@@ -13,12 +13,12 @@ import {
   type SessionId,
   type Ticket,
 } from "@session-mesh/core";
-import { difference } from "./convergence.js";
+import { neighbourly, sessionIdOf } from "../users/session-id.js";
 import type { Cluster } from "../world/cluster.js";
 import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
 import type { Simulator } from "../world/simulator.js";
-import { neighbourly, sessionIdOf } from "../users/session-id.js";
+import { difference } from "./convergence.js";
 
 /** After this all that was sent over long ways has arrived: frames of one link do not overtake. */
 const CALM_MS: Millis = 500;

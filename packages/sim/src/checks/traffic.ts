@@ -9,10 +9,19 @@
  * they are kept; so do the changes that requests still under way make after the heal. Signs of life
  * and hearsay about members are not counted.
  */
-import { type Bytes, decodeFrame, type Item, type Millis } from "@session-mesh/core";
-import type { Difference } from "./copies.js";
-import type { Network } from "../world/network.js";
+import {
+  type Bytes,
+  decodeFrame,
+  type Item,
+  type Message,
+  type Millis,
+  type SessionId,
+} from "@session-mesh/core";
 import type { ClusterPort, Course } from "../users/node-port.js";
+import type { Endpoint } from "../world/endpoint.js";
+import type { Network } from "../world/network.js";
+import type { NodeRun } from "../world/node-run.js";
+import type { Difference } from "./convergence.js";
 
 /** Bytes of copies that may travel for each byte that differs: repaired by several peers at once. */
 const COPIES_MAX = 4;
@@ -211,4 +220,60 @@ export class Traffic {
 function updateBytes(item: Item): Bytes {
   const update = item.kind === "delta" ? item.commit?.update : undefined;
   return (item.kind === "state" ? item.update : update)?.length ?? 0;
+}
+
+/** Types of frames: a list, and what answers it. */
+const LIST = 11;
+const LISTED = 12;
+
+type Entries = Extract<Message, { type: "list" }>["entries"];
+
+/** A list that arrived after all other frames: what its receiver sends now answers it. */
+interface Heard {
+  readonly from: Endpoint;
+  readonly to: Endpoint;
+  readonly entries: Entries;
+}
+
+/**
+ * Whether a list of sessions is answered with what differs: a node neither sends nor requests a
+ * copy that is equal on both sides.
+ *
+ * Judged at the moment of the comparison: a copy may become equal while it is on its way.
+ */
+export class ListAnswers {
+  readonly #simulator: Course;
+  #heard: Heard | undefined;
+
+  constructor(simulator: Course) {
+    this.#simulator = simulator;
+  }
+
+  /** Watches lists, and what is sent to whom they came from. */
+  watch(network: Network): void {
+    const { onReceive, onSend } = network;
+    network.onReceive = (from, to, frame) => {
+      onReceive?.(from, to, frame);
+      const message = frame[1] === LIST ? decodeFrame(frame) : undefined;
+      this.#heard = message?.type === "list" ? { from, to, entries: message.entries } : undefined;
+    };
+    network.onSend = (from, to, frame) => {
+      onSend?.(from, to, frame);
+      if (this.#heard?.to !== from || this.#heard.from !== to) return;
+      if (frame[1] === LISTED || frame[1] === SYNC) this.#check(this.#heard, decodeFrame(frame));
+    };
+  }
+
+  #check({ to, entries }: Heard, answer: Message | { readonly type: "decode-error" }): void {
+    const asked = answer.type === "listed" ? answer.wanted : [];
+    const sent = answer.type === "sync" ? answer.items.map(({ session }) => session) : [];
+    const named = new Set<SessionId>([...asked, ...sent]);
+    for (const { session, a, b } of entries) {
+      const held = named.has(session) ? (to as NodeRun).replica.describe(session) : undefined;
+      if (held?.digest.a !== a || held.digest.b !== b) continue;
+      const does = sent.length > 0 ? "sends" : "asks for";
+      const detail = `${to.machine} ${does} ${session}, which both hold alike`;
+      this.#simulator.fail("repair in proportion", detail);
+    }
+  }
 }

@@ -2,17 +2,17 @@
  * The nemesis: draws one fault after another, undoes each in time, and counts what really happened.
  */
 import type { Millis, Prng } from "@session-mesh/core";
-import { CLOCK_FAULTS } from "./clock-faults.js";
+import type { Ledger } from "../model/ledger.js";
 import type { Cluster } from "../world/cluster.js";
+import type { Network } from "../world/network.js";
+import type { Simulator } from "../world/simulator.js";
+import { CLOCK_FAULTS } from "./clock-faults.js";
 import { DEPLOY_FAULTS } from "./deploy-faults.js";
-import type { Fault, FaultBounds, Field, Struck } from "./fault.js";
 import { DISK_FAULTS } from "./disk-faults.js";
+import type { Fault, FaultBounds, Field, Struck } from "./fault.js";
 import { LINK_FAULTS } from "./link-faults.js";
 import { NETWORK_FAULTS } from "./network-faults.js";
-import type { Network } from "../world/network.js";
 import { NODE_FAULTS } from "./node-faults.js";
-import type { Simulator } from "../world/simulator.js";
-import type { Ledger } from "../checks/ledger.js";
 
 /** The faults that it knows. */
 export const FAULTS: readonly Fault[] = [

@@ -9,8 +9,8 @@
  * at every limit.
  */
 import type { Millis, SessionId, ShellFields } from "@session-mesh/core";
+import type { Ledger } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "./node-port.js";
-import type { Ledger } from "../checks/ledger.js";
 import { sessionIdOf } from "./session-id.js";
 
 /** A user of several sessions. */

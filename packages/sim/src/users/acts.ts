@@ -3,9 +3,9 @@
  * at once, overwrite one key a thousand times.
  */
 import type { Prng } from "@session-mesh/core";
+import type { History } from "../model/history.js";
+import type { SessionRecord } from "../model/ledger.js";
 import type { Change, Commits, Made } from "./commits.js";
-import type { History } from "../checks/history.js";
-import type { SessionRecord } from "../checks/session-record.js";
 import { type Activity, type Draft, mutate } from "./mutations.js";
 import type { NodePort } from "./node-port.js";
 import type { RequestParts, Requests, Visit } from "./requests.js";

@@ -21,17 +21,16 @@ import {
   UnsupportedValueError,
   type VersionVector,
 } from "@session-mesh/core";
-import type { ClusterPort, Course, NodePort } from "./node-port.js";
-import type { Checkers } from "../checks/checkers.js";
 import { canonical } from "../checks/convergence.js";
-import type { Birth, History } from "../checks/history.js";
-import { type LawChecker, sinceOn } from "../checks/law-checker.js";
-import type { Mark, SessionRecord } from "../checks/session-record.js";
-import type { Ledger } from "../checks/ledger.js";
-import { hasSurelyEnded, type Lifetimes, meshMs } from "../checks/lifetimes.js";
-import { factsFor } from "../checks/merge-facts.js";
-import { type Fact, type ModelView, textOf } from "../checks/merge-model.js";
+import type { DurabilityChecker } from "../checks/durability.js";
+import { hasSurelyEnded, type Lifetimes, meshMs } from "../checks/expiry.js";
+import { type MergeChecker, sinceOn } from "../checks/merging.js";
+import type { Birth, History } from "../model/history.js";
+import type { Ledger, Mark, SessionRecord } from "../model/ledger.js";
+import { factsFor } from "../model/merge-facts.js";
+import { type Fact, type ModelView, textOf } from "../model/merge-model.js";
 import type { Draft, Mutation } from "./mutations.js";
+import type { ClusterPort, Course, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
 /** What commits need. */
@@ -40,8 +39,8 @@ export interface CommitParts {
   readonly cluster: ClusterPort;
   readonly ledger: Ledger;
   readonly history: History;
-  readonly laws: LawChecker;
-  readonly checkers: Checkers;
+  readonly laws: MergeChecker;
+  readonly durability: DurabilityChecker;
   readonly lifetimes: Lifetimes;
   readonly counts: WorkloadCounts;
 }
@@ -100,7 +99,7 @@ export class Commits {
     this.#checkRoom(run, result, { isBirth: before === undefined });
     counts.gone += Number(result.status === "gone");
     const mayBegin = change.commit?.birth !== undefined;
-    if (result.status === "gone") this.#parts.checkers.refused(run, session, { mayBegin });
+    if (result.status === "gone") this.#parts.durability.refused(run, session, { mayBegin });
     counts.full += Number(result.status === "full");
     if (result.status !== "committed") return undefined;
     const held = before?.revisions ?? NOTHING;

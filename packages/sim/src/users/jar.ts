@@ -10,7 +10,7 @@ import {
   type VersionVector,
   type WriterId,
 } from "@session-mesh/core";
-import type { SessionRecord } from "../checks/session-record.js";
+import type { SessionRecord } from "../model/ledger.js";
 import type { NodePort } from "./node-port.js";
 
 /** How long a token lives; while a member that lacks it cannot be reached, `goneAfterMs`. */

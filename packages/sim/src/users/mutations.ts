@@ -6,8 +6,8 @@
  * objects both loses and gains elements: the model could not tell that from an edit.
  */
 import type { JsonValue, Prng } from "@session-mesh/core";
-import type { Trace } from "../checks/session-record.js";
-import type { Intents } from "../checks/merge-facts.js";
+import type { Trace } from "../model/ledger.js";
+import type { Intents } from "../model/merge-facts.js";
 
 interface Thing {
   id: string;

@@ -11,20 +11,19 @@ import {
   type SessionId,
   type VersionVector,
 } from "@session-mesh/core";
-import type { AckChecker } from "../checks/ack-checker.js";
+import type { AckChecker } from "../checks/acknowledgements.js";
 import type { Bounds } from "../checks/bounds.js";
+import type { DurabilityChecker } from "../checks/durability.js";
+import type { ExistenceChecker } from "../checks/existence.js";
+import { type Lifetimes, meshMs } from "../checks/expiry.js";
+import type { MergeChecker } from "../checks/merging.js";
+import type { ReadYourWritesChecker } from "../checks/read-your-writes.js";
+import type { Ledger, SessionRecord, Trace } from "../model/ledger.js";
+import type { ModelView } from "../model/merge-model.js";
 import type { Accounts } from "./accounts.js";
-import type { Checkers } from "../checks/checkers.js";
-import type { ClusterPort, Course, NodePort } from "./node-port.js";
 import type { Made } from "./commits.js";
 import { type Jar, TOKEN_LIFE_MS } from "./jar.js";
-import type { LawChecker } from "../checks/law-checker.js";
-import type { SessionRecord, Trace } from "../checks/session-record.js";
-import type { Ledger } from "../checks/ledger.js";
-import { type Lifetimes, meshMs } from "../checks/lifetimes.js";
-import type { ModelView } from "../checks/merge-model.js";
-import type { TokenChecker } from "../checks/token-checker.js";
-import type { Visitors } from "../checks/visitors.js";
+import type { ClusterPort, Course, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
 type Found = Extract<ReadResult, { status: "found" }>;
@@ -34,13 +33,13 @@ export interface RequestParts {
   readonly simulator: Course;
   readonly cluster: ClusterPort;
   readonly ledger: Ledger;
-  readonly checkers: Checkers;
-  readonly laws: LawChecker;
+  readonly durability: DurabilityChecker;
+  readonly laws: MergeChecker;
   readonly lifetimes: Lifetimes;
-  readonly tokens: TokenChecker;
+  readonly tokens: ReadYourWritesChecker;
   readonly acks: AckChecker;
   readonly bounds: Bounds;
-  readonly visitors: Visitors;
+  readonly existence: ExistenceChecker;
   readonly accounts: Accounts;
   readonly counts: WorkloadCounts;
 }
@@ -111,7 +110,7 @@ export class Requests {
     const result = run.input((replica) => replica.touch(session));
     if (!record) return undefined;
     if (result.status === "gone") {
-      this.#parts.checkers.refused(run, session, { mayBegin: false });
+      this.#parts.durability.refused(run, session, { mayBegin: false });
       return undefined;
     }
     const mark = this.#parts.lifetimes.touched(record, run);
@@ -178,7 +177,7 @@ export class Requests {
     const result = run.input((replica) => replica.destroy(session, options));
     if (!record) return;
     record.isDestroyTried = true;
-    this.#parts.checkers.ended(run, session);
+    this.#parts.durability.ended(run, session);
     if (result.status !== "committed") return;
     const { seq } = result;
     const regeneration = { atMs: meshMs(run), holders: new Set([run]) };
@@ -197,7 +196,7 @@ export class Requests {
 
   #read(run: NodePort, session: SessionId): ReadResult {
     const result = run.input((replica) => replica.read(session));
-    this.#parts.checkers.read(run, session, result);
+    this.#parts.durability.read(run, session, result);
     return result;
   }
 
@@ -210,7 +209,7 @@ export class Requests {
     }
     const record = this.#parts.ledger.record(session);
     if (record)
-      this.#parts.visitors.missed(run, record, { askedAtMs, isAbsent: !opened.isUnknown });
+      this.#parts.existence.missed(run, record, { askedAtMs, isAbsent: !opened.isUnknown });
     return opened.isUnknown ? "unknown" : result.status;
   }
 
@@ -222,7 +221,7 @@ export class Requests {
     const held = found.revisions;
     const isNameShared = this.#parts.cluster.isNameShared(run);
     const record = this.#parts.ledger.record(session);
-    if (record) this.#parts.visitors.found(run, record, found);
+    if (record) this.#parts.existence.found(run, record, found);
     jar.openFor(record);
     const visited = { run, session, held, brought, isMarked, isNameShared, lost };
     this.#parts.tokens.read(jar, visited);

@@ -6,12 +6,12 @@
  * on several.
  */
 import type { LocalCommit, Prng, SessionId } from "@session-mesh/core";
+import { hasSurelyEnded, meshMs, timesOf } from "../checks/expiry.js";
+import type { SessionRecord } from "../model/ledger.js";
 import { type ActParts, Acts, NO_INTENTS } from "./acts.js";
 import { Jar } from "./jar.js";
-import { hasSurelyEnded, meshMs, timesOf } from "../checks/lifetimes.js";
 import type { Draft } from "./mutations.js";
 import type { NodePort } from "./node-port.js";
-import type { SessionRecord } from "../checks/session-record.js";
 import type { Miss, Visit } from "./requests.js";
 import { hostileSessionId, neighbourly, sessionIdFrom } from "./session-id.js";
 import type { WorkloadOptions } from "./workload-draw.js";

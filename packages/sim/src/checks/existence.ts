@@ -1,23 +1,21 @@
 /**
- * What users are promised for their next request (P9, P3): a live session is theirs under the id
- * that they bring, on whichever node they land; if the node cannot tell whether it exists, what
- * they put into the session that stands in for it is kept, and shows nothing of what had expired.
- *
- * Judged by what really is, not by what the answering node knows.
+ * Checks the verdicts on sessions that a node does not hold (P9). A user keeps the id of a live
+ * session on every node, and a stand-in keeps its writes and shows nothing that had expired.
  */
 import {
   beyond,
+  type EventBody,
   type MemberState,
   type Millis,
   type NodeId,
   type ReadResult,
+  type ReplicaStatus,
   type SessionId,
 } from "@session-mesh/core";
+import type { FilledValue } from "../model/expected-values.js";
+import type { Ledger, SessionRecord, Write } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
-import { mayAgeMislead } from "./given-up.js";
-import { type Lifetimes, ROUNDING_MS } from "./lifetimes.js";
-import type { SessionRecord, Write } from "./session-record.js";
-import type { FilledValue } from "./value-checker.js";
+import { type Lifetimes, ROUNDING_MS } from "./expiry.js";
 
 /** A request whose session its node did not find. */
 export interface Missed {
@@ -42,7 +40,7 @@ interface Opinion {
 type Found = Extract<ReadResult, { status: "found" }>;
 
 /** Checks what users meet. */
-export class Visitors {
+export class ExistenceChecker {
   readonly #simulator: Course;
   readonly #cluster: ClusterPort;
   readonly #lifetimes: Lifetimes;
@@ -198,4 +196,95 @@ function isInTime(run: NodePort, tookMs: Millis): boolean {
 function isLinked(run: NodePort, other: NodePort): boolean {
   const { members } = run.replica.status();
   return members.some((member) => member.isLinked && member.node === other.node);
+}
+
+/** The name of the node at each address. */
+type Places = ReadonlyMap<string, NodeId>;
+
+interface Memory {
+  readonly members: Places;
+  readonly sinceMs: Millis;
+}
+
+/**
+ * The members that a node must remember when it restarts on its disk: those it knew when the disk
+ * was last up to date, unless they have since left or been given up (P9). Nothing is required of a
+ * disk that was tampered with.
+ */
+export class RememberedMembers {
+  readonly #cluster: ClusterPort;
+  readonly #ledger: Ledger;
+  /** By disk: where the members are whom it names. */
+  readonly #stored = new Map<object, Map<string, NodeId>>();
+  /** The last run on each disk, and its address. */
+  readonly #owners = new Map<object, { readonly run: NodePort; readonly address: string }>();
+  readonly #begun = new Map<NodePort, Memory>();
+
+  constructor(cluster: ClusterPort, ledger: Ledger) {
+    this.#cluster = cluster;
+    this.#ledger = ledger;
+    cluster.onEvent((run, event) => this.#onEvent(run, event));
+    cluster.onRestore((run) => {
+      const stored: Places = (run.disk && this.#stored.get(run.disk)) ?? new Map();
+      this.#begun.set(run, { members: new Map(stored), sinceMs: run.elapsedMs() });
+    });
+  }
+
+  /**
+   * Disks of members that `run` should remember but does not. A member known to have moved is not
+   * forgotten, even if another process has taken its name there.
+   */
+  forgotten(run: NodePort, { members }: ReplicaStatus): ReadonlySet<object> {
+    const begun = this.#begun.get(run);
+    if (!begun) return new Set();
+    const { members: remembered, sinceMs } = begun;
+    const isOver = run.elapsedMs() - sinceMs >= run.config.limits.goneAfterMs;
+    if (isOver || !run.disk || this.#ledger.wasLost(run.disk)) return new Set();
+    const known = new Set(members.map(({ address }) => address));
+    const names = new Set(members.map(({ node }) => node));
+    const owners = [...this.#owners].filter(([, owner]) => {
+      const isNameShared = [run, owner.run].some((each) => this.#cluster.isNameShared(each));
+      const name = remembered.get(owner.address);
+      const isKnown = name === undefined || names.has(name) || known.has(owner.address);
+      return !isKnown && !isNameShared;
+    });
+    return new Set(owners.map(([disk]) => disk));
+  }
+
+  #onEvent(run: NodePort, event: EventBody): void {
+    const { disk } = run;
+    if (!disk || (event.type !== "persisted" && event.type !== "member-changed")) return;
+    const { members, storage } = run.replica.status();
+    if (event.type === "persisted" && storage.waiting === 0) {
+      const expected = members.filter(({ state }) => state !== "left" && state !== "gone");
+      const others = expected.filter(({ isSelf }) => !isSelf);
+      this.#stored.set(disk, new Map(others.map(({ address, node }) => [address, node])));
+      const address = members.find(({ isSelf }) => isSelf)?.address ?? "";
+      this.#owners.set(disk, { run, address });
+    } else if (event.type === "member-changed" && (event.to === "left" || event.to === "gone")) {
+      const address = members.find(({ node }) => node === event.member)?.address;
+      if (address !== undefined) this.#stored.get(disk)?.delete(address);
+    }
+  }
+}
+
+/** Whether some node lives that `run` does not count among the members any more, or never did. */
+export function hasGivenUpAnyone(run: NodePort, cluster: ClusterPort): boolean {
+  const { members } = run.replica.status();
+  return cluster.runs().some(({ node }) => {
+    const known = members.find((member) => member.node === node);
+    return !known || known.state === "left" || known.state === "gone";
+  });
+}
+
+/**
+ * Whether the age of an id may prove a session absent that lives: one that began as a stand-in is younger
+ * than its id, and a member out of reach may have got it since from one that was given up.
+ */
+export function mayAgeMislead(
+  { bornAtMs, standIns }: SessionRecord,
+  run: NodePort,
+  cluster: ClusterPort,
+): boolean {
+  return bornAtMs !== undefined && (standIns.length > 0 || hasGivenUpAnyone(run, cluster));
 }

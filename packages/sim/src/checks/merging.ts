@@ -9,11 +9,11 @@ import {
   shownSince,
   type VersionVector,
 } from "@session-mesh/core";
-import { ROUNDING_MS } from "./lifetimes.js";
-import { unordered } from "./merge-facts.js";
-import type { History } from "./history.js";
-import { type ModelView, textOf } from "./merge-model.js";
+import type { History } from "../model/history.js";
+import { unordered } from "../model/merge-facts.js";
+import { type ModelView, textOf } from "../model/merge-model.js";
 import type { Course, NodePort } from "../users/node-port.js";
+import { ROUNDING_MS } from "./expiry.js";
 
 /** What users write beside their data, of each join (users/acts.ts). */
 const FIELDS = ["most", "least", "latest"];
@@ -24,7 +24,7 @@ type Found = Extract<ReadResult, { status: "found" }>;
 const SHOWN_MAX = 600;
 
 /** Checks reads and commits. */
-export class LawChecker {
+export class MergeChecker {
   readonly #simulator: Course;
   readonly #history: History;
   #modelCount = 0;

@@ -6,8 +6,8 @@
  * time is another question, asked once a cluster is healed ({@link Lifetimes.clocks}).
  */
 import { beyond, type Millis } from "@session-mesh/core";
+import type { Mark, SessionRecord, Times, Write } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
-import type { Mark, SessionRecord, Times, Write } from "./session-record.js";
 
 /** Touches move in steps of the idle time over this. */
 const QUANTA_PER_IDLE = 20;

@@ -42,7 +42,7 @@ export interface Visited {
 }
 
 /** Checks what users are shown. */
-export class TokenChecker {
+export class ReadYourWritesChecker {
   readonly counts: TokenCounts = {
     whole: 0,
     markedStale: 0,

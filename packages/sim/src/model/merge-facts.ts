@@ -6,7 +6,7 @@
  * may both lose and gain elements, which would count as edits, and equal elements may not be removed.
  */
 import type { JsonObject, JsonValue } from "@session-mesh/core";
-import { canonical } from "./convergence.js";
+import { canonical } from "../checks/convergence.js";
 import { type Fact, type ModelView, type Own, type Path, textOf } from "./merge-model.js";
 
 /** What a request means to do to top-level attributes, beside changing them. */

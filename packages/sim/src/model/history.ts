@@ -14,8 +14,8 @@ import {
   type VersionVector,
   type WriterId,
 } from "@session-mesh/core";
-import { type Fact, ModelSession, type ModelView } from "./merge-model.js";
 import type { NodePort } from "../users/node-port.js";
+import { type Fact, ModelSession, type ModelView } from "./merge-model.js";
 
 /** One commit. */
 export interface Committed {

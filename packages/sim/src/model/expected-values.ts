@@ -4,7 +4,7 @@
  */
 import type { JsonValue } from "@session-mesh/core";
 import type { Comparison } from "../trace/happening.js";
-import type { Trace } from "./session-record.js";
+import type { Trace } from "./ledger.js";
 
 /** A session as its users fill it, as far as traces are looked for in it. */
 export interface FilledValue {

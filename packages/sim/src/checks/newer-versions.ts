@@ -3,16 +3,15 @@
  * of users, and what was acknowledged of it must be on every node in the end.
  */
 import { decodeFrame, type Millis, type Prng, type SessionId } from "@session-mesh/core";
-import type { Cluster } from "../world/cluster.js";
-import type { Commits } from "../users/commits.js";
-import type { SessionRecord, Write } from "./session-record.js";
-import { isHeld, type Ledger } from "./ledger.js";
-import { endedBefore } from "./former-writes.js";
-import type { Network } from "../world/network.js";
+import { isHeld, type Ledger, type SessionRecord, type Write } from "../model/ledger.js";
 import { CODES } from "../next/next-version.js";
 import { marksIn, marksInBytes, nextCommit, nextFieldsIn } from "../next/next-writes.js";
+import type { Commits } from "../users/commits.js";
+import type { Cluster } from "../world/cluster.js";
+import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
 import type { Simulator } from "../world/simulator.js";
+import { endedBefore } from "./durability.js";
 
 const INTERVAL_MS: Millis = 400;
 
@@ -27,7 +26,7 @@ interface Parts {
 }
 
 /** Writes what is unknown, and looks for it. */
-export class UnknownThings {
+export class NewerVersions {
   readonly #simulator: Simulator;
   readonly #parts: Parts;
   readonly #random: Prng;

@@ -5,7 +5,6 @@
  * It knows nothing of Yjs, keys, slots, cells or floors, and shares no code with the session
  * document. Nor does it know in which order a list stands: replicas are compared for that.
  */
-
 /** The writer and time of a fact, compared by clock, then by writer. */
 export interface FactStamp {
   readonly hlc: number;

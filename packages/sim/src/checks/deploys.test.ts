@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scenario } from "../scenario.js";
-import { heirsOf } from "./handovers.js";
+import { heirsOf } from "./deploys.js";
 
 test("P7: a drain is confirmed only by the processes asked, not by others with their names", () => {
   const mesh = scenario({ nodes: 3 })

@@ -9,8 +9,7 @@ import {
   type NodeId,
   type VersionVector,
 } from "@session-mesh/core";
-import type { SessionRecord } from "./session-record.js";
-import type { Ledger } from "./ledger.js";
+import type { Ledger, SessionRecord } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 
 /** A change that a request waited for. A node that acknowledges it must keep it. */

@@ -2,35 +2,32 @@
  * The users of a run, and everything that watches over what they were promised, put together.
  */
 import type { Prng } from "@session-mesh/core";
-import { Accounts } from "../users/accounts.js";
-import { AckChecker } from "./ack-checker.js";
-import { Bounds } from "./bounds.js";
-import { Checkers } from "./checkers.js";
-import { Commits } from "../users/commits.js";
-import { Copies } from "./copies.js";
-import { Deadlines } from "./deadlines.js";
-import { Fillings } from "./fillings.js";
-import { Handovers } from "./handovers.js";
-import { History } from "./history.js";
-import { LawChecker } from "./law-checker.js";
-import { Ledger } from "./ledger.js";
-import { ListAnswers } from "./list-answers.js";
-import { Lifetimes } from "./lifetimes.js";
-import type { Network } from "../world/network.js";
-import { Requests } from "../users/requests.js";
-import type { ClusterPort, Course } from "../users/node-port.js";
-import { TokenChecker } from "./token-checker.js";
-import { Traffic } from "./traffic.js";
-import { Visitors } from "./visitors.js";
-import { noCounts, type WorkloadCounts } from "../users/workload-counts.js";
-import type { WorkloadOptions } from "../users/workload-draw.js";
-import { Workload } from "../users/workload.js";
+import { AckChecker } from "./checks/acknowledgements.js";
+import { Bounds, Deadlines } from "./checks/bounds.js";
+import { Copies } from "./checks/convergence.js";
+import { ReadinessChecker, HandoverChecker } from "./checks/deploys.js";
+import { DurabilityChecker } from "./checks/durability.js";
+import { ExistenceChecker } from "./checks/existence.js";
+import { Lifetimes } from "./checks/expiry.js";
+import { MergeChecker } from "./checks/merging.js";
+import { ReadYourWritesChecker } from "./checks/read-your-writes.js";
+import { ListAnswers, Traffic } from "./checks/traffic.js";
+import { History } from "./model/history.js";
+import { Ledger } from "./model/ledger.js";
+import { Accounts } from "./users/accounts.js";
+import { Commits } from "./users/commits.js";
+import type { ClusterPort, Course } from "./users/node-port.js";
+import { Requests } from "./users/requests.js";
+import { noCounts, type WorkloadCounts } from "./users/workload-counts.js";
+import type { WorkloadOptions } from "./users/workload-draw.js";
+import { Workload } from "./users/workload.js";
+import type { Network } from "./world/network.js";
 
 /** How likely all copies are looked at in any second, where a seed does so at all. */
 const INSPECTION_RATE = 0.1;
 
 /** Users and checkers. */
-export class Oversight {
+export class CheckedWorkload {
   readonly ledger: Ledger = new Ledger();
   readonly counts: WorkloadCounts = noCounts();
   readonly workload: Workload;
@@ -38,16 +35,16 @@ export class Oversight {
   readonly #cluster: ClusterPort;
   readonly #history = new History();
   readonly #lifetimes: Lifetimes;
-  readonly #checkers: Checkers;
-  readonly #laws: LawChecker;
-  readonly #tokens: TokenChecker;
+  readonly #durability: DurabilityChecker;
+  readonly #laws: MergeChecker;
+  readonly #tokens: ReadYourWritesChecker;
   readonly #acks: AckChecker;
   readonly #accounts: Accounts;
   readonly #bounds: Bounds;
   readonly #deadlines: Deadlines;
   readonly #copies: Copies;
-  readonly #handovers: Handovers | undefined;
-  readonly #fillings: Fillings | undefined;
+  readonly #handovers: HandoverChecker | undefined;
+  readonly #readiness: ReadinessChecker | undefined;
   readonly #traffic: Traffic;
   readonly #random: Prng;
   readonly #inspectionRate: number;
@@ -61,9 +58,9 @@ export class Oversight {
     const { ledger, counts } = this;
     this.#lifetimes = new Lifetimes(simulator, cluster);
     const lifetimes = this.#lifetimes;
-    this.#checkers = new Checkers(simulator, { cluster, ledger, lifetimes });
-    this.#laws = new LawChecker(simulator, this.#history);
-    this.#tokens = new TokenChecker(simulator);
+    this.#durability = new DurabilityChecker(simulator, { cluster, ledger, lifetimes });
+    this.#laws = new MergeChecker(simulator, this.#history);
+    this.#tokens = new ReadYourWritesChecker(simulator);
     this.#acks = new AckChecker(
       simulator,
       { cluster, ledger },
@@ -74,16 +71,17 @@ export class Oversight {
     this.#deadlines = new Deadlines(simulator, cluster);
     this.#copies = new Copies(simulator, cluster);
     // Elsewhere no two nodes can be looked at in one moment.
-    this.#handovers = network && new Handovers(simulator, cluster);
-    this.#fillings = network && new Fillings(simulator, { cluster, network, ledger, lifetimes });
+    this.#handovers = network && new HandoverChecker(simulator, cluster);
+    this.#readiness =
+      network && new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
     this.#traffic = new Traffic(simulator, cluster);
     const checks = {
-      checkers: this.#checkers,
+      durability: this.#durability,
       laws: this.#laws,
       tokens: this.#tokens,
       acks: this.#acks,
       bounds: this.#bounds,
-      visitors: new Visitors(simulator, { cluster, lifetimes }),
+      existence: new ExistenceChecker(simulator, { cluster, lifetimes }),
     };
     const shared = { simulator, cluster, ledger, history: this.#history, lifetimes, counts };
     const parts = { ...shared, ...checks, accounts: this.#accounts };
@@ -148,7 +146,7 @@ export class Oversight {
 
   /** Everything that is promised, on every node. */
   everything(): void {
-    this.#checkers.everything();
+    this.#durability.everything();
     this.#copies.inspect();
     for (const run of this.#cluster.runs()) {
       for (const { session } of this.ledger.records()) {
@@ -159,7 +157,7 @@ export class Oversight {
   }
 
   get readCount(): number {
-    return this.#checkers.readCount;
+    return this.#durability.readCount;
   }
 
   /** How much was looked at, and what was excused. */
@@ -168,7 +166,7 @@ export class Oversight {
       modelled: this.#laws.modelCount,
       copies: this.#copies.count,
       handovers: this.#handovers?.count ?? 0,
-      fillings: this.#fillings?.count ?? 0,
+      readiness: this.#readiness?.count ?? 0,
       acks: this.#acks.count,
       repairs: this.#traffic.repairs,
       ...this.#tokens.counts,

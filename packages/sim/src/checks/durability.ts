@@ -1,24 +1,37 @@
 /**
- * Whether what was acknowledged is kept (P1, P3, P9): checked at every read while faults go on, and over
- * everything once the cluster has healed and is quiet. The first broken promise ends the run.
+ * Checks that what was acknowledged is kept (P1, P3): at every read during the faults, and on every
+ * node once the cluster has healed.
  */
-import type { EventBody, Hlc, Millis, ReadResult, SessionId } from "@session-mesh/core";
+import {
+  beyond,
+  type EventBody,
+  type Hlc,
+  type Millis,
+  type ReadResult,
+  type SessionId,
+  type VersionVector,
+} from "@session-mesh/core";
+import { breachOf, type FilledValue } from "../model/expected-values.js";
+import {
+  isHeld,
+  type Ledger,
+  type Regeneration,
+  type SessionRecord,
+  type StandIn,
+  type Times,
+  type Write,
+} from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
-import { type Lifetimes, ROUNDING_MS } from "./lifetimes.js";
-import { formerWrites } from "./former-writes.js";
-import { hasGivenUpAnyone, mayAgeMislead } from "./given-up.js";
-import type { Regeneration, SessionRecord, Write } from "./session-record.js";
-import { isHeld, type Ledger } from "./ledger.js";
-import { Memories } from "./memories.js";
-import { breachOf, type FilledValue } from "./value-checker.js";
+import { hasGivenUpAnyone, mayAgeMislead, RememberedMembers } from "./existence.js";
+import { type Lifetimes, ROUNDING_MS } from "./expiry.js";
 
 /** The checkers of one run. */
-export class Checkers {
+export class DurabilityChecker {
   readonly #simulator: Course;
   readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
   readonly #lifetimes: Lifetimes;
-  readonly #memories: Memories;
+  readonly #remembered: RememberedMembers;
   /** Of each run, the clock of its last commit to each session: whose clock ran ahead raises only its own. */
   readonly #clocks = new Map<NodePort, Map<SessionId, Hlc>>();
   readonly #drainedAtMs = new Map<NodePort, Millis>();
@@ -32,7 +45,7 @@ export class Checkers {
     this.#cluster = parts.cluster;
     this.#ledger = parts.ledger;
     this.#lifetimes = parts.lifetimes;
-    this.#memories = new Memories(parts.cluster, parts.ledger);
+    this.#remembered = new RememberedMembers(parts.cluster, parts.ledger);
     parts.cluster.onEvent((run, event) => this.#onEvent(run, event));
   }
 
@@ -101,7 +114,7 @@ export class Checkers {
     if (!record || record.isDestroyTried || mayAgeMislead(record, run, this.#cluster)) return;
     const status = run.replica.status();
     const { members } = status;
-    const forgotten = this.#memories.forgotten(run, status);
+    const forgotten = this.#remembered.forgotten(run, status);
     const isStored = (write: Write): boolean =>
       [...this.#ledger.disksOf(write)].some((disk) => forgotten.has(disk));
     const stored = forgotten.size > 0 ? record.writes.filter(isStored) : [];
@@ -256,4 +269,66 @@ export class Checkers {
   #fail(checker: string, run: NodePort, detail: string): never {
     return this.#simulator.fail(checker, `on ${run.machine}: ${detail}`);
   }
+}
+
+/** Of a session as a node shows it. */
+interface Shown {
+  readonly createdAtMs: Millis;
+  readonly revisions: VersionVector;
+}
+
+/**
+ * Those of `writes`, which a node holds, that it need not show. A life may end `slackMs` before its
+ * touches say.
+ */
+function formerWrites(
+  { times, standIns }: SessionRecord,
+  writes: readonly Write[],
+  { createdAtMs, revisions }: Shown,
+  slackMs: Millis,
+): ReadonlySet<Write> {
+  const former = endedBefore(times, writes, createdAtMs);
+  const known = standIns.filter(({ began }) => beyond(began, revisions).length === 0);
+  return new Set([...former, ...hiddenBy(known, times, writes, slackMs)]);
+}
+
+/** The writes before a moment, where they leave a session that had ended by then. */
+export function endedBefore(
+  times: Times,
+  writes: readonly Write[],
+  atMs: Millis,
+): readonly Write[] {
+  const former = writes.filter(({ markedMs }) => markedMs < atMs);
+  return endOf(times, former) <= atMs ? former : [];
+}
+
+/** What the latest life hides: all that is before it and the lives that overlap with it. */
+function hiddenBy(
+  standIns: readonly StandIn[],
+  times: Times,
+  writes: readonly Write[],
+  slackMs: Millis,
+): readonly Write[] {
+  const [latest, ...earlier] = [...standIns].sort((a, b) => b.since - a.since);
+  if (!latest) return [];
+  let first: StandIn | undefined = latest;
+  for (const life of [...earlier, undefined]) {
+    const touches = writes.filter((write) => lifeOf(write) === life);
+    if (first && endOf(times, touches) - slackMs > first.atMs) first = life;
+  }
+  const since = first?.since ?? 0;
+  return writes.filter((write) => (lifeOf(write)?.since ?? 0) < since);
+}
+
+/** A touch is of the latest life that its node knew. */
+function lifeOf({ follows }: Write): StandIn | undefined {
+  return follows.reduce<StandIn | undefined>(
+    (latest, standIn) => (latest && latest.since > standIn.since ? latest : standIn),
+    undefined,
+  );
+}
+
+function endOf(times: Times, writes: readonly Write[]): Millis {
+  const touchedAtMs = Math.max(...writes.map(({ markedMs }) => markedMs));
+  return Math.min(touchedAtMs + times.idleMsMin, times.createdAtMsMin + times.absoluteMs);
 }
