@@ -56,6 +56,14 @@ export function withValues(
   return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
 }
 
+/** Escapes what could end a line or steer a terminal. JSON keeps its meaning. */
+export function plainText(text: string): string {
+  const escape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) =>
+    found.split("").map(escape).join(""),
+  );
+}
+
 /** The id that ends an error message. */
 export type ErrorId = keyof typeof ERRORS;
 
@@ -279,6 +287,10 @@ export const ERRORS = {
     problem: "Cannot set `session.{name}`: the name is reserved.",
     remedy: "Use a different attribute name.",
   },
+  SM_HEADERS_REUSED: {
+    problem: "`finish` was given headers that already carry the cookies of another response.",
+    remedy: "Make new headers for each response.",
+  },
   SM_SESSION_REPLACED: {
     problem: "`req.session` was replaced by another object.",
     remedy: "Assign its properties instead, or call `req.session.regenerate()`.",
@@ -290,6 +302,14 @@ export const ERRORS = {
   SM_REGENERATE_TOO_LATE: {
     problem: "Cannot regenerate the session: the response has started without the new cookie.",
     remedy: "Call `regenerate` before the response; the session stays as it was.",
+  },
+  SM_SESSION_TOO_LATE: {
+    problem: "The new session was not saved: the response cannot carry its cookie.",
+    remedy: "Start the session before the response, in a handler that returns one.",
+  },
+  SM_COOKIE_NOT_SET: {
+    problem: "The session needs a cookie, which cannot be set here ({reason}).",
+    remedy: "Start the session in a server action, a route handler or `proxy.ts`, not in a page.",
   },
   SM_SESSION_LIMIT: {
     problem: "The session was not saved: this node has reached `{limit}`.",

@@ -38,6 +38,7 @@ export {
   type ErrorValues,
   InvariantError,
   messageOf,
+  plainText,
   type MessageValues,
   withValues,
 } from "./errors.js";

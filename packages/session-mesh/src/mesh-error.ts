@@ -1,5 +1,11 @@
 /** The error that the library throws for a wrong option or a node that cannot run. */
-import { type ErrorId, errorMessage, ERRORS, type ErrorValues } from "@session-mesh/core";
+import {
+  type ErrorId,
+  errorMessage,
+  ERRORS,
+  type ErrorValues,
+  plainText,
+} from "@session-mesh/core";
 
 /**
  * What went wrong: an option is wrong, an address is taken, the storage cannot be used, the mesh was
@@ -33,5 +39,5 @@ export function meshError<Id extends MeshErrorId>(
 
 /** The message for an error of another class, such as TypeError. */
 export function errorText<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): string {
-  return `[session-mesh] ${errorMessage(id, values)}`;
+  return plainText(`[session-mesh] ${errorMessage(id, values)}`);
 }

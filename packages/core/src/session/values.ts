@@ -6,7 +6,7 @@
  * and non-finite numbers become null. Unlike in JSON, bytes stay bytes, and a value that would
  * silently become `{}` is refused.
  */
-import { errorMessage } from "../errors.js";
+import { errorMessage, plainText } from "../errors.js";
 import type { Bytes } from "../ids.js";
 import { encodeUints, parseUints, utf8Bytes } from "./codec.js";
 import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
@@ -65,7 +65,7 @@ export class UnsupportedValueError extends Error {
 
   constructor(path: readonly (string | number)[], problem: string, sizeBytes?: Bytes) {
     const text = pathText(path);
-    super(`[session-mesh] session.${text || "(root)"}: ${problem}`);
+    super(plainText(`[session-mesh] session.${text || "(root)"}: ${problem}`));
     this.path = text;
     this.sizeBytes = sizeBytes;
   }

@@ -8,6 +8,7 @@ import { doctor } from "./doctor.js";
 import { drain } from "./drain.js";
 import { forget } from "./forget.js";
 import { localNode, type Target } from "./node-client.js";
+import { plainText } from "@session-mesh/core";
 import { CommandError, EXIT, type Outcome, printable, table, usageError } from "./output.js";
 import { census, logOut, lookUp, readQuery } from "./sessions.js";
 import { localStatus, status } from "./status.js";
@@ -93,7 +94,7 @@ export async function runCommand(
   try {
     const { code, json, lines } = await run(name, parse(verb, rest), readJson);
     const shown = isJson
-      ? [JSON.stringify({ ok: code === EXIT.ok, ...json })]
+      ? [plainText(JSON.stringify({ ok: code === EXIT.ok, ...json }))]
       : lines.map(printable);
     if (!isJson && process.stdout.isTTY && process.stdout.hasColors()) {
       shown[0] = `\x1b[1;${code === EXIT.ok ? 32 : 31}m${shown[0]}\x1b[0m`;
@@ -102,7 +103,8 @@ export async function runCommand(
     return code;
   } catch (error) {
     const { message } = error as Error;
-    if (isJson) process.stdout.write(`${JSON.stringify({ ok: false, error: message })}\n`);
+    if (isJson)
+      process.stdout.write(`${plainText(JSON.stringify({ ok: false, error: message }))}\n`);
     else process.stderr.write(`${printable(message)}\n`);
     return error instanceof CommandError ? error.exitCode : EXIT.usage;
   }
