@@ -25,6 +25,7 @@ import {
   withHandle,
 } from "../sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
+import { ReusableKeys } from "./reusable-keys.js";
 import {
   type Saved,
   SessionWriter,
@@ -57,6 +58,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
   readonly #writer: SessionWriter;
+  readonly #keys: ReusableKeys;
   /** By session object, by the mark of what it is a copy of, or by Koa's context. */
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
@@ -71,6 +73,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     this.#settings = storeSettings(options);
     mesh.inspector.prefixes.add(this.#settings.prefix);
     this.#writer = new SessionWriter(mesh.sessions, this.#settings);
+    this.#keys = new ReusableKeys(mesh.sessions, this.#settings, () => mesh.nowMs());
   }
 
   /**
@@ -215,6 +218,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   #get(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
+    if (!this.#keys.includes(sid)) return this.#getSession(sid, ctx);
+    // The id of a session may look like a reusable key, and version 0.5 stored all keys as sessions.
+    return Promise.all([this.#keys.get(sid), this.#getSession(sid, ctx)]).then(
+      ([value, stored]) => (value as T | null) ?? stored,
+    );
+  }
+
+  #getSession(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
     const rawId = rawIdOf(sid, this.#settings);
     if (rawId === undefined) return null;
     if (this.#settings.freshReads && this.#sessions.hasPeers) {
@@ -227,6 +238,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 
   #handOut(sid: string, rawId: string, opened: OpenResult, ctx: object | undefined): T | null {
     if (opened.status !== "found" && opened.status !== "unknown") return null;
+    if (opened.status === "unknown" && this.#keys.includes(sid)) return null;
     const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
     if (hasLapsed(handle.value)) return null;
     // koa-session would count a mark in `session.length`, so its context identifies the read.
@@ -246,6 +258,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     maxAge: Millis | null,
     ctx: object | undefined,
   ): void | Promise<void> {
+    if (this.#keys.includes(sid) && !ctx && !this.#isSession(sid, data)) {
+      return this.#keys.set(sid, data, maxAge);
+    }
     const rawId = rawIdOf(sid, this.#settings);
     if (rawId === undefined) throw badIdError(this.#settings);
     this.#seen.add(sid);
@@ -264,10 +279,17 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return Promise.all([saved.acknowledged, replaced]).then(() => undefined);
   }
 
+  /** Whether `data` was read as a session, or made by express-session or @fastify/session. */
+  #isSession(sid: string, data: object): boolean {
+    const isFastifys = "sessionId" in data && !Object.hasOwn(data, "sessionId");
+    return isFastifys || isGenerated(data, sid) || this.#sourceOf(sid, data) !== undefined;
+  }
+
   #touch(sid: string, data: SessionData): void | Promise<void> {
     const rawId = rawIdOf(sid, this.#settings);
     const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
-    if (opened?.status !== "found") return undefined;
+    if (opened?.status !== "found")
+      return this.#keys.includes(sid) ? this.#keys.touch(sid) : undefined;
     return this.#note(data, this.#writer.touch(opened.session, this.#sourceOf(sid, data), data));
   }
 
@@ -293,7 +315,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
         const rawId = rawIdOf(sid, this.#settings);
         return rawId === undefined ? undefined : this.#sessions.destroy(rawId);
       });
-    await Promise.all(endings);
+    const keys = sids.filter((sid) => this.#keys.includes(sid));
+    await Promise.all([...endings, ...keys.map((key) => this.#keys.destroy(key))]);
   }
 
   /** Calls `visit` with the name of every live session of this store that this node holds. */

@@ -24,6 +24,11 @@ export interface MeshStoreOptions {
   readonly ttl?: number;
   /** Keeps the sessions of several stores on one mesh apart. @default "sess:" */
   readonly prefix?: string;
+  /**
+   * Keys that are not sessions, such as the logout marks of OpenID Connect. They can be set again after
+   * `destroy`, and a missing one is never answered with an empty session. @default /\|/
+   */
+  readonly reusableKeys?: RegExp | ((key: string) => boolean) | false;
 }
 
 /** Checked options, with their defaults. */
@@ -33,6 +38,7 @@ export interface StoreSettings {
   readonly acks: number | "all" | undefined;
   readonly ttlMs: Millis;
   readonly prefix: string;
+  readonly isReusable: (key: string) => boolean;
 }
 
 /** Why a session was not stored. */
@@ -52,7 +58,7 @@ export class MeshStoreError extends Error {
 const PREFIX_LENGTH_MAX = 64;
 const PREFIX = "sess:";
 const SECONDS_A_DAY = 86_400;
-const KNOWN = ["counters", "freshReads", "acks", "ttl", "prefix"];
+const KNOWN = ["counters", "freshReads", "acks", "ttl", "prefix", "reusableKeys"];
 
 /** Checks and completes. Throws a {@link MeshError} that names the option and the remedy. */
 export function storeSettings(options: MeshStoreOptions): StoreSettings {
@@ -80,7 +86,26 @@ export function storeSettings(options: MeshStoreOptions): StoreSettings {
     `must be a string of at most ${PREFIX_LENGTH_MAX} characters`,
   );
   const paths = counters.map((path) => path.split("."));
-  return { counters: paths, freshReads, acks, ttlMs: ttl * 1_000, prefix };
+  return {
+    counters: paths,
+    freshReads,
+    acks,
+    ttlMs: ttl * 1_000,
+    prefix,
+    isReusable: reusableTest(options),
+  };
+}
+
+function reusableTest({ reusableKeys = /\|/ }: MeshStoreOptions): (key: string) => boolean {
+  if (typeof reusableKeys === "function") return reusableKeys;
+  if (reusableKeys === false) return () => false;
+  check(
+    reusableKeys instanceof RegExp,
+    "reusableKeys",
+    "must be a regular expression, a function or false",
+  );
+  // Unlike `test`, `search` keeps no position in an expression with the flag g.
+  return (key) => key.search(reusableKeys) >= 0;
 }
 
 /** The mesh's raw id for `sid`, or undefined if `sid` is invalid. */
