@@ -15,6 +15,9 @@ catalogs:
     '@fastify/cookie':
       specifier: 11.1.6
       version: 11.1.6
+    '@fastify/passport':
+      specifier: 4.0.3
+      version: 4.0.3
     '@fastify/session':
       specifier: 11.1.3
       version: 11.1.3
@@ -138,9 +141,15 @@ catalogs:
     koa:
       specifier: 3.3.0
       version: 3.3.0
+    koa-better-flash:
+      specifier: 0.0.4
+      version: 0.0.4
     koa-compress:
       specifier: 5.2.2
       version: 5.2.2
+    koa-passport:
+      specifier: 6.0.0
+      version: 6.0.0
     koa-session:
       specifier: 7.0.2
       version: 7.0.2
@@ -278,6 +287,9 @@ importers:
       fastify:
         specifier: '>=4'
         version: 5.12.10
+      hono:
+        specifier: '>=4'
+        version: 4.13.28
       koa:
         specifier: '>=2.13'
         version: 3.3.0
@@ -490,6 +502,9 @@ importers:
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
+      hono:
+        specifier: 'catalog:'
+        version: 4.13.28
       koa:
         specifier: 'catalog:'
         version: 3.3.0
@@ -526,6 +541,9 @@ importers:
       '@fastify/cookie':
         specifier: 'catalog:'
         version: 11.1.6
+      '@fastify/passport':
+        specifier: 'catalog:'
+        version: 4.0.3
       '@fastify/session':
         specifier: 'catalog:'
         version: 11.1.3
@@ -640,9 +658,15 @@ importers:
       koa:
         specifier: 'catalog:'
         version: 3.3.0
+      koa-better-flash:
+        specifier: 'catalog:'
+        version: 0.0.4
       koa-compress:
         specifier: 'catalog:'
         version: 5.2.2
+      koa-passport:
+        specifier: 'catalog:'
+        version: 6.0.0
       koa-session:
         specifier: 'catalog:'
         version: 7.0.2
@@ -928,11 +952,17 @@ packages:
   '@fastify/fast-json-stringify-compiler@5.2.0':
     resolution: {integrity: sha512-LPTVA0w4oPITWHAvox9NgI1rDSrjUnjxX6QN5MCb9FY+HqvDsUmgLucbj9eQakqC8lYwO7UgkDPHEQLJNl9vtg==}
 
+  '@fastify/flash@6.0.5':
+    resolution: {integrity: sha512-DaJcL7acz6T3b7SUHAaegK4RelSbHlJzsFAWAPx5BEft/NSzg+eaNU0Fw5i0EkEAEtOMCV2gcXYWr4flm5r+mA==}
+
   '@fastify/forwarded@3.1.2':
     resolution: {integrity: sha512-89WiRG+hW3VQSfCwg4Hb8b43PeyEX15K5+lEfsZ4EUth/FyOjS/lv8HsVuswUNXWiSnxMGNouE/fq/0w3VumHQ==}
 
   '@fastify/merge-json-schemas@0.2.2':
     resolution: {integrity: sha512-d/gx9sRbUCVgGRGzma46wLcwiY8noTqO2Nmjg/vbTARxHRE5bdh5PIL8s97Lt1X7ScRWRW52eVYxwIoPwIdVUA==}
+
+  '@fastify/passport@4.0.3':
+    resolution: {integrity: sha512-H+698JpP78d9jbYXU1f3/bMMXitVm7Y22H9dYeWA3Acog2sa2nz94HvIN1kkAN24HSLf5zZzLIc1sHEfVEGxeA==}
 
   '@fastify/proxy-addr@5.1.3':
     resolution: {integrity: sha512-ptgIgB+abBNTs5lsKNvFaKMCauPaTOE6ZIjxJr3FxCLehmYQQKYGg4srwwNICR9QQlFrYw59jWAo+i9GalVCaw==}
@@ -2470,6 +2500,10 @@ packages:
     resolution: {integrity: sha512-iYSchDJ+liQ8iwbSI2QqsQOvqv58eJCEanyJPJi+Khyu8smkcKSFUCbPwzFcL7YVtZ6eONjqRX/38caJ7QjRAQ==}
     engines: {node: '>= 0.6'}
 
+  koa-better-flash@0.0.4:
+    resolution: {integrity: sha512-EhsyNsPG2xSk/NUgHzq2ypsewdaRvQLtrzTxY0rXi9XeV3TPHkN2HR5eWotF42/Mg6aOTJ73WzfWyMFnbRLkRw==}
+    engines: {node: '>=8.x'}
+
   koa-compose@4.1.0:
     resolution: {integrity: sha512-8ODW8TrDuMYvXRwra/Kh7/rJo9BtOfPc6qO8eAfC80CnCvSjSl0bkRM24X6/XBBEyj0v1nRUQ1LyOy3dbqOWXw==}
 
@@ -2479,6 +2513,10 @@ packages:
 
   koa-is-json@1.0.0:
     resolution: {integrity: sha512-+97CtHAlWDx0ndt0J8y3P12EWLwTLMXIfMnYDev3wOTwH/RpBGMlfn4bDXlMEg1u73K6XRE9BbUp+5ZAYoRYWw==}
+
+  koa-passport@6.0.0:
+    resolution: {integrity: sha512-bgcrQN7Ylfgi1PVr5l6hHYkr38RHUzx+ty3m7e/xoTte8MR0zbDt6+pvP3/nuF/yXL6Ba7IzX1rSqmCy6OrrIw==}
+    engines: {node: '>= 4'}
 
   koa-session@7.0.2:
     resolution: {integrity: sha512-nMWJndLmIuKQMTYPr5NokGQOGD2Aqal5GVi1xAhrQjrrzKq1ASy1WTFVkZ/xhwhtC4KpWi5KdqNYewZo7KJb4w==}
@@ -2784,6 +2822,10 @@ packages:
 
   passport-strategy@1.0.0:
     resolution: {integrity: sha512-CB97UUvDKJde2V0KDWWB3lyf6PC3FaZP7YxZ2G8OAtn9p4HI9j9JLP9qjOGZFvyl8uwNT8qM+hGnz/n16NI7oA==}
+    engines: {node: '>= 0.4.0'}
+
+  passport@0.6.0:
+    resolution: {integrity: sha512-0fe+p3ZnrWRW74fe8+SvCyf4a3Pb2/h7gFkQ8yTJpAO50gDzlfjZUZTO1k5Eg9kUct22OxHLqDZoKUWRHOh9ug==}
     engines: {node: '>= 0.4.0'}
 
   passport@0.7.0:
@@ -3507,11 +3549,20 @@ snapshots:
     dependencies:
       fast-json-stringify: 7.4.2
 
+  '@fastify/flash@6.0.5':
+    dependencies:
+      fastify-plugin: 6.0.1
+
   '@fastify/forwarded@3.1.2': {}
 
   '@fastify/merge-json-schemas@0.2.2':
     dependencies:
       dequal: 2.0.3
+
+  '@fastify/passport@4.0.3':
+    dependencies:
+      '@fastify/flash': 6.0.5
+      fastify-plugin: 6.0.1
 
   '@fastify/proxy-addr@5.1.3':
     dependencies:
@@ -4907,6 +4958,8 @@ snapshots:
     dependencies:
       tsscmp: 1.0.6
 
+  koa-better-flash@0.0.4: {}
+
   koa-compose@4.1.0: {}
 
   koa-compress@5.2.2:
@@ -4918,6 +4971,10 @@ snapshots:
       negotiator: 1.1.0
 
   koa-is-json@1.0.0: {}
+
+  koa-passport@6.0.0:
+    dependencies:
+      passport: 0.6.0
 
   koa-session@7.0.2:
     dependencies:
@@ -5208,6 +5265,12 @@ snapshots:
       passport-strategy: 1.0.0
 
   passport-strategy@1.0.0: {}
+
+  passport@0.6.0:
+    dependencies:
+      passport-strategy: 1.0.0
+      pause: 0.0.1
+      utils-merge: 1.0.1
 
   passport@0.7.0:
     dependencies:

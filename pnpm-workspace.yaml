@@ -8,6 +8,7 @@ catalog:
   "@edge-runtime/cookies": 6.0.0
   "@fastify/compress": 9.2.1
   "@fastify/cookie": 11.1.6
+  "@fastify/passport": 4.0.3
   "@fastify/session": 11.1.3
   "@hono/node-server": 2.1.13
   "@nestjs/common": 12.7.2
@@ -50,7 +51,9 @@ catalog:
   ioredis-6: npm:ioredis@6.0.0
   jsonc-parser: 3.3.1
   koa: 3.3.0
+  koa-better-flash: 0.0.4
   koa-compress: 5.2.2
+  koa-passport: 6.0.0
   koa-session: 7.0.2
   lmdb: 3.5.9
   lua-redis-wasm: 1.5.0

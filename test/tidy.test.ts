@@ -20,6 +20,7 @@ const ENTRIES = new Set([
   "packages/session-mesh/src/adapters/express-types.ts",
   "packages/session-mesh/src/adapters/fetch.ts",
   "packages/session-mesh/src/adapters/koa.ts",
+  "packages/session-mesh/src/adapters/hono.ts",
   "packages/session-mesh/src/adapters/fastify.ts",
   "packages/session-mesh/src/express-session/mesh-store.ts",
   "packages/session-mesh/src/observe/admin.ts",

@@ -33,6 +33,7 @@ const EXTERNAL = [
   "lmdb",
   "express",
   "express-session",
+  "hono",
   "koa",
   "fastify",
   "prom-client",

@@ -55,6 +55,24 @@ test.each([
   expect(await get("/page", query)).toEqual({ cookies: 1, cache, cdn: null });
 });
 
+test.each([
+  { cache: "s-maxage=0" },
+  { cache: "public, max-age=0, must-revalidate" },
+  { cache: "public, no-cache" },
+  { cdn: "no-cache" },
+  { cdn: "max-age=0" },
+  { cdn: "no-store" },
+])("%o is no offer to shared caches, so a rolling cookie is sent", async (query) => {
+  const { get } = await start({ rolling: true });
+  await get("/login");
+  const cdn = query.cdn === "no-store" ? query.cdn : null;
+  expect(await get("/page", query)).toEqual({
+    cookies: 1,
+    cache: expect.stringMatching(/^private/),
+    cdn,
+  });
+});
+
 test("a rotated secret signs the cookie anew with the first response that is not shared", async () => {
   const { cluster, get, browser } = await start();
   await get("/login");

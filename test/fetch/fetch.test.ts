@@ -113,6 +113,33 @@ test("a thrown response has its cookie", async () => {
   expect(thrown.headers.getSetCookie()).toHaveLength(1);
 });
 
+test.each([
+  ["SvelteKit", { status: 303, location: "/a;b" }],
+  ["Next", Object.assign(new Error(), { digest: "NEXT_REDIRECT;replace;/a;b;303;" })],
+])("a thrown redirect of %s keeps a login, and passes if no cookie is due", async (_, redirect) => {
+  const withSession = await start();
+  const handle = (session: { user?: string }): never => {
+    session.user = "ada";
+    throw redirect;
+  };
+  const response = await withSession(requestAfter(), handle);
+  expect([response.status, response.headers.get("location")]).toEqual([303, "/a;b"]);
+  const next = await withSession(requestAfter(response), ({ user }) => Response.json(user));
+  expect(await next.json()).toBe("ada");
+  await expect(withSession(requestAfter(response), handle)).rejects.toBe(redirect);
+});
+
+test("a new session that an error drops is reported", async () => {
+  const failures: string[] = [];
+  const withSession = await start({ onFailure: ({ error }) => void failures.push(error.message) });
+  const failing = withSession(requestAfter(), (session) => {
+    session.user = "ada";
+    throw new Error("the handler's own");
+  });
+  await expect(failing).rejects.toThrow("the handler's own");
+  expect(failures).toEqual([expect.stringContaining("SM_SESSION_TOO_LATE")]);
+});
+
 test("an invalid request, cookie jar or response is refused with the remedy", async () => {
   const withSession = await start();
   const never = (): never => {

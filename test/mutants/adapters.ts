@@ -102,9 +102,9 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a read-only cookie jar hides that a cookie was lost",
-    file: "packages/session-mesh/src/adapters/fetch.ts",
-    find: "if (isNeeded) throw error;",
-    replace: "",
+    file: "packages/session-mesh/src/adapters/cookie-jar.ts",
+    find: "if (!isNeeded) continue;",
+    replace: "continue;",
     tests: ["test/fetch/fetch.test.ts"],
   },
   {

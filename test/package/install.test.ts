@@ -41,6 +41,7 @@ const WANTED = [
   "koa@3",
   "@types/koa@3",
   "fastify@5",
+  "hono@4",
   // The types of Koa do not fit those of a later one.
   "content-disposition@1.0.1",
 ];

@@ -145,6 +145,15 @@ export const LOG_LINES = {
     problem: "Cannot read the sessions in {place}, so the node starts without them.",
     remedy: "Log in again.",
   },
+  SM_COOKIE_REJECTED: {
+    problem: "Browsers will reject the session cookie, so users cannot log in: {reason}.",
+    remedy: "Change `name` or `cookie` in the options of meshSession.",
+  },
+  SM_OUTSIDE_COOKIE_PATH: {
+    problem:
+      "`withSession` got a GET request outside the cookie's path {path}, and starts no session there.",
+    remedy: "Widen `cookie.path`, or send X-Forwarded-Prefix from a proxy that removes that path.",
+  },
   SM_SHORT_SECRET: {
     problem: "The `secret` that signs session cookies has only {length} characters.",
     remedy:

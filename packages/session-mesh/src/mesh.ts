@@ -229,6 +229,11 @@ export class Mesh {
     this.#emit({ type, session: this.sessions.nameOf(id) }, this.nowMs());
   }
 
+  /** For adapters: writes a line to this node's log. */
+  warn(line: string): void {
+    this.#log.say(line);
+  }
+
   /** For adapters: the app's cookie secrets. Nodes that share none log a warning. */
   noteCookieSecrets(secrets: readonly string[]): void {
     const prints = secrets.map((secret) => printOfSecret(secret, this.#parts.idKey));

@@ -9,7 +9,7 @@ import { sign, unsign } from "cookie-signature";
 import { RecentMap } from "../recent-map.js";
 import { isTokenName, TOKEN_COOKIES_MAX } from "./version-tokens.js";
 
-/** Further tokens are ignored. No real client has this many. */
+/** Further tokens are not read: the client then counts as having seen more than its tokens tell. */
 const TOKENS_MAX = 4 * TOKEN_COOKIES_MAX;
 
 /** A browser has one for each domain and path under which the cookie was ever set. */
@@ -38,9 +38,10 @@ export function requestCookies(header: string | undefined, name: string): Reques
       const each = header.slice(at, equals).trimEnd();
       if (each === name) {
         if (sessions.length < SESSIONS_MAX) sessions.push(decoded(header.slice(equals + 1, end)));
-      } else if (isTokenName(each, name) && (tokens?.size ?? 0) < TOKENS_MAX) {
+      } else if (isTokenName(each, name) && !tokens?.has(each)) {
         tokens ??= new Map();
-        if (!tokens.has(each)) tokens.set(each, decoded(header.slice(equals + 1, end)));
+        if (tokens.size < TOKENS_MAX) tokens.set(each, decoded(header.slice(equals + 1, end)));
+        else tokens.set(`${name}-more`, "1");
       }
     }
     at = header.indexOf(name, end);
@@ -136,10 +137,25 @@ const TARGETED = /^(?:(?:[\w-]+-)?cdn-cache-control|surrogate-control|x-accel-ex
 
 /** Whether the app offers this response to shared caches: it is then the same for everyone. */
 export function isForSharedCaches(fields: ResponseFields): boolean {
-  if (targetedFields(fields).some((name) => !isKeptOut(directivesOf(fields, name)))) return true;
+  if (targetedFields(fields).some((name) => isOffer(fields, name))) return true;
   const directives = directivesOf(fields);
   const isShared = directives.some(({ name }) => name === "public" || name === "s-maxage");
-  return isShared && !isKeptOut(directives);
+  return isShared && !isKeptOut(directives) && !isNeverFresh(directives);
+}
+
+/** Whether a field for CDNs lets them serve the response to others. */
+function isOffer(fields: ResponseFields, name: string): boolean {
+  if (name === "x-accel-expires") return !/^\s*(?:@?0+|off)\s*$/i.test(fields.get(name) ?? "");
+  const directives = directivesOf(fields, name);
+  return directives.length > 0 && !isKeptOut(directives) && !isNeverFresh(directives);
+}
+
+/** Whether a shared cache must ask the app before every use. */
+function isNeverFresh(directives: readonly Directive[]): boolean {
+  const find = (wanted: string) => directives.find(({ name }) => name === wanted);
+  if (find("no-cache")?.hasValue === false || find("no-store-remote")) return true;
+  const age = find("s-maxage") ?? find("max-age");
+  return /=\s*"?0+"?$/.test(age?.text ?? "") && !find("stale-while-revalidate");
 }
 
 /** Adds cookies to a response, which shared caches may not store from then on. */
@@ -151,7 +167,12 @@ export function addCookies(fields: ResponseFields, cookies: readonly string[]): 
 
 /** Forbids shared caches to store this response; what the app says to browsers stays. */
 function keepFromSharedCaches(fields: ResponseFields): void {
-  for (const name of targetedFields(fields)) fields.delete(name);
+  // Without its own field, a CDN follows Cache-Control, unless it is set up to ignore that.
+  for (const name of targetedFields(fields)) {
+    const isNginx = name === "x-accel-expires";
+    const mayStore = isNginx ? isOffer(fields, name) : !isKeptOut(directivesOf(fields, name));
+    if (mayStore) fields.delete(name);
+  }
   const directives = directivesOf(fields);
   if (directives.length === 0) return fields.set("Cache-Control", "private");
   if (isKeptOut(directives)) return;

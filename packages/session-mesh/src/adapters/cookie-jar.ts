@@ -1,10 +1,18 @@
 /**
- * Cookies where a framework hands them out one by one instead of headers, as Next's `cookies()` and
- * SvelteKit's `event.cookies`.
+ * Sessions where a framework hands out cookies one by one, as Next's `cookies()` does.
+ *
+ * A Next page cannot set a cookie, and an action that sets one makes Next render the page again,
+ * which may call the action again. So a jar gets only the cookies that it cannot do without.
  */
+import type { Millis } from "@session-mesh/core";
 import { parseSetCookie } from "cookie";
-import type { RequestCookies } from "./cookie-headers.js";
-import { isTokenName, type TokenSlots } from "./version-tokens.js";
+import { errorText } from "../mesh-error.js";
+import { RecentMap } from "../recent-map.js";
+import { type RequestCookies, requestCookies } from "./cookie-headers.js";
+import { Session } from "./request-session.js";
+import type { SessionAdapter, SessionFailure } from "./session-adapter.js";
+import { SessionCookie } from "./session-cookie.js";
+import { Visit } from "./visit.js";
 
 /** What a jar is told of a cookie, as the package `cookie` names it; `maxAge` in seconds. */
 export interface JarAttributes {
@@ -23,23 +31,117 @@ export interface JarAttributes {
 export interface CookieJar {
   get(name: string): string | { readonly value: string } | undefined;
   set(name: string, value: string, attributes: JarAttributes): unknown;
-  /** Without it a response waits until all peers have what its user has seen. */
+  /** Without it, the version cookies that other handlers have set are not read. */
   getAll?(): readonly { readonly name: string; readonly value: string }[];
 }
 
-/** The cookies in `jar` that are ours: the session's, called `name`, and those of `slots`. */
-export function cookiesIn(jar: CookieJar, name: string, { more }: TokenSlots): RequestCookies {
-  const valueOf = (each: string): string | undefined => {
-    const found = jar.get(each);
-    return typeof found === "object" ? found.value : found;
-  };
-  const session = valueOf(name);
-  const all = jar.getAll?.() ?? [{ name: more.name, value: valueOf(more.name) ?? "" }];
-  const tokens = all.filter((each) => isTokenName(each.name, name) && each.value !== "");
-  return {
-    sessions: session === undefined ? [] : [session],
-    tokens: new Map(tokens.map((each) => [each.name, each.value])),
-  };
+/** How often a cookie that only needs a later expiry is set again within its `maxAge`. */
+const RENEWALS_A_LIFE = 20;
+
+/** Of how many sessions the last renewal is remembered: 150 bytes each. */
+const RENEWED_MAX = 16_384;
+
+/** Serves the handlers of one app that have a jar. */
+export class JarSessions {
+  readonly #adapter: SessionAdapter<CookieJar>;
+  /** When this process last set the cookie, by session id. */
+  readonly #renewedAtMs = new RecentMap<string, Millis>(RENEWED_MAX);
+
+  constructor(adapter: SessionAdapter<CookieJar>) {
+    this.#adapter = adapter;
+  }
+
+  /** Returns or throws what `handle` does, once its changes are saved and the cookies are set. */
+  async serve(jar: CookieJar, handle: (session: Session) => unknown): Promise<unknown> {
+    const visit = new JarVisit(this.#adapter, jar, (cookies) =>
+      this.#set(jar, visit.session, cookies),
+    );
+    await Session.load(this.#adapter, visit).loading;
+    try {
+      return await handle(visit.session);
+    } finally {
+      // Also when it throws: Next's `redirect()` does, and its response has the jar's cookies.
+      await visit.deliver();
+    }
+  }
+
+  #set(jar: CookieJar, session: Session, cookies: readonly string[]): void {
+    for (const header of cookies) {
+      const { name, value } = parseSetCookie(header);
+      const isSession = name === this.#adapter.settings.name;
+      const isNeeded = isSession && Session.needsCookie(session);
+      const isDue = isNeeded || (isSession && this.#isRenewalDue(session));
+      if (!isDue && valueIn(jar, name) === value) continue;
+      try {
+        setIn(jar, header);
+        if (isSession) this.#renewedAtMs.set(session.id, this.#adapter.mesh.nowMs());
+      } catch (cause) {
+        if (!isNeeded) continue;
+        const reason = cause instanceof Error ? cause.message : String(cause);
+        throw new Error(errorText("SM_COOKIE_NOT_SET", { reason }), { cause });
+      }
+    }
+  }
+
+  #isRenewalDue({ id, cookie }: Session): boolean {
+    const ageMs = this.#adapter.mesh.nowMs() - (this.#renewedAtMs.get(id) ?? 0);
+    return cookie.originalMaxAge !== null && ageMs > cookie.originalMaxAge / RENEWALS_A_LIFE;
+  }
+}
+
+/** A jar stays open after its handler, so a session that outlives it can still be saved. */
+class JarVisit extends Visit {
+  readonly avoidsTokens = true;
+  readonly #set: (cookies: readonly string[]) => void;
+  #failure: SessionFailure | undefined;
+  #isDelivered = false;
+
+  constructor(
+    adapter: SessionAdapter<CookieJar>,
+    jar: CookieJar,
+    set: (cookies: readonly string[]) => void,
+  ) {
+    const { name, cookie } = adapter.settings;
+    // A jar does not tell how the client is connected: an app that asks for TLS is taken to have it.
+    const isSecure = new SessionCookie(cookie).needsTls(name);
+    super({
+      cookies: cookiesIn(jar, name, adapter.slots.more.name),
+      isSecure: () => isSecure,
+      answerTo: (failure) => adapter.answerTo((this.#failure = failure), jar),
+    });
+    this.#set = set;
+  }
+
+  override isHeadOpen(): boolean {
+    return true;
+  }
+
+  async afterWrite(): Promise<void> {
+    if (this.#isDelivered) await this.deliver();
+  }
+
+  /** Saves the session and sets its cookies, or throws. */
+  async deliver(): Promise<void> {
+    const verdict = await this.finish();
+    this.#isDelivered = true;
+    if (!verdict.send) throw this.#failure?.error;
+    this.#set(verdict.setCookies);
+  }
+}
+
+function valueIn(jar: CookieJar, name: string): string | undefined {
+  const found = jar.get(name);
+  return typeof found === "object" ? found.value : found;
+}
+
+/** The cookies in `jar` that go with the session cookie `name`. */
+function cookiesIn(jar: CookieJar, name: string, moreName: string): RequestCookies {
+  const all =
+    jar.getAll?.() ?? [name, moreName].map((each) => ({ name: each, value: valueIn(jar, each) }));
+  const pairs = all
+    .filter((each) => each.name.startsWith(name) && each.value)
+    .map((each) => `${each.name}=${encodeURIComponent(each.value ?? "")}`);
+  return requestCookies(pairs.join("; "), name);
 }
 
 /** Puts a Set-Cookie header into `jar`. */

@@ -6,7 +6,7 @@
 import type { FastifyPluginCallback, FastifyRequest } from "fastify";
 import type { Mesh } from "../mesh.js";
 import { serveSession } from "./hold-response.js";
-import type { Session } from "./request-session.js";
+import { FastifySession } from "./fastify-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
 
 export {
@@ -24,7 +24,7 @@ export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
 export interface SessionData {}
 
 /** `request.session`. */
-export type RequestSession = Session & Partial<SessionData>;
+export type RequestSession = FastifySession<SessionData> & Partial<SessionData>;
 
 declare module "fastify" {
   interface FastifyRequest {
@@ -56,6 +56,7 @@ export const meshSession: FastifyPluginCallback<MeshSessionOptions> = (app, opti
         req: request.raw,
         res: reply.raw,
         isOneObject: true,
+        kind: FastifySession,
         isSecure: () => request.protocol === "https",
         publish: (shown) => void (request.session = shown as RequestSession),
         published: () => request.session,

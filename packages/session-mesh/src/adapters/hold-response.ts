@@ -17,7 +17,7 @@ import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";
 /** What is left to the framework. */
 export interface FrameworkHost extends Pick<
   SessionHost,
-  "publish" | "published" | "answerTo" | "isOneObject"
+  "publish" | "published" | "answerTo" | "isOneObject" | "keepsEnded" | "kind"
 > {
   readonly req: IncomingMessage;
   readonly res: ServerResponse;
@@ -44,6 +44,8 @@ export function serveSession(
     publish: host.publish,
     published: host.published,
     isOneObject: host.isOneObject,
+    keepsEnded: host.keepsEnded,
+    kind: host.kind,
     isHeadOpen: () => res.headersSent === false,
     fields: () => new NodeFields(res),
     markStale: () => markStale(res),
@@ -471,7 +473,13 @@ function applyHead(res: ServerResponse, args: readonly unknown[]): readonly unkn
 function applyList(res: ServerResponse, list: readonly unknown[]): void {
   const pairs = (Array.isArray(list[0]) ? list : pairsOf(list)) as [string, string][];
   for (const [name] of pairs) if (name) res.removeHeader(name);
-  for (const [name, value] of pairs) if (name) res.appendHeader(name, value);
+  for (const [name, value] of pairs) if (name) appendHeader(res, name, value);
+}
+
+/** Node's `appendHeader` adds to the array that the app has set, which it may set for all users. */
+function appendHeader(res: ServerResponse, name: string, value: string | readonly string[]): void {
+  const before = res.getHeader(name);
+  res.setHeader(name, before === undefined ? value : ([before, value].flat() as string[]));
 }
 
 function pairsOf(list: readonly unknown[]): readonly (readonly unknown[])[] {
@@ -505,7 +513,7 @@ class NodeFields implements ResponseFields {
   }
 
   append(name: string, value: string): void {
-    this.#res.appendHeader(name, value);
+    appendHeader(this.#res, name, value);
   }
 
   delete(name: string): void {

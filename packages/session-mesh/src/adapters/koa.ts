@@ -65,6 +65,8 @@ export function meshSession(
       req: ctx.req,
       res: ctx.res,
       isOneObject: true,
+      // For `keepSessionInfo`, Passport copies from the object that it has regenerated.
+      keepsEnded: () => "logIn" in ctx,
       isSecure: () => ctx.secure,
       publish: (session) => void (holder[SESSION] = session),
       published: () => holder[SESSION],

@@ -9,7 +9,7 @@
  * {@link Session} is `req.session` itself. Its property names belong to the application, so its
  * state is in private fields, and the steps that adapters call are static methods.
  */
-import type { Difference, VersionVector } from "@session-mesh/core";
+import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../counter-handle.js";
 import { errorText } from "../mesh-error.js";
 import {
@@ -55,20 +55,21 @@ import {
   type SessionCookie,
   storedFromCookie,
 } from "./session-cookie.js";
-import {
-  TOKEN_LIFE_MS,
-  type TokenCookie,
-  type TokenSlots,
-  VersionTokens,
-} from "./version-tokens.js";
+import { TOKEN_LIFE_MS, type TokenCookie, VersionTokens } from "./version-tokens.js";
 
 /** A request and its response, as Node's servers or the fetch API provide them. */
 export interface SessionHost {
   readonly cookies: RequestCookies;
-  /** The version cookies that this client can get. @default the adapter's */
-  readonly slots?: TokenSlots;
+  /** A version cookie is costly or impossible here, so the response waits for all peers instead. */
+  readonly avoidsTokens?: boolean;
   /** The handler keeps one object, which becomes a new session after `destroy` and `regenerate`. */
   readonly isOneObject: boolean;
+  /** Whether `regenerate(callback)` makes a new object all the same. */
+  readonly keepsEnded?: (() => boolean) | undefined;
+  /** A subclass with the methods that the framework's libraries expect. */
+  readonly kind?: typeof Session | undefined;
+  /** Browsers do not send the cookie here, so a new session would replace one that is not seen. */
+  readonly isOutsidePath?: boolean;
   isSecure(): boolean;
   /** Gives the handler its session; undefined after `destroy`. */
   publish(session: Session | undefined): void;
@@ -76,6 +77,8 @@ export interface SessionHost {
   published(): unknown;
   /** Whether headers can still be set. */
   isHeadOpen(): boolean;
+  /** Called after `save`, `regenerate` and `destroy`, where cookies can be set at any time. */
+  afterWrite?(): Promise<void>;
   /** The response's headers as the handler left them. */
   fields(): ResponseFields;
   /** Sets `Session-Mesh-Stale` (P5, P9). */
@@ -93,12 +96,14 @@ export type HeadVerdict =
  * - `stored`: read from the mesh, or written by this request.
  * - `new`: not stored yet.
  * - `unknown`: like `new`, but under the cookie's id, which an unreachable node may hold (P9).
- * - `retired`: a concurrent request just regenerated the id. Writes are dropped, no cookie is set (M13).
+ * - `retired`: a concurrent request just regenerated the id (M13), or the request is outside the
+ *   cookie's path. Writes are dropped, and no cookie is set.
  */
 type Status = "stored" | "new" | "unknown" | "retired";
 
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 const GONE: CommitOutcome = { status: "gone", acks: 0, degraded: false };
+const UNCHANGED: CommitOutcome = { ...GONE, status: "unchanged" };
 
 /** Called when done, with the error if there was one. */
 export type Callback = (error?: unknown) => void;
@@ -149,7 +154,8 @@ export class Session {
   #ended: Promise<AckResult> | undefined;
   #successor: Session | undefined;
 
-  private constructor(adapter: Adapter, host: SessionHost, tokens: VersionTokens) {
+  /** @internal Adapters call {@link Session.load}. */
+  constructor(adapter: Adapter, host: SessionHost, tokens: VersionTokens) {
     this.#adapter = adapter;
     this.#host = host;
     this.#tokens = tokens;
@@ -163,9 +169,9 @@ export class Session {
     host: SessionHost,
   ): { session: Session; loading: void | Promise<void> } {
     const { secrets } = adapter.settings;
-    const slots = host.slots ?? adapter.slots;
+    const { slots } = adapter;
     const tokens = new VersionTokens(host.cookies.tokens, { secrets, slots });
-    const session = new Session(adapter, host, tokens);
+    const session = new (host.kind ?? Session)(adapter, host, tokens);
     return { session, loading: session.#find() };
   }
 
@@ -175,7 +181,8 @@ export class Session {
       const verified = this.#adapter.ids.verify(value);
       if (verified) candidates.push(verified);
     }
-    if (candidates.length === 0) return this.#beginNew();
+    if (candidates.length === 0)
+      return this.#beginNew(this.#host.isOutsidePath ? "retired" : "new");
     // After `domain` or `path` was changed, a browser sends the old cookie too, and sends it first.
     for (const candidate of candidates) {
       const { context } = this.#adapter.mesh.sessions;
@@ -238,7 +245,7 @@ export class Session {
 
   #beginNew(status: Status = "new"): void {
     const { sessions } = this.#adapter.mesh;
-    this.#begin(blank(sessions.context, sessions.createId(), this.#birth(false)), status);
+    this.#begin(blank(sessions.context, this.#adapter.createId(), this.#birth(false)), status);
   }
 
   #birth(isStandIn: boolean): SessionBirth {
@@ -389,7 +396,7 @@ export class Session {
 
   /** A response for shared caches stays cacheable if its request changed nothing. */
   #canDeferCookies(): boolean {
-    if (Session.hasWrittenOrEnded(this) || this.id !== this.#incoming?.id) return false;
+    if (this.#hasWritten || this.#endedCookie || this.id !== this.#incoming?.id) return false;
     return isForSharedCaches(this.#host.fields());
   }
 
@@ -398,6 +405,7 @@ export class Session {
     const verdict: HeadVerdict = { send: true, setCookies };
     const unshared = unsharedOf(this.#baseline);
     if (unshared.revisions.length === 0 || this.#canDeferCookies()) return verdict;
+    if (this.#host.avoidsTokens) return this.#withoutTokens(unshared, setCookies);
     const { context, id, revisions } = this.#baseline;
     const issued = this.#tokens.issue(id, { unshared, revisions, lost: this.#lost });
     const lifeMs = unshared.isCut ? this.#adapter.mesh.limits.goneAfterMs : TOKEN_LIFE_MS;
@@ -415,6 +423,23 @@ export class Session {
       .catch((error: unknown) => this.#refuse(error));
   }
 
+  /** Waits for all peers. Only if one stays behind does the user get the cookie that says so. */
+  async #withoutTokens(unshared: Unshared, setCookies: string[]): Promise<HeadVerdict> {
+    try {
+      const { degraded } = await awaitAcks(this.#baseline.context, unshared.seq, { acks: "all" });
+      if (degraded || unshared.isCut) {
+        const life = {
+          isSecure: this.#host.isSecure(),
+          lifeMs: this.#adapter.mesh.limits.goneAfterMs,
+        };
+        setCookies.push(this.#cookie.companionHeader(this.#tokens.more, life));
+      }
+      return { send: true, setCookies };
+    } catch (error) {
+      return this.#refuse(error);
+    }
+  }
+
   /**
    * Commits what changed after the headers. Call it when such a response ends or its client leaves,
    * and hold the end while the result is pending. Never throws or rejects.
@@ -425,6 +450,7 @@ export class Session {
       const unsaved = session.#unsaved();
       if (unsaved) {
         session.#adapter.mesh.note("changed-after-headers", session.id);
+        session.#requireCookie();
         session
           .#track(session.#commitAndRebase(unsaved))
           .catch((error) => session.#reportLate(error));
@@ -437,18 +463,18 @@ export class Session {
   }
 
   /**
-   * For a failed handler whose response cannot carry cookies: saves a stored session and waits for
-   * every peer. A new session is dropped, because its user could not return to it.
+   * For a response that cannot carry cookies: saves the session and waits for every peer. A new
+   * session is dropped and reported, because its user could not return to it.
    */
   static async leave(loaded: Session): Promise<void> {
     const session = loaded.#latest();
     try {
-      if (session.#isPublished() && session.#status === "stored") {
-        const unsaved = session.#unsaved();
-        if (unsaved) await session.#track(session.#commitAndRebase(unsaved));
-        const baseline = session.#baseline;
-        await awaitAcks(baseline.context, unsharedOf(baseline).seq, { acks: "all" });
+      const unsaved = session.#unsaved();
+      if (unsaved) {
+        session.#requireCookie();
+        await session.#track(session.#commitAndRebase(unsaved));
       }
+      if (session.#status === "stored") await session.#share();
     } catch (error) {
       session.#reportLate(error);
     }
@@ -461,10 +487,22 @@ export class Session {
     return changes.operations.length > 0 ? changes : undefined;
   }
 
-  /** Whether the request wrote or ended its session, so that the client must get the cookies. */
-  static hasWrittenOrEnded(loaded: Session): boolean {
+  /** For changes that no cookie can follow. */
+  #requireCookie(): void {
+    if (this.#status === "new") throw new Error(errorText("SM_SESSION_TOO_LATE", {}));
+  }
+
+  /** Waits for all reachable peers, where no version cookie can be set (P5). */
+  #share(): Promise<AckResult> {
+    return awaitAcks(this.#baseline.context, unsharedOf(this.#baseline).seq, { acks: "all" });
+  }
+
+  /** Whether a change is lost if the client keeps the session cookie that it has. */
+  static needsCookie(loaded: Session): boolean {
     const session = loaded.#latest();
-    return session.#endedCookie !== undefined || session.#hasWritten;
+    if (session.#status !== "stored" || session.#baseline.isDestroyed) return false;
+    if (session.id !== session.#incoming?.id) return Object.keys(session).length > 0;
+    return !session.#cookie.has(session.#cookieRead);
   }
 
   // What the handler calls
@@ -495,11 +533,12 @@ export class Session {
   /**
    * Writes what has changed, and waits for the acknowledgements asked for. Done by itself before the
    * response's headers go. A session that was destroyed meanwhile stays so: `status` is "gone".
+   * Fails for a new session whose cookie can no longer be sent.
    */
   save(): Promise<CommitOutcome>;
   save(callback: Callback): this;
   save(callback?: Callback): this | Promise<CommitOutcome> {
-    return this.#answer(this.#save(), callback);
+    return this.#answer(this.#thenCookies(this.#save()), callback);
   }
 
   /** Reads the session again and drops what was not saved. Fails when it is gone. */
@@ -513,7 +552,7 @@ export class Session {
   destroy(): Promise<AckResult>;
   destroy(callback: Callback): this;
   destroy(callback?: Callback): this | Promise<AckResult> {
-    return this.#answer(this.#end(false), callback);
+    return this.#answer(this.#thenCookies(this.#end(false)), callback);
   }
 
   /**
@@ -523,7 +562,8 @@ export class Session {
   regenerate(): Promise<AckResult>;
   regenerate(callback: Callback): this;
   regenerate(callback?: Callback): this | Promise<AckResult> {
-    return this.#answer(this.#regenerate(), callback);
+    const isKept = callback !== undefined && this.#host.keepsEnded?.() === true;
+    return this.#answer(this.#thenCookies(this.#regenerate(isKept)), callback);
   }
 
   /**
@@ -537,6 +577,12 @@ export class Session {
       const isHidden = RESERVED.has(path[0] ?? "") && baseline === this.#baseline;
       return snapshotOf(baseline, isHidden ? (this.#hidden ??= {}) : counted.attributes);
     });
+  }
+
+  async #thenCookies<T>(work: Promise<T>): Promise<T> {
+    const result = await work;
+    await this.#host.afterWrite?.();
+    return result;
   }
 
   #answer<T>(work: Promise<T>, callback: Callback | undefined): this | Promise<T> {
@@ -554,8 +600,14 @@ export class Session {
 
   async #save(): Promise<CommitOutcome> {
     if (this.#status === "retired" || this.#ended) return GONE;
+    const isLate = !this.#host.isHeadOpen();
+    if (isLate && this.#status === "new") {
+      if (this.#isBlank()) return UNCHANGED;
+      this.#requireCookie();
+    }
     const outcome = await this.#track(this.#commitAndRebase());
     this.#requireAcks(outcome);
+    if (isLate && outcome.status === "committed") await this.#share();
     return outcome;
   }
 
@@ -580,15 +632,15 @@ export class Session {
     this.#readCookie();
   }
 
-  async #regenerate(): Promise<AckResult> {
-    if (this.#ended || this.#host.isHeadOpen()) return this.#end(true);
+  async #regenerate(isKept: boolean): Promise<AckResult> {
+    if (this.#ended || this.#host.isHeadOpen()) return this.#end(true, isKept);
     const error = new Error(errorText("SM_REGENERATE_TOO_LATE", {}));
     this.#reportLate(error);
     throw error;
   }
 
   /** Ends this session, and whatever else may live under the cookie's id on any node (P3). */
-  #end(regenerated: boolean): Promise<AckResult> {
+  #end(regenerated: boolean, isKept = false): Promise<AckResult> {
     if (this.#ended) return this.#ended;
     const ids = new Set<string>();
     if (!this.#baseline.birth) ids.add(this.id);
@@ -606,7 +658,7 @@ export class Session {
     }
     this.#baseline.isDestroyed = true;
     if (this.#counted) this.#counted.attributes = { ...this };
-    if (this.#host.isOneObject) this.#beginNew();
+    if (this.#host.isOneObject && !isKept) this.#beginNew();
     else {
       this.#ended = ended;
       if (regenerated) this.#beginSuccessor();
@@ -617,7 +669,7 @@ export class Session {
 
   /** Hands the request over to a new `req.session`, as express-session does. */
   #beginSuccessor(): void {
-    const next = new Session(this.#adapter, this.#host, this.#tokens);
+    const next = new (this.#host.kind ?? Session)(this.#adapter, this.#host, this.#tokens);
     next.#incoming = this.#incoming;
     next.#isIncomingDestroyed = true;
     next.#lost = this.#lost;

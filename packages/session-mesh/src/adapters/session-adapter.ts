@@ -14,6 +14,7 @@ import {
   DEFAULT_COOKIE,
   IS_VALID,
   SessionCookie,
+  whyRejected,
 } from "./session-cookie.js";
 import { SignedIds } from "./cookie-headers.js";
 import { TokenSlots } from "./version-tokens.js";
@@ -48,6 +49,8 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   readonly secret: string | readonly string[];
   /** The cookie's name. @default "sm.sid" */
   readonly name?: string;
+  /** How many characters a new id has. One of 32 does not tell when it was made. @default 48 */
+  readonly idLength?: 32 | 48;
   /** The cookie's attributes, see {@link CookieAttributes}; `maxAge` is the session's idle time too. */
   readonly cookie?: Partial<CookieAttributes>;
   /** How many peers must hold a write before its response's headers go. @default the mesh's `acks` */
@@ -88,6 +91,7 @@ const SECRET_LENGTH_MIN = 16;
 const OPTIONS: readonly (keyof SessionOptions)[] = [
   "secret",
   "name",
+  "idLength",
   "cookie",
   "acks",
   "onDegraded",
@@ -112,7 +116,7 @@ const ATTRIBUTES: Readonly<Record<keyof CookieAttributes, string>> = {
 /** Checks and completes. Throws a {@link MeshError} with the remedy. */
 function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSettings {
   requireOptions(options, OPTIONS, "meshSession");
-  const { name = "sm.sid", acks, onDegraded = "serve", onFailure } = options;
+  const { name = "sm.sid", idLength = 48, acks, onDegraded = "serve", onFailure } = options;
   const { rolling = false, saveUninitialized = false, proxy = false } = options;
   const secrets = typeof options.secret === "string" ? [options.secret] : (options.secret ?? []);
   const isSecret = (secret: unknown): boolean => typeof secret === "string" && secret !== "";
@@ -133,6 +137,7 @@ function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSe
     "acks",
     'must be "all" or a whole number of at least 0',
   );
+  check(idLength === 32 || idLength === 48, "idLength", "must be 32 or 48");
   check(onDegraded === "serve" || onDegraded === "fail", "onDegraded", 'must be "serve" or "fail"');
   for (const flag of ["rolling", "saveUninitialized", "proxy"] as const) {
     const value = options[flag];
@@ -147,7 +152,7 @@ function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSe
   const cookie = { ...DEFAULT_COOKIE, ...definedOnly(options.cookie ?? {}) };
   checkCookie(cookie);
   const flags = { onDegraded, rolling, saveUninitialized, proxy } as const;
-  return { name, secrets, cookie, acks, ...flags };
+  return { name, idLength, secrets, cookie, acks, ...flags };
 }
 
 /** Only a warning, because existing cookies may depend on the secret. */
@@ -246,6 +251,7 @@ export class SessionAdapter<Incoming> {
   readonly #onFailure: SessionOptions<Incoming>["onFailure"];
   readonly #proxyRemedy: string;
   #hasWarned = false;
+  #wasOutsidePath = false;
 
   /**
    * Throws a MeshError when an option is wrong. `proxyRemedy` says how an app of this framework is told
@@ -255,6 +261,8 @@ export class SessionAdapter<Incoming> {
     requireMesh(mesh, "meshSession");
     this.mesh = mesh;
     this.settings = sessionSettings(options);
+    const reason = whyRejected(this.settings.name, this.settings.cookie);
+    if (reason !== undefined) mesh.warn(logLine("SM_COOKIE_REJECTED", { reason }));
     this.#onFailure = options.onFailure;
     this.#proxyRemedy = proxyRemedy;
     mesh.noteCookieSecrets(this.settings.secrets);
@@ -262,10 +270,12 @@ export class SessionAdapter<Incoming> {
     this.slots = new TokenSlots(this.settings.name);
   }
 
-  /** Whether the cookie's path covers this one; browsers send no cookie elsewhere. */
+  /** Whether browsers send the cookie to this URL or path (RFC 6265, 5.1.4). */
   covers(url: string): boolean {
     const { path } = this.settings.cookie;
-    return path === "/" || (url.split("?", 1)[0] ?? "").startsWith(path);
+    if (path === "/") return true;
+    const asked = url.replace(/^https?:\/\/[^/]*|[?#].*/gi, "");
+    return asked === path || asked.startsWith(path.endsWith("/") ? path : `${path}/`);
   }
 
   /** Whether the client's connection is secure, by the best knowledge of the app. */
@@ -273,6 +283,19 @@ export class SessionAdapter<Incoming> {
     if (isSecure || !this.settings.proxy) return isSecure;
     const [first = ""] = String(forwardedProto ?? "").split(",");
     return first.trim().toLowerCase() === "https";
+  }
+
+  /** A new session's id. */
+  createId(): string {
+    // The first 32 characters are random; the rest says when the id was made.
+    return this.mesh.sessions.createId().slice(0, this.settings.idLength);
+  }
+
+  /** Says once that a handler got a session that is not saved. */
+  outsidePath(): void {
+    if (this.#wasOutsidePath) return;
+    this.#wasOutsidePath = true;
+    this.mesh.warn(logLine("SM_OUTSIDE_COOKIE_PATH", { path: this.settings.cookie.path }));
   }
 
   /** Says once that browsers would have dropped the session cookie. */

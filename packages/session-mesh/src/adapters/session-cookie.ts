@@ -149,7 +149,7 @@ export class SessionCookie {
   /** Whether browsers drop this cookie when it comes over plain HTTP. */
   needsTls(name: string): boolean {
     if (this.secure === true || this.partitioned || this.sameSite === "none") return true;
-    return /^__(?:host|secure)-/i.test(name);
+    return /^__(?:host|secure|http)-/i.test(name);
   }
 
   /** The attributes as they stand. */
@@ -210,6 +210,20 @@ export class SessionCookie {
     const optional = { ...(domain && { domain }), ...(priority && { priority }) };
     return { name, path, httpOnly, secure, sameSite, partitioned, ...optional };
   }
+}
+
+/** Why browsers reject a cookie with these options, if they do (RFC 6265bis, 5.7; CHIPS). */
+export function whyRejected(name: string, cookie: CookieAttributes): string | undefined {
+  const prefix = /^__(?:host-http|host|secure|http)-/i.exec(name)?.[0];
+  const named = `a name that begins with ${prefix}`;
+  if (/^__host-/i.test(name)) {
+    if (cookie.domain) return `${named} allows no \`domain\``;
+    if (cookie.path !== "/") return `${named} allows no \`path\` but "/"`;
+  }
+  if (/http/i.test(prefix ?? "") && !cookie.httpOnly) return `${named} needs \`httpOnly\``;
+  if (cookie.secure !== false) return undefined;
+  if (prefix !== undefined) return `${named} needs \`secure\``;
+  return cookie.partitioned ? "`partitioned` needs `secure`" : undefined;
 }
 
 /** What is stored of a cookie: the attributes that differ from the options, under their names. */

@@ -1,0 +1,38 @@
+/** The methods that Fastify's plugins, such as Passport's and flash, expect of `request.session`. */
+import { setOwn } from "../counter-handle.js";
+import type { AckResult } from "../sessions.js";
+import { type Callback, Session } from "./request-session.js";
+
+/** The type of a declared attribute, and `unknown` for any other. */
+type Attribute<Data, Name> = Name extends keyof Data ? Data[Name] | undefined : unknown;
+
+/** `request.session`. */
+export class FastifySession<Data = object> extends Session {
+  /** Reads an attribute. */
+  get<Name extends string>(name: Name): Attribute<Data, Name> {
+    const isThere = name === "cookie" || Object.hasOwn(this, name);
+    return (isThere ? Reflect.get(this, name) : undefined) as Attribute<Data, Name>;
+  }
+
+  /** Sets an attribute; `undefined` deletes it. */
+  set<Name extends string>(name: Name, value: Attribute<Data, Name>): void {
+    if (value === undefined) Reflect.deleteProperty(this, name);
+    else if (name === "__proto__") setOwn(this, name, value);
+    else Reflect.set(this, name, value);
+  }
+
+  /** As in other frameworks; the new session starts with the attributes named in `keep`. */
+  override regenerate(keep?: readonly string[]): Promise<AckResult>;
+  override regenerate(callback: Callback): this;
+  override regenerate(keep: readonly string[] | undefined, callback: Callback): this;
+  override regenerate(
+    first?: readonly string[] | Callback,
+    last?: Callback,
+  ): this | Promise<AckResult> {
+    const [keep = [], callback] = typeof first === "function" ? [[], first] : [first, last];
+    const kept = Object.entries(this).filter(([name]) => keep.includes(name));
+    const result = callback ? super.regenerate(callback) : super.regenerate();
+    for (const [name, value] of kept) setOwn(this, name, value);
+    return result;
+  }
+}

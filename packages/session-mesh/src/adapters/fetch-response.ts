@@ -1,0 +1,67 @@
+/**
+ * From what a fetch handler returned or threw to the response that carries its cookies. An app may
+ * use one `Response` or `Headers` for all its users, so cookies are only ever added to a copy.
+ */
+import { passToNextPage } from "./next-proxy.js";
+import type { SessionRequest, Visit } from "./visit.js";
+
+/** Some frameworks bring a Response of their own. */
+export function isResponse(value: unknown): value is Response {
+  const { status, headers } = (value ?? {}) as Partial<Response>;
+  return typeof status === "number" && typeof headers?.append === "function";
+}
+
+/** `response` with its cookies, or what takes its place when the session could not be written. */
+export async function answered(
+  visit: Visit,
+  request: SessionRequest,
+  response: Response,
+): Promise<Response> {
+  if (!canCarryCookies(request, response)) {
+    await visit.leave();
+    return response;
+  }
+  const verdict = await visit.finish(response.headers);
+  if (!verdict.send) {
+    await response.body?.cancel();
+    const { status, headers, body } = verdict.answer;
+    const init = { status, headers: new Headers(headers) };
+    return new Response(body as ConstructorParameters<typeof Response>[0], init);
+  }
+  if (verdict.setCookies.length === 0 && !visit.isStale) return response;
+  const headers = new Headers(response.headers);
+  visit.addFields(headers, verdict.setCookies);
+  passToNextPage(request.headers, headers, verdict.setCookies);
+  // A copy of a NextResponse keeps its `cookies`.
+  const Copy = "cookies" in response ? (response.constructor as typeof Response) : Response;
+  const { status, statusText } = response;
+  return new Copy(response.body, { status, statusText, headers });
+}
+
+/** Deno's answer to an upgrade cannot be copied, and Bun has sent its own by now. */
+function canCarryCookies(request: SessionRequest, { status }: Response): boolean {
+  if (status !== 200) return status > 200;
+  return process.versions["bun"] === undefined || request.headers.get("upgrade") === null;
+}
+
+/** Next's `redirect()` and `notFound()` throw errors with these digests. */
+const NEXT_REDIRECT = /^NEXT_REDIRECT;\w+;(.*);(3\d\d);$/s;
+const NEXT_STATUS = /^NEXT_HTTP_ERROR_FALLBACK;(4\d\d)$/;
+
+/** The response that Next or SvelteKit would make of what was thrown, if it stands for one. */
+export function responseFor(thrown: unknown): Response | undefined {
+  const { digest, status, location } = (thrown ?? {}) as Record<string, unknown>;
+  if (typeof digest === "string") {
+    const [, url, code] = NEXT_REDIRECT.exec(digest) ?? [];
+    if (url !== undefined) return redirection(Number(code), url);
+    const [, refusal] = NEXT_STATUS.exec(digest) ?? [];
+    return refusal === undefined ? undefined : new Response(null, { status: Number(refusal) });
+  }
+  const isRedirect = typeof status === "number" && status >= 300 && status <= 308;
+  return isRedirect && typeof location === "string" ? redirection(status, location) : undefined;
+}
+
+/** `Response.redirect` takes no relative URL. */
+function redirection(status: number, location: string): Response {
+  return new Response(null, { status, headers: { location } });
+}

@@ -1,0 +1,66 @@
+/**
+ * `session-mesh/hono`: a middleware that gives `c.var.session` to Hono, also on WebSocket upgrades.
+ *
+ *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
+ */
+import type { Context, MiddlewareHandler } from "hono";
+import type { Mesh } from "../mesh.js";
+import { answered } from "./fetch-response.js";
+import type { Session } from "./request-session.js";
+import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
+import { Visit } from "./visit.js";
+
+export {
+  type SessionFailure,
+  SessionWriteError,
+  type SubstituteAnswer,
+} from "./session-adapter.js";
+export type { Callback, Session } from "./request-session.js";
+export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
+
+/**
+ * The attributes of your sessions. Add yours by
+ * `declare module "session-mesh/hono" { interface SessionData { views: number } }`.
+ */
+export interface SessionData {}
+
+/** `c.var.session`. */
+export type RequestSession = Session & Partial<SessionData>;
+
+declare module "hono" {
+  interface ContextVariableMap {
+    /** The user's session; a new, empty one after `regenerate` and `destroy`. */
+    session: RequestSession;
+  }
+}
+
+/** The options of {@link meshSession}. `secret` is required. */
+export type MeshSessionOptions = SessionOptions<Context>;
+
+/**
+ * Gives every context its session, and holds each response that changed it until the change is
+ * acknowledged (P1). Throws a MeshError when an option is wrong. The cookie's path limits it to
+ * requests beneath.
+ */
+export function meshSession(mesh: Mesh, options: MeshSessionOptions): MiddlewareHandler {
+  const adapter = new SessionAdapter(mesh, options, "set proxy: true");
+  return async (c, next) => {
+    const request = c.req.raw;
+    if (c.get("session") !== undefined || !adapter.covers(request.url)) return next();
+    const visit = await Visit.of(adapter, request, c);
+    c.set("session", visit.session);
+    try {
+      await next();
+    } catch (thrown) {
+      // Hono makes a response of every Error, so this is something else.
+      await visit.leave();
+      throw thrown;
+    }
+    if (!c.finalized) return visit.leave();
+    const response = await answered(visit, request, c.res);
+    if (response === c.res) return;
+    // Hono would otherwise put the old response's headers over those of the new one.
+    c.res = undefined;
+    c.res = response;
+  };
+}

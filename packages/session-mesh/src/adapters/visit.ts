@@ -1,0 +1,104 @@
+/** Sessions for handlers that return their response: the part that fetch, jars and Hono share. */
+import {
+  addCookies,
+  type RequestCookies,
+  requestCookies,
+  type ResponseFields,
+} from "./cookie-headers.js";
+import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
+import type { SessionAdapter } from "./session-adapter.js";
+
+/** What is needed of a `Request`. */
+export type SessionRequest = Pick<Request, "url" | "headers"> & {
+  readonly method?: string | undefined;
+};
+
+/** A form may log in from anywhere, and a proxy may have taken the cookie's path off the URL. */
+function isOutsidePath(
+  adapter: Pick<SessionAdapter<never>, "covers">,
+  request: SessionRequest,
+): boolean {
+  const { url, headers, method = "GET" } = request;
+  if (adapter.covers(url) || (method !== "GET" && method !== "HEAD")) return false;
+  return headers.get("x-forwarded-prefix") === null;
+}
+
+/** One handler's session, and what is known of its response. */
+export class Visit implements SessionHost {
+  readonly isOneObject = true;
+  readonly cookies: RequestCookies;
+  isOutsidePath = false;
+  readonly isSecure: () => boolean;
+  readonly answerTo: SessionHost["answerTo"];
+  isStale = false;
+  /** The handler's session, from `load` on. */
+  session!: Session;
+  #fields: ResponseFields | undefined;
+  #isOver = false;
+
+  constructor(parts: Pick<Visit, "cookies" | "isSecure" | "answerTo">) {
+    this.cookies = parts.cookies;
+    this.isSecure = parts.isSecure;
+    this.answerTo = parts.answerTo;
+  }
+
+  /** Finds the session of `request`. `incoming` is what `onFailure` gets. */
+  static async of<Incoming>(
+    adapter: SessionAdapter<Incoming>,
+    request: SessionRequest,
+    incoming: Incoming,
+  ): Promise<Visit> {
+    const { headers, url } = request;
+    const visit = new Visit({
+      cookies: requestCookies(headers.get("cookie") ?? undefined, adapter.settings.name),
+      isSecure: () =>
+        adapter.isSecure({
+          isSecure: url.startsWith("https:"),
+          forwardedProto: headers.get("x-forwarded-proto"),
+        }),
+      answerTo: (failure) => adapter.answerTo(failure, incoming),
+    });
+    visit.isOutsidePath = visit.cookies.sessions.length === 0 && isOutsidePath(adapter, request);
+    if (visit.isOutsidePath) adapter.outsidePath();
+    await Session.load(adapter, visit).loading;
+    return visit;
+  }
+
+  publish(session: Session | undefined): void {
+    if (session) this.session = session;
+  }
+
+  published(): unknown {
+    return this.session;
+  }
+
+  isHeadOpen(): boolean {
+    return !this.#isOver;
+  }
+
+  fields(): ResponseFields {
+    return this.#fields ?? new Headers();
+  }
+
+  markStale(): void {
+    this.isStale = true;
+  }
+
+  /** Saves the session for a response with these headers, which it only reads. */
+  async finish(fields?: ResponseFields): Promise<HeadVerdict> {
+    this.#fields = fields;
+    this.#isOver = true;
+    return Session.beforeHead(this.session);
+  }
+
+  /** Saves the session for a response that cannot carry cookies. */
+  leave(): Promise<void> {
+    this.#isOver = true;
+    return Session.leave(this.session);
+  }
+
+  addFields(fields: ResponseFields, cookies: readonly string[]): void {
+    if (this.isStale) fields.set("Session-Mesh-Stale", "1");
+    addCookies(fields, cookies);
+  }
+}
