@@ -138,6 +138,16 @@ const CASES: readonly Case[] = [
     },
   },
   {
+    title: "P14: a full node answers a new login with 503 and Retry-After",
+    options: { mesh: { limits: { sessionsMax: 1 } }, session: { onFailure: () => {} } },
+    check: async ({ a, browser }) => {
+      await browser.get(`${a}/login`);
+      const { status, headers } = await new Browser().get(`${a}/login`);
+      expect([status, headers.get("retry-after")]).toEqual([503, "30"]);
+      expect((await browser.get(`${a}/regenerate`)).status).toBe(200);
+    },
+  },
+  {
     title: "overlapping writes merge",
     check: async ({ a, b, browser, gate }) => {
       await browser.get(`${a}/login`);

@@ -195,10 +195,10 @@ test("P14: at the limit a new session is refused with the remedy, and live ones 
   const first = new Browser();
   await first.get(`${a.origin}/write`);
   const refused = await new Browser().get(`${a.origin}/write`);
-  expect([refused.status, refused.setCookies]).toEqual([500, []]);
+  expect([refused.status, refused.setCookies]).toEqual([503, []]);
   expect(failures).toMatchObject([{ code: "full" }]);
   expect(failures[0]!.error.message).toMatch(/reached `sessionsMax`\. Raise `limits\.sessionsMax`/);
-  expect((await new Browser().get(`${a.origin}/save`)).status).toBe(500);
+  expect((await new Browser().get(`${a.origin}/save`)).status).toBe(503);
   expect((await first.get(`${a.origin}/write?n=2`)).text).toBe("written");
 });
 

@@ -49,6 +49,7 @@ const CORE_LAYERS = [
   "persister",
   "repair",
   "replication",
+  "room",
   "local-sessions",
   "reads",
   "lifecycle",

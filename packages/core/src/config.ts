@@ -78,7 +78,7 @@ export interface Limits {
   readonly regenerateGraceMs: Millis;
   /** Sessions held; creating a further one fails, merging never does. */
   readonly sessionsMax: number;
-  /** Bytes of sessions held; creating or growing beyond it fails, merging never does. */
+  /** Bytes of sessions held; creating fails at it, growing an eighth above it, merging never. */
   readonly sessionsBytesMax: Bytes;
   /** Tombstones held; creating a session beyond it fails, destroying never does. */
   readonly tombstonesMax: number;

@@ -148,7 +148,8 @@ export type EventBody =
   | {
       readonly type: "session-collected";
       readonly session: SessionId;
-      readonly reason: "idle" | "absolute";
+      /** `room`: it had expired, and went early because the node was at a limit. */
+      readonly reason: "idle" | "absolute" | "room";
     }
   | { readonly type: "tombstones-collected"; readonly count: number }
   | { readonly type: "session-evicted"; readonly session: SessionId }

@@ -177,11 +177,10 @@ describe("limits", () => {
     expect(events).toContainEqual(refused);
   });
 
-  test("P14: a logout succeeds at the tombstone limit", () => {
+  test("P14: tombstones refuse neither a logout nor a login", () => {
     const { local } = bench({ tombstonesMax: 1 });
     for (const session of [S, OTHER]) expect(local.destroy(session, {}).status).toBe("committed");
-    const full = { status: "full", limit: "tombstonesMax" };
-    expect(local.commit(sessionId(3), { operations: [], birth: {} })).toEqual(full);
+    expect(local.commit(sessionId(3), { operations: [], birth: {} }).status).toBe("committed");
   });
 });
 

@@ -12,6 +12,7 @@ import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
+import { Room, type RoomLimit } from "./room.js";
 import type { Operation } from "./session/diff.js";
 import { withLazyDigest } from "./session/digests.js";
 import type { FoldRule } from "./session/entries.js";
@@ -181,6 +182,8 @@ export interface Birth {
   readonly isStandIn?: boolean;
   /** The shell knows that the local copy has ended, although its rounded touch says otherwise. */
   readonly hasEnded?: boolean;
+  /** It replaces a session, and `refusalOfReplacement` found room before that one was destroyed. */
+  readonly isAdmitted?: boolean;
 }
 
 /** Options of `destroy`. */
@@ -212,6 +215,7 @@ export type CommitResult =
   | { readonly status: "full"; readonly limit: string };
 
 export class LocalSessions {
+  readonly room: Room;
   readonly #context: Context;
   readonly #folding: Folding;
   readonly #sessions: ReplicatedSessions;
@@ -226,6 +230,7 @@ export class LocalSessions {
     storage: Storage,
   ) {
     this.#context = context;
+    this.room = new Room(context, membership, sessions, pusher);
     this.#folding = new Folding(context, membership, pusher, storage);
     this.#sessions = sessions;
     this.#pusher = pusher;
@@ -264,14 +269,16 @@ export class LocalSessions {
     const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
     const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
     if (known && !isChange && !isStandIn) return this.touch(id);
-    const refusal = this.#refuseAtLimit(known, change);
-    if (refusal) return refusal;
+    const limit = this.#refuseAtLimit(id, !known, change);
+    if (limit) return { status: "full", limit };
 
     const session = known ?? this.#create(id, birth ?? {});
     const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);
     this.#sessions.sawClock(hlc);
     const life = isStandIn ? hlc : shownSince(session);
-    const isNewAuthor = known ? this.#hasForgottenCommits(known) : isStandIn;
+    const isNewAuthor = known
+      ? this.#hasForgottenCommits(known)
+      : isStandIn || this.room.mayHaveDropped(id);
     const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
     let { fields } = change;
     if (isStandIn || isNewAuthor) {
@@ -347,17 +354,11 @@ export class LocalSessions {
     return { status: "destroyed", regeneratedAtMs: tombstone.regeneratedAtMs };
   }
 
-  /** Every limit refuses new sessions, and the limit of bytes also refuses growth (P14). */
-  #refuseAtLimit(known: Session | undefined, change: LocalCommit): CommitResult | undefined {
-    const { table } = this.#sessions;
-    const limit = table.limitReached();
-    if (limit === undefined || change.isVital === true) return undefined;
+  #refuseAtLimit(id: SessionId, isBirth: boolean, change: LocalCommit): RoomLimit | undefined {
+    if (change.isVital === true || (isBirth && change.birth?.isAdmitted === true)) return undefined;
+    if (isBirth) return this.room.refusal("session", id);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
-    if (known && !(isGrowth && limit === "sessionsBytesMax")) return undefined;
-    const { hot, cold, tombstones, bytes } = table.counts;
-    const values = { sessionsMax: hot + cold, sessionsBytesMax: bytes, tombstonesMax: tombstones };
-    this.#context.emit({ type: "limit-refused", limit, value: values[limit] });
-    return { status: "full", limit };
+    return isGrowth ? this.room.refusal("growth", id) : undefined;
   }
 
   #create(session: SessionId, birth: Birth): Session {

@@ -70,6 +70,7 @@ import { type AuditResult, Audits } from "./repair/audits.js";
 import { Retention } from "./repair/retention.js";
 import { type MergePath, type MergeVerdict, ReplicatedSessions } from "./replicated-sessions.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
+import type { RoomLimit } from "./room.js";
 import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
@@ -459,6 +460,7 @@ export class Replica {
     if (this.#membership.suspectSilent()) this.#trustChanged();
     for (const { peer, writer } of this.#membership.tick()) this.#forgetProcess(peer, writer);
     this.#sessions.table.tick();
+    this.#local.room.tick();
     this.#join.tick();
     this.#audits.tick();
     this.#catchUp.tick();
@@ -529,6 +531,11 @@ export class Replica {
     const isNew = change.birth !== undefined && !this.#sessions.table.has(session);
     if (isNew && change.birth?.isStandIn !== true) this.#catchUp.created(session);
     return this.#local.commit(session, change);
+  }
+
+  /** The limit that leaves no room for a session in place of another. Ask before destroying that. */
+  refusalOfReplacement(): RoomLimit | undefined {
+    return this.#local.room.refusal("replacement");
   }
 
   /** Marks a session as used. This is a write only once in each quantum of its idle time. */
@@ -697,6 +704,7 @@ export class Replica {
       members: this.members,
       seq: this.seq,
       sessions: table.counts,
+      fill: this.#local.room.fill,
       unreadableCount: unreadable.count,
       logFill: this.#pusher.log.fill,
       storage: this.#storage.status,
@@ -794,6 +802,8 @@ export interface ReplicaStatus {
   /** How many changes this process has made. */
   readonly seq: number;
   readonly sessions: TableCounts;
+  /** How full the limits are that refuse sessions. 1 is the limit; peers' changes can exceed it. */
+  readonly fill: Readonly<Record<RoomLimit, number>>;
   /** Sessions with a copy that this version cannot read. */
   readonly unreadableCount: number;
   /** How full the change log is, each from 0 to 1. */

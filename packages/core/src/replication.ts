@@ -241,6 +241,12 @@ export class Pusher {
     return stream !== undefined && isAcked(stream, this.#skipped.get(peer), seq);
   }
 
+  /** Whether every linked peer has a change, or was told to fetch it by an audit. */
+  isDelivered(seq: number): boolean {
+    for (const { ackedSeq } of this.#streams.values()) if (ackedSeq < seq) return false;
+    return true;
+  }
+
   /** Whether a change was left to an audit for a linked peer, which then never acknowledges it. */
   wasSkipped(seq: number): boolean {
     for (const { peer, ackedSeq } of this.#streams.values()) {

@@ -165,6 +165,11 @@ export const LOG_LINES = {
     remedy:
       "Behind a proxy that ends TLS, {trust} and send X-Forwarded-Proto; otherwise remove those options.",
   },
+  SM_LIMIT_ABOVE_MEMORY: {
+    problem:
+      "`limits.{limit}` is {value} MiB, too much for a heap of {heap} MiB and {total} MiB of memory: the process may end before it reaches the limit.",
+    remedy: "Lower it to {fitting}, or give the process more memory.",
+  },
   SM_LMDB_TOO_OLD: {
     problem: "lmdb {version} can end the process when the disk is full.",
     remedy: "Install lmdb {least} or later.",

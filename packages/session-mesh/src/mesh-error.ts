@@ -41,3 +41,6 @@ export function meshError<Id extends MeshErrorId>(
 export function errorText<Id extends ErrorId>(id: Id, values: ErrorValues<Id>): string {
   return plainText(`[session-mesh] ${errorMessage(id, values)}`);
 }
+
+/** Tells a client that was refused at a limit when to try again, in seconds. */
+export const RETRY_AFTER: Readonly<Record<"Retry-After", string>> = { "Retry-After": "30" };

@@ -18,6 +18,7 @@ import type { Discovery } from "./discovery.js";
 import { meshError } from "./mesh-error.js";
 import { Inspector } from "./observe/inspector.js";
 import { ProblemWatch } from "./observe/problem-watch.js";
+import { limitsTooHighFor, processMemory } from "./observe/process-memory.js";
 import { OperatorLog } from "./operator-log.js";
 import type { CheckedOptions } from "./options.js";
 import { isStaying } from "./others.js";
@@ -197,6 +198,7 @@ export class Mesh {
     }
     this.#runtime.run((replica) => replica.start());
     if (this.#stored.isOpen) this.#users?.restored();
+    for (const line of limitsTooHighFor(processMemory(), this.limits)) this.#log.say(line);
     this.problems.start();
     this.#parts.discovery.start(this.#address, (found) =>
       this.#runtime.feed((replica) => replica.setSeeds(found)),

@@ -22,6 +22,7 @@ import {
   type Scheme,
 } from "./addresses.js";
 import type { DiscoveryOptions } from "./discovery.js";
+import { defaultLimitsFor, processMemory } from "./observe/process-memory.js";
 import { meshError } from "./mesh-error.js";
 import { requireOptions } from "./required.js";
 import { type Duration, type InNumbers, inNumbers } from "./settings/units.js";
@@ -363,7 +364,7 @@ function limitsProblem(value: unknown): string | undefined {
     const problem = amountProblem(limit, amount);
     if (problem !== undefined) return `has an invalid \`${limit}\`: ${problem}`;
   }
-  const limits: Limits = { ...DEFAULT_LIMITS, ...value };
+  const limits: Limits = { ...defaultLimitsFor(processMemory()), ...value };
   for (const [larger, smaller, reason] of ORDERED) {
     if (limits[larger] >= limits[smaller]) continue;
     return `need \`${larger}\` (${limits[larger]}) to be at least \`${smaller}\` (${limits[smaller]}), ${reason}`;
@@ -481,7 +482,7 @@ function withLifetimes({
   ackDeadlineMs,
   limits,
 }: InNumbers<MeshOptions>): Limits {
-  const merged = { ...DEFAULT_LIMITS, ...limits };
+  const merged = { ...defaultLimitsFor(processMemory()), ...limits };
   return {
     ...merged,
     idleMs: idleMs ?? merged.idleMs,

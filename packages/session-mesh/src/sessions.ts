@@ -182,6 +182,8 @@ export class Sessions {
       readonly idleMs?: Millis;
       readonly absoluteMs?: Millis;
       readonly isNew?: boolean;
+      /** @internal */
+      readonly isAdmitted?: boolean;
     } = {},
   ): SessionHandle {
     const { isNew = false, ...lifetimes } = options;
@@ -189,6 +191,11 @@ export class Sessions {
     const isUsed = (): boolean => get(this.#context, this.nameOf(id), "envelope").status === "held";
     const birth = { ...lifetimes, isStandIn: !isNew || isUsed() };
     return new SessionHandle(blank(this.#context, id, birth));
+  }
+
+  /** @internal The limit that leaves no room for a new session in place of an old one (P14). */
+  refusalOfReplacement(): string | undefined {
+    return this.#runtime.run((replica) => replica.refusalOfReplacement());
   }
 
   /** Whether this cluster made an id. */
@@ -343,6 +350,8 @@ export interface SessionBirth {
   readonly absoluteMs?: Millis;
   /** An unreachable node may hold a session with the same id. */
   readonly isStandIn?: boolean;
+  /** It replaces another session, and room was found before that one ended. */
+  readonly isAdmitted?: boolean;
 }
 
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
@@ -649,7 +658,7 @@ export function commit(
   const { createdAtMs } = baseline.lifetimes;
   const change = {
     operations,
-    isShrinking: operations.every(({ kind }) => kind === "clear"),
+    isShrinking: !difference.isGrowth,
     idleMs,
     fields: users?.fieldsFor(name, baseline.user, { value, createdAtMs }),
     birth: birth && idleMs !== undefined ? { ...birth, idleMs } : birth,

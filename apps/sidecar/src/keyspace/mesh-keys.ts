@@ -550,7 +550,8 @@ export class MeshKey implements Key {
         tag ? undefined : this.#content?.bytes,
       );
     const tagged = withTag(operations, tag, split !== undefined);
-    this.#commit(tagged, expiry === "keep" && !this.#content ? "never" : expiry);
+    const isShrinking = bytes.length <= (this.#content?.bytes?.length ?? -1);
+    this.#commit(tagged, expiry === "keep" && !this.#content ? "never" : expiry, isShrinking);
   }
 
   setFields(fields: ReadonlyMap<string, Uint8Array>): number {
@@ -579,14 +580,14 @@ export class MeshKey implements Key {
       isChanged = true;
       if (bytes === undefined) {
         if (root) operations.push(...deleteFieldOperations(root, name));
+        growth -= old?.length ?? 0;
         continue;
       }
       growth += bytes.length - (old?.length ?? -name.length - FIELD_BYTES);
       operations.push(...setFieldOperations(root, name, new Uint8Array(bytes)));
     }
     if (growth > 0) this.#refuseAbove(growth + (root ? sizeOfView(root) : 0));
-    const isShrinking = operations.every(({ kind }) => kind === "clear" || kind === "floor");
-    this.#commit(operations, expiry, isShrinking);
+    this.#commit(operations, expiry, growth <= 0);
     return isChanged;
   }
 

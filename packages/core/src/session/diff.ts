@@ -78,6 +78,8 @@ export interface Difference {
    * primitive attributes, and left every nested object in its place.
    */
   readonly touched: Touched | undefined;
+  /** Whether the value is larger than it was. */
+  readonly isGrowth: boolean;
 }
 
 /**
@@ -88,13 +90,14 @@ export function differenceOf(base: Base, value: unknown, limits: DiffLimits): Di
   const depthMax = limits.depthMax ?? DEPTH_MAX;
   assert(depthMax <= DEPTH_MAX, "depthMax is above what documents hold", depthMax);
   const overwrites = overwritesOf(base, value, limits);
-  if (overwrites) return { operations: overwrites, touched: undefined };
+  if (overwrites) return overwrites;
   const touched = touchedFields(base, value, limits);
   const views = base.root?.fields ?? Fields.EMPTY;
   const differ = new Differ(base.identities);
   differ.fields(ROOT_KEY, views, touched);
-  if (differ.operations.length > 0) refuseGrowth(views, touched, limits);
-  return { operations: differ.operations, touched };
+  const { operations } = differ;
+  const isGrowth = operations.length > 0 && checkedSize(views, touched, limits) > views.bytes;
+  return { operations, touched, isGrowth };
 }
 
 /** The operations that turn what was read into `value`. Throws like {@link differenceOf}. */
@@ -106,10 +109,10 @@ export function diff(base: Base, value: unknown, limits: DiffLimits): Operation[
 const { hasOwnProperty } = Object.prototype;
 
 /**
- * The operations of the common request, which at most replaces primitive attributes with primitives.
+ * The difference of the common request, which at most replaces primitive attributes with primitives.
  * Undefined for any other request.
  */
-function overwritesOf(base: Base, value: unknown, limits: DiffLimits): Operation[] | undefined {
+function overwritesOf(base: Base, value: unknown, limits: DiffLimits): Difference | undefined {
   if (!base.root || base.intents || !isPlainObject(value)) return undefined;
   const { fields } = base.root;
   if (!isNestedUntouched(base.identities, fields, value)) return undefined;
@@ -131,7 +134,8 @@ function overwritesOf(base: Base, value: unknown, limits: DiffLimits): Operation
     operations.push({ kind: "set", key: view.key, content: { kind: "scalar", value: after } });
   }
   const isRefused = growth > 0 && fields.bytes + growth > limits.bytesMax;
-  return count === fields.size && !isRefused ? operations : undefined;
+  if (count !== fields.size || isRefused) return undefined;
+  return { operations, touched: undefined, isGrowth: growth > 0 };
 }
 
 /** Whether a value is stored as it is. Minus zero and numbers that are not finite are converted. */
@@ -176,8 +180,8 @@ function touchedFields({ root, intents }: Base, value: unknown, limits: DiffLimi
   return { contents, deleted: fields.names.filter((name) => !kept.has(name)) };
 }
 
-/** Refuses a session that is over the limit and larger than it was (P14). */
-function refuseGrowth(views: Fields, { contents, deleted }: Touched, limits: DiffLimits): void {
+/** The new size. Refuses a session that is over the limit and larger than it was (P14). */
+function checkedSize(views: Fields, { contents, deleted }: Touched, limits: DiffLimits): number {
   let size = views.bytes;
   let largest = "";
   let largestGrowth = -1;
@@ -190,7 +194,7 @@ function refuseGrowth(views: Fields, { contents, deleted }: Touched, limits: Dif
     largest = name;
     largestGrowth = growth;
   }
-  if (size <= limits.bytesMax || size <= views.bytes) return;
+  if (size <= limits.bytesMax || size <= views.bytes) return size;
   const problem = errorMessage("SM_SESSION_TOO_LARGE", { size, limit: limits.bytesMax });
   throw new UnsupportedValueError([largest], problem, size);
 }

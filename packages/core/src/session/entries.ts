@@ -43,8 +43,8 @@ import {
 
 /** Measured heap use after a read. An object, list, list element or counter adds `BRANCH_BYTES`. */
 const DOCUMENT_BYTES = 1_500;
-const ENTRY_BYTES = 250;
-const BRANCH_BYTES = 650;
+const ENTRY_BYTES = 400;
+const BRANCH_BYTES = 600;
 
 /** In a list this short, ranges also cover the unused ids between elements, at two bytes each. */
 const SHORT_LIST_MAX = 16;

@@ -224,6 +224,19 @@ export function overlay(below: Fields | undefined, above: Fields | undefined): F
   return below && above ? new Map([...below, ...above]) : (below ?? above);
 }
 
+/** The join, the stamp and a short value of a named field in a record. */
+const FIELD_BYTES = 28;
+
+/** About what the named fields take in a record. */
+export function sizeOfFields(fields: Fields): number {
+  if (fields === NO_FIELDS) return 0;
+  let size = 0;
+  for (const [name, { value }] of fields) {
+    size += FIELD_BYTES + name.length + (typeof value === "string" ? value.length : 0);
+  }
+  return size;
+}
+
 function pick(fields: Fields, names: readonly string[]): Fields {
   const picked = new Map<string, UnknownField>();
   for (const name of names) {

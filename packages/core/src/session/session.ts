@@ -54,6 +54,7 @@ import {
   overlay,
   replaced,
   shownSince,
+  sizeOfFields,
   versionOf,
   withChange,
   withTouch,
@@ -393,7 +394,9 @@ export class Session extends SessionDocument {
 
   /** The memory that the session takes when cold. Overwritten short values count for a while. */
   get takenBytes(): Bytes {
-    return RECORD_OVERHEAD_BYTES + this.measuredBytes + this.addedBytes;
+    return (
+      RECORD_OVERHEAD_BYTES + sizeOfFields(this.unknown) + this.measuredBytes + this.addedBytes
+    );
   }
 
   // Local changes

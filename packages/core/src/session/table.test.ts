@@ -19,10 +19,6 @@ describe("bytes", () => {
     const node = nodeWith((value) => (value["text"] = "x".repeat(100_000)));
     expect(node.table.counts).toMatchObject({ hot: 1, cold: 0 });
     expect(node.table.counts.bytes).toBeGreaterThan(100_000);
-    const full = new TableNode(11, { sessionsBytesMax: 50_000 });
-    expect(full.table.limitReached()).toBeUndefined();
-    full.write(S, (value) => (value["text"] = "x".repeat(100_000)));
-    expect(full.table.limitReached()).toBe("sessionsBytesMax");
   });
 
   test("P14: shrinking a live document makes room at once, or soon", () => {
@@ -79,9 +75,9 @@ describe("bytes", () => {
       }
     };
     fill(1);
-    expect(node.table.counts).toMatchObject({ hot: 7, cold: 13 });
+    expect(node.table.counts).toMatchObject({ hot: 6, cold: 14 });
     fill(9);
-    expect(node.table.counts).toMatchObject({ hot: 3, cold: 17 });
+    expect(node.table.counts).toMatchObject({ hot: 2, cold: 18 });
     expect(node.table.counts.hotBytes).toBeLessThan(15_000);
     fill(50);
     expect(node.table.counts).toMatchObject({ hot: 1, cold: 19 });
@@ -113,7 +109,6 @@ describe("limits", () => {
     const limits = { sessionsMax: 1, sessionsBytesMax: 1, tombstonesMax: 1, hotSessionsMax: 1 };
     const [node, other] = [new TableNode(11, limits), new TableNode(22)];
     node.write(S, (value) => (value["n"] = 1));
-    expect(node.table.limitReached()).toBe("sessionsBytesMax");
     for (let i = 2; i < 8; i++) {
       const item = other.write(sessionId(i), (value) => (value["n"] = i));
       const whole = other.table.toItem(sessionId(i));
@@ -124,9 +119,6 @@ describe("limits", () => {
     }
     for (let i = 2; i < 8; i++) expect(node.integrate(other.destroy(sessionId(i)))).toBe("applied");
     expect(node.table.counts).toMatchObject({ tombstones: 6 });
-    node.destroy(S);
-    expect(node.table.limitReached()).toBe("tombstonesMax");
-    expect(new TableNode(11, { tombstonesMax: 1 }).table.limitReached()).toBeUndefined();
   });
 });
 

@@ -209,15 +209,6 @@ export class SessionTable {
     }
   }
 
-  /** The limit that forbids a new session now. The one that also forbids growth comes first. */
-  limitReached(): "sessionsMax" | "sessionsBytesMax" | "tombstonesMax" | undefined {
-    const { sessionsMax, sessionsBytesMax, tombstonesMax } = this.#context.limits;
-    if (this.#bytes >= sessionsBytesMax) return "sessionsBytesMax";
-    if (this.#records.count >= sessionsMax) return "sessionsMax";
-    if (this.#tombstones.count >= tombstonesMax) return "tombstonesMax";
-    return undefined;
-  }
-
   // Local changes
 
   /** The caller has checked that the id has neither a session nor a tombstone. */
@@ -475,7 +466,7 @@ export class SessionTable {
       sweep.partitionsLeft -= 1;
       const partition = this.#nextCollectedPartition;
       this.#nextCollectedPartition = (partition + 1) % PARTITION_COUNT;
-      for (const summary of this.#expiredIn(partition, deadMs)) {
+      for (const summary of this.expiredIn(partition, deadMs)) {
         checks += 1;
         const isOver = lifetimeAt(summary, deadMs) === "over";
         if (isOver || isSettled(summary)) this.drop(summary.session, isOver ? "absolute" : "idle");
@@ -502,10 +493,10 @@ export class SessionTable {
   }
 
   /** Drops an expired session without leaving a tombstone. */
-  drop(id: SessionId, reason: "absolute" | "idle"): void {
+  drop(id: SessionId, reason: "absolute" | "idle" | "room"): void {
     const session = this.get(id);
     if (!session) return;
-    if (reason === "idle" && session.firstSeq > 0) {
+    if (reason !== "absolute" && session.firstSeq > 0) {
       setNewest(this.#dropped, id, expiresAtMs(session), DROPPED_SESSIONS_MAX);
     }
     this.#remove(session);
@@ -518,7 +509,12 @@ export class SessionTable {
     return createdAtMs < (this.#dropped.get(id) ?? Number.NEGATIVE_INFINITY);
   }
 
-  #expiredIn(partition: number, deadMs: Millis): SessionSummary[] {
+  /** Whether this node may have dropped a session of this id, with commits of its own. */
+  mayHaveDropped(id: SessionId): boolean {
+    return this.#dropped.has(id) || this.#dropped.size === DROPPED_SESSIONS_MAX;
+  }
+
+  expiredIn(partition: number, deadMs: Millis): SessionSummary[] {
     const expired: SessionSummary[] = [];
     this.#records.visitDue(partition, deadMs, (record) => {
       const recorded = isPlaceholder(record) ? undefined : lifetimesIn(record);
@@ -651,7 +647,8 @@ export class SessionTable {
 
   /** Updates the memory of a hot session, and evicts others if it no longer fits. */
   #weigh(session: Session): void {
-    const bytes = session.open().overheadBytes + session.takenBytes;
+    // An open document holds its values twice: decoded, and as it last encoded them.
+    const bytes = session.open().overheadBytes + 2 * session.takenBytes;
     this.#hotBytes += bytes - session.hotBytes;
     session.hotBytes = bytes;
     const { hotBytesMax, hotSessionsMax } = this.#context.limits;

@@ -633,10 +633,30 @@ export class Session {
   }
 
   async #regenerate(isKept: boolean): Promise<AckResult> {
-    if (this.#ended || this.#host.isHeadOpen()) return this.#end(true, isKept);
+    if (this.#ended) return this.#ended;
+    if (this.#host.isHeadOpen()) return this.#replace(isKept);
     const error = new Error(errorText("SM_REGENERATE_TOO_LATE", {}));
     this.#reportLate(error);
     throw error;
+  }
+
+  /** Ends this session only if its successor has room, so a refused login loses nothing (P14). */
+  #replace(isKept: boolean): Promise<AckResult> {
+    const isStored = !this.#baseline.birth;
+    const hasEndable = isStored || this.#status === "unknown";
+    const limit = hasEndable ? this.#adapter.mesh.sessions.refusalOfReplacement() : undefined;
+    if (limit !== undefined) {
+      // A handler that ignores the error must not log the user in under the old id.
+      this.#status = "retired";
+      const error = SessionWriteError.full(limit);
+      (this.#pending ??= new PendingWrites()).logoutError = error;
+      throw error;
+    }
+    const isAdmitted = isStored || this.#baseline.birth?.isAdmitted === true;
+    const ended = this.#end(true, isKept);
+    const next = this.#latest().#baseline;
+    next.birth = { ...next.birth, isAdmitted };
+    return ended;
   }
 
   /** Ends this session, and whatever else may live under the cookie's id on any node (P3). */
@@ -709,7 +729,7 @@ export class Session {
 class PendingWrites {
   readonly running: Set<Promise<unknown>> = new Set();
   degraded: AckResult | undefined;
-  /** A logout that failed must not be answered as a success. */
+  /** A logout or login that failed must not be answered as a success. */
   logoutError: unknown;
 
   add<T extends AckResult>(work: Promise<T>): Promise<T> {

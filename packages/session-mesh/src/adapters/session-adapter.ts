@@ -5,7 +5,7 @@
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import { UnsupportedValueError } from "@session-mesh/core";
 import { logLine } from "../log-lines.js";
-import { errorText, meshError } from "../mesh-error.js";
+import { errorText, meshError, RETRY_AFTER } from "../mesh-error.js";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
 import { requireOptions } from "../required.js";
@@ -68,7 +68,7 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   readonly proxy?: boolean;
   /**
    * Told of every failure to write a session. What it returns is the answer; without it, and when it
-   * returns nothing, the client gets a plain one, and failures with status 500 go to `console.error`.
+   * returns nothing, the client gets a plain one, and all failures but `degraded` go to `console.error`.
    */
   readonly onFailure?: (failure: SessionFailure, req: Incoming) => SubstituteAnswer | void;
 }
@@ -198,10 +198,14 @@ function check(isRight: boolean, option: string, problem: string): void {
 export class SessionWriteError extends Error {
   override readonly name = "SessionWriteError";
   readonly code: "degraded" | "full";
+  /** The error handlers of Express, Fastify and Koa answer with these. */
+  readonly status = 503;
+  readonly headers: Readonly<Record<string, string>>;
 
   private constructor(code: "degraded" | "full", message: string) {
     super(message);
     this.code = code;
+    this.headers = code === "full" ? RETRY_AFTER : {};
   }
 
   /** The mesh is at a limit (P14). Nothing was written. */
@@ -221,14 +225,23 @@ export function failureOf(thrown: unknown, isTooLate: boolean): SessionFailure {
   let code: SessionFailure["code"] = "unexpected";
   if (error instanceof SessionWriteError) code = error.code;
   else if (error instanceof UnsupportedValueError) code = "unsupported-value";
-  return { code, status: code === "degraded" ? 503 : 500, error, isTooLate };
+  return {
+    code,
+    status: error instanceof SessionWriteError ? error.status : 500,
+    error,
+    isTooLate,
+  };
 }
 
 /** Says no more than the status, since an error may name attributes of the session. */
-function plainAnswer(status: 500 | 503): SubstituteAnswer {
+function plainAnswer({ code, status }: SessionFailure): SubstituteAnswer {
   return {
     status,
-    headers: { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store" },
+    headers: {
+      "Content-Type": "text/plain; charset=utf-8",
+      "Cache-Control": "no-store",
+      ...(code === "full" && RETRY_AFTER),
+    },
     body: `${STATUS_CODES[status]}\n`,
   };
 }
@@ -316,12 +329,12 @@ export class SessionAdapter<Incoming> {
   ): SubstituteAnswer {
     try {
       if (this.#onFailure !== undefined) {
-        return this.#onFailure(failure, incoming) ?? plainAnswer(failure.status);
+        return this.#onFailure(failure, incoming) ?? plainAnswer(failure);
       }
-      if (failure.status === 500) log(failure.error);
+      if (failure.code !== "degraded") log(failure.error);
     } catch (thrown) {
       console.error(thrown);
     }
-    return plainAnswer(failure.status);
+    return plainAnswer(failure);
   }
 }

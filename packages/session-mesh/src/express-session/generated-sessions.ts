@@ -24,6 +24,8 @@ interface Generated {
   /** The id for which this session was generated in exchange. */
   readonly cameWith: string | undefined;
   isStored: boolean;
+  /** Room was found for it before the session that it replaces ended. */
+  isAdmitted?: boolean;
 }
 
 /** Wraps express-session's `generate`, and remembers which id each new one replaced. */
@@ -45,6 +47,15 @@ export class GeneratedSessions {
   stored(sid: string): void {
     const generated = this.#latest.get(sid);
     if (generated) generated.isStored = true;
+  }
+
+  admit(sid: string): void {
+    const generated = this.#latest.get(sid);
+    if (generated) generated.isAdmitted = true;
+  }
+
+  isAdmitted(sid: string): boolean {
+    return this.#latest.get(sid)?.isAdmitted === true;
   }
 
   /** The ids that end with a session. One that was never stored lives nowhere. */

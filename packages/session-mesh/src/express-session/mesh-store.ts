@@ -26,6 +26,7 @@ import {
 } from "../sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { ReusableKeys } from "./reusable-keys.js";
+import { type RefusedRequest, refuseResponse } from "./refuse-response.js";
 import {
   type Saved,
   SessionWriter,
@@ -35,6 +36,8 @@ import {
 } from "./session-writer.js";
 import {
   badIdError,
+  fullError,
+  MeshStoreError,
   type MeshStoreOptions,
   rawIdOf,
   type StoreSettings,
@@ -107,7 +110,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     koa?: KoaCall,
   ): Promise<void> | undefined {
     const maxAge = typeof last === "number" && last > 0 ? last : null;
-    return answer(() => this.#set(sid, session, maxAge, koa?.ctx), last);
+    return answer(() => {
+      try {
+        return this.#set(sid, session, maxAge, koa?.ctx);
+      } catch (error) {
+        if (isFull(error)) refuseResponse((session as { req?: RefusedRequest }).req);
+        throw error;
+      }
+    }, last);
   }
 
   /** Puts a session's expiry off, a write only now and then; keeps a changed cookie, no attributes. */
@@ -185,6 +195,26 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       await this.#forEach((name) => void endings.push(this.#sessions.destroyNamed(name)));
       await Promise.all(endings);
     }, callback);
+  }
+
+  /** Ends the request's session only if its successor has room, so a refused login loses nothing. */
+  override regenerate(
+    req: Parameters<session.Store["regenerate"]>[0],
+    callback: (error?: unknown) => unknown,
+  ): void {
+    let isAdmitted: boolean;
+    try {
+      isAdmitted = this.#admitSuccessorOf(req.sessionID);
+    } catch (error) {
+      // A handler that ignores the error must not log the user in under the old id.
+      this.generate?.(req);
+      if (isFull(error)) refuseResponse(req);
+      return void callback(error);
+    }
+    super.regenerate(req, (error) => {
+      if (isAdmitted) this.#generated.admit(req.sessionID);
+      callback(error);
+    });
   }
 
   /** For express-session, which assigns it: gives a request a new session under a new id. */
@@ -268,7 +298,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const owner = ctx && !markOf(data) ? ctx : data;
     const source = this.#sourceOf(sid, owner);
     if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));
-    if (isGenerated(data, sid)) return this.#note(data, this.#writer.create(sid, data));
+    if (isGenerated(data, sid)) {
+      return this.#note(data, this.#writer.create(sid, data, this.#generated.isAdmitted(sid)));
+    }
     const here = this.#sessions.open(rawId);
     const saved = this.#writer.replace(sid, here, data, maxAge);
     if (here.status !== "unknown") return settled(saved);
@@ -283,6 +315,16 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #isSession(sid: string, data: object): boolean {
     const isFastifys = "sessionId" in data && !Object.hasOwn(data, "sessionId");
     return isFastifys || isGenerated(data, sid) || this.#sourceOf(sid, data) !== undefined;
+  }
+
+  /** Whether a stored session makes way for its successor. Throws if that has no room. */
+  #admitSuccessorOf(sid: string): boolean {
+    const rawId = rawIdOf(sid, this.#settings);
+    const status = rawId === undefined ? "absent" : this.#sessions.open(rawId).status;
+    if (status !== "found" && status !== "unknown") return false;
+    const limit = this.#sessions.refusalOfReplacement();
+    if (limit !== undefined) throw fullError(limit);
+    return status === "found";
   }
 
   #touch(sid: string, data: SessionData): void | Promise<void> {
@@ -337,6 +379,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 function isGenerated(data: object, sid: string): boolean {
   const { id, req, save } = data as Partial<Session> & { req?: unknown };
   return typeof save === "function" && typeof req === "object" && id === sid;
+}
+
+function isFull(error: unknown): boolean {
+  return error instanceof MeshStoreError && error.code === "full";
 }
 
 function settled({ acknowledged }: Saved): void | Promise<void> {

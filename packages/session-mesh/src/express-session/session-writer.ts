@@ -94,11 +94,11 @@ export class SessionWriter {
   }
 
   /** Writes a session that express-session has generated. */
-  create(sid: string, data: SessionData): Saved {
+  create(sid: string, data: SessionData, isAdmitted: boolean): Saved {
     const cookie = cookieFieldsOf(data.cookie) ?? {};
     const lifeMs = lifetimeMs(cookie);
     if (isPast(data.cookie, lifeMs)) return NOTHING;
-    const handle = this.#blank(sid, { isNew: true });
+    const handle = this.#blank(sid, { isNew: true, isAdmitted });
     handle.value = toStoredValue(attributesOf(data), cookie, this.#settings.prefix);
     const { status, acknowledged } = this.#write(handle, lifeMs);
     if (status === "gone") throw destroyedError();
@@ -153,7 +153,7 @@ export class SessionWriter {
     return written;
   }
 
-  #blank(sid: string, options = { isNew: false }): SessionHandle {
+  #blank(sid: string, options: { isNew?: boolean; isAdmitted?: boolean } = {}): SessionHandle {
     return this.#sessions.createUnder(rawIdOf(sid, this.#settings) ?? "", options);
   }
 }

@@ -1,6 +1,6 @@
 /** The options of a MeshStore, checked once when it is made; and its one error. */
 import type { Millis } from "@session-mesh/core";
-import { errorText, meshError } from "../mesh-error.js";
+import { errorText, meshError, RETRY_AFTER } from "../mesh-error.js";
 import { requireOptions } from "../required.js";
 import { RAW_ID_LENGTH_MAX } from "../session-ids.js";
 
@@ -48,10 +48,14 @@ export type MeshStoreErrorCode = "destroyed" | "full" | "id";
 export class MeshStoreError extends Error {
   override readonly name = "MeshStoreError";
   readonly code: MeshStoreErrorCode;
+  /** Set for `full`. The error handlers of Express, Fastify and Koa answer with these. */
+  declare readonly status?: 503;
+  declare readonly headers?: Readonly<Record<string, string>>;
 
   constructor(code: MeshStoreErrorCode, message: string) {
     super(message);
     this.code = code;
+    if (code === "full") Object.assign(this, { status: 503, headers: RETRY_AFTER });
   }
 }
 

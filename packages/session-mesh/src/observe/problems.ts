@@ -188,18 +188,19 @@ function limitProblems({ health, limits, nearLimits }: NodeState): Finding[] {
 /** Caches and the change log are left out, because they are full on a healthy node. */
 function limitShares(health: ReplicaHealth, limits: Limits): { name: string; share: number }[] {
   const used = {
-    sessionsMax: health.sessions.hot + health.sessions.cold,
-    sessionsBytesMax: health.sessions.bytes,
     tombstonesMax: health.sessions.tombstones,
     membersMax: health.members.length,
     ackWaitersMax: health.ackWaiterCount,
     pullsMax: health.pullCount,
     tokenWaitersMax: health.tokenWaiterCount,
   };
-  return Object.entries(used).map(([name, count]) => ({
-    name,
-    share: count / limits[name as keyof typeof used],
-  }));
+  return [
+    ...Object.entries(health.fill).map(([name, share]) => ({ name, share })),
+    ...Object.entries(used).map(([name, count]) => ({
+      name,
+      share: count / limits[name as keyof typeof used],
+    })),
+  ];
 }
 
 /** The limits that are more than 80 % full. */

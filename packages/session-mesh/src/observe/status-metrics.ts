@@ -146,11 +146,10 @@ function fillGauges(registry: Registry, limits: Limits): Setter {
 }
 
 function fillsOf(status: ReplicaHealth, limits: Limits): Fills {
-  const { hot, hotBytes, cold, tombstones, bytes } = status.sessions;
+  const { hot, hotBytes, tombstones } = status.sessions;
   const inFlightBytes = status.members.map((member) => member.inFlightBytes ?? 0);
   return {
-    sessionsMax: (hot + cold) / limits.sessionsMax,
-    sessionsBytesMax: bytes / limits.sessionsBytesMax,
+    ...status.fill,
     tombstonesMax: tombstones / limits.tombstonesMax,
     hotBytesMax: hotBytes / limits.hotBytesMax,
     hotSessionsMax: hot / limits.hotSessionsMax,

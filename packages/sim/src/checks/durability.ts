@@ -252,7 +252,8 @@ export class DurabilityChecker {
     if (reason === "absolute") for (const { holders } of held) holders.clear();
     // What expired here may live on with a member that was given up, or on the disk of one that left.
     const hasLeaver = run.replica.status().members.some(({ state }) => state === "left");
-    if (hasLeaver || hasGivenUpAnyone(run, this.#cluster))
+    // A full node does not wait for the other members (P14).
+    if (reason === "room" || hasLeaver || hasGivenUpAnyone(run, this.#cluster))
       for (const { holders } of held) holders.delete(run);
   }
 

@@ -244,15 +244,12 @@ export class Commits {
   #checkRoom(run: NodePort, result: CommitResult, { isBirth }: { isBirth: boolean }): void {
     if (result.status !== "full" && !(isBirth && result.status === "committed")) return;
     const { sessions } = run.replica.status();
-    const { sessionsMax, sessionsBytesMax, tombstonesMax } = run.config.limits;
+    const { sessionsMax, sessionsBytesMax } = run.config.limits;
     const count = sessions.hot + sessions.cold;
     if (result.status === "full") {
-      const isReached =
-        count >= sessionsMax ||
-        sessions.bytes >= sessionsBytesMax ||
-        sessions.tombstones >= tombstonesMax;
+      const isReached = count >= sessionsMax || sessions.bytes >= sessionsBytesMax;
       if (!isReached) this.#fail("P14", run, `refused at ${JSON.stringify(sessions)}`);
-    } else if (count > sessionsMax || sessions.tombstones >= tombstonesMax) {
+    } else if (count > sessionsMax) {
       this.#fail("P14", run, `created at ${JSON.stringify(sessions)}`);
     }
   }

@@ -1,0 +1,124 @@
+/**
+ * What a node does at `sessionsMax` and `sessionsBytesMax` (P14).
+ *
+ *   below the limit   everything is accepted
+ *   at the limit      expired sessions are dropped early; if none is left, new sessions are refused
+ *   in the reserve    existing sessions still grow and change their ids
+ *   beyond it         only changes that add nothing are accepted
+ *
+ * Changes from peers are never refused.
+ */
+import type { Context } from "./context.js";
+import { type Millis, PARTITION_COUNT, type SessionId } from "./ids.js";
+import type { Membership } from "./membership.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
+import type { Pusher } from "./replication.js";
+import { expiresAtMs } from "./session/envelope.js";
+
+/** How far beyond a limit the users that are logged in can go on, as a share of the limit. */
+const RESERVE = 1 / 8;
+
+/** A few milliseconds of searching for expired sessions. */
+const CHECKS_PER_CALL = 20_000;
+/** A full node spends about a twentieth of its time on that search, and pauses at least this long. */
+const CHECKS_PER_MS = 200;
+const PAUSE_MS_MIN: Millis = 50;
+
+/** What a change needs room for. A `replacement` takes the place of a session that ends for it. */
+export type Demand = "session" | "replacement" | "growth";
+
+/** A limit that refuses sessions. */
+export type RoomLimit = "sessionsMax" | "sessionsBytesMax";
+
+export class Room {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #pusher: Pusher;
+  /** When each partition may be searched again, on the monotonic clock. */
+  readonly #dueAtMs: Millis[] = new Array<Millis>(PARTITION_COUNT).fill(Number.NEGATIVE_INFINITY);
+  #nextPartition = 0;
+  /** Until when peers may take a new session for one that was dropped early under the same id. */
+  #ambiguousUntilMs: Millis = 0;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    pusher: Pusher,
+  ) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#pusher = pusher;
+  }
+
+  /** How full each limit is. 1 is the limit, and merging can exceed it. */
+  get fill(): Readonly<Record<RoomLimit, number>> {
+    const { sessionsMax, sessionsBytesMax } = this.#context.limits;
+    const { hot, cold, bytes } = this.#sessions.table.counts;
+    return { sessionsMax: (hot + cold) / sessionsMax, sessionsBytesMax: bytes / sessionsBytesMax };
+  }
+
+  /** Makes room if it can. Otherwise reports the limit that refuses, and returns it. */
+  refusal(demand: Demand, kept?: SessionId): RoomLimit | undefined {
+    if (this.#reached(demand) === undefined) return undefined;
+    this.#dropExpired(kept);
+    const limit = this.#reached(demand);
+    if (limit === undefined) return undefined;
+    const { hot, cold, bytes } = this.#sessions.table.counts;
+    const value = limit === "sessionsMax" ? hot + cold : bytes;
+    this.#context.emit({ type: "limit-refused", limit, value });
+    return limit;
+  }
+
+  /** A node that only merges has to make room too. */
+  tick(): void {
+    const { sessionsMax, sessionsBytesMax } = this.fill;
+    if (sessionsMax > 1 || sessionsBytesMax > 1) this.#dropExpired(undefined);
+  }
+
+  /** Whether peers may still hold commits of this node to a session that it dropped early. */
+  mayHaveDropped(session: SessionId): boolean {
+    if (this.#ambiguousUntilMs === 0) return false;
+    const isRecent = this.#sessions.nowMs() < this.#ambiguousUntilMs;
+    return isRecent && this.#sessions.table.mayHaveDropped(session);
+  }
+
+  #reached(demand: Demand): RoomLimit | undefined {
+    const { sessionsMax, sessionsBytesMax } = this.fill;
+    if (sessionsBytesMax >= (demand === "session" ? 1 : 1 + RESERVE)) return "sessionsBytesMax";
+    if (demand === "growth") return undefined;
+    const isReached = demand === "session" ? sessionsMax >= 1 : sessionsMax > 1 + RESERVE;
+    return isReached ? "sessionsMax" : undefined;
+  }
+
+  /** Unlike the usual collection, this waits neither for the clock margin nor for audits. */
+  #dropExpired(kept: SessionId | undefined): void {
+    const { table } = this.#sessions;
+    const elapsedMs = this.#context.elapsedMs();
+    const nowMs = this.#context.wallMs() - this.#membership.clockAheadMs();
+    const { hot, cold } = table.counts;
+    const pauseMs = Math.max(PAUSE_MS_MIN, (hot + cold) / CHECKS_PER_MS);
+    const searchedMax = Math.min(1, CHECKS_PER_CALL / (hot + cold)) * PARTITION_COUNT;
+    for (let i = 0; i < searchedMax && this.#reached("session") !== undefined; i++) {
+      const partition = this.#nextPartition;
+      if (elapsedMs < (this.#dueAtMs[partition] as Millis)) return;
+      this.#dueAtMs[partition] = elapsedMs + pauseMs;
+      this.#nextPartition = (partition + 1) % PARTITION_COUNT;
+      for (const { session } of table.expiredIn(partition, nowMs)) {
+        if (session !== kept) this.#dropIfDelivered(session);
+      }
+    }
+  }
+
+  /** The change that ended a session must reach the peers, or their copies would come back. */
+  #dropIfDelivered(id: SessionId): void {
+    const { table } = this.#sessions;
+    const session = table.get(id);
+    if (!session || !this.#pusher.isDelivered(session.pushedSeq)) return;
+    const untilMs = expiresAtMs(session) + 2 * this.#context.limits.clockMarginMs;
+    this.#ambiguousUntilMs = Math.max(this.#ambiguousUntilMs, untilMs);
+    table.drop(id, "room");
+  }
+}

@@ -1,0 +1,70 @@
+/** The limits on memory that fit this process, and a warning for those that were set higher. */
+import { totalmem } from "node:os";
+import { getHeapStatistics } from "node:v8";
+import { type Bytes, DEFAULT_LIMITS, type Limits } from "@session-mesh/core";
+import { logLine } from "../log-lines.js";
+
+const MIB = 1_024 * 1_024;
+
+/** How much memory a process can use. */
+export interface ProcessMemory {
+  /** V8 ends the process when its heap reaches this size. */
+  readonly heapBytes: Bytes;
+  /** The memory of its container, or else of its machine. */
+  readonly totalBytes: Bytes;
+}
+
+/**
+ * The default of each limit as a share of the heap and of all memory. The rest belongs to the app
+ * and the garbage collector. Packed sessions lie outside the heap, but a small heap is the only
+ * sign of a small process that some platforms give.
+ */
+const SHARES = {
+  hotBytesMax: { heap: 1 / 6, total: 1 / 10 },
+  sessionsBytesMax: { heap: 1 / 2, total: 1 / 4 },
+  changeLogBytesMax: { heap: 1 / 32, total: 1 / 32 },
+} as const satisfies Partial<Record<keyof Limits, object>>;
+
+type MemoryLimit = keyof typeof SHARES;
+
+const MEMORY_LIMITS = Object.keys(SHARES) as MemoryLimit[];
+
+/** A limit that was set by hand is too high above this multiple of its share. */
+const TOLERANCE = 2;
+
+export function processMemory(): ProcessMemory {
+  // Without a container this is 0, undefined or 2^64, depending on Node and the kernel.
+  const containerBytes = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
+  return {
+    heapBytes: getHeapStatistics().heap_size_limit,
+    totalBytes: Math.min(containerBytes, totalmem()),
+  };
+}
+
+function shareOf(limit: MemoryLimit, { heapBytes, totalBytes }: ProcessMemory): Bytes {
+  const { heap, total } = SHARES[limit];
+  return Math.max(1, Math.floor(Math.min(heapBytes * heap, totalBytes * total) / MIB)) * MIB;
+}
+
+/** {@link DEFAULT_LIMITS}, lowered where the process is too small for them. */
+export function defaultLimitsFor(memory: ProcessMemory): Limits {
+  const limits = { ...DEFAULT_LIMITS };
+  for (const limit of MEMORY_LIMITS) {
+    limits[limit] = Math.min(limits[limit], shareOf(limit, memory));
+  }
+  return limits;
+}
+
+/** A log line for each limit that the process would not survive. */
+export function limitsTooHighFor(memory: ProcessMemory, limits: Limits): string[] {
+  return MEMORY_LIMITS.filter((limit) => limits[limit] > TOLERANCE * shareOf(limit, memory)).map(
+    (limit) =>
+      logLine("SM_LIMIT_ABOVE_MEMORY", {
+        limit,
+        value: Math.round(limits[limit] / MIB),
+        heap: Math.round(memory.heapBytes / MIB),
+        total: Math.round(memory.totalBytes / MIB),
+        fitting: shareOf(limit, memory),
+      }),
+  );
+}
