@@ -21,13 +21,14 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
     whenOver(() => Promise.all([admin.close(), mesh.close({ drain: false })]));
     return admin.listen({ port: 0 });
   };
+  const old = await release!.createMesh({ ...common, node: "old" });
   const mesh = await startNode({
     ...common,
+    seeds: [old.address],
     node: "new",
     userAttribute: "user",
     limits: { sessionsMax: 10 },
   });
-  const old = await release!.createMesh({ ...common, node: "old", seeds: [mesh.address] });
   const admins = [await serve(mesh, createAdmin), await serve(old, release!.createAdmin)];
   const page = await browser.newPage();
   const textOf = (selector: string) => expect.poll(() => page.locator(selector).innerText(), SOON);

@@ -25,6 +25,13 @@ test("a write is rejected when lmdb's thread cannot open the file, and a restart
 test("a node writes nothing to a disk that comes back with the sessions of another cluster", async () => {
   const theirs = createMemoryStorage();
   await (await startNode({ cluster: "theirs", storage: theirs })).close();
+  const recordsOfTheirs = async () => {
+    const opened = await theirs.open();
+    const records = [...opened.records()];
+    await opened.close();
+    return records;
+  };
+  const before = await recordsOfTheirs();
   let attempts = 0;
   const open: typeof theirs.open = async () => {
     if (++attempts > 1) return theirs.open();
@@ -38,5 +45,5 @@ test("a node writes nothing to a disk that comes back with the sessions of anoth
     () => attempts > 3 || mesh.status().storage.waiting === 0,
   );
   await mesh.close({ drain: false });
-  expect([...(await theirs.open()).records()]).toEqual([]);
+  expect(await recordsOfTheirs()).toEqual(before);
 });

@@ -45,6 +45,7 @@ const CORE_LAYERS = [
   "session",
   "roster",
   "membership",
+  "upgrade",
   "replicated-sessions",
   "persister",
   "repair",

@@ -7,9 +7,9 @@ import * as fc from "fast-check";
 import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import * as b2f7650 from "./releases/b2f7650.mjs";
+import { afterAll, beforeAll, expect, test as anyTest, vi } from "vitest";
 import { listenOnLoopback } from "../kit/index.js";
+import { buildPrevious } from "./build-release.js";
 import { openTwoVersions, SECRET, type TwoVersions } from "./two-versions.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
@@ -82,15 +82,19 @@ async function open(mesh: Mesh, middleware: typeof meshSession): Promise<string>
   });
 }
 
+// Needs the release in the repository's history.
+const previous = await buildPrevious();
+const test = anyTest.skipIf(!previous);
+
 beforeAll(async () => {
-  cluster = await openTwoVersions();
+  cluster = await openTwoVersions(previous!);
   cleanUps.push(() => cluster.close());
   const { first, second, old } = cluster;
   for (const mesh of [first, second]) {
     nodes.push({ mesh, store: new MeshStore(mesh), origin: await open(mesh, meshSession) });
   }
-  const oldStore = new b2f7650.MeshStore(old);
-  nodes.push({ mesh: old, store: oldStore, origin: await open(old, b2f7650.meshSession) });
+  const oldStore = new previous!.MeshStore(old);
+  nodes.push({ mesh: old, store: oldStore, origin: await open(old, previous!.meshSession) });
 });
 
 afterAll(async () => {

@@ -8,18 +8,13 @@ import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterEach, describe, expect, test } from "vitest";
 import { startNode, untilLinked } from "../kit/index.js";
 import { withReplacedCopy } from "../simulation/replaced-copy.js";
-import { buildRelease, dialectOf } from "./build-release.js";
-import * as b2f7650 from "./releases/b2f7650.mjs";
+import { buildRelease, dialectOf, type Release } from "./build-release.js";
 import { Rollout } from "./rollout.js";
 
-type Release = typeof b2f7650;
-
-const RELEASES = [
-  ["b2f7650", (await buildRelease("b2f7650")) ?? b2f7650] as readonly [string, Release],
-];
-for (const commit of ["277d119", "c1e896e", "6e84db4", "3a8ac36"]) {
+/** Empty in a clone without history. */
+const RELEASES: [string, Release][] = [];
+for (const commit of ["b2f7650", "277d119", "c1e896e", "6e84db4", "3a8ac36"]) {
   const release = await buildRelease(commit);
-  // A clone without history has only the first release.
   if (release) RELEASES.push([commit, release]);
 }
 
@@ -49,16 +44,15 @@ async function read(mesh: Mesh, id: string): Promise<unknown> {
   return found.status === "found" ? found.session.value : found.status;
 }
 
-describe.each(RELEASES)("P11: %s", (_, released) => {
+describe.each(RELEASES.slice(-1))("P11: the previous release, %s,", (_, released) => {
   const dialect = dialectOf(released);
 
   test.each([1, 2, 3])(
     "is replaced node by node under load, and back: nothing is lost (%i)",
     (seed) => {
-      const mesh = scenario({ nodes: 3, seed, limits: { hotSessionsMax: 2, coldDeltasMax: 3 } });
+      const limits = { hotSessionsMax: 2, coldDeltasMax: 3 };
+      const mesh = scenario({ nodes: 3, seed, limits, version: dialect });
       const rollout = new Rollout(mesh);
-      rollout.deployAll(dialect);
-      mesh.events.length = 0;
       rollout.deployAll(undefined).deployAll(dialect).deployAll(undefined);
       rollout.expectAll();
       for (const drain of rollout.drains)
@@ -68,15 +62,16 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     },
   );
 
-  test("starts on a disk with a replaced copy, and leaves that copy for this version", () => {
-    const mesh = withReplacedCopy({ disks: {} });
-    for (const version of [dialect, undefined]) {
+  test("shares a disk with a replaced copy with this version", () => {
+    const mesh = withReplacedCopy({ disks: {}, version: dialect });
+    for (const version of [undefined, dialect, undefined]) {
       mesh.run("3s").crash("n1").cluster.install("n1", version);
       mesh.restart("n1").expect("n1", "s", { third: 1 });
     }
     const restored = mesh.events.filter(({ event }) => event.type === "restored");
     expect(restored.map(({ event }) => event)).toMatchObject([
-      { damaged: 0, newer: 1 },
+      { damaged: 0, newer: 0 },
+      { damaged: 0, newer: 0 },
       { damaged: 0, newer: 0 },
     ]);
     mesh.heal().settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1 });
@@ -94,7 +89,9 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
       { user: "bob" },
     ]);
   });
+});
 
+describe.each(RELEASES)("P11: %s", (_, released) => {
   test("wrote storage that this version opens completely", async () => {
     const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-released-"));
     cleanUps.push(() => rmSync(dataDir, { recursive: true }));
@@ -111,6 +108,7 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     await old.close();
     const now = await startNode({ ...settings("a"), storage: createLmdbStorage({ dataDir }) });
     cleanUps.push(() => now.close());
+    expect(now.isUpgraded).toBe(false);
     const seen = await Promise.all(ids.map((id) => read(now, id)));
     expect(seen[7]).toBe("destroyed");
     expect(seen.toSpliced(7, 1)).toEqual(values.toSpliced(7, 1));

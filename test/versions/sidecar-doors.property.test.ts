@@ -4,7 +4,7 @@
  */
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test as anyTest } from "vitest";
 import { keyIdOf, MEMCACHED_DB } from "../../apps/sidecar/src/keyspace/key.js";
 import type { MeshKey } from "../../apps/sidecar/src/keyspace/mesh-keys.js";
 import { Keyspace, type KeyspaceOptions } from "../../apps/sidecar/src/keyspace/keyspace.js";
@@ -14,9 +14,9 @@ import { RedisServer } from "../../apps/sidecar/src/resp/server.js";
 import { someBlob } from "../fuzz/honest-blobs.js";
 import { exchange, openMemcached } from "../sidecar/memcached-door.js";
 import { frame, RawClient } from "../sidecar/raw-client.js";
+import { buildPrevious } from "./build-release.js";
 import { openTwoVersions, type TwoVersions } from "./two-versions.js";
 import * as fc from "fast-check";
-import * as b2f7650 from "./releases/b2f7650.mjs";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
 const FORMATS = ["json", "php", "php_serialize", "msgpack"] as const;
@@ -47,11 +47,15 @@ interface Door {
   readonly table: typeof createCommandTable;
 }
 
+// Needs the release in the repository's history.
+const previous = await buildPrevious();
+const test = anyTest.skipIf(!previous);
+
 beforeAll(async () => {
-  cluster = await openTwoVersions();
+  cluster = await openTwoVersions(previous!);
   cleanUps.push(() => cluster.close());
   const today = { Server: RedisServer, Keys: Keyspace, table: createCommandTable };
-  const { RedisServer: Server, Keyspace: Keys, createCommandTable: table } = b2f7650;
+  const { RedisServer: Server, Keyspace: Keys, createCommandTable: table } = previous!;
   ports = [
     await open(cluster.first, today),
     await open(cluster.second, today),

@@ -1,10 +1,10 @@
 /**
- * Two nodes of this version and one of b2f7650 in one cluster, and whether any of them had to complain.
+ * Two nodes of this version and one of the previous in one cluster, and whether any of them had to complain.
  */
 import { createMesh, type Event, type Mesh, type MeshOptions } from "session-mesh";
 import { expect, vi } from "vitest";
 import { untilLinked } from "../kit/links.js";
-import * as b2f7650 from "./releases/b2f7650.mjs";
+import type { Release } from "./build-release.js";
 
 /** What proves membership, and signs cookies. */
 export const SECRET = "a secret of this test that is long enough";
@@ -12,7 +12,7 @@ export const SECRET = "a secret of this test that is long enough";
 export interface TwoVersions {
   readonly first: Mesh;
   readonly second: Mesh;
-  /** The one of b2f7650. */
+  /** The one of the previous release. */
   readonly old: Mesh;
   /** What `show` tells of a node is the same on all, and no link or record was refused for it. */
   expectSame<Node>(nodes: readonly Node[], show: (node: Node) => Promise<unknown>): Promise<void>;
@@ -20,7 +20,7 @@ export interface TwoVersions {
 }
 
 /** Opens them, and waits until all are linked. */
-export async function openTwoVersions(): Promise<TwoVersions> {
+export async function openTwoVersions(previous: Release): Promise<TwoVersions> {
   const events: Event[] = [];
   const settings = (node: string, seeds: string[]): MeshOptions => ({
     cluster: "shop",
@@ -31,9 +31,9 @@ export async function openTwoVersions(): Promise<TwoVersions> {
     listen: { host: "127.0.0.1", port: 0 },
     onEvent: (event) => void events.push(event),
   });
-  const first = await createMesh(settings("first", []));
-  const second = await createMesh(settings("second", [first.address]));
-  const old = await b2f7650.createMesh(settings("old", [first.address]));
+  const old = await previous.createMesh(settings("old", []));
+  const first = await createMesh(settings("first", [old.address]));
+  const second = await createMesh(settings("second", [old.address]));
   await untilLinked(first, second, old);
   return {
     first,

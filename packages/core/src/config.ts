@@ -92,11 +92,13 @@ export interface Limits {
   readonly coldDeltasMax: number;
   /** Removals that a list keeps one by one before they become ranges; 0 keeps all. */
   readonly listRemovalsMax: number;
-  /**
-   * How many versions a node may be rolled back with any disk that it ever left. With 2, lists keep
-   * the removals that version 0.1 could need. With 1, they keep them for a rolling deploy of 0.1.
-   */
+  /** @deprecated It has no effect. See `rollbackWindowMs`. */
   readonly rollbackVersionsMax: number;
+  /**
+   * How long after the last node of version 0.5 was seen the cluster can still be rolled back. Then
+   * behaviour that 0.5 would misread turns on, and its nodes are refused.
+   */
+  readonly rollbackWindowMs: Millis;
   /** How often expired sessions and tombstones are looked for. */
   readonly collectIntervalMs: Millis;
   /** How long changes gather before they are stored; larger writes less, and confirms later. */
@@ -148,6 +150,7 @@ export const DEFAULT_LIMITS: Limits = {
   coldDeltasMax: 64,
   listRemovalsMax: 2,
   rollbackVersionsMax: 1,
+  rollbackWindowMs: 7 * DAY,
   collectIntervalMs: 5 * SECOND,
   persistDelayMs: 2,
   persistBatchBytesMax: 256 * KIB,

@@ -235,6 +235,13 @@ export type EventBody =
       readonly type: "miss-incomplete";
       readonly session: SessionId;
     }
+  | {
+      /** Behaviour that version 0.5 would misread turned on or off. */
+      readonly type: "upgrade-switched";
+      readonly isOn: boolean;
+      /** The cluster has run version 0.5, and is not a new one. */
+      readonly wasOld: boolean;
+    }
   | { readonly type: "drain-started" }
   | {
       readonly type: "drain-finished";

@@ -7,7 +7,7 @@
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { type Hlc, hlcAfter, type Millis, type SessionId, type WriterId } from "./ids.js";
+import { type Hlc, hlcAfter, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
@@ -15,7 +15,6 @@ import type { Pusher } from "./replication.js";
 import { Room, type RoomLimit } from "./room.js";
 import type { Operation } from "./session/diff.js";
 import { withLazyDigest } from "./session/digests.js";
-import type { FoldRule } from "./session/entries.js";
 import {
   authorIn,
   beginningOf,
@@ -217,7 +216,6 @@ export type CommitResult =
 export class LocalSessions {
   readonly room: Room;
   readonly #context: Context;
-  readonly #folding: Folding;
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
   readonly #storage: Storage;
@@ -231,7 +229,6 @@ export class LocalSessions {
   ) {
     this.#context = context;
     this.room = new Room(context, membership, sessions, pusher);
-    this.#folding = new Folding(context, membership, pusher, storage);
     this.#sessions = sessions;
     this.#pusher = pusher;
     this.#storage = storage;
@@ -286,10 +283,9 @@ export class LocalSessions {
       const begun = isStandIn ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }
-    const fold = this.#folding.beforeCommit(session, author);
     const item = table.commit(session, {
       operations,
-      fold,
+      removalsMax: limits.listRemovalsMax,
       counterWriter: counterWriterIn(life, { author, own }),
       idleMs,
       fields,
@@ -299,7 +295,6 @@ export class LocalSessions {
     // Set before the push, which can send at once and checks the change against this number.
     if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
     session.pushedSeq = this.#push(item);
-    this.#folding.afterCommit(session, hlc, fold);
     return { status: "committed", seq: session.pushedSeq, rev: item.commit?.rev ?? 0 };
   }
 
@@ -374,82 +369,6 @@ export class LocalSessions {
     });
     const { absoluteExpiresAtMs = envelope.absoluteExpiresAtMs } = birth;
     return this.#sessions.table.create(session, replaced(envelope, { absoluteExpiresAtMs }));
-  }
-}
-
-/**
- * Decides which removals of list elements may become ranges.
- *
- * Version 0.1 hides an element only if it has that element's own removal, and any node may return
- * to that version with the disk that it has (P11). So a single removal stays while any copy could
- * have the element without it. No such copy exists if both of these hold:
- *
- * 1. Every member has acknowledged and stored a change of this node that builds on the removal.
- *    A peer announces a newcomer before its next ack, so no member is overlooked.
- * 2. No former member's disk has the element. That is certain if the members have been the same
- *    since this node inserted it. Otherwise it is assumed once each former member has a successor
- *    or is forgotten, unless `rollbackVersionsMax` covers version 0.1.
- */
-class Folding {
-  readonly #context: Context;
-  readonly #membership: Membership;
-  readonly #pusher: Pusher;
-  readonly #storage: Storage;
-  /** The roster's `changeCount` when all members were last found to read ranges. */
-  #rosterCount: number | undefined;
-  /** The changes after this one were all made with that roster. */
-  #sinceSeq = 0;
-  #mayDiskReturn = true;
-
-  constructor(context: Context, membership: Membership, pusher: Pusher, storage: Storage) {
-    this.#context = context;
-    this.#membership = membership;
-    this.#pusher = pusher;
-    this.#storage = storage;
-  }
-
-  /** What the next commit to `session` may fold. */
-  beforeCommit(session: Session, author: WriterId): FoldRule | undefined {
-    const { limits, writer } = this.#context.config;
-    const { listRemovalsMax: removalsMax } = limits;
-    if (removalsMax === 0 || !this.#reviewMembers()) return undefined;
-    const isAlone = !this.#mayDiskReturn && this.#membership.expected()?.length === 0;
-    if (limits.rollbackVersionsMax === 0 || isAlone) return { removalsMax };
-    if (session.pushedSeq <= this.#sinceSeq) {
-      session.foldFromClock = versionOf(session.stateVector, writer);
-      session.checkpoint = undefined;
-    }
-    if (session.checkpoint && this.#pusher.wasSkipped(session.checkpoint.seq)) {
-      session.checkpoint = undefined;
-    }
-    const { checkpoint, foldFromClock } = session;
-    if (!checkpoint || author !== writer || !this.#isEverywhere(checkpoint.seq)) return undefined;
-    const ownFromClock = this.#mayDiskReturn ? foldFromClock : undefined;
-    return { removalsMax, within: checkpoint.stateVector, ownFromClock };
-  }
-
-  /** A checkpoint stays until it is used, since under load the latest change is always in flight. */
-  afterCommit(session: Session, hlc: Hlc, fold: FoldRule | undefined): void {
-    const { checkpoint, pushedSeq: seq, stateVector, foldedHlc, hasRemovals } = session.open();
-    if (checkpoint && fold?.within && foldedHlc === hlc) this.#pusher.noteFolded(checkpoint.seq);
-    if (fold || !checkpoint) session.checkpoint = hasRemovals ? { seq, stateVector } : undefined;
-  }
-
-  /** Notes a change of the members. Returns whether they all read ranges. */
-  #reviewMembers(): boolean {
-    const { roster } = this.#membership;
-    const { changeCount } = roster;
-    if (changeCount === this.#rosterCount) return true;
-    this.#sinceSeq = this.#pusher.log.headSeq;
-    if (!this.#membership.allReadRanges()) return false;
-    this.#rosterCount = changeCount;
-    this.#mayDiskReturn = this.#context.limits.rollbackVersionsMax > 1 || roster.mayDiskReturn;
-    return true;
-  }
-
-  #isEverywhere(seq: number): boolean {
-    const members = this.#membership.roster.expectedNodes();
-    return this.#storage.isStored(seq) && members.every((node) => this.#pusher.hasAcked(node, seq));
   }
 }
 

@@ -14,7 +14,7 @@
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
 import type { Context } from "./context.js";
 import type { RefusalCode } from "./events.js";
-import type { Hlc, LinkId, Millis, NodeId, WriterId } from "./ids.js";
+import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
 import {
   type HeartbeatMessage,
   type HelloMessage,
@@ -146,9 +146,9 @@ export class Membership {
     return this.#linkTo(peer)?.hello?.digestVersion === DIGEST_VERSION;
   }
 
-  /** Whether a member is linked and said in its hello that it reads removal ranges. */
-  readsRanges(peer: NodeId): boolean {
-    return this.#linkTo(peer)?.hello?.readsRanges === true;
+  /** Whether a member is linked and runs version 0.6 or later. */
+  isCurrent(peer: NodeId): boolean {
+    return this.#linkTo(peer)?.hello?.upgrade !== undefined;
   }
 
   /** Whether a member is linked and is not known to leave questions unanswered. */
@@ -164,18 +164,6 @@ export class Membership {
   #linkTo(peer: NodeId): Link | undefined {
     const link = this.roster.get(peer)?.link;
     return link === undefined ? undefined : this.#links.get(link);
-  }
-
-  /** Whether this node and every member allow removal ranges. */
-  allReadRanges(): boolean {
-    if (!this.#allowsRanges || this.roster.mayLackMember) return false;
-    return this.roster.expectedNodes().every((node) => this.readsRanges(node));
-  }
-
-  /** If acknowledgements run ahead of the disk, they do not say what a rollback finds there. */
-  get #allowsRanges(): boolean {
-    const { durability, limits } = this.#context.config;
-    return durability !== "memory" || limits.rollbackVersionsMax < 2;
   }
 
   /** Whether a member drains, or others say that a new process has replaced the linked one. */
@@ -258,6 +246,16 @@ export class Membership {
       : this.#dialer.maySeedAnswer;
   }
 
+  /** Whether every seed has answered, and no further member is about to link. */
+  get hasMetAll(): boolean {
+    return !this.mayMeetMore && !this.#dialer.hasSilentSeed(this.roster);
+  }
+
+  /** The cluster's time (P4). Not cached: any clock may be set at any time. */
+  nowMs(): Millis {
+    return this.#context.wallMs() + this.clockOffsetMs();
+  }
+
   /** How far the cluster's median clock is ahead of this node's. */
   clockOffsetMs(): Millis {
     return this.roster.clocks.offsetMs(this.#context.wallMs() - this.#context.elapsedMs());
@@ -307,7 +305,7 @@ export class Membership {
   linkOpened(
     id: LinkId,
     dialled: string | undefined,
-    { hlc, filledForMs }: { hlc: Hlc; filledForMs: Millis },
+    { hlc, filledForMs, upgrade }: Pick<HelloMessage, "hlc" | "upgrade"> & { filledForMs: Millis },
   ): void {
     const { config, limits } = this.#context;
     const { heartbeatIntervalMs: intervalMs, suspectFloorMs: floorMs } = limits;
@@ -336,20 +334,26 @@ export class Membership {
       adminUrl: config.adminUrl,
       filledForMs,
       idKeyPrints: config.idKeyPrints,
-      readsRanges: this.#allowsRanges || undefined,
+      // Version 0.5 reads these two before it writes removal ranges.
+      readsRanges: true,
       isDiskless: (config.durability ?? "none") === "none" || undefined,
+      upgrade,
     });
   }
 
-  /** Returns the peer if this link leads to it from now on. */
-  onHello(id: LinkId, hello: HelloMessage): Greeted | undefined {
+  /** Returns the peer if this link leads to it from now on. An `objection` refuses it. */
+  onHello(
+    id: LinkId,
+    hello: HelloMessage,
+    objection?: Pick<Refusal, "code" | "detail">,
+  ): Greeted | undefined {
     const link = this.#links.get(id);
     if (!link || link.peer !== undefined) return undefined;
     link.hello = hello;
     const { roster } = this;
     const { node, writer, address } = hello.member;
     const former = roster.get(node)?.fact;
-    const member = this.#admit(link, hello);
+    const member = this.#admit(link, hello, objection);
     if (!member) return undefined;
     link.peer = node;
     this.#refusals.delete(address);
@@ -359,7 +363,6 @@ export class Membership {
     }
     member.isFilled = hello.filledForMs !== 0;
     member.adminUrl = hello.adminUrl;
-    member.isDiskless = hello.isDiskless === true;
     roster.heardClock(member, hello.wallMs);
 
     const isSameProcess = former?.writer === writer;
@@ -385,14 +388,18 @@ export class Membership {
   }
 
   /** Returns the member that said hello, or closes the link. */
-  #admit(link: Link, hello: HelloMessage): Member | undefined {
+  #admit(
+    link: Link,
+    hello: HelloMessage,
+    objection: Pick<Refusal, "code" | "detail"> | undefined,
+  ): Member | undefined {
     const { config } = this.#context;
     if (hello.member.node === config.node && hello.member.writer === config.writer) {
       if (link.dialled !== undefined) this.#dialer.answeredBySelf(link.dialled);
       this.#context.closeLink(link.id, "this is the node itself");
       return undefined;
     }
-    const refusal = incompatibility(hello, config, this.#context.wallMs());
+    const refusal = incompatibility(hello, config, this.#context.wallMs()) ?? objection;
     const member = refusal ? undefined : this.roster.meet(hello.member);
     const detail = "the cluster has as many members as `membersMax` allows";
     if (!member) this.refuse(link.id, refusal ?? { code: "members-full", detail });

@@ -25,6 +25,24 @@ export interface DigestEntry {
   readonly b: number;
 }
 
+/** What decides whether behaviour that version 0.5 would misread is on. */
+export interface UpgradeFacts {
+  /** When the rollback window began, or 0; the maximum where nodes differ. */
+  readonly sinceMs: Millis;
+  /** When nodes found that their cluster is new, or 0; the earliest where they differ. */
+  readonly foundedAtMs: Millis;
+  /** A node or a disk of version 0.5 was part of the cluster. */
+  readonly hasSeenOld: boolean;
+  /** The rollback window has ended. */
+  readonly isFinal: boolean;
+}
+
+/** The sender's facts have changed. Never sent to version 0.5. */
+export interface UpgradeMessage {
+  readonly type: "upgrade";
+  readonly facts: UpgradeFacts;
+}
+
 /** The first message on a link, from both ends. */
 export interface HelloMessage {
   readonly type: "hello";
@@ -50,6 +68,8 @@ export interface HelloMessage {
   readonly readsRanges?: true | undefined;
   /** The sender has no storage, so none of its copies outlives its process. */
   readonly isDiskless?: true | undefined;
+  /** Undefined from version 0.5 and earlier. */
+  readonly upgrade?: UpgradeFacts | undefined;
 }
 
 /** Says how far the receiver of the link has followed the other's changes; the stream begins there. */
@@ -244,6 +264,7 @@ export interface CookieSecretsMessage {
 /** A decoded message. */
 export type Message =
   | HelloMessage
+  | UpgradeMessage
   | ResumeMessage
   | MembersMessage
   | HeartbeatMessage

@@ -8,6 +8,7 @@ import type { Membership } from "./membership.js";
 import type { Item, MemberFact } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Storage } from "./storage.js";
+import type { Upgrade } from "./upgrade.js";
 import {
   decodeMembers,
   decodeRecord,
@@ -50,9 +51,11 @@ export class Persister {
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
   readonly #storage: Storage;
+  readonly #upgrade: Upgrade;
   readonly #waits: Wait[] = [];
   #restored: Restored | undefined;
   #restoredMembers: readonly MemberFact[] = [];
+  #hasClusterRecord = false;
   /** Records of unreadable copies that this version can read. */
   #outdatedRecords: SessionId[] = [];
 
@@ -61,11 +64,13 @@ export class Persister {
     membership: Membership,
     sessions: ReplicatedSessions,
     storage: Storage,
+    upgrade: Upgrade,
   ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
     this.#storage = storage;
+    this.#upgrade = upgrade;
   }
 
   // Writing
@@ -128,7 +133,7 @@ export class Persister {
     const key = this.#context.config.digestKey;
     if (name === MEMBERS_RECORD) {
       const members = this.#membership.roster.expected();
-      return members.length > 0 ? encodeMembers(members, key) : undefined;
+      return encodeMembers({ members, upgrade: this.#upgrade.facts }, key);
     }
     const session = sessionOfUnreadable(name);
     if (session !== undefined) {
@@ -161,6 +166,13 @@ export class Persister {
 
   finishRestore(): void {
     if (this.#restored) this.#context.emit({ type: "restored", ...this.#restored });
+    // A single node of version 0.5 stored sessions without a record of its cluster.
+    const { sessions, tombstones, damaged } = this.#restored ?? NOTHING_RESTORED;
+    if (!this.#hasClusterRecord && damaged === 0 && sessions + tombstones > 0) {
+      this.#upgrade.hear(undefined);
+    }
+    this.#storage.changed(MEMBERS_RECORD);
+    this.#storage.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);
     for (const name of this.#outdatedRecords) this.#storage.changed(name);
     this.#restoredMembers = [];
@@ -170,9 +182,11 @@ export class Persister {
   #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {
     const key = this.#context.config.digestKey;
     if (name === MEMBERS_RECORD) {
-      const members = decodeMembers(bytes, key);
-      if (typeof members === "string") return members;
-      this.#restoredMembers = members;
+      const cluster = decodeMembers(bytes, key);
+      if (typeof cluster === "string") return cluster;
+      this.#hasClusterRecord = true;
+      this.#restoredMembers = cluster.members;
+      this.#upgrade.hear(cluster.upgrade);
       return "other";
     }
     const session = sessionOfUnreadable(name);

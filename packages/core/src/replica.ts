@@ -75,6 +75,7 @@ import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
 import { Storage, type StorageStatus } from "./storage.js";
+import { Upgrade, type UpgradeStatus } from "./upgrade.js";
 import { decodeFrame } from "./wire.js";
 
 /** A lost peer may have pushed a change to only some nodes, so this many others are audited. */
@@ -88,6 +89,7 @@ export class Replica {
   readonly #context: Context;
   readonly #storage: Storage;
   readonly #membership: Membership;
+  readonly #upgrade: Upgrade;
   readonly #signals: Signals;
   readonly #cookieSecrets: CookieSecrets;
   readonly #sessions: ReplicatedSessions;
@@ -117,7 +119,8 @@ export class Replica {
     this.#storage = storage;
     this.#membership = membership;
     this.#sessions = sessions;
-    this.#persister = new Persister(context, membership, sessions, storage);
+    this.#upgrade = new Upgrade(context, membership, storage);
+    this.#persister = new Persister(context, membership, sessions, storage, this.#upgrade);
     this.#signals = new Signals(context, membership);
     this.#cookieSecrets = new CookieSecrets(context, membership);
     this.#retention = new Retention(context, membership, sessions);
@@ -158,8 +161,8 @@ export class Replica {
     if (message.type === "decode-error") {
       this.#context.emit({ type: "message-unknown", peer, messageType: message.unknownType ?? 0 });
     } else if (message.type === "hello") {
-      const greeted = membership.onHello(link, message);
-      if (greeted) this.#peerUp(greeted);
+      const greeted = membership.onHello(link, message, this.#upgrade.refusalOf(message));
+      if (greeted) this.#peerUp(greeted, message);
     } else if (message.type === "refuse") {
       membership.onRefuse(link, message);
     } else if (peer !== undefined && membership.roster.get(peer)?.link === link) {
@@ -230,6 +233,8 @@ export class Replica {
       case "members":
         if (this.#membership.onMembers(peer, message.members)) this.#trustChanged();
         return;
+      case "upgrade":
+        return this.#upgrade.hear(message.facts);
       case "probe":
         return this.#membership.onProbe(peer, message);
       case "probe-result":
@@ -328,6 +333,7 @@ export class Replica {
     this.#membership.linkOpened(link, address, {
       hlc: this.#sessions.hlc,
       filledForMs: this.#filling.filledForMs,
+      upgrade: this.#upgrade.facts,
     });
   }
 
@@ -366,7 +372,8 @@ export class Replica {
   }
 
   /** A link to a peer is up. If it replaces another, questions on that one stay unanswered. */
-  #peerUp({ peer, writer, formerWriter }: Greeted): void {
+  #peerUp({ peer, writer, formerWriter }: Greeted, hello: HelloMessage): void {
+    this.#upgrade.peerUp(peer, hello);
     if (formerWriter !== writer) {
       // A new process starts empty.
       this.#forgetProcess(peer, formerWriter);
@@ -459,6 +466,7 @@ export class Replica {
   #tick(): void {
     if (this.#membership.suspectSilent()) this.#trustChanged();
     for (const { peer, writer } of this.#membership.tick()) this.#forgetProcess(peer, writer);
+    this.#upgrade.tick();
     this.#sessions.table.tick();
     this.#local.room.tick();
     this.#join.tick();
@@ -593,6 +601,11 @@ export class Replica {
     return this.#filling.status.isFilled && this.#audits.isCaughtUp;
   }
 
+  /** Whether behaviour that version 0.5 would misread is on (P11). */
+  get isUpgraded(): boolean {
+    return this.#upgrade.isOn;
+  }
+
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
   held(partition?: number): SessionId[] {
     return [...this.#sessions.table.ids(partition)];
@@ -699,6 +712,7 @@ export class Replica {
       filling: this.#filling.status,
       refusals: membership.refusals(),
       seeds: membership.seeds(),
+      upgrade: this.#upgrade.status,
       clockOffsetMs,
       isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
       members: this.members,
@@ -730,6 +744,7 @@ export class Replica {
       isDraining: fact.draining,
       isLinked: link !== undefined,
       isSelf: fact.node === this.#context.config.node,
+      isOld: link !== undefined && !this.#membership.isCurrent(fact.node),
       adminUrl,
       ackedSeq: stream?.mergedSeq,
       inFlightBytes: stream?.inFlightBytes,
@@ -760,6 +775,8 @@ export interface MemberStatus {
   readonly isDraining: boolean;
   readonly isLinked: boolean;
   readonly isSelf: boolean;
+  /** It is linked, and runs version 0.5 or earlier. */
+  readonly isOld?: boolean;
   /** Its admin endpoint, if it announced one. */
   readonly adminUrl: string | undefined;
   /** How many of this node's changes it has merged; undefined without a link. */
@@ -794,6 +811,8 @@ export interface ReplicaStatus {
   /** Current refusals, of this node or by it. */
   readonly refusals: readonly Refusal[];
   readonly seeds: readonly SeedStatus[];
+  /** Whether the cluster can still be rolled back to version 0.5. */
+  readonly upgrade: UpgradeStatus;
   /** How far the cluster's median clock is ahead of this node's. */
   readonly clockOffsetMs: Millis;
   /** Whether the offset is within `clockMarginMs`. */

@@ -72,9 +72,9 @@ export class ReplicatedSessions {
     this.replaced = new ReplacedCopies(context, storage, this.table);
   }
 
-  /** The cluster's time, by which sessions expire (P4). Not cached: any clock may be set at any time. */
+  /** The cluster's time, by which sessions expire (P4). */
   nowMs(): Millis {
-    return this.#context.wallMs() + this.#membership.clockOffsetMs();
+    return this.#membership.nowMs();
   }
 
   /** Follows a clock within the margin. One further ahead only raises the sessions it wrote to. */

@@ -99,7 +99,6 @@ export class Pusher {
   /** Peers that keep pace share one push, which is encoded once. */
   #lastPush: PushMessage | undefined;
   #lastPushHeadSeq = 0;
-  #foldedSeq = 0;
 
   constructor(
     context: Context,
@@ -141,11 +140,6 @@ export class Pusher {
       seq = Math.min(seq, this.#streams.get(member)?.ackedSeq ?? 0);
     }
     this.log.dropDeltas(seq);
-  }
-
-  /** Changes up to `seq` may insert list elements whose single removals no longer exist. */
-  noteFolded(seq: number): void {
-    this.#foldedSeq = Math.max(this.#foldedSeq, seq);
   }
 
   fireFlush(peer: NodeId): void {
@@ -204,9 +198,6 @@ export class Pusher {
     this.#pending.delete(peer);
     this.#streams.set(peer, stream);
     if (fromSeq < headSeq) {
-      // A replay must not create a copy with an element that only a range removes. An older peer
-      // would also take any node's move of such an element for its insertion.
-      stream.wholesToSeq = this.#membership.readsRanges(peer) ? this.#foldedSeq : headSeq;
       this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
       const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
       const rung = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";
@@ -245,14 +236,6 @@ export class Pusher {
   isDelivered(seq: number): boolean {
     for (const { ackedSeq } of this.#streams.values()) if (ackedSeq < seq) return false;
     return true;
-  }
-
-  /** Whether a change was left to an audit for a linked peer, which then never acknowledges it. */
-  wasSkipped(seq: number): boolean {
-    for (const { peer, ackedSeq } of this.#streams.values()) {
-      if (seq <= ackedSeq && !this.hasAcked(peer, seq)) return true;
-    }
-    return false;
   }
 
   /** The peers that a response may wait for. */

@@ -30,8 +30,6 @@ export interface Member {
   isFilled: boolean;
   /** It was filled before this node. If neither was, the lower name is the elder. */
   isElder: boolean;
-  /** Its last hello said that it has no storage. */
-  isDiskless: boolean;
 }
 
 const GRAVITY: Readonly<Record<MemberState, number>> = {
@@ -47,9 +45,6 @@ const LEAP_MAX = 2 ** 20;
 
 /** Leaves room to outbid it. Peers reject every roster that holds a number above 2^53 - 1. */
 const HELLO_INCARNATION_MAX = 2 ** 52;
-
-/** Ten full exchanges of the roster. They repeat a report for as long as it is true. */
-const DISBELIEF_MS: Millis = 300_000;
 
 export function supersedes(fact: MemberFact, known: MemberFact): boolean {
   if (fact.incarnation !== known.incarnation) return fact.incarnation > known.incarnation;
@@ -75,8 +70,6 @@ export class Roster {
   hasJoined = false;
   /** When a peer last knew another process under this node's name. */
   nameSharedAtMs: Millis = Number.NEGATIVE_INFINITY;
-  /** Grows whenever a member's fact or link changes, or a report of a live node is rejected. */
-  changeCount = 0;
   /** The clocks of trusted members. */
   readonly clocks: PeerClocks;
   readonly untold: UntoldFacts = new UntoldFacts();
@@ -157,22 +150,10 @@ export class Roster {
     });
   }
 
-  /** Whether a peer recently reported a live node that does not count as a member here. */
-  get mayLackMember(): boolean {
-    const sinceMs = this.#context.elapsedMs() - DISBELIEF_MS;
-    return [...this.#disbelieved.values()].some((atMs) => atMs > sinceMs);
-  }
-
   /** Whether a member without a link is not down yet. */
   get mayReconnect(): boolean {
     const away = this.#where(({ link }) => link === undefined);
     return away.some(({ fact }) => fact.state === "alive" || fact.state === "suspect");
-  }
-
-  /** Whether a former member has no successor at its address, and may return with its disk. */
-  get mayDiskReturn(): boolean {
-    const former = this.#where(({ fact, isDiskless }) => !isExpected(fact) && !isDiskless);
-    return former.some(({ fact }) => !this.#isAddressTaken(fact));
   }
 
   hasWriter(writer: WriterId): boolean {
@@ -267,7 +248,6 @@ export class Roster {
     if (fact.state !== "alive" || state !== "gone" || isPredecessor) return;
     const { elapsedMs, limits } = this.#context;
     setNewest(this.#disbelieved, fact.node, elapsedMs(), limits.membersMax);
-    this.changeCount += 1;
   }
 
   #believe(fact: MemberFact): void {
@@ -311,7 +291,6 @@ export class Roster {
 
   link(member: Member, link: LinkId | undefined): void {
     member.link = link;
-    this.changeCount += 1;
     this.#updateClock(member);
     if (link !== undefined) this.#updateJoined();
   }
@@ -362,7 +341,6 @@ export class Roster {
       greetedAtMs: never,
       isFilled: false,
       isElder: false,
-      isDiskless: false,
     };
     this.#members.set(fact.node, member);
     this.#reindex(member, undefined, fact);
@@ -414,7 +392,6 @@ export class Roster {
     if (after && isExpected(after)) this.#disbelieved.delete(after.node);
     this.#expectedNodes = undefined;
     this.#hasNews = true;
-    this.changeCount += 1;
     this.#storage.changed(MEMBERS_RECORD);
   }
 

@@ -23,19 +23,26 @@ const MEMBERS: readonly MemberFact[] = ["a", "b"].map((node, i) => ({
   draining: false,
 }));
 
+const CLUSTER = {
+  members: MEMBERS,
+  upgrade: { sinceMs: 5, foundedAtMs: 0, hasSeenOld: true, isFinal: false },
+};
+
 test("members come back as they were stored", () => {
-  expect(decodeMembers(encodeMembers(MEMBERS, KEY), KEY)).toEqual(MEMBERS);
+  expect(decodeMembers(encodeMembers(CLUSTER, KEY), KEY)).toEqual(CLUSTER);
 });
 
 test("P11: the members record counts as a newer version when decoded as a session", () => {
-  const record = encodeMembers(MEMBERS, KEY);
+  const record = encodeMembers(CLUSTER, KEY);
   expect(decodeRecord(record, { session: MEMBERS_RECORD, key: KEY })).toBe("newer");
 });
 
 test("P11: fields that a newer version appends are ignored, and another kind is newer", () => {
   const fact = ["a", 1, 0, false, 5, "a:1", "more"];
-  const appended = packRecord([MEMBERS_RECORD, 3, [fact], "more"], KEY);
-  expect(decodeMembers(appended, KEY)).toMatchObject([{ node: "a", writer: 5, address: "a:1" }]);
+  const appended = packRecord([MEMBERS_RECORD, 3, [fact], null, null, "more"], KEY);
+  expect(decodeMembers(appended, KEY)).toMatchObject({
+    members: [{ node: "a", writer: 5, address: "a:1" }],
+  });
   expect(decodeMembers(packRecord([MEMBERS_RECORD, 9, [fact]], KEY), KEY)).toBe("newer");
 });
 
@@ -50,7 +57,7 @@ test.each([
 });
 
 test("P12: a members record counts as damaged when it was altered or is from another cluster", () => {
-  const record = encodeMembers(MEMBERS, KEY);
+  const record = encodeMembers(CLUSTER, KEY);
   expect(decodeMembers(record, [11, 23])).toBe("damaged");
   expect(decodeMembers(record.subarray(1), KEY)).toBe("damaged");
   expect(decodeMembers(sealRecord(new Uint8Array([0xc1]), { version: 1, key: KEY }), KEY)).toBe(

@@ -45,6 +45,7 @@ import {
   type TombstoneItem,
   type UnknownField,
   type UnreadableItem,
+  type UpgradeFacts,
   type WholeItem,
 } from "./messages.js";
 
@@ -74,6 +75,7 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   cells: 22,
   signal: 23,
   "cookie-secrets": 24,
+  upgrade: 25,
 };
 
 /** The number of each kind of item on the wire. */
@@ -117,8 +119,11 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
       const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
       const { readsRanges = null, isDiskless = null } = message;
       const optional = [memberSums, adminUrl, filledForMs, prints, readsRanges, isDiskless];
-      return withoutTail([...wire, wallMs, hlc, ...optional]);
+      const upgrade = message.upgrade ? upgradeToWire(message.upgrade) : null;
+      return withoutTail([...wire, wallMs, hlc, ...optional, upgrade]);
     }
+    case "upgrade":
+      return [upgradeToWire(message.facts)];
     case "resume":
       return [message.haveSeq];
     case "members":
@@ -175,6 +180,10 @@ function listToWire(list: ListMessage): Wire {
   const { round, partitions, isThorough, differing, lacking } = list;
   const entries = list.entries.map(({ session, a, b }) => [session, a, b]);
   return [round, partitions, entries, isThorough, differing, lacking];
+}
+
+function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
+  return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
 }
 
 function memberToWire(member: MemberFact): Wire {
@@ -400,6 +409,7 @@ function failure(reason: string): DecodeError {
 
 const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new Map([
   [MESSAGE_CODES.hello, readHello],
+  [MESSAGE_CODES.upgrade, (w) => ({ type: "upgrade", facts: readUpgrade(w[1]) })],
   [MESSAGE_CODES.resume, (w) => ({ type: "resume", haveSeq: readCount(w[1], "haveSeq") })],
   [
     MESSAGE_CODES.members,
@@ -500,6 +510,17 @@ function readHello(w: readonly unknown[]): Message {
     idKeyPrints: isPresent(w[11]) ? readKeyPrints(w[11]) : undefined,
     readsRanges: w[12] === true ? true : undefined,
     isDiskless: w[13] === true ? true : undefined,
+    upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
+  };
+}
+
+function readUpgrade(value: unknown): UpgradeFacts {
+  const w = readArray(value, "upgrade");
+  return {
+    sinceMs: readTime(w[0], "sinceMs"),
+    foundedAtMs: readTime(w[1], "foundedAtMs"),
+    hasSeenOld: w[2] === true,
+    isFinal: w[3] === true,
   };
 }
 
@@ -992,19 +1013,27 @@ export const MEMBERS_RECORD = "members_______________" as SessionId;
 /** No item has this code, so older versions leave the record alone. */
 const MEMBERS_CODE = 3;
 
-export function encodeMembers(members: readonly MemberFact[], key: RecordKey): Uint8Array {
-  return packRecord([MEMBERS_RECORD, MEMBERS_CODE, members.map(memberToWire)], key);
+/** What a node remembers of its cluster. Version 0.5 reads the members, and stores nothing else. */
+export interface ClusterRecord {
+  readonly members: readonly MemberFact[];
+  readonly upgrade?: UpgradeFacts | undefined;
 }
 
-/** The members in the record; never throws. */
-export function decodeMembers(
-  record: Uint8Array,
-  key: RecordKey,
-): readonly MemberFact[] | RecordProblem {
+export function encodeMembers({ members, upgrade }: ClusterRecord, key: RecordKey): Uint8Array {
+  const body = [members.map(memberToWire), upgrade ? upgradeToWire(upgrade) : null];
+  return packRecord(withoutTail([MEMBERS_RECORD, MEMBERS_CODE, ...body]), key);
+}
+
+/** Never throws. */
+export function decodeMembers(record: Uint8Array, key: RecordKey): ClusterRecord | RecordProblem {
   return openRecord(record, key, (body) => {
-    const [name, code, members] = readArray(body, "members");
+    const [name, code, members, upgrade] = readArray(body, "members");
     if (name !== MEMBERS_RECORD) throw new Malformed("another record");
-    return code === MEMBERS_CODE ? readArray(members, "members").map(readMemberFact) : "newer";
+    if (code !== MEMBERS_CODE) return "newer";
+    return {
+      members: readArray(members, "members").map(readMemberFact),
+      upgrade: isPresent(upgrade) ? readUpgrade(upgrade) : undefined,
+    };
   });
 }
 

@@ -176,6 +176,14 @@ export class Mesh {
     return this.#failure === undefined;
   }
 
+  /**
+   * Whether behaviour that version 0.5 would misread is on: in a new cluster, and in an upgraded one
+   * once `limits.rollbackWindowMs` has passed.
+   */
+  get isUpgraded(): boolean {
+    return this.#replica?.isUpgraded === true;
+  }
+
   /** For adapters: `Date.now()`, unless a test has moved this node's clock. */
   nowMs(): Millis {
     return this.#parts.clock.wallMs();

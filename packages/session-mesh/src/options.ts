@@ -388,6 +388,7 @@ function amountProblem(limit: string, amount: unknown): string | undefined {
     "persistDelayMs",
     "listRemovalsMax",
     "rollbackVersionsMax",
+    "rollbackWindowMs",
   ].includes(limit);
   if (amount <= 0 && !mayBeZero) return "set a number above 0";
   if (amount < 0) return "set 0 or more";

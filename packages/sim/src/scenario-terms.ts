@@ -10,6 +10,7 @@ import {
   type Millis,
 } from "@session-mesh/core";
 import type { ClusterOptions, Seeding } from "./world/cluster.js";
+import type { Dialect } from "./world/dialect.js";
 import type { DiskOptions } from "./world/disk.js";
 import type { NetworkOptions } from "./world/network.js";
 import type { Recorder } from "./trace/happening.js";
@@ -38,6 +39,8 @@ export interface ScenarioOptions {
   readonly seed?: number;
   readonly limits?: Partial<Limits>;
   readonly network?: Partial<NetworkOptions>;
+  /** The version that all machines start with; by default this one. */
+  readonly version?: Dialect;
   readonly keepsNodeIds?: boolean;
   readonly seeding?: Seeding;
   /** How many machines are named to each node as seeds; by default all others. */

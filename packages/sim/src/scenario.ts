@@ -73,6 +73,7 @@ export class Scenario {
     this.cluster.onEvent((run, event) => this.events.push({ node: run.machine, event }));
     for (let i = 1; i <= nodes; i++) {
       this.cluster.add(`n${i}`, { offsetMs: clocks[`n${i}`] ?? 0 });
+      this.cluster.install(`n${i}`, options.version);
     }
     for (const name of this.cluster.names) this.cluster.start(name);
     this.run("3s");

@@ -264,7 +264,7 @@ function drawChunks(random: Prng): Partial<Limits> {
     ...(random.chance(0.3) && { rangeChunkBytesMax: random.range(200, 2_000) }),
     ...(random.chance(0.3) && { persistBatchBytesMax: random.range(200, 4_000) }),
     ...(random.chance(0.1) && { hotBytesMax: random.range(2_000, 50_000) }),
-    ...(random.chance(0.5) && { listRemovalsMax: 1, rollbackVersionsMax: random.range(0, 3) }),
+    ...(random.chance(0.5) && { listRemovalsMax: 1 }),
   };
 }
 

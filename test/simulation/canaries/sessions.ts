@@ -254,7 +254,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     override: {
       nodes: 2,
-      limits: { listRemovalsMax: 1, rollbackVersionsMax: 0 },
+      limits: { listRemovalsMax: 1 },
       workload: {
         users: 3,
         pauseMs: 100,

@@ -161,6 +161,13 @@ const MEMBER: fc.Arbitrary<MemberFact> = fc.record({
   address: ADDRESS,
 });
 
+const UPGRADE = fc.record({
+  sinceMs: TIME,
+  foundedAtMs: TIME,
+  hasSeenOld: fc.boolean(),
+  isFinal: fc.boolean(),
+});
+
 const few = <T>(each: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.array(each, { maxLength: 4 });
 
 type FieldsOf<T extends Message["type"]> = {
@@ -184,7 +191,9 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     idKeyPrints: fc.record({ exact: TEXT, plain: TEXT }),
     readsRanges: fc.constant(true as const),
     isDiskless: fc.constant(true as const),
+    upgrade: UPGRADE,
   },
+  upgrade: { facts: UPGRADE },
   "cookie-secrets": { prints: few(TEXT) },
   resume: { haveSeq: COUNT },
   members: { members: few(MEMBER) },

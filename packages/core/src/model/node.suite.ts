@@ -28,6 +28,7 @@ import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { JsonObject } from "../session/values.js";
 import { Storage } from "../storage.js";
+import { Upgrade } from "../upgrade.js";
 import { decodeFrame, encodeMessage } from "../wire.js";
 
 type Of<Union, Type> = Extract<Union, { type: Type }>;
@@ -121,7 +122,8 @@ export class TestRuntime implements Runtime {
     const audits = new Audits(context, membership, sessions, retention);
     const pusher = new Pusher(context, membership, sessions, audits);
     const local = new LocalSessions(context, membership, sessions, pusher, storage);
-    const persister = new Persister(context, membership, sessions, storage);
+    const upgrade = new Upgrade(context, membership, storage);
+    const persister = new Persister(context, membership, sessions, storage, upgrade);
     const { roster } = membership;
     return { context, roster, storage, sessions, persister, retention, pusher, local };
   }
@@ -156,6 +158,7 @@ export class TestNode extends TestRuntime {
       member: factOf(peer),
       wallMs: this.nowMs,
       hlc: HLC_ZERO,
+      upgrade: { sinceMs: 0, foundedAtMs: 0, hasSeenOld: false, isFinal: false },
       ...hello,
     });
     this.hear(peer, { type: "members", members: [] });

@@ -1116,12 +1116,6 @@ export class RecordReader {
   }
 }
 
-/** The document's vector after this node's change `seq`. */
-export interface Checkpoint {
-  readonly seq: number;
-  readonly stateVector: VersionVector;
-}
-
 /** The properties of a session that its record keeps. */
 type RecordContent = { -readonly [Name in keyof Envelope]: Envelope[Name] } & {
   stateVector: VersionVector;
@@ -1130,8 +1124,6 @@ type RecordContent = { -readonly [Name in keyof Envelope]: Envelope[Name] } & {
   heardAtMs: Millis;
   firstSeq: number;
   pushedSeq: number;
-  foldFromClock: number;
-  checkpoint: Checkpoint | undefined;
   packed: PackedDocument | undefined;
   measuredBytes: Bytes;
   addedBytes: Bytes;
@@ -1168,11 +1160,6 @@ export function packSession(
   if (hasExactUse(session.unknown)) out.float(session.touchedAtMs);
   out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
   out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
-  const { checkpoint } = session;
-  out.number(session.foldFromClock).number(checkpoint?.seq ?? 0);
-  for (let i = 0; checkpoint && i < writers.length; i += 2) {
-    out.number(versionOf(checkpoint.stateVector, writers[i] as WriterId));
-  }
   out.number(session.measuredBytes).number(session.addedBytes);
   (session.packed ?? new PackedDocument()).write(out);
   return out.end();
@@ -1206,8 +1193,6 @@ export function unpackSession(record: RecordView, session: RecordContent): void 
   session.heardAtMs = reader.number();
   session.pushedSeq = reader.number();
   session.firstSeq = reader.below(session.pushedSeq);
-  session.foldFromClock = reader.number();
-  session.checkpoint = readCheckpoint(reader, writers);
   session.measuredBytes = reader.number();
   session.addedBytes = reader.number();
   session.packed = PackedDocument.read(reader);
@@ -1251,17 +1236,6 @@ function appended(vector: VersionVector, writer: WriterId, count: number): Versi
   if (vector.length === 0) return [writer, count];
   (vector as number[]).push(writer, count);
   return vector;
-}
-
-function readCheckpoint(
-  reader: RecordReader,
-  writers: readonly WriterId[],
-): Checkpoint | undefined {
-  const seq = reader.number();
-  if (seq === 0) return undefined;
-  let stateVector = EMPTY_VECTOR;
-  for (const writer of writers) stateVector = appended(stateVector, writer, reader.number());
-  return { seq, stateVector };
 }
 
 /** Named fields with their digest, and with their bytes if they came from a record. */

@@ -23,7 +23,6 @@ import {
   rangesSlotId,
   rankOf,
   ROOT_KEY,
-  slotPrefixOf,
   SlotRanges,
   type Step,
 } from "./keys.js";
@@ -175,24 +174,12 @@ class Branch {
 /** An attribute's branch or, if it has none, its entry. */
 type Attribute = Branch | ParsedEntry;
 
-/** Which single removals from a list become ranges. */
-export interface FoldRule {
-  /** Up to this many stay as they are. */
-  readonly removalsMax: number;
-  /** Only removals within this vector. */
-  readonly within?: VersionVector;
-  /** Only the writer's own elements, from this clock on. */
-  readonly ownFromClock?: number | undefined;
-}
-
 /** The winning entry of each attribute and list element, by key. It may be a deletion. */
 export class Entries extends Map<string, ParsedEntry> {
   /** How many entries were superseded. */
   droppedCount = 0;
   /** A lower bound on the size of the long values that were overwritten. */
   overwrittenBytes = 0;
-  /** Whether any list element was removed by an entry of its own. */
-  hasRemovals = false;
   #keptCount = 0;
   readonly #root = new Branch(ROOT_KEY);
   /** Undefined in a session of scalars. */
@@ -264,24 +251,14 @@ export class Entries extends Map<string, ParsedEntry> {
    * Element ids have gaps, since a writer's clock counts all its entries. `writer` closes only the
    * gaps between its own ids: a copy that is arriving in parts can lack another writer's element.
    */
-  foldRemovals(
-    key: string,
-    writer: WriterId,
-    { removalsMax, within, ownFromClock }: FoldRule,
-  ): SlotRanges | undefined {
+  foldRemovals(key: string, writer: WriterId, removalsMax: number): SlotRanges | undefined {
     const list = this.#find(key);
     if (list === "removed" || !list?.slots) return undefined;
     const removals: { writer: WriterId; clock: number }[] = [];
     const keptClocks: number[] = [];
-    const prefix = ownFromClock === undefined ? "" : slotPrefixOf(writer);
-    const isDue = ({ clock }: { clock: number }, removal: Entry): boolean =>
-      clock >= (ownFromClock ?? 0) &&
-      (!within || removal.clock < versionOf(within, removal.writer));
     for (const element of list.slots) {
-      const id = element.name;
-      const slot = id.startsWith(prefix) ? parseSlotId(id) : undefined;
-      const removal = element.isRemoved ? this.get(element.key) : undefined;
-      if (slot && removal && isDue(slot, removal)) removals.push(slot);
+      const slot = parseSlotId(element.name);
+      if (slot && element.isRemoved) removals.push(slot);
       else if (slot?.writer === writer) keptClocks.push(slot.clock);
     }
     const folded = new SlotRanges();
@@ -345,7 +322,6 @@ export class Entries extends Map<string, ParsedEntry> {
     const element = this.#branchAt(entry.key, list, step);
     const rival = this.get(entry.key);
     const isRemoval = entry.leaf.kind === "cleared";
-    this.hasRemovals ||= isRemoval;
     const isLater = this.#keepLater(entry, rival) === entry;
     if (element.isRemoved === isRemoval ? isLater : isRemoval) {
       this.set(entry.key, entry);

@@ -199,7 +199,7 @@ export function slotIdOf(writer: WriterId, clock: number): string {
 }
 
 /** What the ids of all elements that `writer` inserts begin with. */
-export function slotPrefixOf(writer: WriterId): string {
+function slotPrefixOf(writer: WriterId): string {
   return digits(writer, WRITER_DIGITS);
 }
 

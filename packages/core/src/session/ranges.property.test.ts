@@ -26,8 +26,7 @@ function change(
   const { base, value } = document.read();
   edit(value);
   const stamp = { hlc: (Math.max(document.hlcMax, 2 ** 50) + 1) as Hlc, writer: writerOf(by) };
-  const fold = removalsMax > 0 ? { removalsMax } : undefined;
-  document.commit(diff(base, value, { bytesMax: 1e6 }), stamp, 1, stamp.writer, fold);
+  document.commit(diff(base, value, { bytesMax: 1e6 }), stamp, 1, stamp.writer, removalsMax);
 }
 
 test("M5–M8, M11, M12: the merge rules hold when removals become ranges", () => {

@@ -22,7 +22,6 @@ import {
 } from "../ids.js";
 import type { Commit, DeltaItem, Envelope, StateItem, VersionVector } from "../messages.js";
 import {
-  type Checkpoint,
   digestIn,
   type DocumentPart,
   encodeAppended,
@@ -40,7 +39,7 @@ import {
 } from "./codec.js";
 import type { Operation } from "./diff.js";
 import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js";
-import { Entries, type FoldRule, type Merge } from "./entries.js";
+import { Entries, type Merge } from "./entries.js";
 import {
   createEnvelope,
   dominates,
@@ -106,8 +105,6 @@ const MERGES_MAX = 16;
 export class SessionDocument {
   /** How many entries of each writer have arrived, including superseded ones. */
   stateVector: VersionVector = EMPTY_VECTOR;
-  /** The clock of the last commit that wrote removal ranges, since the document was loaded. */
-  foldedHlc: Hlc = HLC_ZERO;
   /** The highest clock of any entry or commit. */
   documentHlcMax: Hlc = HLC_ZERO;
   /** Undefined while the document is not loaded. */
@@ -132,7 +129,6 @@ export class SessionDocument {
   protected load(base: Uint8Array | undefined, deltas: readonly Uint8Array[]): this {
     this.#entries = new Entries();
     this.stateVector = EMPTY_VECTOR;
-    this.foldedHlc = HLC_ZERO;
     if (base) this.apply(base, 2);
     if (this.#entries.droppedCount === 0) this.#encoded = base;
     for (const delta of deltas) this.apply(delta, 1);
@@ -167,10 +163,6 @@ export class SessionDocument {
     return bytes;
   }
 
-  get hasRemovals(): boolean {
-    return this.#loaded.hasRemovals;
-  }
-
   /** The next commit must be above this clock. */
   get hlcMax(): Hlc {
     return this.documentHlcMax;
@@ -199,15 +191,15 @@ export class SessionDocument {
   /**
    * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
    * in format 1, or undefined if there was nothing to write. The stamp must be later than every
-   * entry. Increments go to the cells of `counterWriter`. With `fold`, the changed lists get ranges
-   * in place of single removals.
+   * entry. Increments go to the cells of `counterWriter`. A changed list with more than
+   * `removalsMax` single removals gets ranges in their place, unless that is 0.
    */
   commit(
     operations: readonly Operation[],
     stamp: Stamp,
     rev: number,
     counterWriter: WriterId = stamp.writer,
-    fold?: FoldRule,
+    removalsMax = 0,
   ): Uint8Array | undefined {
     const { hlc, writer } = stamp;
     assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);
@@ -221,14 +213,13 @@ export class SessionDocument {
     for (let i = 0; i < entries.length; i++) {
       existing.add({ writer, clock: clock + i, raw: entries[i] }, context);
     }
-    if (fold) {
+    if (removalsMax > 0) {
       for (const list of changedLists(entries)) {
-        const removed = existing.foldRemovals(list, writer, fold);
+        const removed = existing.foldRemovals(list, writer, removalsMax);
         if (!removed) continue;
         const raw: RawEntry = [slotKey(list, rangesSlotId(writer)), hlc, rangesPayload(removed)];
         existing.add({ writer, clock: clock + entries.length, raw }, context);
         entries.push(raw);
-        this.foldedHlc = hlc;
       }
     }
     this.raiseHlc(hlc);
@@ -289,7 +280,7 @@ export interface LocalChange extends EnvelopeChange {
   /** The writer id for increments, if not that of the stamp. */
   readonly counterWriter?: WriterId;
   /** Without it, lists keep all their single removals. */
-  readonly fold?: FoldRule | undefined;
+  readonly removalsMax?: number;
 }
 
 /** What a record takes beside its document: envelope, vectors, id and index. Measured. */
@@ -321,10 +312,6 @@ export class Session extends SessionDocument {
   /** The sequence numbers of this node's first and last commit to the session, or 0. */
   firstSeq = 0;
   pushedSeq = 0;
-  /** This node's entries from this clock on were written among the same, linked members. */
-  foldFromClock = 0;
-  /** Only kept if a list has removals. */
-  checkpoint: Checkpoint | undefined;
 
   // The table's bookkeeping is kept here, so that a write touches no other object.
   /** The neighbours in the list of hot sessions. */
@@ -406,8 +393,8 @@ export class Session extends SessionDocument {
     const { stamp } = change;
     const isFirst = this.revisions.length === 0;
     const rev = versionOf(this.revisions, stamp.writer) + 1;
-    const { operations, counterWriter, fold } = change;
-    const update = this.open().commit(operations, stamp, rev, counterWriter, fold);
+    const { operations, counterWriter, removalsMax } = change;
+    const update = this.open().commit(operations, stamp, rev, counterWriter, removalsMax);
     if (update) this.#documentChanged(update.length);
     // The next commit must be above this one even if it left no entry.
     this.raiseHlc(stamp.hlc);
@@ -709,7 +696,6 @@ class CommitBuilder {
       case "insert":
         return this.#insert(key, operation.position, operation.content);
       case "move":
-        // To an older node that has only a range for the element, a move would insert it again.
         if (this.#existing.isRemoved(key)) return;
         return this.#push(key, slotPayload(operation.position, leafPayload(operation.content)));
       case "start":

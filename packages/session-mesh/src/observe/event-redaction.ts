@@ -49,6 +49,7 @@ const FIELDS: { readonly [Type in EventBody["type"]]: readonly FieldOf<Type>[] }
   "token-waited": ["session", "outcome", "missingCount", "lostCount", "waitedMs"],
   "stale-served": ["session"],
   "miss-incomplete": ["session"],
+  "upgrade-switched": ["isOn", "wasOld"],
   "drain-started": [],
   "drain-finished": ["confirmed", "peers", "soleHeldCount"],
   "changed-after-headers": ["session"],

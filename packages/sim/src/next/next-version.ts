@@ -34,7 +34,7 @@ const TOMBSTONE = 0;
 const ENVELOPE_FIELDS = 8;
 
 /** How many fields this version's hello has at most, its code among them. */
-const HELLO_FIELDS = 10;
+const HELLO_FIELDS = 15;
 
 /** What a made-up version says of itself. */
 export interface NextVersionOptions {

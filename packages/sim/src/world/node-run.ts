@@ -285,9 +285,7 @@ export class NodeRun implements Endpoint, Runtime {
   /** As the shell judges. */
   #judgeReadiness(): boolean {
     const { hasJoined, isClockSafe, refusals, filling } = this.replica.status();
-    // Replicas until b2f7650 know nothing of filling.
-    const { isFilled } = (filling as typeof filling | undefined) ?? { isFilled: true };
-    if (!isClockSafe || !isFilled) return false;
+    if (!isClockSafe || !filling.isFilled) return false;
     return hasJoined || !refusals.some(({ address }) => this.config.seeds.includes(address));
   }
 

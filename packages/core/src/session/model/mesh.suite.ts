@@ -188,7 +188,7 @@ export class Mesh {
       stamp,
       ++replica.rev,
       stamp.writer,
-      this.removalsMax > 0 ? { removalsMax: this.removalsMax } : undefined,
+      this.removalsMax,
     );
     const seen = revisionsOf(replica);
     const isOverlapped = replica.has.size > open.seenCount;
