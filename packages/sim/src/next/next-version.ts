@@ -27,6 +27,7 @@ const NEXT_ITEM = small(77);
 const NEWER = small({ since: 2, parts: [1, "newer"] });
 const NIL = small(null);
 
+const ARRAY_16 = 0xdc;
 const DELTA = 2;
 const TOMBSTONE = 0;
 
@@ -63,7 +64,8 @@ export function nextVersion({
       return [message, frameOf(grown(wire))];
     },
     heard(frame) {
-      if (frame[1] !== CODES.hello) return frame;
+      // An array of more than 15 fields has a head of three bytes.
+      if (frame[frame[0] === ARRAY_16 ? 3 : 1] !== CODES.hello) return frame;
       const wire = wireOf(frame);
       const [min = 0, max = 0, theirs = 0] = wire.slice(1, 4).map(numberIn);
       const isUnderstood = min <= protocols[1] && max >= protocols[0];
