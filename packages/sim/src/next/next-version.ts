@@ -4,7 +4,7 @@
  */
 import { DIGEST_VERSION } from "@session-mesh/core";
 import type { Dialect } from "../world/dialect.js";
-import { frameOf, isNil, numberIn, small, type Wire, wireOf } from "./wire-tree.js";
+import { codeOf, frameOf, isNil, numberIn, small, type Wire, wireOf } from "./wire-tree.js";
 
 /** The numbers on the wire of this version's messages that matter here. */
 export const CODES = {
@@ -27,7 +27,6 @@ const NEXT_ITEM = small(77);
 const NEWER = small({ since: 2, parts: [1, "newer"] });
 const NIL = small(null);
 
-const ARRAY_16 = 0xdc;
 const DELTA = 2;
 const TOMBSTONE = 0;
 
@@ -64,8 +63,7 @@ export function nextVersion({
       return [message, frameOf(grown(wire))];
     },
     heard(frame) {
-      // An array of more than 15 fields has a head of three bytes.
-      if (frame[frame[0] === ARRAY_16 ? 3 : 1] !== CODES.hello) return frame;
+      if (codeOf(frame) !== CODES.hello) return frame;
       const wire = wireOf(frame);
       const [min = 0, max = 0, theirs = 0] = wire.slice(1, 4).map(numberIn);
       const isUnderstood = min <= protocols[1] && max >= protocols[0];

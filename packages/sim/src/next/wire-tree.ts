@@ -29,6 +29,11 @@ export function wireOf(frame: Uint8Array): Wire[] {
   return tree;
 }
 
+/** The number of a frame's type. An array of more than 15 fields has a longer head. */
+export function codeOf(frame: Uint8Array): number | undefined {
+  return frame[frame[0] === ARRAY_32 ? 5 : frame[0] === ARRAY_16 ? 3 : 1];
+}
+
 /** The frame of a tree. */
 export function frameOf(tree: Wire): Uint8Array {
   const parts: Uint8Array[] = [];
