@@ -56,6 +56,9 @@ const LONG_VALUE_MIN = 256;
 /** With more changed attributes than this, an object's view is rebuilt instead of patched. */
 const STALE_FIELDS_MAX = 8;
 
+/** The same for an object that changes as a tree, as a share of its attributes. */
+const STALE_SHARE_MAX = 1 / 4;
+
 /** An entry in memory. If it is a scalar attribute with nothing beneath it, it is its own view. */
 class ParsedEntry {
   readonly key: string;
@@ -529,10 +532,12 @@ function markStale(changed: Branch): void {
 function markFieldStale(object: Branch, attribute: Attribute): void {
   if (!object.fieldViews) return;
   const stale = object.staleFields;
-  const at = stale ? stale.findIndex(({ key }) => key === attribute.key) : -1;
+  const { changesAsTree, size } = object.fieldViews;
+  // A repeated attribute only costs time: its last patch wins.
+  const at = stale && !changesAsTree ? stale.findIndex(({ key }) => key === attribute.key) : -1;
   if (!stale) object.staleFields = [attribute];
   else if (at >= 0) stale[at] = attribute;
-  else if (stale.push(attribute) > STALE_FIELDS_MAX) {
+  else if (stale.push(attribute) > (changesAsTree ? size * STALE_SHARE_MAX : STALE_FIELDS_MAX)) {
     object.fieldViews = object.staleFields = undefined;
   }
 }

@@ -7,6 +7,7 @@
  */
 import type { Bytes, Hlc, WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
+import { NameTree, searchName, type Summary } from "./name-tree.js";
 import {
   type Content,
   type CounterIntents,
@@ -103,18 +104,38 @@ type ViewMap = ReadonlyMap<string, View>;
 /** From this many attributes on, an object counts as wide. */
 const WIDE_FIELDS_MIN = 64;
 
+/** From this many attributes on, an object that no request reads as a whole becomes a tree. */
+const TREE_FIELDS_MIN = 128;
+
+/** The attributes of an object as parallel arrays, sorted by name. */
+interface Columns {
+  readonly names: readonly string[];
+  readonly views: readonly View[];
+  readonly primitives: readonly unknown[];
+}
+
+type Totals = { readonly latest: Entry; readonly bytes: Bytes };
+
+const TOTALS: Summary<View, Totals> = {
+  of: (name, view) => ({ latest: view.latest, bytes: sizeOfName(name) + sizeOfView(view) }),
+  join: (a, b) => ({ latest: laterEntry(a.latest, b.latest) as Entry, bytes: a.bytes + b.bytes }),
+};
+
 /**
  * The attributes of an object: an immutable map, stored as parallel arrays sorted by name. Copying
  * an array is a block move, so changing one attribute of a thousand stays cheap.
+ *
+ * A sidecar's hash can be far larger, and is read field by field. It is kept as a tree, and gets
+ * its arrays only on demand.
  */
 export class Fields implements ViewMap {
   static readonly EMPTY: Fields = Fields.of([], []);
 
   readonly size: number;
-  readonly names: readonly string[];
-  readonly views: readonly View[];
-  /** The primitive value of each attribute, or undefined if every reader needs its own copy. */
-  readonly primitives: readonly unknown[];
+  #names: Columns["names"] | undefined;
+  #views: Columns["views"] | undefined;
+  #primitives: Columns["primitives"] | undefined;
+  #tree: NameTree<View, Totals> | undefined;
   #latest: Entry | undefined;
   #bytes: Bytes | undefined;
   /** The primitives as a ready object. Cloning it is several times faster than building one. */
@@ -123,25 +144,40 @@ export class Fields implements ViewMap {
   #ready: object | undefined;
   #layout: Layout | undefined;
 
-  private constructor(
-    names: readonly string[],
-    views: readonly View[],
-    primitives: readonly unknown[],
-  ) {
-    this.size = names.length;
-    this.names = names;
-    this.views = views;
-    this.primitives = primitives;
+  private constructor(size: number, columns?: Columns) {
+    this.size = size;
+    this.#names = columns?.names;
+    this.#views = columns?.views;
+    this.#primitives = columns?.primitives;
   }
 
   /** `names` must be sorted. */
   static of(names: readonly string[], views: readonly View[]): Fields {
-    return new Fields(names, views, views.map(primitiveOf));
+    return new Fields(names.length, { names, views, primitives: views.map(primitiveOf) });
+  }
+
+  get names(): readonly string[] {
+    return (this.#names ??= Array.from(this.entries(), ([name]) => name));
+  }
+
+  get views(): readonly View[] {
+    return (this.#views ??= Array.from(this.entries(), ([, view]) => view));
+  }
+
+  /** The primitive value of each attribute, or undefined if every reader needs its own copy. */
+  get primitives(): readonly unknown[] {
+    return (this.#primitives ??= this.views.map(primitiveOf));
+  }
+
+  /** Whether `with` costs about the same at any size. */
+  get changesAsTree(): boolean {
+    return this.size >= TREE_FIELDS_MIN && !this.#template && !this.#ready;
   }
 
   /** A copy with one attribute replaced, added or, if `view` is undefined, removed. */
   with(name: string, view: View | undefined): Fields {
-    const at = this.#search(name);
+    if (this.changesAsTree) return this.withInTree(name, view);
+    const at = searchName(this.names, name);
     const old = this.names[at] === name ? this.views[at] : undefined;
     if (old === view) return this;
     if (!view) return Fields.of(this.names.toSpliced(at, 1), this.views.toSpliced(at, 1));
@@ -151,7 +187,7 @@ export class Fields implements ViewMap {
     const primitives = this.primitives.slice();
     views[at] = view;
     primitives[at] = primitiveOf(view);
-    const next = new Fields(this.names, views, primitives);
+    const next = new Fields(this.size, { names: this.names, views, primitives });
     if (this.#latest && compareEntries(view.latest, this.#latest) >= 0) next.#latest = view.latest;
     else if (this.#latest !== old.latest) next.#latest = this.#latest;
     if (this.#bytes !== undefined) next.#bytes = this.#bytes - sizeOfView(old) + sizeOfView(view);
@@ -166,13 +202,23 @@ export class Fields implements ViewMap {
     return next;
   }
 
+  private withInTree(name: string, view: View | undefined): Fields {
+    const tree = (this.#tree ??= NameTree.of(this.names, this.views));
+    const old = tree.get(name);
+    if (old === view) return this;
+    const next = new Fields(this.size + (view ? 1 : 0) - (old ? 1 : 0));
+    next.#tree = tree.with(name, view);
+    return next;
+  }
+
   /** The latest live entry in any attribute. */
   get latest(): Entry | undefined {
-    return (this.#latest ??= latestOf(this.views));
+    return (this.#latest ??= this.#tree?.summarize(TOTALS).latest ?? latestOf(this.views));
   }
 
   /** The size of the object, as `sessionBytesMax` counts it. */
   get bytes(): Bytes {
+    if (this.#tree) return 2 + this.#tree.summarize(TOTALS).bytes;
     return (this.#bytes ??= this.views.reduce(
       (size, view, i) => size + sizeOfName(this.names[i] as string) + sizeOfView(view),
       2,
@@ -209,17 +255,18 @@ export class Fields implements ViewMap {
   /** The index of `name`, or -1. `guess` is tried first. */
   indexOf(name: string, guess = 0): number {
     if (guess < this.size && this.names[guess] === name) return guess;
-    const at = this.#search(name);
+    const at = searchName(this.names, name);
     return this.names[at] === name ? at : -1;
   }
 
   get(name: string): View | undefined {
+    if (this.#tree) return this.#tree.get(name);
     const at = this.indexOf(name);
     return at < 0 ? undefined : this.views[at];
   }
 
   has(name: string): boolean {
-    return this.indexOf(name) >= 0;
+    return this.get(name) !== undefined;
   }
 
   keys(): ReturnType<ViewMap["keys"]> {
@@ -231,6 +278,7 @@ export class Fields implements ViewMap {
   }
 
   entries(): ReturnType<ViewMap["entries"]> {
+    if (this.#tree) return this.#tree.entries();
     return this.names.map((name, i): [string, View] => [name, this.views[i] as View]).values();
   }
 
@@ -240,20 +288,6 @@ export class Fields implements ViewMap {
 
   forEach(visit: (view: View, name: string, map: ViewMap) => void, self?: unknown): void {
     for (const [name, view] of this) visit.call(self, view, name, this);
-  }
-
-  /** The index of the first name that is not before `name`. */
-  #search(name: string): number {
-    let low = 0;
-    let high = this.names.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      const other = this.names[middle] as string;
-      if (other === name) return middle;
-      if (other < name) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }
 
