@@ -1,5 +1,5 @@
 /**
- * Redis' own tests against a sidecar that has a neighbour: strings, hashes, numbers, ends,
+ * Redis' own tests against a sidecar that has a neighbour: strings, hashes, sets, numbers, ends,
  * keys, scans, transactions, scripts and the protocol.
  *
  * They are not in this repository: redis-suite/fetch.sh gets them from Debian's source package.
@@ -19,6 +19,7 @@ const SUITE = process.env.REDIS_SUITE ?? join(homedir(), ".cache/session-mesh/re
 
 const UNITS = [
   ..."type/string type/hash type/incr expire keyspace scan protocol quit other multi".split(" "),
+  "type/set",
   "scripting",
 ];
 
@@ -52,7 +53,7 @@ describe.skipIf(lacking !== "")(`Redis' own tests${lacking}`, () => {
       const suite = withoutFunctions(join(scratch.path, "suite"));
       const output = await runSuite(suite, sidecars[0]?.address.port, skipFile);
       const { passed, failed } = verdictsOf(output);
-      // Lists and sets are also met in the midst of tests of something else.
+      // Lists and streams are also met in the midst of tests of something else.
       const real = failed.filter((failure) => !/ERR unknown command/i.test(failure));
       expect(real).toEqual([]);
       expect(passed).toBeGreaterThanOrEqual(PASSED_MIN);

@@ -17,7 +17,7 @@ import { encodeFrame, type Frame } from "../kit/resp-frame.js";
 
 const START_MS = Date.UTC(2030, 0, 1);
 const TICK_MS = 250;
-const RANDOM_REPLY = /^(randomkey|hrandfield)$/i;
+const RANDOM_REPLY = /^(randomkey|hrandfield|srandmember)$/i;
 
 type Turn = Step | "cut" | "heal";
 

@@ -173,8 +173,17 @@ describe("commands with many keys and fields", () => {
 });
 
 describe("deadlines", () => {
-  test("a silent client is disconnected after `handshakeDeadlineMs`", async () => {
-    door = await openDoor({ handshakeDeadlineMs: 200 });
+  test("a client that needs no password may stay silent", async () => {
+    door = await openDoor({ handshakeDeadlineMs: 100, frameDeadlineMs: 100 });
+    const [silent, stuck] = [await join(), await join()];
+    stuck.send("*1\r\n");
+    await stuck.untilClosed();
+    silent.send(frame("PING"));
+    expect(await silent.until("\r\n")).toBe("+PONG\r\n");
+  });
+
+  test("a silent client that needs a password is disconnected after `handshakeDeadlineMs`", async () => {
+    door = await openDoor({ handshakeDeadlineMs: 200, password: "sesame-open-sesame" });
     const client = await join();
     expect(await client.untilClosed()).toBe("");
     expect(door.server.counts.closedByBound.handshakeDeadlineMs).toBe(1);
@@ -211,16 +220,6 @@ describe("deadlines", () => {
     for (const end = performance.now() + 1_500; performance.now() < end;);
     expect(await first.until("+PONG\r\n")).toBe("+PONG\r\n");
     expect(await second.until("+PONG\r\n+PONG\r\n")).toBe("+PONG\r\n+PONG\r\n");
-  });
-
-  test("an idle client stays connected after its first command", async () => {
-    door = await openDoor({ frameDeadlineMs: 100, handshakeDeadlineMs: 100 });
-    const idle = await join();
-    idle.send(frame("PING"));
-    // Two that are looked at and found wanting, one after the other.
-    for (let round = 0; round < 2; round++) await (await join()).untilClosed();
-    idle.send(frame("ECHO", "still here"));
-    expect(await idle.until("still here\r\n")).toContain("still here");
   });
 });
 

@@ -21,6 +21,16 @@ export function registerDoorMetrics(registry: Registry, server: SocketDoor, name
       fill.set({ bound: "clientsBytesMax" }, server.clientsBytes() / settings.clientsBytesMax);
     },
   });
+  const refused = new Counter({
+    name: `${shown.prefix}_refused_total`,
+    help: "Commands refused because they are not supported or exceed a bound",
+    labelNames: ["command"],
+    registers: [registry],
+    collect() {
+      refused.reset();
+      for (const [command, count] of server.refused.counts) refused.inc({ command }, count);
+    },
+  });
   const closed = new Counter({
     name: `${shown.prefix}_closed_total`,
     help: "Connections closed or refused for a bound, or for bytes that were no frame",

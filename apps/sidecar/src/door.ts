@@ -8,6 +8,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import type { Door } from "session-mesh";
 import type { Keyspace } from "./keyspace/keyspace.js";
 import { isLoopbackHost } from "./loopback.js";
+import { RefusedCommands } from "./refused-commands.js";
 import { bind, listenOnPath } from "./socket-file.js";
 
 const SWEEP_MS = 500;
@@ -74,6 +75,7 @@ export abstract class SocketDoor<
   readonly keyspace: Keyspace;
   readonly onFailure: DoorOptions<Settings>["onFailure"];
   readonly counts: DoorCounts = noCounts();
+  readonly refused: RefusedCommands;
   readonly clients: Map<number, Connection> = new Map();
   /** The first TCP port; 0 without one. */
   port = 0;
@@ -86,6 +88,7 @@ export abstract class SocketDoor<
     this.settings = options.settings;
     this.keyspace = options.keyspace;
     this.onFailure = options.onFailure;
+    this.refused = new RefusedCommands(options.keyspace.mesh);
   }
 
   protected abstract connect(clientId: number, socket: Socket): Connection;
@@ -186,6 +189,17 @@ export abstract class SocketDoor<
     this.counts.closedByBound[bound]++;
     connection.destroy();
   }
+}
+
+/** As CLIENT LIST shows it; for a unix socket there is no address. */
+export function addressOf(host: string | undefined, port: number | undefined): string {
+  if (host === undefined || port === undefined) return "";
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** How a log line names a client. */
+export function clientOn(socket: Socket): string {
+  return addressOf(socket.remoteAddress, socket.remotePort) || "a local client";
 }
 
 export function noCounts(): DoorCounts {

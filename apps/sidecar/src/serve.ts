@@ -153,7 +153,8 @@ export async function meshOptions(
   const { host, port, tls: files } = config.listen;
   const tls = files && readTls(files);
   return withoutUndefined({
-    node,
+    // An env file with CRLF leaves a control character, which the library refuses.
+    node: node?.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ""),
     cluster,
     advertise,
     seeds,

@@ -199,6 +199,10 @@ export const LOG_LINES = {
     problem: "The variable {name} is ignored: no configuration key has that name.",
     remedy: "Compare its spelling with `session-mesh serve --help`.",
   },
+  SM_COMMAND_REFUSED: {
+    problem: "Refused {command} from {client} ({reason}).",
+    remedy: "{advice}.",
+  },
   SM_COMMAND_FAILED: {
     problem: "A bug made {command} fail.",
     remedy: "Report this error with its stack trace.",

@@ -167,11 +167,16 @@ const JOIN_GRACE_MS: Millis = 10_000;
 const CLUSTER = "default";
 const LOOKUP_INTERVAL_MS: Millis = 10_000;
 
-const name: Check = (value) => {
-  const isName = typeof value === "string" && value.length > 0 && value.length <= NAME_LENGTH_MAX;
-  if (!isName) return `must be a string of 1 to ${NAME_LENGTH_MAX} characters`;
-  return /[\p{Cc}\p{Zl}\p{Zp}]/u.test(value) ? "must not contain control characters" : undefined;
-};
+/** A cluster may have any such name, since its stored sessions depend on it. */
+const shortText: Check = (value) =>
+  typeof value === "string" && value.length > 0 && value.length <= NAME_LENGTH_MAX
+    ? undefined
+    : `must be a string of 1 to ${NAME_LENGTH_MAX} characters`;
+
+const name: Check = (value) =>
+  typeof value === "string" && /[\p{Cc}\p{Zl}\p{Zp}]/u.test(value)
+    ? "must not contain control characters"
+    : shortText(value);
 
 const acks: Check = (value) =>
   value === "all" || (Number.isSafeInteger(value) && (value as number) >= 0)
@@ -404,7 +409,7 @@ const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
   discovery,
   secret,
   idKey: key,
-  cluster: name,
+  cluster: shortText,
   node: name,
   idleMs: durationMs,
   absoluteMs,

@@ -15,9 +15,9 @@ const LIVES_MS: Readonly<Record<string, number>> = {
   PTTL: 1,
   PEXPIRETIME: 1,
 };
-const UNORDERED = new Set(["KEYS", "HKEYS", "HVALS"]);
+const UNORDERED = new Set(["KEYS", "HKEYS", "HVALS", "SMEMBERS", "SUNION", "SINTER", "SDIFF"]);
 /** A choice by chance, or how a value happens to be kept. */
-const RANDOM = new Set(["RANDOMKEY", "HRANDFIELD", "OBJECT"]);
+const RANDOM = new Set(["RANDOMKEY", "HRANDFIELD", "SRANDMEMBER", "OBJECT"]);
 
 /** The name of a step's command, in capitals. */
 export function nameOf({ args }: CommandStep): string {
@@ -26,7 +26,7 @@ export function nameOf({ args }: CommandStep): string {
 
 /** Whether the replies to a command can be compared byte for byte, as they are inside EXEC's. */
 export function isExact(name: string): boolean {
-  const isUnordered = UNORDERED.has(name) || ["HGETALL", "SCAN", "HSCAN"].includes(name);
+  const isUnordered = UNORDERED.has(name) || ["HGETALL", "SCAN", "HSCAN", "SSCAN"].includes(name);
   return !isUnordered && !RANDOM.has(name) && !(name in LIVES_MS);
 }
 
@@ -58,8 +58,8 @@ function normal(name: string, frame: Frame): string {
   if (UNORDERED.has(name)) return sorted(frame, 1);
   if (name === "HGETALL") return sorted(frame, 2);
   const [cursor, found] = items;
-  if (!cursor || !found || !(name === "SCAN" || name === "HSCAN")) return encodeFrame(frame);
-  return encodeFrame(cursor) + sorted(found, name === "SCAN" ? 1 : 2);
+  if (!cursor || !found || !name.endsWith("SCAN")) return encodeFrame(frame);
+  return encodeFrame(cursor) + sorted(found, name === "HSCAN" ? 2 : 1);
 }
 
 /** HELLO names the server, its version and the connection, which differ between any two servers. */

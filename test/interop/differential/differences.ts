@@ -24,7 +24,7 @@ const LIVES = new Set(["TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME"]);
 /** All of them. */
 export const DIFFERENCES: readonly Difference[] = [
   {
-    what: "sets, sorted sets, lists, streams, bitmaps, pub/sub and dumps are not there",
+    what: "sorted sets, lists, streams, bitmaps, pub/sub and dumps are not there",
     why: "sessions are kept in strings and hashes; what is not there is called an unknown command",
     excuses: (step, _, ours) =>
       ABSENT.includes(nameOf(step)) &&

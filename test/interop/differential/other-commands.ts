@@ -23,7 +23,7 @@ const hello = (random: Prng): string[] =>
 
 /** Of the commands that a sidecar does not have, some that leave nothing behind. */
 export const ABSENT: readonly string[] = (
-  "SISMEMBER SCARD ZSCORE LLEN XLEN PFCOUNT GEOPOS PUBLISH GETBIT LCS DUMP " + "SORT WAIT"
+  "ZSCORE LLEN XLEN PFCOUNT GEOPOS PUBLISH GETBIT LCS DUMP " + "SORT WAIT"
 ).split(" ");
 
 /** All of them. */

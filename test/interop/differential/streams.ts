@@ -1,5 +1,5 @@
 /**
- * Random streams of commands, functions of a seed: strings, hashes, keys, expiry, counters, scripts,
+ * Random streams of commands, functions of a seed: strings, hashes, sets, keys, expiry, counters, scripts,
  * what is wrong with them, in RESP2 and RESP3, pipelined and not.
  *
  * Few keys of few kinds, so that commands meet what others have left, of the wrong type as well.
@@ -11,12 +11,14 @@ import { type Draw, keyOf } from "./draws.js";
 import { hashCommands } from "./hash-commands.js";
 import { keyCommands } from "./key-commands.js";
 import { connectionCommands } from "./other-commands.js";
+import { setCommands } from "./set-commands.js";
 import { stringCommands } from "./string-commands.js";
 
 const COMMANDS: readonly Draw[] = [
   ...stringCommands,
   ...hashCommands,
   ...hashCommands,
+  ...setCommands,
   ...keyCommands,
   ...keyCommands,
   ...connectionCommands,

@@ -35,12 +35,7 @@ const text = (example: string): z.ZodString => {
   return z.string(problem).min(1, problem);
 };
 const name = (example: string): z.ZodString =>
-  text(example)
-    .max(64, "must have at most 64 characters")
-    .regex(
-      /^[^\p{Cc}\p{Zl}\p{Zp}]*$/u,
-      "must not contain control characters, such as the line end of a file",
-    );
+  text(example).max(64, "must have at most 64 characters");
 const flag = (): z.ZodBoolean => z.boolean("must be true or false");
 const file = (): z.ZodString => text("/etc/session-mesh/key");
 const key = (): z.ZodString => {
@@ -199,11 +194,7 @@ const redis = object({
     ),
   handshakeDeadlineMs: durationMs(100)
     .default(bounds.handshakeDeadlineMs)
-    .meta(
-      notes(
-        "time from connecting to the first complete command, and to AUTH if there is a password",
-      ),
-    ),
+    .meta(notes("time from connecting to AUTH, if there is a password")),
   frameDeadlineMs: durationMs(100)
     .default(bounds.frameDeadlineMs)
     .meta(notes("time from the first byte of a command to its last")),

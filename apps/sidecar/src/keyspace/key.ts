@@ -13,9 +13,12 @@ import type { Millis } from "session-mesh";
 import { KeyedHash, type SessionRecords } from "session-mesh/records";
 
 /** What a key holds. */
-export type KeyType = "none" | "string" | "hash";
+export type KeyType = "none" | "string" | "hash" | "set";
 
+/** A field of a hash, or a member of a set with `NO_VALUE`. */
 export type Field = [name: string, value: Uint8Array];
+
+export const NO_VALUE: Uint8Array = new Uint8Array(0);
 
 /** When a key ends: as before, never, or at a time. */
 export type Expiry = "keep" | "never" | End;
@@ -45,7 +48,7 @@ export interface Key {
   readonly tag: Uint8Array | undefined;
   /** Identifies the latest write to the value. */
   readonly lastWrite: string;
-  /** The number of fields of a hash, else 0. */
+  /** The number of fields of a hash or members of a set, else 0. */
   readonly fieldCount: number;
   /** The value of a field. */
   field(name: string): Uint8Array | undefined;
@@ -57,7 +60,11 @@ export interface Key {
   setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void;
   /** Sets hash fields, and returns how many are new. */
   setFields(fields: ReadonlyMap<string, Uint8Array>): number;
-  /** Deletes hash fields, and returns how many existed. A hash without fields does not exist. */
+  /** Adds distinct members to a set, and returns how many are new. */
+  addMembers(names: readonly string[]): number;
+  /** Refuses fields that would not fit beside, or instead of, its own. It changes nothing. */
+  checkRoom(fields: Iterable<Field>, place?: "beside" | "instead"): void;
+  /** Deletes fields or members, and returns how many existed. Without any, the key does not exist. */
   deleteFields(names: readonly string[]): number;
   /** Adds to the integer in the string, or in `field`, which the caller has read as `from`. */
   add(by: bigint, from: bigint, field?: string): void;

@@ -9,21 +9,6 @@ test("P9: a starting node asks its seeds before it reports a key as missing", as
   expect(await late("GET", "k")).toBe("v");
 });
 
-test("a hash with 65,536 fields refuses new fields and accepts changes to existing ones", async () => {
-  const rig = await createRig(1);
-  const client = rig.client();
-  for (const half of ["a", "b"]) {
-    const fields = Array.from({ length: 32_768 }, (_, i) => [`${half}${i}`, "1"]).flat();
-    expect(await client("HSET", "lock:h", ...fields)).toBe(32_768);
-  }
-  const refusal = { text: expect.stringContaining("a hash may have 65536 fields; put") };
-  expect(await client("HSET", "lock:h", "a0", "2", "new", "1")).toMatchObject(refusal);
-  expect(await client("HSETNX", "lock:h", "new", "1")).toMatchObject(refusal);
-  expect(await client("HINCRBY", "lock:h", "new", "1")).toMatchObject(refusal);
-  expect(await client("HINCRBYFLOAT", "lock:h", "new", "1")).toMatchObject(refusal);
-  expect(await client("HINCRBY", "lock:h", "a0", "1")).toBe(2);
-});
-
 describe("two sidecars", () => {
   test("DEL of more absent keys than are remembered leaves nothing behind", async () => {
     const rig = await createRig(2, { mesh: { limits: { pullDeadlineMs: 30_000 } } });

@@ -7,7 +7,7 @@
  */
 import type { Mesh, Millis } from "session-mesh";
 import { PARTITION_COUNT } from "session-mesh/records";
-import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/reply.js";
+import { type Deferred, error, OK, type Outcome, refusal, type Reply } from "../resp/reply.js";
 import { inSlices, type Steps } from "../slices.js";
 import { Acknowledgements } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
@@ -437,6 +437,6 @@ function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
 }
 
 function refusalOf(thrown: unknown): Reply {
-  if (thrown instanceof RefusedWrite) return error(thrown.reply);
+  if (thrown instanceof RefusedWrite) return refusal(thrown.reply);
   throw thrown;
 }

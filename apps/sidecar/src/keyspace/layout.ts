@@ -5,13 +5,14 @@
  *   /c/<base>           what INCR added to a string whose register is <base>: a counter (M8)
  *   /h/<field>          a hash field: a register (M1, M2, M3)
  *   /i/<field>/<base>   what HINCRBY added to it
+ *   /s/<member>         a member of a set: an empty register (M1, M3)
  *   /m/<name>           a field of a split blob: a register
  *   /o                  the blob's format and the order of its fields
  *   /t, /u              the tag of a string and of a split blob, written with each value
  *
  * A counter applies only while its register holds <base>, so setting another number also discards
- * concurrent increments. <base> is empty without a register. If a document holds both a string and
- * a hash, the later write is visible (M12).
+ * concurrent increments. <base> is empty without a register. If a document holds values of several
+ * types, the latest write is visible (M12).
  */
 import { compareEntries, fieldKey, type Operation, type View } from "session-mesh/records";
 import {
@@ -21,7 +22,7 @@ import {
   encodeOrder,
   joinBlob,
 } from "./blobs/blob.js";
-import type { Field } from "./key.js";
+import { type Field, NO_VALUE } from "./key.js";
 
 /** The length of the longest 64-bit integer. */
 const BASE_BYTES_MAX = 20;
@@ -78,12 +79,14 @@ export class RecordContent {
   readonly #root: View;
   readonly #cell: Cell | undefined;
   readonly #parts: SplitBlob | undefined;
+  readonly #members: View | undefined;
   #blob: BlobFields | undefined;
 
-  private constructor(root: View, cell?: Cell, parts?: SplitBlob) {
+  private constructor(root: View, cell?: Cell, parts?: SplitBlob, members?: View) {
     this.#root = root;
     this.#cell = cell;
     this.#parts = parts;
+    this.#members = members;
   }
 
   /** Undefined for an empty document. */
@@ -99,14 +102,17 @@ export class RecordContent {
     const hash = content.#isHash ? latestOf(fields.get("h"), fields.get("i")) : undefined;
     const whole = cell && latestOf(cell.register, cell.sum);
     const blob = parts && latestOf(parts.order, parts.parts);
-    const latest = latestOf(latestOf(hash, whole), blob);
+    const members = fields.get("s");
+    const latest = latestOf(latestOf(hash, whole), latestOf(blob, members));
     if (!latest) return undefined;
+    if (latest === members) return new RecordContent(root, undefined, undefined, members);
     if (latest === hash) return content;
     if (latest === whole) return new RecordContent(root, cell);
     return new RecordContent(root, undefined, parts);
   }
 
-  get type(): "string" | "hash" {
+  get type(): "string" | "hash" | "set" {
+    if (this.#members) return "set";
     return this.#cell || this.#parts ? "string" : "hash";
   }
 
@@ -141,44 +147,44 @@ export class RecordContent {
   }
 
   get fieldCount(): number {
-    if (this.type === "string") return 0;
-    const registers = this.#hash?.fields ?? NO_FIELDS;
+    const registers = this.#registers;
     let count = registers.size;
-    for (const [name, sums] of this.#root.fields.get("i")?.fields ?? NO_FIELDS) {
+    for (const [name, sums] of this.#sums) {
       if (!registers.has(name) && cellOf(undefined, sums)) count++;
     }
     return count;
   }
 
   get #isHash(): boolean {
-    const { fields } = this.#root;
-    if (!fields.has("h") && !fields.has("i")) return false;
-    return fields.has("i") ? !this.fields().next().done : (this.#hash?.fields.size ?? 0) > 0;
+    return this.#registers.size > 0 || (this.#sums.size > 0 && !this.fields().next().done);
   }
 
   field(name: string): Uint8Array | undefined {
-    if (this.type === "string") return undefined;
-    const cell = cellOf(this.#hash?.fields.get(name), this.#root.fields.get("i")?.fields.get(name));
+    const cell = cellOf(this.#registers.get(name), this.#sums.get(name));
     return cell && bytesOfCell(cell);
   }
 
   *fields(): Generator<Field> {
-    if (this.type === "string") return;
-    const sums = this.#root.fields.get("i")?.fields ?? NO_FIELDS;
-    const { names = [], views = [] } = this.#hash?.fields ?? {};
-    for (const [at, name] of names.entries()) {
-      const cell = cellOf(views[at], sums.get(name));
+    const [registers, allSums] = [this.#registers, this.#sums];
+    for (const [name, register] of registers) {
+      const cell = cellOf(register, allSums.get(name));
       const bytes = cell && bytesOfCell(cell);
       if (bytes) yield [name, bytes];
     }
-    for (const name of sums.keys()) {
-      const bytes = this.#hash?.fields.has(name) ? undefined : this.field(name);
+    for (const [name] of allSums) {
+      const bytes = registers.has(name) ? undefined : this.field(name);
       if (bytes) yield [name, bytes];
     }
   }
 
-  get #hash(): View | undefined {
-    return this.#root.fields.get("h");
+  /** The fields of a hash, or the members of a set. */
+  get #registers(): ReadonlyMap<string, View> {
+    if (this.type === "string") return NO_FIELDS;
+    return (this.#members ?? this.#root.fields.get("h"))?.fields ?? NO_FIELDS;
+  }
+
+  get #sums(): ReadonlyMap<string, View> {
+    return (this.type === "hash" && this.#root.fields.get("i")?.fields) || NO_FIELDS;
   }
 }
 
@@ -191,6 +197,7 @@ const VALUE_KEY = fieldKey("", "v");
 const SUMS_KEY = fieldKey("", "c");
 const FIELDS_KEY = fieldKey("", "h");
 const FIELD_SUMS_KEY = fieldKey("", "i");
+const MEMBERS_KEY = fieldKey("", "s");
 const PARTS_KEY = fieldKey("", "m");
 const ORDER_KEY = fieldKey("", "o");
 
@@ -281,10 +288,15 @@ export function setFieldOperations(
   return operations;
 }
 
-/** The operations that delete a hash field. */
+export function addMemberOperation(name: string): Operation {
+  const content = { kind: "scalar", value: NO_VALUE } as const;
+  return { kind: "set", key: fieldKey(MEMBERS_KEY, name), content };
+}
+
+/** The operations that delete a field of a hash or a member of a set. */
 export function deleteFieldOperations(root: View, name: string): Operation[] {
   const operations: Operation[] = [];
-  for (const part of ["h", "i"]) {
+  for (const part of ["h", "i", "s"]) {
     const view = root.fields.get(part)?.fields.get(name);
     if (view) clear(view, operations);
   }

@@ -4,11 +4,20 @@
  */
 import type { Millis } from "session-mesh";
 import { matchesGlob } from "../resp/glob.js";
-import { type Expiry, type Key, type KeyId, type KeyType, nameOf, RefusedWrite } from "./key.js";
+import {
+  type Expiry,
+  type Key,
+  type KeyId,
+  type KeyType,
+  nameOf,
+  NO_VALUE,
+  RefusedWrite,
+} from "./key.js";
 
 interface LocalValue {
-  /** A string, or the fields of a hash. */
+  /** A string, or the fields of a hash or set. */
   content: Uint8Array | Map<string, Uint8Array>;
+  isSet?: boolean;
   endMs: Millis | undefined;
   tag?: Uint8Array | undefined;
   writeNumber?: number;
@@ -100,6 +109,7 @@ class LocalKey implements Key {
   get type(): KeyType {
     const content = this.#value?.content;
     if (content === undefined) return "none";
+    if (this.#value?.isSet) return "set";
     return content instanceof Map ? "hash" : "string";
   }
 
@@ -149,16 +159,22 @@ class LocalKey implements Key {
     );
   }
 
-  setFields(fields: ReadonlyMap<string, Uint8Array>): number {
+  setFields(fields: ReadonlyMap<string, Uint8Array>, isSet = false): number {
     const known = this.#fields ?? new Map<string, Uint8Array>();
     const before = known.size;
     this.#keys.onWrite(this.#id);
     for (const [name, bytes] of fields) known.set(name, new Uint8Array(bytes));
     if (before === 0) {
-      this.#keys.set(this.#id, { content: known, endMs: undefined }, this.nowMs);
+      this.#keys.set(this.#id, { content: known, isSet, endMs: undefined }, this.nowMs);
     }
     return known.size - before;
   }
+
+  addMembers(names: readonly string[]): number {
+    return this.setFields(new Map(names.map((name) => [name, NO_VALUE])), true);
+  }
+
+  checkRoom(): void {}
 
   deleteFields(names: readonly string[]): number {
     const fields = this.#fields;

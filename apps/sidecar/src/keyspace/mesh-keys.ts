@@ -35,11 +35,13 @@ import {
   type KeyId,
   type KeyType,
   NAME_FIELD,
+  NO_VALUE,
   rawIdOf,
   RefusedWrite,
   SealedNames,
 } from "./key.js";
 import {
+  addMemberOperation,
   addOperations,
   deleteFieldOperations,
   emptyOperations,
@@ -559,6 +561,25 @@ export class MeshKey implements Key {
     for (const name of fields.keys()) if (this.field(name) === undefined) newCount += 1;
     this.change(fields, this.#content ? "keep" : "never");
     return newCount;
+  }
+
+  /** A member that exists is written too, so that it outlasts an earlier SREM on another node. */
+  addMembers(names: readonly string[]): number {
+    const added = names.filter((name) => this.field(name) === undefined);
+    if (added.length > 0) this.checkRoom(added.map((name) => [name, NO_VALUE]));
+    const operations = [...this.#clearExpired(), ...names.map(addMemberOperation)];
+    this.#commit(operations, this.#content ? "keep" : "never");
+    return added.length;
+  }
+
+  checkRoom(fields: Iterable<Field>, place: "beside" | "instead" = "beside"): void {
+    const content = place === "beside" ? this.#content : undefined;
+    const root = content && this.copy?.root;
+    let growth = 0;
+    for (const [name, bytes] of fields) {
+      growth += bytes.length - (content?.field(name)?.length ?? -name.length - FIELD_BYTES);
+    }
+    if (growth > 0) this.#refuseAbove(growth + (root ? sizeOfView(root) : 0));
   }
 
   deleteFields(names: readonly string[]): number {

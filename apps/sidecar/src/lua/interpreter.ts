@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Millis } from "session-mesh";
 import { errorMessage } from "session-mesh/records";
-import { error, type Reply } from "../resp/reply.js";
+import { error, refusal, type Reply } from "../resp/reply.js";
 import type { Steps } from "../slices.js";
 import { Channel, createEnds, type Job, type Report } from "./channel.js";
 
@@ -104,13 +104,13 @@ export class Interpreter {
 
   #stopped(report: Report | undefined): Reply {
     if (report?.kind === "crashed") {
-      return error(
+      return refusal(
         "ERR the script was stopped because it needs more than its 64 MiB of memory, or nests too " +
           `deeply (${report.reason.split(".")[0]}); ${WRITES_STAY}`,
       );
     }
     if (this.#isKilled) return error("ERR Script killed by user with SCRIPT KILL...");
-    return error(
+    return refusal(
       `ERR the script was stopped at \`redis.scriptDeadlineMs\` of ${this.#deadlineMs}; ` +
         `${WRITES_STAY}. Do less in one script, or raise the bound`,
     );

@@ -87,7 +87,10 @@ export function* binaryRequests(input: Input, valueBytesMax: number): Requests {
         item.remove();
         return answer;
       };
-      yield (isPlainSet && onItem({ header, key }, drop)) || { kind: "error", answer };
+      const refused = decode
+        ? { name: "write", reason: "above `memcached.valueBytesMax`" }
+        : { name: "" };
+      yield (isPlainSet && onItem({ header, key }, drop)) || { kind: "error", answer, refused };
       continue;
     }
     const request = decode({

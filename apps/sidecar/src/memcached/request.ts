@@ -19,7 +19,12 @@ export type Request =
   | { kind: "flush"; exptime: number; answer: Answer; refuse: Refusal }
   | { kind: "stats"; group: string; run(statistics: Statistics | undefined): Answer }
   /** After `quit` and `garbage`, the connection closes. */
-  | { kind: "answer" | "error" | "quit" | "garbage"; answer: Answer };
+  | {
+      kind: "answer" | "error" | "quit" | "garbage";
+      answer: Answer;
+      /** Memcached might have run it. Without a reason, the command is unknown. */
+      refused?: { name: string; reason?: string };
+    };
 
 /** The requests of a connection. Yields undefined while it needs more bytes. */
 export type Requests = Generator<Request | undefined, void>;

@@ -4,7 +4,7 @@
  */
 import type { Socket } from "node:net";
 import { RecentMap } from "session-mesh/records";
-import { type DoorBounds, SocketDoor } from "../door.js";
+import { clientOn, type DoorBounds, SocketDoor } from "../door.js";
 import { MEMCACHED_DB } from "../keyspace/key.js";
 import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/reply.js";
 import { inSlices, nextTurn, sliceEndMs } from "../slices.js";
@@ -225,6 +225,7 @@ class MemcachedConnection {
         );
       default:
         if (request.kind === "error") server.counts.errorReplyCount++;
+        if (request.refused) this.#noteRefusal(request.refused.name, request.refused.reason);
         if (request.kind === "garbage") server.counts.closedByBound.frame++;
         this.#isClosing = request.kind === "quit" || request.kind === "garbage";
         this.#add(request.answer, true);
@@ -257,6 +258,7 @@ class MemcachedConnection {
       return void takeLater(outcome.reply).then(() => this.#runSoon());
     if (outcome.kind === "error") {
       this.#server.counts.errorReplyCount++;
+      if (outcome.refusal) this.#noteRefusal("write", outcome.text);
       this.#fill(slot, refuse(outcome.text));
     }
     slot.isReady = true;
@@ -314,6 +316,10 @@ class MemcachedConnection {
       this.#slotsBytes -= answer.length;
       if (answer.length > 0) this.#socket.write(answer, "latin1");
     }
+  }
+
+  #noteRefusal(name: string, reason: string | undefined): void {
+    this.#server.refused.note({ name, client: `${clientOn(this.#socket)} of memcached`, reason });
   }
 
   #broken(failure: unknown): Reply {

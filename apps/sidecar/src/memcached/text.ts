@@ -54,9 +54,13 @@ export function* textRequests(input: Input, valueBytesMax: number): Requests {
       const request = /^(set|add|replace|append|prepend|cas)$/.test(name)
         ? yield* storage(name as Mode | "cas", args, input, valueBytesMax)
         : lineRequest(name, args, isQuiet);
-      yield isQuiet && request !== UNKNOWN && name !== "version" ? silenced(request) : request;
+      yield isQuiet && !isUnknown(request) && name !== "version" ? silenced(request) : request;
     }
   }
+}
+
+function isUnknown(request: Request): boolean {
+  return request.kind === "error" && request.answer === "ERROR\r\n";
 }
 
 /** A client that sent `noreply` would take even an error for the reply to its next command. */
@@ -161,7 +165,8 @@ function lineRequest(name: string, args: string[], isQuiet: boolean): Request {
     return { kind: "stats", group: args[0] ?? "", run };
   }
   if (name === "version") return { kind: "answer", answer: `VERSION ${VERSION}\r\n` };
-  return name === "quit" ? { kind: "quit", answer: "" } : UNKNOWN;
+  if (name === "quit") return { kind: "quit", answer: "" };
+  return name === "" ? UNKNOWN : { kind: "error", answer: "ERROR\r\n", refused: { name } };
 }
 
 function statisticsLines(statistics: Statistics | undefined): string {

@@ -2,7 +2,7 @@
 import type { Client, Keyspace } from "../keyspace/keyspace.js";
 import { type FrameLimits, signatureOf } from "./command-decoder.js";
 import type { RedisSettings } from "./redis-settings.js";
-import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
+import { error, type Outcome, type Protocol, refusal, type Reply } from "./reply.js";
 
 /** What a command sees of the connection that sent it. */
 export interface CommandContext extends Client {
@@ -151,12 +151,14 @@ function unknownCommand(args: readonly Buffer[]): Reply {
     shown += `'${beginning(args[index], SHOWN_BYTES_MAX - shown.length)}' `;
   }
   const name = beginning(args[0], SHOWN_BYTES_MAX);
-  return error(`ERR unknown command '${name}', with args beginning with: ${shown}`);
+  const text = `ERR unknown command '${name}', with args beginning with: ${shown}`;
+  return refusal(text, { unknown: name });
 }
 
 function unknownSubcommand(name: string, sub: Buffer | undefined): Reply {
   const shown = beginning(sub, SHOWN_BYTES_MAX);
-  return error(`ERR unknown subcommand '${shown}'. Try ${name.toUpperCase()} HELP.`);
+  const text = `ERR unknown subcommand '${shown}'. Try ${name.toUpperCase()} HELP.`;
+  return refusal(text, { unknown: `${name}|${shown}` });
 }
 
 /** As C prints a string: up to its first zero byte, at most so many bytes. */
@@ -172,7 +174,7 @@ const FEW = 3;
 /** Every node stores the name of a key, and it travels with every whole copy. */
 const KEY_NAME_BYTES_MAX = 65_536;
 
-/** The error for a command above a bound. A hash is written at once while other clients wait. */
+/** The error for a command above a bound. */
 export function refusalOf<Context extends CommandContext>(
   { name, firstKey, lastKey, step, fieldWidth }: Command<Context>,
   { args, argumentCount }: { readonly args: readonly Buffer[]; readonly argumentCount: number },
@@ -180,8 +182,8 @@ export function refusalOf<Context extends CommandContext>(
 ): Reply | undefined {
   const end = lastKey < 0 ? args.length : lastKey + 1;
   for (let at = firstKey; at > 0 && at < end; at += step) {
-    const refusal = refusalOfName(args[at]);
-    if (refusal) return refusal;
+    const tooLong = refusalOfName(args[at]);
+    if (tooLong) return tooLong;
   }
   if (argumentCount <= FEW) return undefined;
   const isOfKeys = lastKey < 0;
@@ -190,7 +192,7 @@ export function refusalOf<Context extends CommandContext>(
   const count = Math.floor((argumentCount - (isOfKeys ? firstKey : 2)) / width);
   if (count <= countMax) return undefined;
   const [what, bound] = isOfKeys ? ["keys", "keysMax"] : ["fields", "fieldsMax"];
-  return error(
+  return refusal(
     `ERR '${name}' with ${count} ${what} is above \`redis.${bound}\` of ${countMax}; ` +
       "send fewer at a time, or raise it",
   );
@@ -199,7 +201,7 @@ export function refusalOf<Context extends CommandContext>(
 /** The error for a name that is too long for a key. */
 export function refusalOfName(name: Buffer | undefined): Reply | undefined {
   if (name === undefined || name.length <= KEY_NAME_BYTES_MAX) return undefined;
-  return error(
+  return refusal(
     `ERR the name of a key has ${name.length} bytes, above the ${KEY_NAME_BYTES_MAX} that there may be; ` +
       "name it by a hash",
   );

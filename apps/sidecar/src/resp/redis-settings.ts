@@ -16,9 +16,9 @@ export interface RedisSettings {
   readonly bulkBytesMax: number;
   /** The most arguments of one command; beyond, the connection is closed. @default 1_048_576 */
   readonly argumentsMax: number;
-  /** The most keys of one command (DEL, MGET, MSET); beyond, it is refused. @default 100_000 */
+  /** The most keys of one command (DEL, MGET, MSET); beyond, it is refused. @default 1_048_576 */
   readonly keysMax: number;
-  /** The most fields of one command (HSET, HDEL); beyond, it is refused. @default 2_048 */
+  /** The most fields of one command (HSET, HDEL); beyond, it is refused. @default 1_048_576 */
   readonly fieldsMax: number;
   /** The most commands, and the most keys, of one transaction. @default 20_000 */
   readonly transactionMax: number;
@@ -30,7 +30,7 @@ export interface RedisSettings {
   readonly repliesWaitingMax: number;
   /** What all connections hold, in and out; beyond, the largest is closed. @default 256 MiB */
   readonly clientsBytesMax: number;
-  /** From connecting to the first whole command, and to AUTH where needed. @default 5_000 */
+  /** From connecting to AUTH, where that is needed. @default 5_000 */
   readonly handshakeDeadlineMs: number;
   /** From the first byte of a command to its last. @default 5_000 */
   readonly frameDeadlineMs: number;
@@ -45,8 +45,8 @@ export const DEFAULT_REDIS_SETTINGS: RedisSettings = {
   clientsMax: 10_000,
   bulkBytesMax: 16 * MEBIBYTE,
   argumentsMax: 1_048_576,
-  keysMax: 100_000,
-  fieldsMax: 2_048,
+  keysMax: 1_048_576,
+  fieldsMax: 1_048_576,
   transactionMax: 20_000,
   scriptDeadlineMs: 5_000,
   replyBacklogBytesMax: MEBIBYTE,

@@ -21,8 +21,8 @@ export interface ReplyQueueOptions {
   onReady(): void;
   /** The effect of a command that was to come has happened: the next one may start. */
   onEffect(): void;
-  /** A reply to a command was an error. */
-  onError(): void;
+  /** A reply was an error. The name is empty if it is to the command that has just started. */
+  onError(reply: Reply, commandName: string): void;
   /** What a command threw or rejected with becomes a reply. */
   onFailure(failure: unknown, commandName: string): Reply;
 }
@@ -69,7 +69,7 @@ export class ReplyQueue {
   /** A reply that is ready. */
   add(reply: Reply, protocol: Protocol): void {
     if (this.length === 0 && !("items" in reply && bytesOf(reply) > PART_BYTES)) {
-      if (reply.kind === "error") this.#options.onError();
+      if (reply.kind === "error") this.#options.onError(reply, "");
       this.#options.encoder.write(reply, protocol);
     } else {
       this.#settle(reply, this.#reserve(protocol, ""));
@@ -133,7 +133,7 @@ export class ReplyQueue {
   }
 
   #settle(reply: Reply, place: Place): void {
-    if (reply.kind === "error") this.#options.onError();
+    if (reply.kind === "error") this.#options.onError(reply, place.commandName);
     place.reply = reply;
     place.bytes = bytesOf(reply);
     this.#bytes += place.bytes;

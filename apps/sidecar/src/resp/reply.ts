@@ -5,7 +5,7 @@ export type Reply =
   /** A status line, `+OK`. No line breaks in it. */
   | { readonly kind: "simple"; readonly text: string }
   /** An error with its code in front, `ERR syntax error`; line breaks become spaces, as in Redis. */
-  | { readonly kind: "error"; readonly text: string }
+  | { readonly kind: "error"; readonly text: string; readonly refusal?: Refusal }
   /** Safe integers as numbers, wider ones (up to 64 bits) as bigints. */
   | { readonly kind: "integer"; readonly value: number | bigint }
   /** A string of bytes; text is written as UTF-8. */
@@ -29,6 +29,9 @@ export type Reply =
   | { readonly kind: "boolean"; readonly value: boolean }
   /** Text for people; RESP2: a bulk string. */
   | { readonly kind: "verbatim"; readonly text: string };
+
+/** Why Redis would not have sent an error: it has no such bound, or it may know that command. */
+type Refusal = "bound" | { readonly unknown: string };
 
 /** The protocol of a connection: 2 until HELLO asks for another. */
 export type Protocol = 2 | 3;
@@ -71,6 +74,11 @@ export function simple(text: string): Reply {
 /** An error; `text` begins with its code, as in `ERR no such key`. */
 export function error(text: string): Reply {
   return { kind: "error", text };
+}
+
+/** An error that Redis would not send. The operator is told of it. */
+export function refusal(text: string, why: Refusal = "bound"): Reply {
+  return { kind: "error", text, refusal: why };
 }
 
 /** An integer of up to 64 bits. */

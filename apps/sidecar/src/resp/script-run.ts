@@ -71,7 +71,10 @@ export class ScriptRun {
     yield* keyspace.alsoReserve(connection, ids);
     door.counts.commandCount++;
     const result = yield* takeOver(found.run(args, connection));
-    if (result.kind !== "deferred") return result;
+    if (result.kind !== "deferred") {
+      connection.noteRefusal(result, found.name);
+      return result;
+    }
     // A failure is reported with the script's reply.
     result.reply.catch(() => {});
     this.#lastWrite = result;
@@ -83,11 +86,14 @@ export class ScriptRun {
     if (args.length === 0) return NO_COMMAND;
     const found = table.lookUp(args);
     if ("kind" in found) {
-      return found.kind === "error" && found.text.startsWith("ERR unknown") ? UNKNOWN : WRONG_ARITY;
+      this.#connection.noteRefusal(found, "");
+      return found.kind === "error" && found.refusal ? UNKNOWN : WRONG_ARITY;
     }
     if (found.flags.includes("noscript") || found.name.startsWith("mesh.")) return NOT_ALLOWED;
     if (this.#input?.isReadOnly && found.flags.includes("write")) return READ_ONLY;
-    return refusalOf(found, { args, argumentCount: args.length }, settings) ?? found;
+    const refused = refusalOf(found, { args, argumentCount: args.length }, settings);
+    if (refused) this.#connection.noteRefusal(refused, found.name);
+    return refused ?? found;
   }
 }
 

@@ -5,7 +5,14 @@
  * wait.
  */
 import type { Socket } from "node:net";
-import { type DoorCounts, type DoorOptions, noCounts, SocketDoor } from "../door.js";
+import {
+  addressOf,
+  clientOn,
+  type DoorCounts,
+  type DoorOptions,
+  noCounts,
+  SocketDoor,
+} from "../door.js";
 import type { Keyspace } from "../keyspace/keyspace.js";
 import { isLoopbackHost } from "../loopback.js";
 import { Interpreter } from "../lua/interpreter.js";
@@ -132,7 +139,7 @@ export class Connection {
     this.connectedAt = Date.now();
     this.lastCommandAt = this.connectedAt;
     this.isAuthenticated = door.settings.password === undefined;
-    this.unfinishedSince = performance.now();
+    if (!this.isWelcome) this.unfinishedSince = performance.now();
     socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("drain", () => this.#resume());
     socket.on("end", () => this.end());
@@ -157,9 +164,9 @@ export class Connection {
     this.#decoder.limits = value ? frameLimitsOf(this.door.settings) : UNAUTHENTICATED;
   }
 
-  /** Whether it has ever sent a whole command, and AUTH where that is needed. */
+  /** A client that needs no password may stay silent: pools connect long before they ask. */
   get isWelcome(): boolean {
-    return this.#isAuthenticated && this.lastCommandName !== "NULL";
+    return this.#isAuthenticated;
   }
 
   get receivedBytes(): number {
@@ -188,6 +195,16 @@ export class Connection {
   /** Writes a status line at once, outside the order of replies. */
   push(text: string): void {
     if (this.#socket.writable) this.#socket.write(`+${text}\r\n`);
+  }
+
+  /** Tells the operator, if a reply is a refusal. */
+  noteRefusal(reply: Reply, commandName: string): void {
+    if (reply.kind !== "error" || !reply.refusal || !this.#isAuthenticated) return;
+    const { refusal, text } = reply;
+    const client = [clientOn(this.#socket), this.name, this.libraryName].filter(Boolean).join(" ");
+    const what =
+      refusal === "bound" ? { name: commandName, reason: text } : { name: refusal.unknown };
+    this.door.refused.note({ ...what, client });
   }
 
   closeAfterReply(): void {
@@ -346,7 +363,10 @@ export class Connection {
       encoder: this.door.encoder,
       onReady: () => this.#resumeSoon(),
       onEffect: () => this.#unblock(),
-      onError: () => this.door.counts.errorReplyCount++,
+      onError: (reply, commandName) => {
+        this.door.counts.errorReplyCount++;
+        this.noteRefusal(reply, commandName || this.lastCommandName);
+      },
       onFailure: (failure, commandName) => this.#broken(failure, commandName),
     });
   }
@@ -373,7 +393,12 @@ export class Connection {
 
   #fail(failed: ProtocolError): void {
     this.door.counts.closedByBound.frame++;
-    this.#replies.add(error(`ERR ${failed.text}`), this.protocol);
+    const text = `ERR ${failed.text}`;
+    if (this.#isAuthenticated && /invalid (multi)?bulk length/.test(text)) {
+      const reason = `${text}; see \`redis.bulkBytesMax\` and \`redis.argumentsMax\``;
+      this.door.refused.note({ name: "", client: clientOn(this.#socket), reason });
+    }
+    this.#replies.add(error(text), this.protocol);
     this.#isClosing = true;
   }
 
@@ -405,12 +430,6 @@ export class Connection {
     if (this.#socket.readableEnded && this.#socket.writableLength === 0) this.#socket.destroy();
     else this.#socket.destroySoon();
   }
-}
-
-/** As CLIENT LIST shows it; for a unix socket there is no address. */
-function addressOf(host: string | undefined, port: number | undefined): string {
-  if (host === undefined || port === undefined) return "";
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 /** A web page can post a form to this port, whose lines would run as commands. */

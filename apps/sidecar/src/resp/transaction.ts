@@ -16,6 +16,7 @@ import {
   NULL_ARRAY,
   OK,
   type Outcome,
+  refusal,
   type Reply,
   simple,
 } from "./reply.js";
@@ -29,7 +30,7 @@ const IMMEDIATE = new Set(["multi", "exec", "discard", "watch", "reset", "quit"]
 const QUEUED = simple("QUEUED");
 const ABORTED = error("EXECABORT Transaction discarded because of previous errors.");
 const NOT_ALLOWED = error("ERR Command not allowed inside a transaction");
-const REPLY_DROPPED = error(
+const REPLY_DROPPED = refusal(
   "ERR the command ran, but the replies of its transaction exceed `redis.clientsBytesMax`; " +
     "read less at a time, or raise it",
 );
@@ -37,6 +38,7 @@ const REPLY_DROPPED = error(
 type Connection = CommandContext & {
   readonly door: { readonly settings: RedisSettings };
   transaction: Transaction | undefined;
+  noteRefusal(reply: Reply, commandName: string): void;
 };
 
 interface Queued {
@@ -68,11 +70,11 @@ export class Transaction {
     const { db, keyspace } = this.#connection;
     const ids = names.map((name) => keyIdOf(db, name));
     const added = ids.filter((id) => !this.#ids.has(id));
-    const refusal = this.#admit(added, sizeOfAll(added));
-    if (!refusal) return keyspace.exclusively(this.#connection, added, this.#watchAll(added));
+    const refused = this.#admit(added, sizeOfAll(added));
+    if (!refused) return keyspace.exclusively(this.#connection, added, this.#watchAll(added));
     // EXEC must not run unguarded if the client overlooks the error.
     this.#isAborted = true;
-    return refusal;
+    return refused;
   }
 
   *#watchAll(ids: readonly KeyId[]): Steps<Reply> {
@@ -92,12 +94,12 @@ export class Transaction {
     if (this.#isAborted) return QUEUED;
     const { settings } = this.#connection.door;
     const db = this.#db ?? this.#connection.db;
-    const refusal = command.name.startsWith("mesh.")
+    const refused = command.name.startsWith("mesh.")
       ? NOT_ALLOWED
       : this.#admit(keyIdsOf(command, args, { db, settings }), sizeOfAll(args));
-    if (refusal) {
+    if (refused) {
       this.abort();
-      return refusal;
+      return refused;
     }
     if (command.name === "select") this.#db = databaseOf(args[1], settings) ?? this.#db;
     this.queued.push({ ...next, args: args.map((arg) => Buffer.from(arg)) });
@@ -133,14 +135,16 @@ export class Transaction {
     if (!mayRun) return NULL_ARRAY;
     const results: (Reply | Deferred)[] = [];
     let roomBytes = connection.door.settings.clientsBytesMax;
-    const keep = (result: Reply | Deferred): void => {
+    for (const { command, run, args } of this.queued) {
+      let result = yield* takeOver(run(args));
       // A failure is reported when the replies are collected, possibly in a later slice.
       if (result.kind === "deferred") result.reply.catch(() => {});
-      else roomBytes -= sizeOfReply(result);
-      results.push(roomBytes < 0 && result.kind !== "deferred" ? REPLY_DROPPED : result);
-    };
-    for (const { run, args } of this.queued) {
-      keep(yield* takeOver(run(args)));
+      else {
+        roomBytes -= sizeOfReply(result);
+        if (roomBytes < 0) result = REPLY_DROPPED;
+        connection.noteRefusal(result, command.name);
+      }
+      results.push(result);
       yield;
     }
     if (results.every((result) => result.kind !== "deferred")) return array(results);
@@ -193,7 +197,7 @@ function sizeOfReply(reply: Reply): number {
 }
 
 function tooLarge(what: string, bound: string, value: number): Reply {
-  return error(
+  return refusal(
     `ERR the transaction has more ${what} than \`redis.${bound}\` of ${value}; ` +
       "split it, or raise the bound",
   );

@@ -26,6 +26,7 @@ export const PROBLEM_IDS = [
   "peer-behind",
   "unreadable-sessions",
   "frames-rejected",
+  "command-refused",
   "limit-near",
   "stale-reads",
   "acks-degraded",

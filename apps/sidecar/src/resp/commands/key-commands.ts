@@ -1,5 +1,5 @@
 /** Commands about keys, whatever they hold. */
-import { type Key, keyIdOf } from "../../keyspace/key.js";
+import { type Field, type Key, keyIdOf } from "../../keyspace/key.js";
 import {
   type Command,
   command,
@@ -74,7 +74,8 @@ function copyTo(target: Key, source: Key): void {
   }
   const fields = new Map(source.fields());
   target.remove();
-  target.setFields(fields);
+  if (source.type === "set") target.addMembers([...fields.keys()]);
+  else target.setFields(fields);
   if (end !== undefined) target.expire(expiry);
 }
 
@@ -131,6 +132,11 @@ function copy(args: Args, context: CommandContext): Outcome {
 
 /** How Redis would keep it, by what it is. */
 function encodingOf(key: Key): string {
+  if (key.type === "set") {
+    const isNumber = ([name]: Field): boolean =>
+      parseInteger(Buffer.from(name, "latin1")) !== undefined;
+    return key.fieldCount <= 512 && [...key.fields()].every(isNumber) ? "intset" : "hashtable";
+  }
   if (key.type === "hash") {
     const isSmall =
       key.fieldCount <= 512 &&

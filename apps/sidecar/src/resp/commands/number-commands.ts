@@ -15,7 +15,7 @@ import {
   type Reply,
   WRONG_TYPE,
 } from "../reply.js";
-import { fieldNameOf, refusalOfFields } from "./hash-commands.js";
+import { fieldNameOf, isOtherThan } from "./collections.js";
 import {
   addLongDoubles,
   formatLongDouble,
@@ -40,7 +40,7 @@ function shown(value: bigint): Reply {
 }
 
 function add(key: Key, by: bigint): Reply {
-  if (key.type === "hash") return WRONG_TYPE;
+  if (isOtherThan("string", key)) return WRONG_TYPE;
   const from = key.type === "none" ? 0n : parseInteger(key.bytes);
   if (from === undefined) return NOT_AN_INTEGER;
   if (!isInteger64(from + by)) return OVERFLOW;
@@ -71,13 +71,11 @@ function addToField(args: Args, context: CommandContext): Outcome {
   if (by === undefined) return NOT_AN_INTEGER;
   const name = fieldNameOf(args[2]);
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
-    if (key.type === "string") return WRONG_TYPE;
+    if (isOtherThan("hash", key)) return WRONG_TYPE;
     const known = key.field(name);
     const from = known === undefined ? 0n : parseInteger(known);
     if (from === undefined) return FIELD_NOT_AN_INTEGER;
     if (!isInteger64(from + by)) return OVERFLOW;
-    const refusal = refusalOfFields(key, [name]);
-    if (refusal) return refusal;
     key.add(by, from, name);
     return shown(from + by);
   });
@@ -89,7 +87,7 @@ function floatOf(bytes: Uint8Array | undefined): LongDouble | undefined {
 
 function addFloat(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
-    if (key.type === "hash") return WRONG_TYPE;
+    if (isOtherThan("string", key)) return WRONG_TYPE;
     const [from, by] = [floatOf(key.bytes), floatOf(args[2])];
     if (!from || !by) return NOT_A_FLOAT;
     const sum = addLongDoubles(from, by);
@@ -106,13 +104,11 @@ function addFloatToField(args: Args, context: CommandContext): Outcome {
   if (by.isInfinite) return NOT_FINITE;
   const name = fieldNameOf(args[2]);
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
-    if (key.type === "string") return WRONG_TYPE;
+    if (isOtherThan("hash", key)) return WRONG_TYPE;
     const from = floatOf(key.field(name));
     if (!from) return FIELD_NOT_A_FLOAT;
     const sum = addLongDoubles(from, by);
     if (!sum) return NO_NUMBER;
-    const refusal = refusalOfFields(key, [name]);
-    if (refusal) return refusal;
     const text = Buffer.from(formatLongDouble(sum));
     key.setFields(new Map([[name, text]]));
     return bulk(text);

@@ -1,10 +1,11 @@
 /**
- * Going through keys, and through the fields of a hash.
+ * Going through keys, and through the fields of a hash or the members of a set.
  *
  * A cursor of SCAN is the number of the next step of the walk; all keys of a step come at once, so
- * COUNT is a least number. Hashes are walked in one step.
+ * COUNT is a least number. Hashes are walked in one step. Sets are walked in the order of a
+ * checksum of their members, so a cursor stays valid while members come and go.
  */
-import { type Key, type KeyId, nameOf } from "../../keyspace/key.js";
+import { type Field, type KeyId, nameOf } from "../../keyspace/key.js";
 import { SCAN_STEPS } from "../../keyspace/keyspace.js";
 import { inSlices, type Steps } from "../../slices.js";
 import { type Command, command, type CommandContext } from "../command.js";
@@ -23,7 +24,7 @@ import {
   SYNTAX_ERROR,
   WRONG_TYPE,
 } from "../reply.js";
-import { listFields } from "./hash-commands.js";
+import { draw, isOtherThan, listFields, pick, visitAll } from "./collections.js";
 import { parseInteger } from "./numbers.js";
 
 type Args = readonly Buffer[];
@@ -137,7 +138,7 @@ function hashScan(args: Args, context: CommandContext): Outcome {
   if (cursor === undefined) return INVALID_CURSOR;
   return context.keyspace.one(context, args[1] as Buffer, (key) => {
     if (key.type === "none") return array([bulk("0"), EMPTY_ARRAY]);
-    if (key.type === "string") return WRONG_TYPE;
+    if (isOtherThan("hash", key)) return WRONG_TYPE;
     const options = parseOptions(args, 3, false);
     if ("kind" in options) return options;
     const { pattern } = options;
@@ -151,62 +152,76 @@ function hashScan(args: Args, context: CommandContext): Outcome {
   });
 }
 
+/** Each SSCAN reads the whole set, so it returns at least this many members. */
+const MEMBERS_PER_SCAN_MIN = 1_000;
+
+function setScan(args: Args, context: CommandContext): Outcome {
+  const cursor = parseCursor(args[2]);
+  if (cursor === undefined) return INVALID_CURSOR;
+  return context.keyspace.one(context, args[1] as Buffer, (key) => {
+    if (key.type === "none") return array([bulk("0"), EMPTY_ARRAY]);
+    if (key.type !== "set") return WRONG_TYPE;
+    const options = parseOptions(args, 3, false);
+    return "kind" in options ? options : inSlices(members(key.fields(), Number(cursor), options));
+  });
+}
+
+function* members(all: Iterable<Field>, cursor: number, options: ScanOptions): Steps<Reply> {
+  const { count, pattern } = options;
+  const ahead: [place: number, name: string][] = [];
+  yield* visitAll(all, ([name]) => {
+    const place = checksumOf(name);
+    if (place >= cursor) ahead.push([place, name]);
+  });
+  const places = Uint32Array.from(ahead, ([place]) => place).sort();
+  const last = places[Math.max(count, MEMBERS_PER_SCAN_MIN) - 1] ?? Infinity;
+  const found: Reply[] = [];
+  yield* visitAll(ahead, ([place, name]) => {
+    if (place > last || (pattern && !matchesGlob(pattern, Buffer.from(name, "latin1")))) return;
+    found.push(bulkName(name));
+  });
+  return array([bulk(String(last < (places.at(-1) ?? 0) ? last + 1 : 0)), array(found)]);
+}
+
+/** FNV-1a with 32 bits. */
+function checksumOf(name: string): number {
+  let sum = 0x811c9dc5;
+  for (let at = 0; at < name.length; at++) sum = Math.imul(sum ^ name.charCodeAt(at), 0x01000193);
+  return sum >>> 0;
+}
+
 const COUNT_RANGE = error(
   "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807",
 );
 const OUT_OF_RANGE = error("ERR value is out of range");
 
 /** No reply has more fields. */
-const DRAWN_MAX = 20_000n;
+const DRAWN_MAX = 1_000_000n;
 
-/** As many distinct fields as `count` says at random, or, where it is negative, with repetitions. */
-function draw(key: Key, count: bigint): (readonly [string, Uint8Array])[] {
-  const fields = [...key.fields()];
-  if (fields.length === 0) return [];
-  if (count < 0n) {
-    return Array.from({ length: Number(-count) }, () => pick(fields));
-  }
-  const wanted = count < BigInt(fields.length) ? Number(count) : fields.length;
-  if (wanted < fields.length) {
-    for (let i = 0; i < wanted; i++) {
-      const j = i + Math.floor(Math.random() * (fields.length - i));
-      [fields[i], fields[j]] = [
-        fields[j] as [string, Uint8Array],
-        fields[i] as [string, Uint8Array],
-      ];
-    }
-  }
-  return fields.slice(0, wanted);
-}
-
-function pick<T>(items: readonly T[]): T {
-  return items[Math.floor(Math.random() * items.length)] as T;
-}
-
-function randomField(args: Args, context: CommandContext): Outcome {
-  const name = args[1] as Buffer;
-  if (args.length === 2) {
-    return context.keyspace.one(context, name, (key) => {
-      if (key.type === "string") return WRONG_TYPE;
-      if (key.type === "none") return NULL;
-      return bulkName(pick([...key.fields()])[0]);
-    });
-  }
-  const count = parseInteger(args[2]);
-  if (count === undefined) return NOT_AN_INTEGER;
-  if (count === -(2n ** 63n)) return COUNT_RANGE;
-  const isWithValues = args[3]?.toString("latin1").toUpperCase() === "WITHVALUES";
-  if (args.length > 4 || (args.length === 4 && !isWithValues)) return SYNTAX_ERROR;
-  if (count < -DRAWN_MAX) return OUT_OF_RANGE;
-  return context.keyspace.one(context, name, (key) => {
-    if (key.type === "string") return WRONG_TYPE;
-    const drawn = key.type === "none" ? [] : draw(key, count);
-    const names = drawn.map(([field]) => bulkName(field));
-    if (!isWithValues) return array(names);
-    const values = drawn.map(([, value]) => bulk(value));
-    const pairs = names.map((field, i) => [field, values[i] as Reply]);
-    return context.protocol === 3 ? array(pairs.map(array)) : array(pairs.flat());
-  });
+/** HRANDFIELD or SRANDMEMBER. */
+function drawing(type: "hash" | "set"): Command["run"] {
+  return (args, context) => {
+    const isWithValues = type === "hash" && /^withvalues$/i.test(args[3]?.toString("latin1") ?? "");
+    const isTooLong = args.length > (isWithValues ? 4 : 3);
+    if (isTooLong && type === "set") return SYNTAX_ERROR;
+    const count = args[2] ? parseInteger(args[2]) : 1n;
+    if (count === undefined) return NOT_AN_INTEGER;
+    if (count === -(2n ** 63n)) return COUNT_RANGE;
+    if (isTooLong) return SYNTAX_ERROR;
+    if (count < -DRAWN_MAX) return OUT_OF_RANGE;
+    const itemOf = ([name, value]: Field): Reply[] => [
+      isWithValues ? array([bulkName(name), bulk(value)]) : bulkName(name),
+    ];
+    const answer = (items: Reply[]): Reply => {
+      const drawn = draw(items, count);
+      if (!args[2]) return drawn[0] ?? NULL;
+      const isFlat = isWithValues && context.protocol === 2;
+      return array(isFlat ? drawn.flatMap((pair) => ("items" in pair ? pair.items : [])) : drawn);
+    };
+    return context.keyspace.one(context, args[1] as Buffer, (key) =>
+      isOtherThan(type, key) ? WRONG_TYPE : listFields(key, itemOf, answer),
+    );
+  };
 }
 
 export const scanCommands: readonly Command[] = [
@@ -217,5 +232,7 @@ export const scanCommands: readonly Command[] = [
   command("flushdb", -1, { flags: ["write"], run: flush(false) }),
   command("flushall", -1, { flags: ["write"], run: flush(true) }),
   command("hscan", -3, { flags: ["readonly"], keys: [1, 1, 1], run: hashScan }),
-  command("hrandfield", -2, { flags: ["readonly"], keys: [1, 1, 1], run: randomField }),
+  command("hrandfield", -2, { flags: ["readonly"], keys: [1, 1, 1], run: drawing("hash") }),
+  command("sscan", -3, { flags: ["readonly"], keys: [1, 1, 1], run: setScan }),
+  command("srandmember", -2, { flags: ["readonly"], keys: [1, 1, 1], run: drawing("set") }),
 ];

@@ -16,6 +16,7 @@ import {
   WRONG_TYPE,
   ZERO,
 } from "../reply.js";
+import { isOtherThan } from "./collections.js";
 import {
   isReply,
   parseEnd,
@@ -47,7 +48,7 @@ type Args = readonly Buffer[];
 const nameIn = (args: Args, at = 1): Buffer => args[at] as Buffer;
 
 function read(key: Key): Reply {
-  if (key.type === "hash") return WRONG_TYPE;
+  if (isOtherThan("string", key)) return WRONG_TYPE;
   key.noteRead();
   return bulkOrNull(key.bytes);
 }
@@ -163,7 +164,7 @@ function mGet(args: Args, context: CommandContext): Outcome {
   return context.keyspace.each(context, args.slice(1), function* (keys) {
     const values: Reply[] = [];
     for (const key of keys) {
-      values.push(key.type === "hash" ? NULL : read(key));
+      values.push(isOtherThan("string", key) ? NULL : read(key));
       yield;
     }
     return array(values);
@@ -203,7 +204,7 @@ function strLen(args: Args, context: CommandContext): Outcome {
 
 function append(args: Args, context: CommandContext): Outcome {
   return context.keyspace.one(context, nameIn(args), (key) => {
-    if (key.type === "hash") return WRONG_TYPE;
+    if (isOtherThan("string", key)) return WRONG_TYPE;
     const old = key.bytes ?? NO_BYTES;
     const whole = Buffer.concat([old, nameIn(args, 2)]);
     if (whole.length > STRING_BYTES_MAX) return TOO_LONG;
@@ -216,7 +217,7 @@ function getRange(args: Args, context: CommandContext): Outcome {
   const [start, end] = [parseInteger(args[2]), parseInteger(args[3])];
   if (start === undefined || end === undefined) return NOT_AN_INTEGER;
   return context.keyspace.one(context, nameIn(args), (key) => {
-    if (key.type === "hash") return WRONG_TYPE;
+    if (isOtherThan("string", key)) return WRONG_TYPE;
     const bytes = key.bytes ?? NO_BYTES;
     if (start < 0n && end < 0n && start > end) return bulk(NO_BYTES);
     const at = (index: bigint): number => {
@@ -233,7 +234,7 @@ function setRange(args: Args, context: CommandContext): Outcome {
   if (offset < 0n) return OUT_OF_RANGE;
   const part = nameIn(args, 3);
   return context.keyspace.one(context, nameIn(args), (key) => {
-    if (key.type === "hash") return WRONG_TYPE;
+    if (isOtherThan("string", key)) return WRONG_TYPE;
     const old = key.bytes ?? NO_BYTES;
     if (part.length === 0) return integer(old.length);
     if (offset + BigInt(part.length) > STRING_BYTES_MAX) return TOO_LONG;

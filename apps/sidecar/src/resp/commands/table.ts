@@ -13,6 +13,7 @@ import { meshCommands, watchCommand } from "./mesh-commands.js";
 import { numberCommands } from "./number-commands.js";
 import { scanCommands } from "./scan-commands.js";
 import { scriptCommands } from "./script-commands.js";
+import { setCommands } from "./set-commands.js";
 import { stringCommands } from "./string-commands.js";
 import { transactionCommands } from "./transaction-commands.js";
 
@@ -20,6 +21,7 @@ export const dataCommands: readonly Command[] = [
   ...stringCommands,
   ...expiryCommands,
   ...hashCommands,
+  ...setCommands,
   ...keyCommands,
   ...numberCommands,
   ...scanCommands,
