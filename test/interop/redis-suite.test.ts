@@ -27,7 +27,7 @@ const UNITS = [
 const TAGS = "-needs:debug -needs:repl -needs:save -needs:config-maxmemory -slow";
 
 /** How many tests pass at least: the suite of 7.0.15 has this many of what is supported. */
-const PASSED_MIN = 330;
+const PASSED_MIN = 380;
 
 const DEADLINE_MS = 400_000;
 

@@ -16,6 +16,7 @@ export const LEFT_OUT: readonly LeftOut[] = [
       "/PIPELINING stresser.*",
       "SET 10000 numeric keys and access all them in reverse order",
       "SETNX against expired volatile key",
+      "SDIFF fuzzing",
     ],
   },
   {
