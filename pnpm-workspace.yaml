@@ -17,6 +17,7 @@ catalog:
   "@noble/ciphers": 2.5.0
   "@noble/curves": 2.5.0
   "@noble/hashes": 2.5.0
+  "@rgrove/parse-xml": 5.0.0
   "@roamhq/wrtc": 0.10.0
   "@types/autocannon": 7.12.7
   "@types/compression": 1.8.1
@@ -44,6 +45,7 @@ catalog:
   express4: npm:express@4.22.3
   fast-check: 4.10.2
   fastify: 5.12.10
+  fflate: 0.8.4
   h3: 2.1.2
   hono: 4.13.28
   httpxy: 0.5.6
@@ -86,6 +88,7 @@ catalog:
   vite: 8.3.8
   vitest: 4.1.12
   ws: 8.23.0
+  yaml: 2.9.1
   yjs: 13.6.33
   zod: 4.6.7
 

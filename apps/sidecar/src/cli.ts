@@ -5,15 +5,21 @@
  * Exit codes: of `serve` 0 and 1 as P7 says (session-mesh's drain-on-signal); 78 where the
  * configuration is wrong, which no restart mends; 1 for everything else.
  */
+import { existsSync } from "node:fs";
+import { TomcatJarError } from "@session-mesh/tomcat";
 import { Command, CommanderError, Option } from "commander";
 import { MeshError, type MeshOptions } from "session-mesh";
 import { runCommand, VERBS } from "session-mesh/command";
-import { VERSION } from "session-mesh/records";
+import { errorMessage, VERSION } from "session-mesh/records";
 import { CONFIG_KEYS } from "./config/keys.js";
 import { loadConfig } from "./config/load.js";
 import { ConfigError, configError } from "./config/config-error.js";
 import { openFilesWarning, readLimits } from "./open-files.js";
+import { becomeUser } from "./run-as.js";
 import { meshOptions, serve } from "./serve.js";
+import { CONFIG_FILE } from "./setup/layout.js";
+import { SetupError } from "./setup/setup-error.js";
+import { setupVerbs } from "./setup/verbs.js";
 import { tomcatJarVerb } from "./tomcat-jar.js";
 
 /** `EX_CONFIG` of sysexits.h. */
@@ -30,10 +36,13 @@ const program = new Command("session-mesh").description(
   "Shares HTTP sessions between app servers in any language, without a session server",
 );
 program.version(VERSION, "-v, --version", "prints the version");
+for (const verb of setupVerbs()) program.addCommand(verb);
 program.exitOverride().addCommand(serveVerb()).addCommand(tomcatJarVerb(log).exitOverride());
 for (const [name, { summary }] of VERBS) program.command(name).description(summary);
 const given = process.argv.slice(2);
 const args = given[0] === "help" ? [...given.slice(1), "--help"] : given;
+if (args[0] === "doctor" && existsSync(CONFIG_FILE))
+  process.env["SESSION_MESH_CONFIG"] ??= CONFIG_FILE;
 if (VERBS.has(args[0] ?? "")) process.exitCode = await runCommand(args, readForDoctor);
 else await program.parseAsync().catch(fail);
 
@@ -70,6 +79,7 @@ function serveVerb(): Command {
     for (const warning of [...warnings, ...(files === undefined ? [] : [files])]) {
       log(`session-mesh: ${warning}`);
     }
+    if (config.runAs !== undefined) becomeUser(config.runAs);
     const places = await serve(config, log);
     process.stdout.write(`${JSON.stringify(places)}\n`);
   });
@@ -96,9 +106,17 @@ function fail(error: unknown): void {
       error.exitCode === 0 || error.code === "commander.help" ? 0 : WRONG_CONFIGURATION;
     return;
   }
-  log(
-    error instanceof MeshError ? error.message : `session-mesh: ${String((error as Error).stack)}`,
-  );
+  log(describe(error as Error));
   process.exitCode =
     error instanceof MeshError && error.code === "option" ? WRONG_CONFIGURATION : 1;
+}
+
+/** Only a bug gets a stack trace. */
+function describe(error: Error): string {
+  if (error instanceof MeshError) return error.message;
+  if (error instanceof SetupError || error instanceof TomcatJarError) {
+    return error.message.replace(/^/gm, "session-mesh: ");
+  }
+  if (!("syscall" in error)) return `session-mesh: ${String(error.stack)}`;
+  return `session-mesh: ${errorMessage("SM_SETUP_SYSTEM", { reason: error.message })}`;
 }

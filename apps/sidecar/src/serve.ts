@@ -10,11 +10,12 @@ import {
   type MeshOptions,
 } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
-import { errorMessage, logLine } from "session-mesh/records";
+import { errorMessage, logLine, packagedPage } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
 import { sessionsOfId } from "./keyspace/session-search.js";
+import { KnownPeers } from "./known-peers.js";
 import { MemcachedServer } from "./memcached/server.js";
 import { readTls } from "./mesh-tls.js";
 import { createCommandTable } from "./resp/commands/table.js";
@@ -62,7 +63,10 @@ interface Opening {
 }
 
 async function openAll(config: Config, { log, opened }: Opening): Promise<ServingPlaces> {
-  const mesh = await createMesh(await meshOptions(config, log));
+  const peers = config.peersFile === undefined ? undefined : new KnownPeers(config.peersFile, log);
+  const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
+  const mesh = await createMesh(await meshOptions({ ...config, seeds }, log));
+  peers?.follow(mesh);
   opened.push(() => mesh.close({ drain: false }));
   const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
   if (admin) opened.push(() => admin.close());
@@ -163,6 +167,7 @@ export async function meshOptions(
     joinGraceMs,
     requirePeers,
     log,
+    adminUrl: config.admin?.url,
     ackDeadlineMs: config.ackDeadlineMs,
     listen: { host, port, ...(tls && { tls: tls.listen }) },
     tls: tls?.dial,
@@ -173,8 +178,14 @@ export async function meshOptions(
   });
 }
 
-function pickAdmin({ token, hosts, origins }: AdminConfig): object {
-  return { token, hosts, origins };
+function pickAdmin({ token, hosts, origins, openProbes, visualizer }: AdminConfig): object {
+  return {
+    token,
+    hosts,
+    origins,
+    openProbes,
+    visualizer: visualizer ?? packagedPage() !== undefined,
+  };
 }
 
 type Defined<Options> = {

@@ -8,13 +8,17 @@ import { configError } from "./config/config-error.js";
 const [place, ...within] = fileURLToPath(import.meta.url).split(`${sep}node_modules${sep}`);
 const INSTALL = `npm install ${within.length > 0 ? `--prefix ${place} ` : ""}lmdb`;
 
-/** Storage in `dataDir`. Rejects with a ConfigError where `lmdb` is missing. */
-export async function openStorage(dataDir: string): Promise<SessionStorage> {
+/** Rejects with a ConfigError where `lmdb` is missing. */
+export async function requireLmdb(): Promise<typeof import("session-mesh/lmdb")> {
   try {
-    const { createLmdbStorage } = await import("session-mesh/lmdb");
-    return createLmdbStorage({ dataDir });
+    return await import("session-mesh/lmdb");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
     throw configError("SM_CONFIG_LMDB_MISSING", { command: INSTALL });
   }
+}
+
+/** Storage in `dataDir`. */
+export async function openStorage(dataDir: string): Promise<SessionStorage> {
+  return (await requireLmdb()).createLmdbStorage({ dataDir });
 }

@@ -165,10 +165,16 @@ export const ERRORS = {
       "`reveal` shows the contents of sessions, so the admin server cannot listen on {host}.",
     remedy: "Remove `reveal`, or listen on 127.0.0.1.",
   },
+  SM_VISUALIZER_NOT_PACKED: {
+    code: "option",
+    problem: "This installation has no live page, as after an installation by git URL.",
+    remedy:
+      "Install the file that `npm run pack` writes, or set `visualizer` to a directory with the page.",
+  },
   SM_VISUALIZER_NOT_FOUND: {
     code: "option",
     problem: "The `visualizer` directory {directory} does not contain {file}.",
-    remedy: "Build the page, or set the `dist` directory of @session-mesh/visualizer.",
+    remedy: "Set `visualizer: true` for the page in this package.",
   },
 
   // Ports
@@ -450,6 +456,133 @@ export const ERRORS = {
   SM_REDIS_LISTEN: {
     problem: "Cannot listen on {place} ({reason}).",
     remedy: "Correct `redis.listen`, or create the directory of the socket.",
+  },
+
+  // Setting a machine up
+  SM_SETUP_LINUX: {
+    problem: "`{verb}` works only on Linux.",
+    remedy: "Write the configuration by hand, and run `session-mesh serve`.",
+  },
+  SM_SETUP_ROOT: {
+    problem: "`{verb}` needs root.",
+    remedy: "Run `sudo session-mesh {verb}`.",
+  },
+  SM_SETUP_USER: {
+    problem: "There is no user {user}.",
+    remedy: "Correct the name, or create the user.",
+  },
+  SM_SETUP_PROGRAM_HIDDEN: {
+    problem: "The service cannot read {path}.",
+    remedy:
+      "Move the program to a place that all users can read, such as /opt, and run it from there.",
+  },
+  SM_SETUP_WHICH_ADDRESS: {
+    problem: "Cannot choose among the addresses of this machine: {addresses}.",
+    remedy: "Pass the one that the other machines reach with `--address`.",
+  },
+  SM_SETUP_FOREIGN_ADDRESS: {
+    problem: "{given} is not an address of this machine, which has {addresses}.",
+    remedy: "Pass one of those with `--address`, without a port.",
+  },
+  SM_SETUP_LOOPBACK: {
+    problem: "The other machines cannot reach {host}.",
+    remedy: "Pass another `--address`, or none.",
+  },
+  SM_SETUP_PORT: {
+    problem: "Cannot listen on {place} ({reason}).",
+    remedy: "Stop the program that has this port, or choose another with `{flag}`.",
+  },
+  SM_SETUP_PORT_NUMBER: {
+    problem: "The service cannot open that port.",
+    remedy: "Pass a number from 1024 to 65535.",
+  },
+  SM_SETUP_TOKEN: {
+    problem: "Standard input holds {problem}.",
+    remedy:
+      "Copy /etc/session-mesh/join-token from a machine of the cluster, and run `session-mesh join < join-token`.",
+  },
+  SM_SETUP_TOKEN_ARGUMENT: {
+    problem:
+      "`join` takes only the options of `--help`, and never the token: any user can read command lines.",
+    remedy: "Run `session-mesh join < join-token`.",
+  },
+  SM_SETUP_OTHER_CLUSTER: {
+    problem: "{file} does not match the token, and keys are never overwritten.",
+    remedy:
+      "Use a current token of this cluster, or to leave it, stop the sidecar and move /etc/session-mesh, /etc/session-mesh.json and /var/lib/session-mesh away.",
+  },
+  SM_SETUP_CONFIGURED: {
+    problem: "{file} exists, and differs from `{flag}`.",
+    remedy: "Leave the flag out, or edit the file and restart the sidecar.",
+  },
+  SM_SETUP_NO_CLUSTER: {
+    problem: "{file} exists, but lacks a secret, an id key or `listen.port`.",
+    remedy: "Add them, or move the file away to get a new one.",
+  },
+  SM_SETUP_UNREACHABLE: {
+    problem: "Cannot reach {seed} ({reason}).",
+    remedy: "Start the sidecar there, and open TCP port {port} on that machine to this one.",
+  },
+  SM_SETUP_NO_WAY_BACK: {
+    problem: "{seed} cannot reach this machine at {own} ({reason}).",
+    remedy: "Open TCP port {port} on this machine to the others, or pass another `--address`.",
+  },
+  SM_SETUP_REFUSED: {
+    problem: "{seed} refuses the token ({reason}).",
+    remedy: "Run `session-mesh init` there, which writes a current token and changes no key.",
+  },
+  SM_SETUP_CLOCK: {
+    problem: "This machine's clock is {seconds} s {direction} that of {seed}.",
+    remedy: "Set both clocks, for example with `timedatectl set-ntp true`.",
+  },
+  SM_SETUP_START: {
+    problem: "The service stopped right after its start.",
+    remedy: "Read `journalctl -u session-mesh`.",
+  },
+  SM_SETUP_COMMAND: {
+    problem: "`{command}` failed ({reason}).",
+    remedy: "Correct that, and run this command again.",
+  },
+  SM_SETUP_SYSTEM: {
+    problem: "The system refused a step ({reason}).",
+    remedy: "Correct that, and run this command again.",
+  },
+  SM_SETUP_MISSING: {
+    problem: "This machine is not set up: {file} does not exist.",
+    remedy: "Run `session-mesh init` on the first machine, or `session-mesh join` on any other.",
+  },
+  SM_SETUP_NO_REDIS_PORT: {
+    problem: "Tomcat cannot connect to the sidecar that {file} describes.",
+    remedy: "Give `redis.listen` a fixed TCP port, and leave `redis.user` out.",
+  },
+  SM_SETUP_NO_TOMCAT: {
+    problem: "Found no Tomcat {place}.",
+    remedy: "Pass the directory that contains conf/server.xml (CATALINA_BASE).",
+  },
+  SM_SETUP_WHICH_TOMCAT: {
+    problem: "Found several Tomcats: {directories}.",
+    remedy: "Run the command for each, with its directory.",
+  },
+  SM_SETUP_TOMCAT_VERSION: {
+    problem: "The version of the Tomcat in {base} is {version}.",
+    remedy: "Use Tomcat 9, 10.1 or 11, and set CATALINA_HOME if its jars are in another directory.",
+  },
+  SM_SETUP_XML: {
+    problem: "Cannot read {file} ({reason}).",
+    remedy: "Correct the file; nothing was changed.",
+  },
+  SM_SETUP_TOMCAT_RUNS: {
+    problem:
+      "Tomcat is running (process {pid}), and would redeploy every application without the right jar.",
+    remedy: "Stop it first, or add `--restart`.",
+  },
+  SM_SETUP_TOMCAT_STOP: {
+    problem: "Tomcat (process {pid}) has not stopped after 90 s, and nothing was changed.",
+    remedy: "Stop it, and run this command again.",
+  },
+  SM_SETUP_TOMCAT_START: {
+    problem: "Cannot start Tomcat again ({reason}).",
+    remedy: "Start it as you usually do.",
   },
 
   // The command

@@ -195,6 +195,10 @@ export const LOG_LINES = {
     problem: "A line of `secret` or `secretFile` begins with `#`, and counts as a secret.",
     remedy: "If it is a comment, remove it or put a blank after the `#`.",
   },
+  SM_PEERS_FILE: {
+    problem: "Cannot use {file} ({reason}), so the next start knows only `seeds`.",
+    remedy: "Let the sidecar write to its directory; a damaged file is replaced by itself.",
+  },
   SM_UNKNOWN_VARIABLE: {
     problem: "The variable {name} is ignored: no configuration key has that name.",
     remedy: "Compare its spelling with `session-mesh serve --help`.",

@@ -34,12 +34,14 @@ export {
 export { hostPort, parseAddress } from "./addresses.js";
 export { KeyedHash } from "./keyed-hash.js";
 export { logLine } from "./log-lines.js";
+export { packagedPage } from "./observe/page-files.js";
 export { VERSION } from "./observe/version.js";
 export { type Finding, finding } from "./observe/finding.js";
 export { RecentMap } from "./recent-map.js";
 export type { SessionRecords } from "./session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";
 export { quantityOf, withoutUnit } from "./settings/units.js";
+export { checkPaths, type PathCheck } from "./transports/path-check.js";
 export { SECRETS_MAX } from "./transports/handshake.js";
 export {
   type IssuedTokens,

@@ -25,6 +25,7 @@ export interface Config {
   };
   readonly advertise?: string | undefined;
   readonly seeds: readonly string[];
+  readonly peersFile?: string | undefined;
   readonly discovery: {
     readonly servers?: readonly string[] | undefined;
     readonly intervalMs: number;
@@ -37,6 +38,7 @@ export interface Config {
   readonly joinGraceMs: number;
   readonly requirePeers: boolean;
   readonly warmUpMs: number;
+  readonly runAs?: string | undefined;
   readonly limits: { readonly [Name in keyof Limits]?: number | undefined };
   readonly storage?:
     | { readonly dataDir: string; readonly durability: "disk" | "memory" }
@@ -56,6 +58,9 @@ export interface AdminConfig {
   readonly tokenFile?: string | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly origins?: readonly string[] | undefined;
+  readonly url?: string | undefined;
+  readonly openProbes: boolean;
+  readonly visualizer?: boolean | undefined;
 }
 
 interface MemcachedConfig extends MemcachedSettings {

@@ -124,6 +124,25 @@ const admin = object({
   origins: texts("https://ops.example.com")
     .optional()
     .meta(notes("sites whose pages may read from the admin server")),
+  url: text("http://10.0.0.5:9464")
+    .optional()
+    .meta(
+      notes(
+        "URL at which a browser reaches this admin server, so that the live page finds all nodes",
+      ),
+    ),
+  openProbes: flag()
+    .default(false)
+    .meta(
+      notes(
+        "answer `/readyz` and `/healthz` to anyone, as Kubernetes needs; without the token only with the status code",
+      ),
+    ),
+  visualizer: flag()
+    .optional()
+    .meta(
+      notes("serve the live page at `/visualizer/`; default: yes, if this installation has it"),
+    ),
 });
 
 const bounds = DEFAULT_REDIS_SETTINGS;
@@ -280,6 +299,13 @@ export const configSchema: z.ZodType<Config> = object({
     .array(address(), 'must be a list, such as ["10.0.0.6:7946"]')
     .default([])
     .meta(notes("nodes to connect to; the same list on all nodes")),
+  peersFile: text("/var/lib/session-mesh/peers.json")
+    .optional()
+    .meta(
+      notes(
+        "file in which the node keeps the addresses of the nodes that it has met, as further seeds; one that stays away for a week is dropped",
+      ),
+    ),
   discovery: discovery.prefault({}),
   secret: z
     .union(
@@ -311,6 +337,9 @@ export const configSchema: z.ZodType<Config> = object({
   warmUpMs: durationMs(0)
     .default(2_000)
     .meta(notes("longest warm-up after the start; 0 turns it off")),
+  runAs: text("session-mesh")
+    .optional()
+    .meta(notes("the user that the sidecar becomes if root starts it")),
   limits: limits.prefault({}),
   storage: storage.optional(),
   admin: admin.optional(),

@@ -46,6 +46,11 @@ export function readSecrets(
   };
 }
 
+/** The secrets in a file, without its comments. */
+export function readSecretFile(file: string): readonly string[] {
+  return readList("secret", undefined, file);
+}
+
 const isBearer = (token: string): boolean => !/\s/.test(token) && token.length >= KEY_LENGTH_MIN;
 
 /** As written, then as meant. */

@@ -1,6 +1,6 @@
 /** The Unix socket by which the command reaches a local node. Its folder's mode is the only guard. */
 import { randomBytes } from "node:crypto";
-import { lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
 import { basename, join, resolve } from "node:path";
@@ -11,24 +11,42 @@ const PATH_BYTES_MAX = 103;
 const CONNECTIONS_MAX = 64;
 const SOCKET_NAME = /^node-(\d+)-[0-9a-f]{8}\.sock$/;
 
+/** That of the sidecar's service, whose /tmp is private. Only its user and root can open it. */
+const SERVICE_FOLDER = "/var/lib/session-mesh/control";
+
 const openPaths = new Set<string>();
 let isSwept = false;
 
 /** Ignores TMPDIR, which differs between a service and its operator's shell. */
 export function controlFolder(): string {
-  return resolve(
-    process.env["SESSION_MESH_CONTROL_DIR"] || `/tmp/session-mesh-${process.getuid?.()}`,
-  );
+  const uid = process.getuid?.();
+  const isService = uid !== undefined && serviceUid() === uid;
+  const own = isService ? SERVICE_FOLDER : `/tmp/session-mesh-${uid}`;
+  return resolve(process.env["SESSION_MESH_CONTROL_DIR"] || own);
+}
+
+function serviceUid(): number | undefined {
+  return existsSync(SERVICE_FOLDER) ? lstatSync(SERVICE_FOLDER).uid : undefined;
+}
+
+/** The sockets of this user's nodes. Root also gets that of the sidecar's service. */
+export function reachableSockets(): string[] {
+  const isRoot = process.getuid?.() === 0 && !process.env["SESSION_MESH_CONTROL_DIR"];
+  return [...controlSockets(), ...(isRoot && serviceUid() ? socketsIn(SERVICE_FOLDER) : [])];
 }
 
 /** The sockets in the folder. Throws if another user could have put one there. */
-export function controlSockets(): string[] {
+function controlSockets(): string[] {
   const folder = controlFolder();
   const stats = lstatSync(folder, { throwIfNoEntry: false });
   if (!stats) return [];
   if (!stats.isDirectory() || stats.uid !== process.getuid?.() || (stats.mode & 0o077) !== 0) {
     throw new Error(errorMessage("SM_CLI_CONTROL_FOLDER", { folder }));
   }
+  return socketsIn(folder);
+}
+
+function socketsIn(folder: string): string[] {
   return readdirSync(folder)
     .filter((name) => SOCKET_NAME.test(name))
     .map((name) => join(folder, name));

@@ -4,7 +4,7 @@ import http, { type IncomingMessage, type RequestOptions } from "node:http";
 import https from "node:https";
 import { text } from "node:stream/consumers";
 import type { NodeReport } from "../observe/node-report.js";
-import { controlFolder, controlSockets, processOf } from "./control-socket.js";
+import { controlFolder, reachableSockets, processOf } from "./control-socket.js";
 import { CommandError, EXIT, unreachableError, usageError } from "./output.js";
 
 const ANSWER_MS = 15_000;
@@ -68,7 +68,7 @@ export async function findLocalNodes(): Promise<{
   dead: number[];
 }> {
   const found = { nodes: [] as LocalNode[], frozen: [] as number[], dead: [] as number[] };
-  const asked = controlSockets().map(async (socketPath) => {
+  const asked = reachableSockets().map(async (socketPath) => {
     const target = { socketPath };
     try {
       const report = await ask<NodeReport>(target, "/status", { timeout: LOCAL_ANSWER_MS });

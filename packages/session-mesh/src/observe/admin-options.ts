@@ -4,7 +4,7 @@ import { meshError } from "../mesh-error.js";
 import { requireOptions } from "../required.js";
 import type { AccessRules } from "./access.js";
 import { STREAM_BYTES_MAX } from "./event-streams.js";
-import { PageFiles } from "./page-files.js";
+import { packagedPage, PageFiles } from "./page-files.js";
 
 /** How the admin endpoints are guarded. */
 export interface AdminOptions {
@@ -21,10 +21,15 @@ export interface AdminOptions {
   /** Other sites whose pages may read: `https://ops.example.com`. */
   readonly origins?: readonly string[];
   /**
-   * The directory of the visualizer's built page, served as `/visualizer/`: the `dist` of
-   * `@session-mesh/visualizer`. Its files need no token; what the page shows does.
+   * Serves the live page as `/visualizer/`: `true` for the one in this package, or the directory of
+   * another build. Its files need no token; what the page shows does. @default false
    */
-  readonly visualizer?: string;
+  readonly visualizer?: boolean | string;
+  /**
+   * Answers `/readyz` and `/healthz` to anyone, for probes that cannot send the token. They get the
+   * status code and no body. @default false
+   */
+  readonly openProbes?: boolean;
   /**
    * Lets visitors of the visualizer's rooms (`?room=NAME`), each in a separate browser, find one
    * another by this node: on the admin's own port, without a token, for any client. They get to
@@ -46,6 +51,7 @@ interface CheckedAdminOptions {
   readonly page: PageFiles | undefined;
   readonly reveal: boolean;
   readonly rooms: boolean;
+  readonly openProbes: boolean;
   readonly streamBytesMax: Bytes;
 }
 
@@ -56,6 +62,7 @@ const NAMES: readonly (keyof AdminOptions)[] = [
   "hosts",
   "origins",
   "visualizer",
+  "openProbes",
   "rooms",
   "reveal",
   "streamBytesMax",
@@ -88,14 +95,22 @@ export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
   if (!Number.isSafeInteger(streamBytesMax) || streamBytesMax < STREAM_BYTES_MIN) {
     refuse("streamBytesMax", `must be a whole number of bytes, at least ${STREAM_BYTES_MIN}`);
   }
-  const { visualizer, rooms = false, reveal = false } = options;
+  const { visualizer = false, openProbes = false, rooms = false, reveal = false } = options;
   if (typeof rooms !== "boolean") refuse("rooms", "must be true or false");
   if (typeof reveal !== "boolean") refuse("reveal", "must be true or false");
-  if (visualizer !== undefined && typeof visualizer !== "string") {
-    refuse("visualizer", "must be the path of a directory");
-  }
-  const page = visualizer === undefined ? undefined : new PageFiles(visualizer);
-  return { rules: { tokens, hosts, origins }, page, rooms, reveal, streamBytesMax };
+  if (typeof openProbes !== "boolean") refuse("openProbes", "must be true or false");
+  const page = pageOf(visualizer);
+  return { rules: { tokens, hosts, origins }, page, openProbes, rooms, reveal, streamBytesMax };
+}
+
+function pageOf(visualizer: boolean | string): PageFiles | undefined {
+  if (visualizer === false) return undefined;
+  if (typeof visualizer === "string") return new PageFiles(visualizer);
+  if (visualizer !== true)
+    refuse("visualizer", "must be the path of a directory, or true or false");
+  const directory = packagedPage();
+  if (directory === undefined) throw meshError("SM_VISUALIZER_NOT_PACKED", {});
+  return new PageFiles(directory);
 }
 
 function isToken(value: unknown): boolean {

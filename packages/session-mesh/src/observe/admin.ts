@@ -71,6 +71,7 @@ export class Admin {
   readonly #mesh: Mesh;
   readonly #access: Access;
   readonly #hasToken: boolean;
+  readonly #hasOpenProbes: boolean;
   readonly #page: PageFiles | undefined;
   readonly #isRevealing: boolean;
   readonly #openingBytesMax: Bytes;
@@ -83,10 +84,11 @@ export class Admin {
 
   /** For `createAdmin`. */
   constructor(mesh: Mesh, options: AdminOptions) {
-    const { rules, page, rooms, reveal, streamBytesMax } = checkAdminOptions(options);
+    const { rules, page, openProbes, rooms, reveal, streamBytesMax } = checkAdminOptions(options);
     this.#rooms = rooms ? new RoomRelay() : undefined;
     this.#mesh = mesh;
     this.#page = page;
+    this.#hasOpenProbes = openProbes;
     this.#isRevealing = reveal;
     if (reveal) mesh.inspector.isRevealing = true;
     // The opening message alone must not exceed a stream's limit.
@@ -134,6 +136,7 @@ export class Admin {
       next();
       return;
     }
+    if (this.#answerStrangersProbe(path, request, response)) return;
     if (this.#refuse(request, response, endpoint === this.#answerPage)) return;
     if (!endpoint) {
       const known = [...this.#endpoints.keys()].join(", ");
@@ -159,7 +162,7 @@ export class Admin {
     if (this.#isRevealing && !isLoopbackHost(host)) {
       throw meshError("SM_ADMIN_REVEAL_NOT_LOCAL", { host });
     }
-    if (!this.#hasToken && !isLoopbackHost(host)) {
+    if (!this.#hasToken && !this.#hasOpenProbes && !isLoopbackHost(host)) {
       throw meshError("SM_ADMIN_TOKEN_REQUIRED", { host });
     }
     const { server, url } = openServer({ port, host }, (...asked) => this.handler(...asked));
@@ -216,6 +219,15 @@ export class Admin {
       .members.some(
         ({ adminUrl }) => adminUrl !== undefined && new URL(adminUrl).origin === origin,
       );
+  }
+
+  /** The bodies name nodes and addresses, so a stranger gets only the status code. */
+  #answerStrangersProbe(path: string, request: IncomingMessage, response: ServerResponse): boolean {
+    const isProbe = /^\/(readyz|healthz)$/.test(path) && /^(GET|HEAD)$/.test(request.method ?? "");
+    if (!this.#hasOpenProbes || !isProbe || !this.#access.judge(request)) return false;
+    const isGood = path === "/readyz" ? this.#mesh.readiness().ready : this.#mesh.isAlive;
+    response.writeHead(isGood ? 200 : 503, { "cache-control": "no-store" }).end();
+    return true;
   }
 
   /** Answers a request that may not be, or that only asks whether it may be. */

@@ -6,8 +6,9 @@
  */
 import { createReadStream, existsSync, readdirSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { extname, join, relative, resolve, sep } from "node:path";
+import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { pipeline } from "node:stream";
+import { fileURLToPath } from "node:url";
 import { meshError } from "../mesh-error.js";
 
 const INDEX = "index.html";
@@ -34,6 +35,13 @@ const HEADERS = {
   "referrer-policy": "no-referrer",
   "x-content-type-options": "nosniff",
 };
+
+/** The directory of the page that came with this package, or that was built in this clone. */
+export function packagedPage(): string | undefined {
+  const here = dirname(fileURLToPath(import.meta.url));
+  const places = [join(here, "../visualizer"), join(here, "../../../../apps/visualizer/dist")];
+  return places.find((place) => existsSync(join(place, INDEX)));
+}
 
 /** The files of one page. */
 export class PageFiles {

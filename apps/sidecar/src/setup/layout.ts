@@ -1,0 +1,15 @@
+/** Where a machine that was set up by `init` or `join` keeps what. */
+
+/** The user and the group of the service, and the name of its unit. */
+export const SERVICE = "session-mesh";
+
+export const CONFIG_FILE = "/etc/session-mesh.json";
+export const KEY_FOLDER = "/etc/session-mesh";
+export const STATE_FOLDER = "/var/lib/session-mesh";
+
+export const SECRET_FILE: string = `${KEY_FOLDER}/secret`;
+export const ID_KEY_FILE: string = `${KEY_FOLDER}/id-key`;
+export const PASSWORD_FILE: string = `${KEY_FOLDER}/redis-password`;
+/** Signs the values in Tomcat's sessions. The sidecar cannot read it, and so cannot forge them. */
+export const TOMCAT_KEY_FILE: string = `${KEY_FOLDER}/tomcat-key`;
+export const TOKEN_FILE: string = `${KEY_FOLDER}/join-token`;

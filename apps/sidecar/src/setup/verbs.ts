@@ -1,0 +1,68 @@
+/** The verbs that set a machine up: `init`, `join`, `tomcat install` and `tomcat uninstall`. */
+import { Command, InvalidArgumentError } from "commander";
+import { errorMessage, withoutUnit } from "session-mesh/records";
+import { init, join } from "./machine.js";
+import { setupError } from "./setup-error.js";
+import { installTomcat, uninstallTomcat } from "./tomcat/install.js";
+
+const WAIT_SECONDS_MAX = 3_600;
+
+export function setupVerbs(): Command[] {
+  const initVerb = machineVerb("init")
+    .description("sets up the first machine of a cluster: keys, configuration and service")
+    .action(init);
+  const joinVerb = machineVerb("join")
+    .description("sets up a further machine, with the token of `init` on standard input")
+    .option("--wait <seconds>", "how long to wait for the cluster to answer", parseSeconds, 10)
+    // The parser's own complaint would repeat a token that was passed by mistake.
+    .allowExcessArguments()
+    .allowUnknownOption()
+    .action((flags, { args }: Command) => {
+      if (args.length > 0) throw setupError("SM_SETUP_TOKEN_ARGUMENT", {});
+      return join(flags);
+    });
+  const install = tomcatVerb("install")
+    .description("keeps the sessions of all applications of a Tomcat in the sidecar")
+    .option(
+      "--user <name>",
+      "the user that Tomcat runs as; default: the owner of its work directory",
+    )
+    .action(installTomcat);
+  const uninstall = tomcatVerb("uninstall").description("undoes `install`").action(uninstallTomcat);
+  const tomcat = new Command("tomcat")
+    .description("connects a Tomcat to the sidecar, or disconnects it")
+    .exitOverride()
+    .addCommand(install)
+    .addCommand(uninstall);
+  return [initVerb, joinVerb, tomcat];
+}
+
+function machineVerb(name: string): Command {
+  return new Command(name)
+    .exitOverride()
+    .option("--address <ip>", "the address at which the other machines reach this one")
+    .option("--port <port>", "the port for the other machines (default: 7946)", parsePort)
+    .option("--redis-port <port>", "the port for the app server (default: 6379)", parsePort)
+    .option("--admin-port <port>", "the port for probes and metrics (default: 9464)", parsePort)
+    .option("--no-start", "only write the files");
+}
+
+function tomcatVerb(name: string): Command {
+  return new Command(name)
+    .exitOverride()
+    .argument("[dir]", "Tomcat's directory (CATALINA_BASE); default: the only Tomcat found")
+    .option("--restart", "if Tomcat runs: stop it, make the changes, and start it");
+}
+
+/** The service cannot open the ports below 1024. */
+function parsePort(text: string): number {
+  const port = Number(text);
+  if (Number.isInteger(port) && port >= 1_024 && port <= 65_535) return port;
+  throw new InvalidArgumentError(errorMessage("SM_SETUP_PORT_NUMBER", {}));
+}
+
+function parseSeconds(text: string): number {
+  const seconds = /[a-z]/i.test(text) ? Number(withoutUnit("waitMs", text)) / 1_000 : Number(text);
+  if (seconds > 0 && seconds <= WAIT_SECONDS_MAX) return seconds;
+  throw new InvalidArgumentError(errorMessage("SM_CLI_WAIT", { limit: WAIT_SECONDS_MAX }));
+}
