@@ -17,13 +17,14 @@ catalog:
   "@noble/ciphers": 2.5.0
   "@noble/curves": 2.5.0
   "@noble/hashes": 2.5.0
-  "@rgrove/parse-xml": 5.0.0
+  "@rgrove/parse-xml": 4.2.1
   "@roamhq/wrtc": 0.10.0
   "@types/autocannon": 7.12.7
   "@types/compression": 1.8.1
   "@types/cookie-signature": 1.1.2
   "@types/express": 5.0.6
   "@types/express-session": 1.19.0
+  "@types/js-yaml": 4.0.9
   "@types/koa": 3.0.3
   "@types/koa-compress": 4.0.7
   "@types/node": 20.19.43
@@ -51,6 +52,7 @@ catalog:
   httpxy: 0.5.6
   ioredis-5: npm:ioredis@5.11.1
   ioredis-6: npm:ioredis@6.0.0
+  js-yaml: 4.3.3
   jsonc-parser: 3.3.1
   koa: 3.3.0
   koa-better-flash: 0.0.4
@@ -88,7 +90,6 @@ catalog:
   vite: 8.3.8
   vitest: 4.1.12
   ws: 8.23.0
-  yaml: 2.9.1
   yjs: 13.6.33
   zod: 4.6.7
 

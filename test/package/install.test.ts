@@ -17,7 +17,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
-import { repositoryFields } from "../../packages/session-mesh/repository-fields.js";
+import { repositoryFields } from "../../scripts/repository-fields.js";
 import { Browser, freePort, Program } from "../kit/index.js";
 
 const run = promisify(execFile);
@@ -54,14 +54,14 @@ let url = "";
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "session-mesh-package-"));
-  const made = "packages/session-mesh/package-folder.js";
+  const made = "scripts/library-package.js";
   const origin = {
     GIT_CONFIG_COUNT: "1",
     GIT_CONFIG_KEY_0: "remote.origin.url",
     GIT_CONFIG_VALUE_0: "git@example.org:shop/session-mesh.git",
   };
   await run("node", [made], { cwd: ROOT, env: { ...process.env, ...origin } });
-  const packed = ["pack", `./${dirname(made)}/dist/package`, "--json"];
+  const packed = ["pack", "./packages/session-mesh/dist/package", "--json"];
   const { stdout } = await run("npm", [...packed, "--pack-destination", folder], { cwd: ROOT });
   file = join(folder, (JSON.parse(stdout) as [{ filename: string }])[0].filename);
   const commit = (await run("git", ["rev-parse", "HEAD"], { cwd: ROOT })).stdout.trim();

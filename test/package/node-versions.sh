@@ -10,8 +10,7 @@ if ! command -v micromamba >/dev/null; then
 fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-npm run --silent pack >/dev/null
-cp session-mesh-[0-9]*.tgz session-mesh-cli-*.tgz "$folder"
+npm run --silent pack -- --only library,sidecar --out "$folder" >/dev/null
 
 # check WHAT EXPECTED COMMAND...
 check() {
@@ -29,7 +28,7 @@ for version in $versions; do
   mkdir "$folder/app-$version"
   (
     PATH="$node/bin:$PATH"
-    node packages/session-mesh/bundle.js --force
+    node scripts/bundle-library.js --force
     cd "$folder/app-$version"
     echo '{ "name": "app", "version": "1.0.0", "type": "module" }' >package.json
     npm install --silent --no-audit --no-fund ../*.tgz express@5 yjs@13

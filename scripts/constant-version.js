@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 
 /** @returns {import("esbuild").Plugin} */
 export function constantVersion() {
-  const manifest = readFileSync(new URL("../../package.json", import.meta.url), "utf8");
+  const manifest = readFileSync(new URL("../package.json", import.meta.url), "utf8");
   const contents = `export const VERSION = ${JSON.stringify(JSON.parse(manifest).version)};`;
   return {
     name: "version",

@@ -21,8 +21,10 @@ import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { constantVersion } from "./constant-version.js";
+import { licencesOf } from "./licences.js";
 
 const HERE = "packages/session-mesh";
+const PAGE = "apps/visualizer/dist";
 
 /** What an app installs itself, or has in Node. */
 const EXTERNAL = [
@@ -45,7 +47,7 @@ const EXTERNAL = [
 /** yjs warns an app that loads two copies of it, since these cannot work together. This one never meets the app's. */
 const YJS_MARK = ["__ $YJS$ __", "__ session-mesh yjs __"];
 
-process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 if (!process.argv.includes("--force") && existsSync("packages/core/node_modules")) process.exit(0);
 const { build } = await import("esbuild");
 await make();
@@ -61,12 +63,15 @@ async function make() {
   await bundleCommonJs(sources);
   for (const file of filesIn("dist", ".js")) replaceIn(file, ...YJS_MARK);
   declareTypes();
+  // An installation by git URL has no built page, and would need the tools of the whole repository.
+  if (existsSync(PAGE)) cpSync(PAGE, "dist/visualizer", { recursive: true });
 }
 
 /** @param {string[]} sources */
 async function bundleModules(sources) {
-  await build({
+  const { metafile } = await build({
     ...common(),
+    metafile: true,
     entryPoints: sources.map((source) => join(HERE, source)),
     outbase: `${HERE}/src`,
     outdir: "dist",
@@ -74,6 +79,7 @@ async function bundleModules(sources) {
     splitting: true,
     chunkNames: "chunks/[name]-[hash]",
   });
+  writeFileSync("dist/THIRD-PARTY-LICENSES.txt", licencesOf(metafile));
 }
 
 /**

@@ -1,22 +1,24 @@
 /**
  * Makes `apps/sidecar/dist/package/`: the daemon as people install it, one package with everything in it that
- * is not in Node, and the jars for Tomcat. `npm run pack` packs it.
+ * is not in Node, the jars for Tomcat and the live page. `npm run pack` packs it.
  *
  * `lmdb`, which has native code, is installed beside it by users that need storage.
  */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { constantVersion } from "../../packages/session-mesh/constant-version.js";
-import { repositoryFields } from "../../packages/session-mesh/repository-fields.js";
+import { constantVersion } from "./constant-version.js";
+import { licencesOf } from "./licences.js";
+import { repositoryFields } from "./repository-fields.js";
 
-process.chdir(fileURLToPath(new URL(".", import.meta.url)));
+process.chdir(fileURLToPath(new URL("../apps/sidecar", import.meta.url)));
 const OUT = "dist/package";
 const read = (path) => JSON.parse(readFileSync(path, "utf8"));
 
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT, { recursive: true });
-await build({
+const { metafile } = await build({
+  metafile: true,
   entryPoints: { main: "src/main.ts", "lua-worker": "src/lua/lua-worker.ts" },
   outdir: `${OUT}/dist`,
   bundle: true,
@@ -45,13 +47,25 @@ for (const file of ["redis_lua.mjs", "redis_lua.wasm"]) {
 }
 cpSync(`${lua}/THIRD_PARTY_NOTICES.md`, `${OUT}/dist/redis_lua.NOTICES.md`);
 cpSync(`${lua}/LICENSE`, `${OUT}/dist/redis_lua.LICENSE`);
-cpSync("../../packages/tomcat/dist/jars", `${OUT}/dist/jars`, { recursive: true });
+writeFileSync(`${OUT}/dist/THIRD-PARTY-LICENSES.txt`, licencesOf(metafile));
+const jars = "../../packages/tomcat/dist/jars";
+if (existsSync(jars)) cpSync(jars, `${OUT}/dist/jars`, { recursive: true });
+cpSync("../visualizer/dist", `${OUT}/visualizer`, { recursive: true });
+cpSync("../../deploy/systemd/session-mesh.service", `${OUT}/dist/session-mesh.service`);
 cpSync("../../packages/tomcat/java", `${OUT}/java`, { recursive: true });
 cpSync("../../LICENSE", `${OUT}/LICENSE`);
 cpSync("../../docs/SIDECAR.md", `${OUT}/README.md`);
 const { name, description, license, bin, type, peerDependencies, peerDependenciesMeta, engines } =
   read("package.json");
 const { version } = read("../../package.json");
-const manifest = { name, version, description, license, type, bin, files: ["dist", "java"] };
+const manifest = {
+  name,
+  version,
+  description,
+  license,
+  type,
+  bin,
+  files: ["dist", "java", "visualizer"],
+};
 const rest = { peerDependencies, peerDependenciesMeta, engines, ...repositoryFields() };
 writeFileSync(`${OUT}/package.json`, `${JSON.stringify({ ...manifest, ...rest }, undefined, 2)}\n`);

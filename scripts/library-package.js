@@ -10,13 +10,13 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { fileURLToPath } from "node:url";
 import { repositoryFields } from "./repository-fields.js";
 
-process.chdir(fileURLToPath(new URL("../..", import.meta.url)));
+process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const OUT = "packages/session-mesh/dist/package";
 
-execFileSync("node", ["packages/session-mesh/bundle.js", "--force"], { stdio: "inherit" });
+execFileSync("node", ["scripts/bundle-library.js", "--force"], { stdio: "inherit" });
 rmSync(OUT, { recursive: true, force: true });
 mkdirSync(OUT, { recursive: true });
-for (const name of ["dist", "docs", "CHANGELOG.md", "LICENSE"]) {
+for (const name of ["dist", "docs", "deploy", "CHANGELOG.md", "LICENSE"]) {
   cpSync(name, `${OUT}/${name}`, { recursive: true });
 }
 const readme = readFileSync("packages/session-mesh/README.md", "utf8");

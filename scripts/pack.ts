@@ -1,0 +1,132 @@
+/**
+ * `npm run pack`: writes every package that this machine can build, and names the others with what
+ * they lack. That is a failure only for a package which the command line asked for.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { TomcatJarError } from "../packages/tomcat/src/compile-jar.js";
+import { buildJars } from "../packages/tomcat/src/place-jars.js";
+import { checkRuntime, endOfLifeWarning } from "./runtime.js";
+import { DEBIAN_ARCHITECTURE, type Standalone, writeDeb, writeTarball } from "./standalone.js";
+import { Missing, ROOT, run } from "./tools.js";
+
+const USAGE = `Usage: npm run pack -- [OPTIONS]
+
+  --runtime PATH          the Node for the .deb and the tarball; default: the running one
+  --runtime-license FILE  its licence, if that is not beside it
+  --only NAMES            some of library,sidecar,deb,tarball
+  --gzip LEVEL            from 1 (fast) to 9 (small); default: 6
+  --out DIRECTORY         where to write; default: the root of the clone`;
+
+const SIDECAR = join(ROOT, "apps/sidecar/dist/package");
+const JARS = join(ROOT, "packages/tomcat/dist/jars");
+
+const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
+  version: string;
+};
+
+const FILES = {
+  library: `session-mesh-${version}.tgz`,
+  sidecar: `session-mesh-cli-${version}.tgz`,
+  deb: `session-mesh_${version}_${DEBIAN_ARCHITECTURE}.deb`,
+  tarball: `session-mesh-${version}-linux-${process.arch}.tar.gz`,
+};
+
+type Name = keyof typeof FILES;
+
+const options = readOptions();
+const names = (options.only?.split(",") ?? Object.keys(FILES)) as Name[];
+if (!names.every((name) => Object.hasOwn(FILES, name))) refuse("--only has an unknown name.");
+const gzipLevel = options.gzip ?? "6";
+if (!/^[1-9]$/.test(gzipLevel)) refuse("--gzip takes a level from 1 to 9.");
+const out = options.out ? fromCaller(options.out) : ROOT;
+mkdirSync(out, { recursive: true });
+
+const hasSidecar = names.some((name) => name !== "library");
+const noJars = hasSidecar ? buildSidecar() : undefined;
+const warnings = new Set<string>();
+for (const name of names) {
+  const file = join(out, FILES[name]);
+  // An earlier file would pass for this run's.
+  rmSync(file, { force: true });
+  try {
+    write(name, file);
+    process.stdout.write(`${FILES[name]}  ${(statSync(file).size / 1e6).toFixed(1)} MB\n`);
+  } catch (error) {
+    if (!(error instanceof Missing)) throw error;
+    process.stderr.write(`Not built: ${FILES[name]}. ${error.message}\n`);
+    if (options.only ?? options.runtime) process.exitCode = 1;
+  }
+}
+for (const warning of warnings) process.stderr.write(`${warning}\n`);
+
+function write(name: Name, file: string): void {
+  if (name === "library") {
+    run(process.execPath, "scripts/library-package.js");
+    run("npm", "pack", join(ROOT, "packages/session-mesh/dist/package"), "--pack-destination", out);
+  } else if (name === "sidecar") {
+    run("npm", "pack", SIDECAR, "--pack-destination", out);
+    if (noJars)
+      warnings.add(`Warning: ${FILES.sidecar} compiles the jars when they are needed. ${noJars}`);
+  } else {
+    writeStandalone(file, name === "deb" ? writeDeb : writeTarball);
+  }
+}
+
+function writeStandalone(file: string, archive: (file: string, parts: Standalone) => void): void {
+  const licence = options["runtime-license"];
+  const path = options.runtime ? fromCaller(options.runtime) : process.execPath;
+  const runtime = checkRuntime(path, licence && fromCaller(licence));
+  if (noJars) throw new Missing(noJars);
+  const stage = mkdtempSync(join(tmpdir(), "session-mesh-pack-"));
+  try {
+    archive(file, { version, runtime, sidecar: SIDECAR, stage, gzipLevel });
+  } finally {
+    rmSync(stage, { recursive: true, force: true });
+  }
+  const warning = endOfLifeWarning(runtime.version, new Date());
+  if (warning) warnings.add(warning);
+}
+
+/** Returns why the jars are missing, if they are. */
+function buildSidecar(): string | undefined {
+  let problem: string | undefined;
+  try {
+    // The build's cache does not know whether Java was there, so the jars are made anew.
+    buildJars();
+  } catch (error) {
+    if (!(error instanceof TomcatJarError)) throw error;
+    rmSync(JARS, { recursive: true, force: true });
+    const detail = error.message.includes("SM_JAR_COMPILE") ? `\n${error.message}` : "";
+    problem =
+      "The jars for Tomcat cannot be built. Install a JDK and Tomcat's libraries " +
+      `(Debian: apt install default-jdk-headless libtomcat10-java), and pack again.${detail}`;
+  }
+  run(process.execPath, "scripts/bundle-sidecar.js");
+  return problem;
+}
+
+function readOptions() {
+  const text = { type: "string" } as const;
+  const known = { runtime: text, "runtime-license": text, only: text, gzip: text, out: text };
+  try {
+    const { values } = parseArgs({ options: { ...known, help: { type: "boolean" } } });
+    if (!values.help) return values;
+  } catch (error) {
+    refuse((error as Error).message);
+  }
+  process.stdout.write(`${USAGE}\n`);
+  process.exit(0);
+}
+
+/** npm runs scripts in the root, wherever it was called. */
+function fromCaller(path: string): string {
+  return resolve(process.env["INIT_CWD"] ?? "", path);
+}
+
+function refuse(problem: string): never {
+  process.stderr.write(`${problem}\n\n${USAGE}\n`);
+  process.exit(2);
+}
