@@ -42,6 +42,9 @@ catalogs:
     '@noble/hashes':
       specifier: 2.5.0
       version: 2.5.0
+    '@rgrove/parse-xml':
+      specifier: 4.2.1
+      version: 4.2.1
     '@roamhq/wrtc':
       specifier: 0.10.0
       version: 0.10.0
@@ -60,6 +63,9 @@ catalogs:
     '@types/express-session':
       specifier: 1.19.0
       version: 1.19.0
+    '@types/js-yaml':
+      specifier: 4.0.9
+      version: 4.0.9
     '@types/koa':
       specifier: 3.0.3
       version: 3.0.3
@@ -120,6 +126,9 @@ catalogs:
     fastify:
       specifier: 5.12.10
       version: 5.12.10
+    fflate:
+      specifier: 0.8.4
+      version: 0.8.4
     h3:
       specifier: 2.1.2
       version: 2.1.2
@@ -135,6 +144,9 @@ catalogs:
     ioredis-6:
       specifier: npm:ioredis@6.0.0
       version: 6.0.0
+    js-yaml:
+      specifier: 4.3.3
+      version: 4.3.3
     jsonc-parser:
       specifier: 3.3.1
       version: 3.3.1
@@ -361,12 +373,18 @@ importers:
 
   apps/sidecar:
     dependencies:
+      '@rgrove/parse-xml':
+        specifier: 'catalog:'
+        version: 4.2.1
       '@session-mesh/tomcat':
         specifier: workspace:*
         version: link:../../packages/tomcat
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      fflate:
+        specifier: 'catalog:'
+        version: 0.8.4
       jsonc-parser:
         specifier: 'catalog:'
         version: 3.3.1
@@ -586,6 +604,9 @@ importers:
       '@types/express-session':
         specifier: 'catalog:'
         version: 1.19.0
+      '@types/js-yaml':
+        specifier: 'catalog:'
+        version: 4.0.9
       '@types/koa':
         specifier: 'catalog:'
         version: 3.0.3
@@ -655,6 +676,9 @@ importers:
       ioredis-6:
         specifier: 'catalog:'
         version: ioredis@6.0.0(supports-color@7.2.0)
+      js-yaml:
+        specifier: 'catalog:'
+        version: 4.3.3
       koa:
         specifier: 'catalog:'
         version: 3.3.0
@@ -1467,6 +1491,10 @@ packages:
   '@remix-run/route-pattern@0.22.1':
     resolution: {integrity: sha512-czdGJWh09Lapvcqt7Vb09KlrU2PhRJ8xQaI+AItTuD9aDJ5MAgxnS38lnys6Ll+6RJEqPiaUqTwIQhVLwFvv+w==}
 
+  '@rgrove/parse-xml@4.2.1':
+    resolution: {integrity: sha512-ZOkOIicFSf5qXbC+8ps5hA+nEhCxsUDpm2U1xp1BACoUZyMkGXEQjsWLD30K77r1fzOTaqEZS85++fmzwCIOJQ==}
+    engines: {node: '>=14.0.0'}
+
   '@roamhq/wrtc-darwin-arm64@0.10.0':
     resolution: {integrity: sha512-vFdi79jWuPHcnUcnuOjTvyKtmY/RI2xRQo9Y6RsIjIlYePN/7LTy00c+Ivrz4prYAPbp0oHscl7PDV64VUqGTQ==}
     cpu: [arm64]
@@ -1696,6 +1724,9 @@ packages:
   '@types/http-errors@2.0.5':
     resolution: {integrity: sha512-r8Tayk8HJnX0FztbZN7oVqGccWgw98T/0neJphO91KkmOzug1KkofZURD4UaD5uH8AqcFLfdPErnBod0u71/qg==}
 
+  '@types/js-yaml@4.0.9':
+    resolution: {integrity: sha512-k4MGaQl5TGo/iipqb2UDG2UwjXziSWkh0uysQelTlJpX1qGlpUZYm8PnO4DxG1qBomtJUdYJ6qR6xdIah10JLg==}
+
   '@types/keygrip@1.0.6':
     resolution: {integrity: sha512-lZuNAY9xeJt7Bx4t4dx0rYCDqGPW8RXhQZK1td7d4H6E9zYbLoOtjBvfwdTKpsyxQI/2jv+armjX/RW+ZNpXOQ==}
 
@@ -1910,6 +1941,9 @@ packages:
 
   append-field@1.0.0:
     resolution: {integrity: sha512-klpgFSWLW1ZEs8svjfb7g4qWY0YS5imI82dTg+QahUvJ8YqAY0P10Uk8tTyh9ZGuYEZEMaeJYCF5BFuX552hsw==}
+
+  argparse@2.0.1:
+    resolution: {integrity: sha512-8+9WqebbFzpX9OR+Wa6O29asIogeRMzcGtAINdpMHHyAg10f05aSFVBbcEqGf/PXw1EjAZ+q2/bEBg3DvurK3Q==}
 
   array-flatten@1.1.1:
     resolution: {integrity: sha512-PCVAQswWemu6UdxsDFFX/+gVeYqKAod3D3UVm91jHwynguOwAvYPhx8nNlM++NqRcK6CxxpUafjmhIdKiHibqg==}
@@ -2304,6 +2338,9 @@ packages:
       picomatch:
         optional: true
 
+  fflate@0.8.4:
+    resolution: {integrity: sha512-31zLjOeUJqsPvFbeH42HtJbWsD1yuoqmx8qkBr34rC7FbWbN8R8wdFydoXLcT2zM+LjOdXZxUQ6e7lcub5vuoQ==}
+
   file-type@22.3.0:
     resolution: {integrity: sha512-PrPedgnnWl5bWz3JHgar0QSzRvzeyFh7dZ9JpYOgcPZu4KALS9zw4MMa6qXRYyjeBsAlpaWB2boLuG991+0HIQ==}
     engines: {node: '>=22'}
@@ -2486,6 +2523,10 @@ packages:
 
   jackpot@0.0.6:
     resolution: {integrity: sha512-rbWXX+A9ooq03/dfavLg9OXQ8YB57Wa7PY5c4LfU3CgFpwEhhl3WyXTQVurkaT7zBM5I9SSOaiLyJ4I0DQmC0g==}
+
+  js-yaml@4.3.3:
+    resolution: {integrity: sha512-Ba8qCsNXxvfnGJyExbqwstn5IFwq8XC2HkzWmJasttDy0B+wDPhZ6CfwcSpSUcgjChic8VBPQG0yumFhofT0rQ==}
+    hasBin: true
 
   json-schema-ref-resolver@3.0.1:
     resolution: {integrity: sha512-w+HwgljXpVwZ3IidoUR1qPZxSOQ+NRQWuVe6a5pe8XbHsNZE4UAwVPUvzZagn7yBKbJtt6UJnRFYbNTRPZI45Q==}
@@ -3874,6 +3915,8 @@ snapshots:
 
   '@remix-run/route-pattern@0.22.1': {}
 
+  '@rgrove/parse-xml@4.2.1': {}
+
   '@roamhq/wrtc-darwin-arm64@0.10.0':
     optional: true
 
@@ -4058,6 +4101,8 @@ snapshots:
 
   '@types/http-errors@2.0.5': {}
 
+  '@types/js-yaml@4.0.9': {}
+
   '@types/keygrip@1.0.6': {}
 
   '@types/koa-compose@3.2.9':
@@ -4236,6 +4281,8 @@ snapshots:
       color-convert: 2.0.1
 
   append-field@1.0.0: {}
+
+  argparse@2.0.1: {}
 
   array-flatten@1.1.1: {}
 
@@ -4742,6 +4789,8 @@ snapshots:
     optionalDependencies:
       picomatch: 4.0.7
 
+  fflate@0.8.4: {}
+
   file-type@22.3.0(supports-color@7.2.0):
     dependencies:
       '@tokenizer/inflate': 0.6.1(supports-color@7.2.0)
@@ -4945,6 +4994,10 @@ snapshots:
   jackpot@0.0.6:
     dependencies:
       retry: 0.6.0
+
+  js-yaml@4.3.3:
+    dependencies:
+      argparse: 2.0.1
 
   json-schema-ref-resolver@3.0.1:
     dependencies:
