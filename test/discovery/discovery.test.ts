@@ -6,8 +6,17 @@ import type { Mesh, MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Discovery } from "../../packages/session-mesh/src/discovery.js";
 import { createNameLookup } from "../../packages/session-mesh/src/discovery-lookup.js";
+import { checkOptions } from "../../packages/session-mesh/src/options.js";
 import { createAuthority } from "../security/certificates.js";
-import { freePort, peersOf, SECRET, startNode, untilLinked, whenOver } from "../kit/index.js";
+import {
+  freePort,
+  peersOf,
+  SECRET,
+  startNode,
+  until,
+  untilLinked,
+  whenOver,
+} from "../kit/index.js";
 import { DnsServer } from "./dns-server.js";
 
 let dns: DnsServer;
@@ -37,6 +46,46 @@ async function startPod(host: string, options: MeshOptions = {}): Promise<Mesh> 
 async function choosePort(): Promise<void> {
   port = await freePort();
 }
+
+describe("a name that stands for this node too", () => {
+  const NAME = "mesh.shop.svc";
+  const options = (): MeshOptions => ({ seeds: [`${NAME}:${port}`] });
+
+  test("a new node is not ready while DNS gives only an answer from before its start", async () => {
+    await choosePort();
+    dns.set(NAME, "127.0.0.1");
+    const old = await startPod("127.0.0.1", options());
+    await until("the first node is ready", () => old.readiness().ready);
+    // Nothing listens there, which by itself would let a node be ready alone at once.
+    dns.set(NAME, "127.0.0.9");
+    const fresh = await startPod("127.0.0.2", options());
+    const control = await startPod("127.0.0.3", { seeds: [`127.0.0.9:${port}`] });
+    await until("a node without such a name is ready", () => control.readiness().ready);
+    expect(fresh.readiness().reasons).toEqual([
+      expect.stringContaining("no other node was reached"),
+    ]);
+    dns.set(NAME, "127.0.0.1", "127.0.0.2");
+    await until("the new node is ready", () => fresh.readiness().ready);
+    await untilLinked(old, fresh);
+  });
+
+  test("the grace outlasts a DNS cache, unless it is set", () => {
+    const graceOf = (more: MeshOptions): number =>
+      checkOptions({ seeds: ["mesh:1"], ...more }).joinGraceMs;
+    vi.stubEnv("KUBERNETES_SERVICE_HOST", "");
+    whenOver(() => vi.unstubAllEnvs());
+    expect([graceOf({}), graceOf({ advertise: "app-0.mesh:1" })]).toEqual([10_000, 45_000]);
+    vi.stubEnv("KUBERNETES_SERVICE_HOST", "10.96.0.1");
+    expect([graceOf({}), graceOf({ joinGraceMs: 5 })]).toEqual([45_000, 5]);
+  });
+
+  test("a node that listens on IPv4 and is dialled by IPv6 is not ready, and says why", async () => {
+    await choosePort();
+    const seeds = [`[::1]:${await freePort()}`];
+    const node = await startPod("127.0.0.1", { advertise: `[::1]:${port}`, seeds, joinGraceMs: 0 });
+    expect(node.readiness().message).toMatch(/listens only on IPv4\. Set `listen.host`/);
+  });
+});
 
 describe("seeds by DNS name", () => {
   test("every record is a seed: nodes that start together find one another", async () => {

@@ -10,9 +10,10 @@ import { TomcatJarError } from "@session-mesh/tomcat";
 import { Command, CommanderError, Option } from "commander";
 import { MeshError, type MeshOptions } from "session-mesh";
 import { runCommand, VERBS } from "session-mesh/command";
-import { errorMessage, VERSION } from "session-mesh/records";
+import { beginLine, errorMessage, VERSION } from "session-mesh/records";
 import { CONFIG_KEYS } from "./config/keys.js";
 import { loadConfig } from "./config/load.js";
+import { falsePasswords } from "./config/secrets.js";
 import { ConfigError, configError } from "./config/config-error.js";
 import { openFilesWarning, readLimits } from "./open-files.js";
 import { becomeUser } from "./run-as.js";
@@ -49,7 +50,8 @@ else await program.parseAsync().catch(fail);
 /** Leaves out the storage, which a running node may have open. */
 async function readForDoctor(file: string): Promise<MeshOptions> {
   const { config, warnings } = loadConfig({ file, environment: process.env, flags: {} });
-  for (const warning of warnings) log(`session-mesh: ${warning}`);
+  const guessable = falsePasswords("", config).map(beginLine);
+  for (const warning of [...warnings, ...guessable]) log(`session-mesh: ${warning}`);
   return meshOptions({ ...config, storage: undefined }, log);
 }
 

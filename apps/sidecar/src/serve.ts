@@ -12,6 +12,7 @@ import {
 import { createAdmin } from "session-mesh/admin";
 import { errorMessage, logLine, packagedPage } from "session-mesh/records";
 import type { AdminConfig, Config } from "./config/config.js";
+import { falsePasswords } from "./config/secrets.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
 import { sessionsOfId } from "./keyspace/session-search.js";
@@ -67,6 +68,9 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
   const mesh = await createMesh(await meshOptions({ ...config, seeds }, log));
   peers?.follow(mesh);
+  const guessable = falsePasswords(mesh.node, config);
+  mesh.problems.addSource(() => guessable);
+  mesh.problems.review();
   opened.push(() => mesh.close({ drain: false }));
   const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
   if (admin) opened.push(() => admin.close());

@@ -117,6 +117,8 @@ export class Membership {
   readonly #startedAtMs: Millis;
   #tickedAtMs: Millis;
   #hasSeeds: boolean;
+  /** They come from a DNS answer that is older than this node, so better ones may follow. */
+  #maySeedsBeOutdated = false;
   /** A filled peer that knew the cluster before has listed all members. */
   #wasIntroduced = false;
   #isClockSafe = true;
@@ -243,7 +245,7 @@ export class Membership {
       if (link.peer === undefined && !link.isRefused) return true;
     return this.roster.linked().length > 0
       ? !this.roster.hasHeardOfAll
-      : this.#dialer.maySeedAnswer;
+      : this.#dialer.maySeedAnswer || this.#maySeedsBeOutdated;
   }
 
   /** Whether every seed has answered, and no further member is about to link. */
@@ -283,7 +285,8 @@ export class Membership {
 
   // Links
 
-  setSeeds(seeds: readonly string[]): void {
+  setSeeds(seeds: readonly string[], mayBeOutdated: boolean): void {
+    this.#maySeedsBeOutdated = mayBeOutdated;
     this.#hasSeeds = seeds.length > 0;
     for (const removed of this.#dialer.setSeeds(seeds)) this.#refusals.delete(removed);
   }

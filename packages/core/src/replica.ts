@@ -352,8 +352,8 @@ export class Replica {
   }
 
   /** Replaces the seeds. Links and members stay. */
-  setSeeds(addresses: readonly string[]): void {
-    if (!this.#isStopped) this.#membership.setSeeds(addresses);
+  setSeeds(addresses: readonly string[], mayBeOutdated = false): void {
+    if (!this.#isStopped) this.#membership.setSeeds(addresses, mayBeOutdated);
   }
 
   /** Counts a member that is down as gone, without waiting for `goneAfterMs`. */

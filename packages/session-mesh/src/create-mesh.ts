@@ -11,6 +11,7 @@ import { Mesh } from "./mesh.js";
 import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 import { deriveNamingKeys } from "./naming-keys.js";
 import { falseSecrets } from "./settings/false-secrets.js";
+import { seedsNamingSelf } from "./settings/own-name.js";
 import { openDevelopmentStorage } from "./storage/development-storage.js";
 import { type Clock, systemClock } from "./timers.js";
 import { createCredentials } from "./transports/handshake.js";
@@ -41,6 +42,8 @@ export async function createMeshOn(clock: Clock, options: MeshOptions): Promise<
   try {
     const control = new ControlSocket();
     const mesh = await assemble(worker?.options ?? checked, worker?.server, { control, clock });
+    const guessable = falseSecrets(mesh.node, { secret: checked.secrets, idKey: checked.idKey });
+    mesh.problems.addSource(() => guessable);
     await mesh.start();
     // A network in memory belongs to a test, which no operator looks for.
     if (!checked.transport?.isLoopback) control.open(controlHandler(mesh));
@@ -64,8 +67,6 @@ async function assemble(
   const { limits, seeds, durability, adminUrl } = checked;
   const node = (checked.node ?? createNodeName()) as NodeId;
   const log = (line: string): void => checked.log(`[session-mesh] ${node}: ${line}`);
-  falseSecrets("secret", given.secrets).forEach((line) => log(line));
-  falseSecrets("idKey", given.idKey).forEach((line) => log(line));
   const discovery = createDiscovery(checked, log);
   const signalling = new MeshSignalling(node);
   return new Mesh({
@@ -117,12 +118,14 @@ function createTransport(
 }
 
 function createDiscovery(
-  { seeds, discovery }: CheckedOptions,
+  { seeds, discovery, advertise, listen }: CheckedOptions,
   log: (line: string) => void,
 ): Discovery {
   return new Discovery(seeds, {
     lookup: createNameLookup(discovery.servers),
     intervalMs: discovery.intervalMs,
+    namingSelf: seedsNamingSelf(seeds, advertise),
+    listenHost: "host" in listen ? listen.host : undefined,
     log,
   });
 }

@@ -7,11 +7,13 @@
  * What cannot be looked up stays what it was: DNS being down costs a node none of its peers. A
  * name that has never been found is itself the seed, to be dialled as it is.
  */
+import { isIPv4, isIPv6 } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "@session-mesh/core";
-import { dnsNameOf, withHost } from "./addresses.js";
+import { dnsNameOf, hostOf, withHost } from "./addresses.js";
 import type { NameLookup } from "./discovery-lookup.js";
 import { logLine } from "./log-lines.js";
+import { DNS_CACHE_GRACE_MS, ownHosts } from "./settings/own-name.js";
 import type { Duration } from "./settings/units.js";
 
 /** How seeds that are names are looked up. */
@@ -38,9 +40,15 @@ const WAIT_MS_MAX: Millis = 2_147_483_647;
 export interface DiscoverySettings {
   readonly lookup: NameLookup;
   readonly intervalMs: Millis;
+  /** The seeds under which DNS should list this node too. */
+  readonly namingSelf?: readonly string[];
+  readonly listenHost?: string | undefined;
   /** Takes the few lines that an operator must see. */
   log(line: string): void;
 }
+
+/** `mayBeOutdated`: DNS has not listed this node yet, so it may not list the others either. */
+type SeedsListener = (seeds: readonly string[], mayBeOutdated: boolean) => void;
 
 /** The seeds of a node as they are now. */
 export class Discovery {
@@ -51,6 +59,8 @@ export class Discovery {
   readonly #failing = new Set<string>();
   readonly #stop = new AbortController();
   #ownAddress = "";
+  #mayBeOutdated = false;
+  #lacksIpv6 = false;
 
   /** `seeds` are canonical addresses. */
   constructor(seeds: readonly string[], settings: DiscoverySettings) {
@@ -66,6 +76,11 @@ export class Discovery {
     return [...new Set(all)].filter((address) => !own.includes(address));
   }
 
+  /** Whether this node listens only on IPv4, while its address for others is IPv6. */
+  get lacksIpv6(): boolean {
+    return this.#lacksIpv6;
+  }
+
   /** The name by which an address was found. */
   nameOf(address: string): string | undefined {
     for (const [seed, addresses] of this.#found) {
@@ -75,13 +90,18 @@ export class Discovery {
   }
 
   /** Begins to look up, if there is a name; `changed` hears of seeds that are others than before. */
-  start(ownAddress: string, changed: (seeds: readonly string[]) => void): void {
+  start(ownAddress: string, changed: SeedsListener): void {
     this.#ownAddress = ownAddress;
+    this.#reviewFamily();
     const isNamed = (address: string): boolean => dnsNameOf(address) !== undefined;
     const named = this.#seeds.filter((seed) => seed !== ownAddress && isNamed(seed));
     if (named.length === 0) return;
     // Its own name leads to addresses at which it would only meet itself.
     if (ownAddress !== "" && isNamed(ownAddress)) named.push(ownAddress);
+    this.#mayBeOutdated = named.some(
+      (seed) => seed !== ownAddress && this.#settings.namingSelf?.includes(seed),
+    );
+    if (this.#mayBeOutdated) changed(this.seeds(), true);
     void this.#keepLookingUp(named, changed);
   }
 
@@ -91,28 +111,43 @@ export class Discovery {
     this.#settings.lookup.cancel();
   }
 
-  async #keepLookingUp(
-    named: readonly string[],
-    changed: (seeds: readonly string[]) => void,
-  ): Promise<void> {
+  async #keepLookingUp(named: readonly string[], changed: SeedsListener): Promise<void> {
     const { intervalMs } = this.#settings;
     const { signal } = this.#stop;
     let known = this.seeds().join();
     let retryMs = RETRY_MS;
+    const cachedUntilMs = performance.now() + DNS_CACHE_GRACE_MS;
     while (!signal.aborted) {
       await Promise.all(named.map((seed) => this.#lookUp(seed)));
       if (signal.aborted) return;
       const seeds = this.seeds();
-      if (seeds.join() !== known) changed(seeds);
+      const wasOutdated = this.#mayBeOutdated;
+      this.#mayBeOutdated &&= performance.now() < cachedUntilMs && !this.#isListed();
+      this.#reviewFamily();
+      if (seeds.join() !== known || wasOutdated !== this.#mayBeOutdated) {
+        changed(seeds, this.#mayBeOutdated);
+      }
       known = seeds.join();
       const isFailing = this.#failing.size > 0;
-      const waitMs = isFailing ? Math.min(retryMs, intervalMs) : intervalMs;
-      retryMs = isFailing ? retryMs * 2 : RETRY_MS;
+      const waitMs = isFailing || this.#mayBeOutdated ? Math.min(retryMs, intervalMs) : intervalMs;
+      retryMs = isFailing && !this.#mayBeOutdated ? retryMs * 2 : RETRY_MS;
       const jitter = 1 + JITTER * (2 * Math.random() - 1);
       // Rejects when it is stopped, which the loop sees for itself.
       const delayMs = Math.min(waitMs * jitter, WAIT_MS_MAX);
       await delay(delayMs, undefined, { ref: false, signal }).catch(() => {});
     }
+  }
+
+  #isListed(): boolean {
+    const own = ownHosts(this.#settings.listenHost);
+    const listed = (this.#settings.namingSelf ?? []).flatMap((seed) => this.#found.get(seed) ?? []);
+    return listed.some((address) => own.includes(hostOf(address)));
+  }
+
+  #reviewFamily(): void {
+    if (!isIPv4(this.#settings.listenHost ?? "") || this.#ownAddress === "") return;
+    const own = this.#found.get(this.#ownAddress) ?? [this.#ownAddress];
+    this.#lacksIpv6 = own.every((address) => isIPv6(hostOf(address)));
   }
 
   /** Never rejects. */

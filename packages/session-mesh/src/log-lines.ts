@@ -50,7 +50,7 @@ export const LOG_LINES = {
     remedy: "Set the same `secret` of meshSession on every node.",
   },
   SM_FALSE_SECRET: {
-    problem: "`{key}` is no secret but {kind}, which anyone can guess.",
+    problem: "The `{key}` of this node is no secret but {kind}, which anyone can guess.",
     remedy: "Replace it with the output of `openssl rand -hex 32`, as SECRETS.md describes.",
   },
   SM_LISTENER_FAILED: {

@@ -208,8 +208,8 @@ export class Mesh {
     if (this.#stored.isOpen) this.#users?.restored();
     for (const line of limitsTooHighFor(processMemory(), this.limits)) this.#log.say(line);
     this.problems.start();
-    this.#parts.discovery.start(this.#address, (found) =>
-      this.#runtime.feed((replica) => replica.setSeeds(found)),
+    this.#parts.discovery.start(this.#address, (found, mayBeOutdated) =>
+      this.#runtime.feed((replica) => replica.setSeeds(found, mayBeOutdated)),
     );
     this.#isStarted = true;
   }
@@ -308,6 +308,7 @@ export class Mesh {
       isAlive: this.isAlive,
       isLeaving: this.#isLeaving,
       seeds: discovery.seeds(),
+      lacksIpv6: discovery.lacksIpv6,
       requirePeers: options.requirePeers && options.seeds.length > 0,
     });
   }

@@ -25,6 +25,7 @@ import type { DiscoveryOptions } from "./discovery.js";
 import { defaultLimitsFor, processMemory } from "./observe/process-memory.js";
 import { meshError } from "./mesh-error.js";
 import { requireOptions } from "./required.js";
+import { DNS_CACHE_GRACE_MS, seedsNamingSelf } from "./settings/own-name.js";
 import { type Duration, type InNumbers, inNumbers } from "./settings/units.js";
 import type { SessionStorage } from "./storage/session-storage.js";
 import {
@@ -96,7 +97,7 @@ export interface MeshOptions {
   readonly acks?: number | "all";
   /** How long a commit waits for acknowledgements. @default 100 */
   readonly ackDeadlineMs?: Duration;
-  /** After how long a node whose seeds are all unreachable is ready alone. @default 10_000 */
+  /** After how long a node whose seeds are all unreachable is ready alone. @default 10_000; in Kubernetes 45_000 */
   readonly joinGraceMs?: Duration;
   /** Never ready before a seed was joined. @default false */
   readonly requirePeers?: boolean;
@@ -448,11 +449,14 @@ export function checkOptions(written: MeshOptions): CheckedOptions {
   const isTls = listenTls ?? options.tls ?? ("server" in listenAt && isTlsServer(listenAt.server));
   const scheme: Scheme = isTls ? "wss" : "ws";
   const canonical = (text: string): string => canonicalOf(text, scheme);
+  const advertised = options.advertise === undefined ? undefined : canonical(options.advertise);
+  const allSeeds = [...new Set((options.seeds ?? []).map(canonical))];
+  const waitsForDns = seedsNamingSelf(allSeeds, advertised).length > 0;
   return {
     listen: listenAt,
     tls: options.tls ?? dialTlsFrom(listenTls),
-    advertise: options.advertise === undefined ? undefined : canonical(options.advertise),
-    seeds: [...new Set((options.seeds ?? []).map(canonical))],
+    advertise: advertised,
+    seeds: allSeeds,
     discovery: {
       servers: options.discovery?.servers,
       intervalMs: options.discovery?.intervalMs ?? LOOKUP_INTERVAL_MS,
@@ -463,7 +467,7 @@ export function checkOptions(written: MeshOptions): CheckedOptions {
     node: options.node,
     userPath: options.userAttribute === undefined ? undefined : userPathOf(options.userAttribute),
     acks: options.acks ?? 1,
-    joinGraceMs: options.joinGraceMs ?? JOIN_GRACE_MS,
+    joinGraceMs: options.joinGraceMs ?? (waitsForDns ? DNS_CACHE_GRACE_MS : JOIN_GRACE_MS),
     requirePeers: options.requirePeers ?? false,
     limits,
     adminUrl: options.adminUrl,

@@ -27,6 +27,8 @@ export interface ReadinessFacts {
   /** Addresses of others to join. */
   readonly seeds: readonly string[];
   readonly requirePeers: boolean;
+  /** Others dial this node by IPv6, and it listens only on IPv4. */
+  readonly lacksIpv6?: boolean;
 }
 
 type Status = Pick<
@@ -96,7 +98,7 @@ function describeRefusal({ address, code, detail, byPeer }: Refusal): string {
 
 function joinObstacles(
   { hasJoined, refusals, members, filling }: Status,
-  { seeds, requirePeers }: ReadinessFacts,
+  { seeds, requirePeers, lacksIpv6 }: ReadinessFacts,
 ): Obstacle[] {
   const refused = refusals.filter(({ address }) => !hasJoined && seeds.includes(address));
   if (refused.length > 0) {
@@ -104,6 +106,10 @@ function joinObstacles(
       reason: `seed ${describeRefusal(refusal)}`,
       remedy: remedyFor(refusal),
     }));
+  }
+  if (lacksIpv6 && !hasJoined && seeds.length > 0) {
+    const reason = "other nodes dial this one by IPv6, but it listens only on IPv4";
+    return [{ reason, remedy: 'Set `listen.host` to its IPv6 address, or to "::".' }];
   }
   const isLinked = members.some((member) => member.isLinked);
   if (requirePeers && !isLinked && !hasJoined) {

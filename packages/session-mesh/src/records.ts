@@ -36,7 +36,7 @@ export { KeyedHash } from "./keyed-hash.js";
 export { logLine } from "./log-lines.js";
 export { packagedPage } from "./observe/page-files.js";
 export { VERSION } from "./observe/version.js";
-export { type Finding, finding } from "./observe/finding.js";
+export { beginLine, type Finding, finding } from "./observe/finding.js";
 export { RecentMap } from "./recent-map.js";
 export type { SessionRecords } from "./session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";

@@ -35,7 +35,7 @@ export interface Config {
   readonly idKey?: string | undefined;
   readonly idKeyFile?: string | undefined;
   readonly ackDeadlineMs?: number | undefined;
-  readonly joinGraceMs: number;
+  readonly joinGraceMs?: number | undefined;
   readonly requirePeers: boolean;
   readonly warmUpMs: number;
   readonly runAs?: string | undefined;

@@ -331,8 +331,12 @@ export const configSchema: z.ZodType<Config> = object({
     .optional()
     .meta(notes("how long a write waits for other nodes; default: 100")),
   joinGraceMs: durationMs(0)
-    .default(10_000)
-    .meta(notes("after how long a node that reaches no seed is ready alone")),
+    .optional()
+    .meta(
+      notes(
+        "after how long a node that reaches no seed is ready alone; default: 10 s, in Kubernetes 45 s",
+      ),
+    ),
   requirePeers: flag().default(false).meta(notes("never ready before a seed was reached")),
   warmUpMs: durationMs(0)
     .default(2_000)

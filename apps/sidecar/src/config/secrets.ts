@@ -29,9 +29,6 @@ export function readSecrets(
   if (secrets.length > 1 && secrets.some((secret) => bare(secret).startsWith("#"))) {
     warn(logLine("SM_SECRET_OR_COMMENT", {}));
   }
-  // The mesh reports its own two keys.
-  falseSecrets("redis.password", password).forEach(warn);
-  falseSecrets("admin.token", token).forEach(warn);
   const [meantPassword, ...otherPasswords] = spellings(password ?? "").reverse();
   return {
     ...config,
@@ -44,6 +41,14 @@ export function readSecrets(
       token: token && (oneOrList(spellings(token).filter(isBearer)) ?? token),
     },
   };
+}
+
+/** Passwords that anyone could guess. The mesh reports its own two keys. */
+export function falsePasswords(
+  node: string,
+  { redis, admin }: Config,
+): ReturnType<typeof falseSecrets> {
+  return falseSecrets(node, { "redis.password": redis.password, "admin.token": admin?.token });
 }
 
 /** The secrets in a file, without its comments. */

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { isAdmitted } from "../resp/authentication.js";
 import type { RedisSettings } from "../resp/redis-settings.js";
 import { type LoadedConfig, loadConfig } from "./load.js";
+import { falsePasswords } from "./secrets.js";
 
 const directory = mkdtempSync(join(tmpdir(), "session-mesh-written-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -78,9 +79,10 @@ describe("secrets", () => {
   });
 
   test("a placeholder as a password is reported without its text", () => {
-    const { warnings } = fromVariables({ REDIS_PASSWORD: "${HIDDEN}" });
-    expect(warnings).toEqual([expect.stringMatching(/^`redis.password` is no secret but a place/)]);
-    expect(warnings.join()).not.toContain("HIDDEN");
+    const { config } = fromVariables({ REDIS_PASSWORD: "${HIDDEN}" });
+    expect(falsePasswords("a", config).map(({ values }) => values)).toEqual([
+      { key: "redis.password", kind: "a placeholder that nothing has replaced" },
+    ]);
   });
 });
 

@@ -4,9 +4,10 @@ import { decodeFrame, type Millis } from "@session-mesh/core";
 import { isLoopbackAddress } from "../addresses.js";
 import { REFUSAL_REMEDIES } from "../log-lines.js";
 import { deriveNamingKeys } from "../naming-keys.js";
-import { duration } from "../observe/finding.js";
+import { beginLine, duration } from "../observe/finding.js";
 import type { ClusterReport } from "../observe/inspector.js";
 import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "../options.js";
+import { falseSecrets } from "../settings/false-secrets.js";
 import {
   bareLinks,
   checkText,
@@ -65,6 +66,9 @@ class Examination {
   constructor(options: CheckedOptions) {
     const { cluster, secrets, idKey, listen, limits, tls } = options;
     this.#options = options;
+    for (const found of falseSecrets("", { secret: secrets, idKey })) {
+      this.#checks.push({ result: "failed", text: beginLine(found) });
+    }
     this.#idKeyPrints = deriveNamingKeys(cluster, idKey, nodeCrypto).idKeyPrints;
     this.#endpoint = {
       credentials: createCredentials(cluster, secrets, nodeCrypto),

@@ -17,6 +17,7 @@ export const PROBLEM_IDS = [
   "node-refused",
   "node-name-taken",
   "cookie-secrets-differ",
+  "false-secret",
   "storage-failing",
   "clock-off",
   "node-down",

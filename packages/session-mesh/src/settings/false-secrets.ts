@@ -2,7 +2,7 @@
  * What people leave in place of a secret. It is reported and still used, because a cluster that
  * runs with it would otherwise fall apart in the middle of an upgrade.
  */
-import { logLine } from "../log-lines.js";
+import { type Finding, finding } from "../observe/finding.js";
 
 /** Each pattern is narrow enough that no generated secret matches it. */
 const KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
@@ -32,10 +32,16 @@ export function isComment(line: string): boolean {
   return /\s/.test(text) || text.length < 14 || /^([A-Z]?[a-z\W_]*|[A-Z\W_]*)$/.test(text);
 }
 
-/** The log lines for those values of a setting that anyone could guess. They quote no value. */
-export function falseSecrets(key: string, value: string | readonly string[] | undefined): string[] {
-  const kinds = [value ?? []].flat().flatMap((secret) => kindOf(secret) ?? []);
-  return [...new Set(kinds)].map((kind) => logLine("SM_FALSE_SECRET", { key, kind }));
+/** The problems of those settings that anyone could guess. They quote no value. */
+export function falseSecrets(
+  node: string,
+  settings: Readonly<Record<string, string | readonly string[] | undefined>>,
+): Finding[] {
+  return Object.entries(settings).flatMap(([key, value = []]) => {
+    const kind = [value].flat().map(kindOf).find(Boolean);
+    const about = { id: "false-secret", node, subject: key } as const;
+    return kind ? [finding(about, "SM_FALSE_SECRET", { key, kind })] : [];
+  });
 }
 
 function kindOf(secret: string): string | undefined {

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
+import { doctor } from "../command/doctor.js";
 import { createMesh } from "../create-mesh.js";
 import { checkOptions } from "../options.js";
 import { falseSecrets } from "./false-secrets.js";
@@ -30,19 +31,29 @@ test.each([
   ["# session-mesh secret", "comment"],
   ["CHANGE_ME_IN_PRODUCTION", "example"],
 ])("%s is reported as a %s", (secret, kind) => {
-  expect(falseSecrets("secret", secret)).toEqual([expect.stringContaining(kind)]);
+  expect(falseSecrets("a", { secret })[0]?.values["kind"]).toContain(kind);
 });
 
 test("generated secrets are not reported, even those that begin with a slash", () => {
   const secrets = Array.from({ length: 20_000 }, (_, index) =>
     createHash("sha256").update(String(index)).digest("base64"),
   );
-  expect(falseSecrets("secret", [...secrets, "#x7Kq$9zLm!2Vb8&w"])).toEqual([]);
+  expect(falseSecrets("a", { secret: [...secrets, "#x7Kq$9zLm!2Vb8&w"] })).toEqual([]);
 });
 
-test("a node with a placeholder as its secret starts, and says so", async () => {
+test("a node with a placeholder as its secret starts, and log, status and doctor say so", async () => {
   const lines: string[] = [];
   const starting = createMesh({ secret: "${SESSION_MESH_SECRET}", log: (l) => lines.push(l) });
-  await (await starting).close();
-  expect(lines).toContainEqual(expect.stringMatching(/`secret` is no secret.*SM_FALSE_SECRET/));
+  const mesh = await starting;
+  const problems = mesh.problems.list();
+  await mesh.close();
+  expect(problems).toMatchObject([{ id: "false-secret" }]);
+  const { code, lines: checks } = await doctor(
+    async () => ({ secret: "/etc/session-mesh/secret" }),
+    0,
+  );
+  expect([code, checks.join()]).toEqual([1, expect.stringContaining("no secret but a path")]);
+  expect(lines).toContainEqual(
+    expect.stringMatching(/`secret` of this node is no secret.*SM_FALSE_SECRET/),
+  );
 });

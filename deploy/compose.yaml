@@ -1,0 +1,81 @@
+# Two Tomcats with their sidecars, behind nginx at http://localhost:8080. Build the images of
+# Dockerfile and tomcat/Dockerfile, and make the keys in this directory:
+#   mkdir -m 700 keys
+#   for name in secret id-key redis-password tomcat-key; do openssl rand -hex 32 > keys/$name; done
+#   chmod 644 keys/*    # for the containers' user; the directory keeps others out
+name: shop
+
+x-locked: &locked
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  restart: unless-stopped
+
+x-settings: &settings
+  SESSION_MESH_LISTEN_PORT: "7946"
+  SESSION_MESH_SEEDS: sidecar-1:7946,sidecar-2:7946
+  SESSION_MESH_SECRET_FILE: /run/secrets/secret
+  SESSION_MESH_ID_KEY_FILE: /run/secrets/id-key
+  SESSION_MESH_REDIS_PASSWORD_FILE: /run/secrets/redis-password
+  SESSION_MESH_STORAGE_DATA_DIR: /data/sessions
+
+x-sidecar: &sidecar
+  <<: *locked
+  image: registry.example.org/session-mesh:0.6.0
+  secrets: [secret, id-key, redis-password]
+  tmpfs: [/tmp]
+  stop_grace_period: 35s
+
+x-tomcat: &tomcat
+  <<: *locked
+  image: registry.example.org/shop:1
+  secrets: [tomcat-key, redis-password]
+  tmpfs:
+    - /tmp
+    - /usr/local/tomcat/logs:mode=1777
+    - /usr/local/tomcat/temp:mode=1777
+    - /usr/local/tomcat/work:mode=1777
+  stop_grace_period: 35s
+
+services:
+  sidecar-1:
+    <<: *sidecar
+    environment:
+      <<: *settings
+      SESSION_MESH_NODE: sidecar-1
+      SESSION_MESH_LISTEN_HOST: 0.0.0.0
+      SESSION_MESH_ADVERTISE: sidecar-1:7946
+    volumes: ["data-1:/data"]
+  sidecar-2:
+    <<: *sidecar
+    environment:
+      <<: *settings
+      SESSION_MESH_NODE: sidecar-2
+      SESSION_MESH_LISTEN_HOST: 0.0.0.0
+      SESSION_MESH_ADVERTISE: sidecar-2:7946
+    volumes: ["data-2:/data"]
+  tomcat-1:
+    <<: *tomcat
+    network_mode: service:sidecar-1
+    depends_on: [sidecar-1]
+  tomcat-2:
+    <<: *tomcat
+    network_mode: service:sidecar-2
+    depends_on: [sidecar-2]
+  balancer:
+    <<: *locked
+    image: nginxinc/nginx-unprivileged:stable
+    ports: ["127.0.0.1:8080:8080"]
+    volumes: ["./nginx.conf:/etc/nginx/conf.d/default.conf:ro"]
+    tmpfs: [/tmp]
+    depends_on: [tomcat-1, tomcat-2]
+
+secrets:
+  secret: { file: keys/secret }
+  id-key: { file: keys/id-key }
+  redis-password: { file: keys/redis-password }
+  tomcat-key: { file: keys/tomcat-key }
+
+volumes:
+  data-1:
+  data-2:
