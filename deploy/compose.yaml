@@ -29,7 +29,9 @@ x-sidecar: &sidecar
 x-tomcat: &tomcat
   <<: *locked
   image: registry.example.org/shop:1
-  secrets: [tomcat-key, redis-password]
+  secrets:
+    - { source: tomcat-key, target: /run/keys/tomcat-key }
+    - { source: redis-password, target: /run/keys/redis-password }
   tmpfs:
     - /tmp
     - /usr/local/tomcat/logs:mode=1777

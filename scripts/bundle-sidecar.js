@@ -4,7 +4,7 @@
  *
  * `lmdb`, which has native code, is installed beside it by users that need storage.
  */
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { constantVersion } from "./constant-version.js";
@@ -49,7 +49,7 @@ cpSync(`${lua}/THIRD_PARTY_NOTICES.md`, `${OUT}/dist/redis_lua.NOTICES.md`);
 cpSync(`${lua}/LICENSE`, `${OUT}/dist/redis_lua.LICENSE`);
 writeFileSync(`${OUT}/dist/THIRD-PARTY-LICENSES.txt`, licencesOf(metafile));
 const jars = "../../packages/tomcat/dist/jars";
-if (existsSync(jars)) cpSync(jars, `${OUT}/dist/jars`, { recursive: true });
+if (!process.argv.includes("--no-jars")) cpSync(jars, `${OUT}/dist/jars`, { recursive: true });
 cpSync("../visualizer/dist", `${OUT}/visualizer`, { recursive: true });
 cpSync("../../deploy/systemd/session-mesh.service", `${OUT}/dist/session-mesh.service`);
 cpSync("../../packages/tomcat/java", `${OUT}/java`, { recursive: true });

@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { TomcatJarError } from "../packages/tomcat/src/compile-jar.js";
 import { buildJars } from "../packages/tomcat/src/place-jars.js";
-import { checkRuntime, endOfLifeWarning } from "./runtime.js";
+import { checkRuntime, endOfLifeWarning, type Runtime } from "./runtime.js";
 import { DEBIAN_ARCHITECTURE, type Standalone, writeDeb, writeTarball } from "./standalone.js";
 import { Missing, ROOT, run } from "./tools.js";
 
@@ -21,7 +21,6 @@ const USAGE = `Usage: npm run pack -- [OPTIONS]
   --out DIRECTORY         where to write; default: the root of the clone`;
 
 const SIDECAR = join(ROOT, "apps/sidecar/dist/package");
-const JARS = join(ROOT, "packages/tomcat/dist/jars");
 
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as {
   version: string;
@@ -78,8 +77,7 @@ function write(name: Name, file: string): void {
 function writeStandalone(file: string, archive: (file: string, parts: Standalone) => void): void {
   const licence = options["runtime-license"];
   const path = options.runtime ? fromCaller(options.runtime) : process.execPath;
-  const runtime = checkRuntime(path, licence && fromCaller(licence));
-  if (noJars) throw new Missing(noJars);
+  const runtime = checkAll(path, licence && fromCaller(licence));
   const stage = mkdtempSync(join(tmpdir(), "session-mesh-pack-"));
   try {
     archive(file, { version, runtime, sidecar: SIDECAR, stage, gzipLevel });
@@ -90,6 +88,18 @@ function writeStandalone(file: string, archive: (file: string, parts: Standalone
   if (warning) warnings.add(warning);
 }
 
+/** Names all that is missing at once. */
+function checkAll(path: string, licence: string | undefined): Runtime {
+  try {
+    const runtime = checkRuntime(path, licence);
+    if (!noJars) return runtime;
+  } catch (error) {
+    if (!noJars || !(error instanceof Missing)) throw error;
+    throw new Missing(`${noJars} ${error.message}`);
+  }
+  throw new Missing(noJars);
+}
+
 /** Returns why the jars are missing, if they are. */
 function buildSidecar(): string | undefined {
   let problem: string | undefined;
@@ -98,13 +108,12 @@ function buildSidecar(): string | undefined {
     buildJars();
   } catch (error) {
     if (!(error instanceof TomcatJarError)) throw error;
-    rmSync(JARS, { recursive: true, force: true });
     const detail = error.message.includes("SM_JAR_COMPILE") ? `\n${error.message}` : "";
     problem =
       "The jars for Tomcat cannot be built. Install a JDK and Tomcat's libraries " +
       `(Debian: apt install default-jdk-headless libtomcat10-java), and pack again.${detail}`;
   }
-  run(process.execPath, "scripts/bundle-sidecar.js");
+  run(process.execPath, "scripts/bundle-sidecar.js", ...(problem ? ["--no-jars"] : []));
   return problem;
 }
 

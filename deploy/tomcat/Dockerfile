@@ -1,4 +1,4 @@
-# Tomcat with the Manager. Put your application beside this file as a .war, then:
+# Tomcat with the Manager. Put your application beside this file as ROOT.war, then:
 #   docker build -t registry.example.org/shop:1 deploy/tomcat
 FROM registry.example.org/session-mesh:0.6.0 AS sidecar
 RUN ["session-mesh", "tomcat-jar", "/tmp/jars"]

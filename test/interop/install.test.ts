@@ -1,5 +1,5 @@
 /**
- * The sidecar as its users get it: packed and installed by the lines of docs/SIDECAR.md, outside of
+ * The sidecar as its users get it: packed, and installed by the line of docs/INSTALL.md, outside of
  * this repository.
  */
 import { execFile } from "node:child_process";
@@ -16,17 +16,17 @@ const scratch = scratchDirectory();
 afterAll(() => scratch.remove());
 
 test("two sidecars installed as documented form a mesh", async () => {
-  const document = readFileSync(join(ROOT, "docs/SIDECAR.md"), "utf8");
-  const [, lines = ""] = /^```sh\n([\s\S]*?)^```$/m.exec(document) ?? [];
+  const document = readFileSync(join(ROOT, "docs/INSTALL.md"), "utf8");
+  const [line = ""] = /^npm install -g .*/m.exec(document) ?? [];
   // `npm test` has built. The file and the system's directories are this test's own.
-  const packing = `npm pack ./apps/sidecar/dist/package --pack-destination ${scratch.path}`;
-  const script = lines
-    .replace("npm run pack", `node apps/sidecar/bundle.js && ${packing}`)
-    .replace(" session-mesh-cli", ` ${scratch.path}/session-mesh-cli`);
+  const packing = `node --import tsx scripts/pack.ts --only sidecar --out ${scratch.path}`;
+  const script = `${packing}; ${line.replace(" session-mesh-cli", ` ${scratch.path}/session-mesh-cli`)}`;
   const prefix = join(scratch.path, "usr");
   const env = { ...process.env, npm_config_prefix: prefix };
   await promisify(execFile)("sh", ["-ec", script], { cwd: ROOT, env });
-  const [one, two] = await startSidecars(2, {}, [join(prefix, "bin/session-mesh")]);
+  const [one, two] = await startSidecars(2, { admin: { port: 0 } }, [
+    join(prefix, "bin/session-mesh"),
+  ]);
   if (!one || !two) throw new Error("no two sidecars");
   try {
     const [writer, reader] = [
@@ -35,6 +35,7 @@ test("two sidecars installed as documented form a mesh", async () => {
     ];
     expect(String(await writer.call("SET", "user", "ada"))).toBe("OK");
     expect(String(await reader.call("GET", "user"))).toBe("ada");
+    expect((await fetch(`${one.admin}/visualizer/`)).status).toBe(200);
     writer.close();
     reader.close();
   } finally {

@@ -3,10 +3,12 @@
  * whose root is an overlay over this machine's: what it changes stays in memory, and it has no Node.
  */
 import { execFile, execFileSync } from "node:child_process";
-import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
+import { promisify } from "node:util";
 import { Program, scratchDirectory } from "../kit/index.js";
 import { type Machine, NamespaceNetwork } from "../processes/namespaces.js";
+import { ROOT } from "../tidy/sources.js";
 
 const ENVIRONMENT = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/root", LC_ALL: "C.UTF-8" };
 
@@ -139,4 +141,14 @@ export async function openSite(count: number): Promise<Site> {
     throw error;
   }
   return { network, servers, close };
+}
+
+/** Writes packages for such machines. `npm test` has built. */
+export async function pack(only: string, out: string): Promise<void> {
+  // The Node that runs the tests in CI comes from conda-forge, and needs libraries of its own.
+  const runtime = ["/usr/bin/node", "/usr/local/bin/node"].find(existsSync) ?? process.execPath;
+  const options = ["--only", only, "--gzip", "1", "--out", out, "--runtime", runtime];
+  await promisify(execFile)("node", ["--import", "tsx", "scripts/pack.ts", ...options], {
+    cwd: ROOT,
+  });
 }

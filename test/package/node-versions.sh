@@ -38,3 +38,15 @@ for version in $versions; do
     echo "Node $(node --version): built, installed, main job and sidecar run"
   )
 done
+
+# Debian 12 has Node 18.
+version=18
+node="$folder/node-$version"
+micromamba create --yes --quiet --prefix "$node" --channel conda-forge "nodejs=$version" >/dev/null
+modules="$folder/app-20/node_modules"
+for program in "$modules/@session-mesh/cli/dist/main.js" "$modules/session-mesh/dist/command/bin.js" \
+  scripts/check-node.js; do
+  said=$("$node/bin/node" "$program" 2>&1) || true
+  check "$program" "1 1" echo "$(echo "$said" | wc -l)" "$(echo "$said" | grep -c 'needs Node 20.19')"
+done
+echo "Node $version: refused in one sentence"

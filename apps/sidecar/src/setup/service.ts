@@ -1,7 +1,7 @@
 /** The service: its user, its systemd unit, and its start. */
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { hostPort } from "session-mesh/records";
@@ -26,11 +26,8 @@ const UNIT_TEMPLATES = [join(HERE, UNIT), join(HERE, "../../../../deploy/systemd
 
 /** The words that run this program on a machine without Node on its path. */
 function ownCommand(): string[] {
-  const main = realpathSync(process.argv[1] ?? "");
-  const launcher = join(dirname(main), "../bin/session-mesh");
-  if (!existsSync(launcher)) return [process.execPath, main];
-  const isPackaged = existsSync(PACKAGED_COMMAND) && realpathSync(PACKAGED_COMMAND) === launcher;
-  return [isPackaged ? PACKAGED_COMMAND : launcher];
+  const launcher = process.env["_SESSION_MESH_LAUNCHER"];
+  return launcher ? [resolve(launcher)] : [process.execPath, realpathSync(process.argv[1] ?? "")];
 }
 
 /** Creates the service's user if it is missing, and checks that it can run this program. */
@@ -42,7 +39,7 @@ export function prepareUser(changes: Changes): Account {
   }
   const account = findAccount(SERVICE);
   if (!account) throw setupError("SM_SETUP_USER", { user: SERVICE });
-  for (const path of ownCommand()) {
+  for (const path of [...ownCommand(), HERE]) {
     // The unit hides home directories and /tmp from the service.
     const isHidden = hasSystemd() && /^\/(home|root|tmp|var\/tmp)\//.test(path);
     const { status } = spawnSync("/bin/sh", ["-c", 'test -r "$0"', path], { ...account, cwd: "/" });

@@ -1,0 +1,37 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { KnownPeers } from "./known-peers.js";
+
+const [A, B] = ["ws://10.0.0.5:7946", "ws://10.0.0.6:7946"];
+const HOUR = 3_600_000;
+const START = Date.UTC(2030, 0);
+
+function newFile(): string {
+  const folder = mkdtempSync(join(tmpdir(), "session-mesh-peers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return join(folder, "peers.json");
+}
+
+const open = (file: string): KnownPeers => new KnownPeers(file, (line) => expect.fail(line));
+
+test("a peer is dropped after a week with others, but not after a month in which all were down", async () => {
+  const file = newFile();
+  await open(file).saw([A, B], START);
+  const peers = open(file);
+  const backAt = START + 720 * HOUR;
+  for (let hours = 0; hours <= 160; hours += 2) await peers.saw([A], backAt + hours * HOUR);
+  expect(open(file).addresses).toEqual([A, B]);
+  for (let hours = 162; hours <= 170; hours += 2) await peers.saw([A], backAt + hours * HOUR);
+  expect(open(file).addresses).toEqual([A]);
+});
+
+test("a damaged file is reported and replaced", async () => {
+  const file = newFile();
+  writeFileSync(file, '{ "no address": 1 }');
+  const lines: string[] = [];
+  await new KnownPeers(file, (line) => lines.push(line)).saw([A], START);
+  expect(lines).toEqual([expect.stringContaining("SM_PEERS_FILE")]);
+  expect(open(file).addresses).toEqual([A]);
+});

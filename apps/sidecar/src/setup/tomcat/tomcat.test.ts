@@ -1,0 +1,112 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { zipSync } from "fflate";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
+import { findBase, findVersion } from "./find.js";
+import { findOverrides } from "./overrides.js";
+
+const LINE = managerLine({ allow: "*" });
+
+function tomcatWith(files: Record<string, string | Uint8Array>): string {
+  const base = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
+  onTestFinished(() => rmSync(base, { recursive: true }));
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(base, path)), { recursive: true });
+    writeFileSync(join(base, path), content);
+  }
+  return base;
+}
+
+const zipOf = (name: string, text: string): Uint8Array => zipSync({ [name]: Buffer.from(text) });
+
+describe("context.xml", () => {
+  test.each([
+    "<Context>\n  <!-- <Manager pathname='x'/> </Context> -->\n</Context>\n<!-- </Context> -->\n",
+    '\xef\xbb\xbf<?xml version="1.0"?>\r\n<!-- M\xc3\xbcller, M\xfcller -->\r\n<Context a="b>">\r\n\t</Context >',
+    '<Context><Manager pathname=""/></Context>',
+    '<Context>\n  <Manager className="a--b">\n    <!-- disk --> <Store/>\n  </Manager>\n</Context>',
+    '<!DOCTYPE Context [<!ENTITY db SYSTEM "db.xml">]>\n<Context>&db;</Context>',
+  ])("gets one active Manager, and is then restored byte for byte: %j", (text) => {
+    const edited = withManager(text, "file", LINE);
+    const active = managersOf(edited, "file").map(({ start, end }) => edited.slice(start, end));
+    expect(active).toEqual([LINE]);
+    expect(withManager(edited, "file", managerLine({}))).toBe(edited);
+    expect(withoutManager(edited, "file")).toBe(text);
+  });
+
+  test("that is one empty element is opened", () => {
+    expect(withManager('<Context a="b"/>\r\n', "file", LINE)).toBe(
+      `<Context a="b">\r\n    ${LINE}\r\n</Context>\r\n`,
+    );
+  });
+
+  test("keeps a path with markup in it as text", () => {
+    const keyFile = '/opt/R&D "ü"/<key>';
+    const edited = withManager("<Context/>", "file", managerLine({ keyFile }));
+    expect(managersOf(edited, "file")[0]?.attributes["keyFile"]).toBe(keyFile);
+  });
+
+  test("that is broken is refused without its content", () => {
+    const edit = (): string =>
+      withManager('<Context>\n<Resource password="hunter2">', "file", LINE);
+    expect(edit).toThrow(/^Cannot read file \(.*line 2[^\n]*$/);
+    expect(edit).not.toThrow("hunter2");
+  });
+});
+
+test("own Managers and Clusters are found wherever Tomcat reads them, but not in comments", () => {
+  const own = "<Context><Manager/></Context>";
+  const base = tomcatWith({
+    "conf/server.xml":
+      '<Server><Service><Engine name="E"><Cluster><Manager/></Cluster><Host name="h" appBase="apps"/></Engine></Service></Server>',
+    "conf/E/h/admin.xml": own,
+    "conf/E/h/quiet.xml": "<Context><!-- <Manager/> --></Context>",
+    "apps/blog/META-INF/context.xml": `<Context>${LINE}</Context>`,
+    "apps/shop.war": zipOf("META-INF/context.xml", own),
+    "apps/plain.war": zipOf("index.html", own),
+    "apps/torn.war": "PK",
+  });
+  expect(findOverrides(base).map(({ kind, file }) => `${kind} ${relative(base, file)}`)).toEqual([
+    "cluster conf/server.xml",
+    "manager conf/E/h/admin.xml",
+    "mesh-manager apps/blog/META-INF/context.xml",
+    "manager apps/shop.war",
+    "unreadable apps/torn.war",
+  ]);
+});
+
+describe("Tomcat's version", () => {
+  const withJar = (number: string, more = {}): string =>
+    tomcatWith({
+      "lib/catalina.jar": zipOf(
+        "org/apache/catalina/util/ServerInfo.properties",
+        `server.number=${number}\n`,
+      ),
+      ...more,
+    });
+
+  test.each([
+    ["9.0.98.0", "9"],
+    ["10.1.34.0", "10"],
+    ["11.0.2.0", "10"],
+  ])("%s gets the jar for %s", (number, release) => {
+    expect(findVersion(withJar(number)).release).toBe(release);
+  });
+
+  test.each(["8.5.100.0", "10.0.27.0"])("%s is refused", (number) => {
+    expect(() => findVersion(withJar(number))).toThrow("Use Tomcat 9, 10.1 or 11");
+  });
+
+  test("comes from web.xml if the jar hides it", () => {
+    const base = withJar("", { "conf/web.xml": '<?xml version="1.0"?><web-app\n  version="4.0">' });
+    expect(findVersion(base)).toEqual({ version: "9.0", release: "9" });
+  });
+});
+
+test("a Tomcat is found by its directory or its conf, and nowhere else", () => {
+  const base = tomcatWith({ "conf/server.xml": "", "lib/x": "" });
+  expect([findBase(`${base}/`), findBase(`${base}/conf`)]).toEqual([base, base]);
+  expect(() => findBase(`${base}/lib`)).toThrow("Found no Tomcat");
+});
