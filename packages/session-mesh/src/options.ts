@@ -97,7 +97,10 @@ export interface MeshOptions {
   readonly acks?: number | "all";
   /** How long a commit waits for acknowledgements. @default 100 */
   readonly ackDeadlineMs?: Duration;
-  /** After how long a node whose seeds are all unreachable is ready alone. @default 10_000; in Kubernetes 45_000 */
+  /**
+   * After how long a node whose seeds are all unreachable is ready alone. Default: 10 s, or 45 s
+   * where a seed is a DNS name that stands for this node too, as in Kubernetes.
+   */
   readonly joinGraceMs?: Duration;
   /** Never ready before a seed was joined. @default false */
   readonly requirePeers?: boolean;

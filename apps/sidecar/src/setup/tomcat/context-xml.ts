@@ -2,7 +2,7 @@
 import { setupError } from "../setup-error.js";
 import { type Element, escapeAttribute, parseRoot } from "./xml.js";
 
-export const MESH_MANAGER = "sessionmesh.tomcat.MeshManager";
+const MESH_MANAGER = "sessionmesh.tomcat.MeshManager";
 
 /** A context has one Manager, so another one waits in a comment until `uninstall`. */
 const DISABLED = "<!-- disabled by session-mesh: ";
