@@ -174,7 +174,7 @@ export const ERRORS = {
   SM_VISUALIZER_NOT_FOUND: {
     code: "option",
     problem: "The `visualizer` directory {directory} does not contain {file}.",
-    remedy: "Set `visualizer: true` for the page in this package.",
+    remedy: "Build the page there, or set `visualizer: true` for the one in this package.",
   },
 
   // Ports
