@@ -107,9 +107,9 @@ function withoutWriters(command: string | undefined, frame: Frame): Frame {
 function stored({ records }: Mesh): string[] {
   const sessions = Array.from({ length: PARTITION_COUNT }, (_, at) => records.held(at)).flat();
   return sessions.sort().flatMap((session) => {
-    const [copy, read] = [records.describe(session), records.read(session)];
-    if (!copy || !("value" in read)) return [];
-    const [name, end] = ["n", "x"].map((field) => copy.fields.get(field)?.value);
+    const [copy, read] = [records.get(session, "envelope"), records.read(session)];
+    if (copy.status !== "held" || copy.isDeleted || !("value" in read)) return [];
+    const [name, end] = [copy.fields.get("n")?.value, copy.exactEndMs];
     const facts = [session, name, end, copy.idleMs, copy.absoluteExpiresAtMs, read.value];
     return JSON.stringify(facts, (_, value: unknown) =>
       value instanceof Uint8Array ? Buffer.from(value).toString("hex") : value,

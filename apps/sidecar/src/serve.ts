@@ -75,6 +75,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
   if (admin) opened.push(() => admin.close());
   const keyspace = new Keyspace(mesh, config.keys);
+  mesh.problems.addSource(() => keyspace.problems());
   mesh.inspector.namesOf = (id) => sessionsOfId(keyspace, id);
   const onFailure = failureLogger(mesh, log);
   const doors: SocketDoor[] = [];

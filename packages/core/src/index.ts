@@ -98,7 +98,9 @@ export {
   resetCounter,
 } from "./session/diff.js";
 export { DIGEST_VERSION } from "./session/digests.js";
-export { beyond, dominates, EXACT_END, joinVectors, shownSince } from "./session/envelope.js";
+export { beyond, dominates, joinVectors, shownSince } from "./session/envelope.js";
+export { EXACT_END } from "./session/field-names.js";
+export type { GenerationChange } from "./session/generation-commit.js";
 export { fieldKey } from "./session/keys.js";
 export type { InspectedCopy, Inspection } from "./session/table.js";
 export {

@@ -7,7 +7,7 @@
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { type Hlc, hlcAfter, type Millis, type SessionId } from "./ids.js";
+import { type Bytes, type Hlc, HLC_ZERO, hlcAfter, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
@@ -30,6 +30,9 @@ import {
   versionOf,
   writerIn,
 } from "./session/envelope.js";
+import { EXACT_END } from "./session/field-names.js";
+import { type GenerationChange, intoGeneration } from "./session/generation-commit.js";
+import { generationsIn, hasGenerations, isDeleted } from "./session/generations.js";
 import { type Session, SessionDocument } from "./session/session.js";
 import { readSnapshot, type Snapshot, type View } from "./session/view.js";
 import type { Storage } from "./storage.js";
@@ -126,7 +129,34 @@ export class SessionState {
   }
 
   get idleMs(): Millis {
-    return this.#envelope.idleMs;
+    return generationsIn(this.fields)?.ttlMs || this.#envelope.idleMs;
+  }
+
+  /** The end that a shell gave as `EXACT_END`. Undefined for never, and past if it is deleted. */
+  get exactEndMs(): Millis | undefined {
+    const endMs = generationsIn(this.fields)?.endMs ?? (this.fields.get(EXACT_END)?.value || null);
+    const isEnd = typeof endMs === "number" && Number.isFinite(endMs);
+    return isEnd ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
+  }
+
+  /** Whether it can be deleted and created again. Version 0.5 would misread such a session. */
+  get hasGenerations(): boolean {
+    return hasGenerations(this.fields);
+  }
+
+  /** All its generations have ended. It stays live only as the proof of that. */
+  get isDeleted(): boolean {
+    return isDeleted(this.fields);
+  }
+
+  /** About what it takes when it is packed. */
+  get bytes(): Bytes {
+    return this.#session.takenBytes;
+  }
+
+  /** The clock of the latest commit to it on any node, as of now. */
+  get clock(): Hlc {
+    return this.#session.hlcMax;
   }
 
   /** It stands in for one that may live on an unreachable member (P9). */
@@ -199,6 +229,8 @@ export interface LocalCommit {
   readonly idleMs?: Millis | undefined;
   /** Named fields of the envelope, which only the shell interprets. */
   readonly fields?: ShellFields | undefined;
+  /** Begins or deletes a generation. Only once the cluster is upgraded, or the session has one. */
+  readonly generation?: GenerationChange | undefined;
   /** Creates the session unless it exists or has a tombstone. Lifetimes default to the limits. */
   readonly birth?: Birth | undefined;
   /** The change adds no data, so it is accepted at `sessionsBytesMax` (P14). */
@@ -255,7 +287,7 @@ export class LocalSessions {
   commit(id: SessionId, change: LocalCommit): CommitResult {
     const { table } = this.#sessions;
     const { limits, writer: own } = this.#context.config;
-    const { operations, birth } = change;
+    const { operations, birth, generation } = change;
     const nowMs = this.#sessions.nowMs();
     const known = table.get(id);
     const lifetime = known && lifetimeAt(known, nowMs);
@@ -265,29 +297,34 @@ export class LocalSessions {
     const isIdleChange = idleMs !== undefined && idleMs !== known?.idleMs;
     const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
     const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
-    if (known && !isChange && !isStandIn) return this.touch(id);
-    const limit = this.#refuseAtLimit(id, !known, change);
+    if (known && !isChange && !isStandIn && !generation) return this.touch(id);
+    const limit = this.#refuseAtLimit(id, known, change);
     if (limit) return { status: "full", limit };
 
     const session = known ?? this.#create(id, birth ?? {});
     const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);
     this.#sessions.sawClock(hlc);
-    const life = isStandIn ? hlc : shownSince(session);
+    const seen = known ? known.hlcMax : HLC_ZERO;
+    const wanted = { operations, idleMs, fields: change.fields, generation };
+    const writes = intoGeneration(wanted, session.unknown, { hlc, seen, nowMs });
+    // A generation hides an expired one by itself.
+    const isNewLife = isStandIn && !generation;
+    const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
     const isNewAuthor = known
       ? this.#hasForgottenCommits(known)
       : isStandIn || this.room.mayHaveDropped(id);
     const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
-    let { fields } = change;
-    if (isStandIn || isNewAuthor) {
+    let { fields } = writes;
+    if (isNewLife || isNewAuthor) {
       const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs };
-      const begun = isStandIn ? beginningOf(beginning, known) : continuationOf(beginning, session);
+      const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }
     const item = table.commit(session, {
-      operations,
+      operations: writes.operations,
       removalsMax: limits.listRemovalsMax,
       counterWriter: counterWriterIn(life, { author, own }),
-      idleMs,
+      idleMs: writes.idleMs,
       fields,
       nowMs,
       stamp: { hlc, writer: author },
@@ -296,6 +333,12 @@ export class LocalSessions {
     if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
     session.pushedSeq = this.#push(item);
     return { status: "committed", seq: session.pushedSeq, rev: item.commit?.rev ?? 0 };
+  }
+
+  tick(): void {
+    for (const id of this.room.tick()) {
+      this.commit(id, { operations: [], generation: { kind: "release" } });
+    }
   }
 
   touch(id: SessionId): CommitResult {
@@ -349,9 +392,16 @@ export class LocalSessions {
     return { status: "destroyed", regeneratedAtMs: tombstone.regeneratedAtMs };
   }
 
-  #refuseAtLimit(id: SessionId, isBirth: boolean, change: LocalCommit): RoomLimit | undefined {
-    if (change.isVital === true || (isBirth && change.birth?.isAdmitted === true)) return undefined;
-    if (isBirth) return this.room.refusal("session", id);
+  #refuseAtLimit(
+    id: SessionId,
+    known: Session | undefined,
+    change: LocalCommit,
+  ): RoomLimit | undefined {
+    const kind = change.generation?.kind;
+    if (change.isVital === true || kind === "delete") return undefined;
+    if (!known) return change.birth?.isAdmitted ? undefined : this.room.refusal("session", id);
+    // Users who are logged in take and release their locks.
+    if (kind === "begin" && isDeleted(known.unknown)) return this.room.refusal("replacement", id);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
     return isGrowth ? this.room.refusal("growth", id) : undefined;
   }

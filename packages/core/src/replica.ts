@@ -468,7 +468,7 @@ export class Replica {
     for (const { peer, writer } of this.#membership.tick()) this.#forgetProcess(peer, writer);
     this.#upgrade.tick();
     this.#sessions.table.tick();
-    this.#local.room.tick();
+    this.#local.tick();
     this.#join.tick();
     this.#audits.tick();
     this.#catchUp.tick();
@@ -544,6 +544,11 @@ export class Replica {
   /** The limit that leaves no room for a session in place of another. Ask before destroying that. */
   refusalOfReplacement(): RoomLimit | undefined {
     return this.#local.room.refusal("replacement");
+  }
+
+  /** How full the limits are that refuse sessions. */
+  get fill(): ReplicaStatus["fill"] {
+    return this.#local.room.fill;
   }
 
   /** Marks a session as used. This is a write only once in each quantum of its idle time. */
@@ -718,7 +723,7 @@ export class Replica {
       members: this.members,
       seq: this.seq,
       sessions: table.counts,
-      fill: this.#local.room.fill,
+      fill: this.fill,
       unreadableCount: unreadable.count,
       logFill: this.#pusher.log.fill,
       storage: this.#storage.status,

@@ -6,17 +6,23 @@
  *   in the reserve    existing sessions still grow and change their ids
  *   beyond it         only changes that add nothing are accepted
  *
- * Changes from peers are never refused.
+ * Changes from peers are never refused. Deleted sessions count against neither limit: they have a
+ * budget of their own, beyond which the oldest expire.
  */
 import type { Context } from "./context.js";
 import { type Millis, PARTITION_COUNT, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
-import { expiresAtMs } from "./session/envelope.js";
+import { expiresAtMs, lifetimeAt } from "./session/envelope.js";
+import { isDeleted } from "./session/generations.js";
+import type { Session } from "./session/session.js";
 
 /** How far beyond a limit the users that are logged in can go on, as a share of the limit. */
 const RESERVE = 1 / 8;
+
+/** The budget of deleted sessions, as a share of `sessionsBytesMax`. */
+const DELETED_SHARE = 1 / 8;
 
 /** A few milliseconds of searching for expired sessions. */
 const CHECKS_PER_CALL = 20_000;
@@ -38,6 +44,7 @@ export class Room {
   /** When each partition may be searched again, on the monotonic clock. */
   readonly #dueAtMs: Millis[] = new Array<Millis>(PARTITION_COUNT).fill(Number.NEGATIVE_INFINITY);
   #nextPartition = 0;
+  #nextDeletedPartition = 0;
   /** Until when peers may take a new session for one that was dropped early under the same id. */
   #ambiguousUntilMs: Millis = 0;
 
@@ -56,8 +63,19 @@ export class Room {
   /** How full each limit is. 1 is the limit, and merging can exceed it. */
   get fill(): Readonly<Record<RoomLimit, number>> {
     const { sessionsMax, sessionsBytesMax } = this.#context.limits;
-    const { hot, cold, bytes } = this.#sessions.table.counts;
-    return { sessionsMax: (hot + cold) / sessionsMax, sessionsBytesMax: bytes / sessionsBytesMax };
+    const used = this.#used;
+    return {
+      sessionsMax: used.sessionsMax / sessionsMax,
+      sessionsBytesMax: used.sessionsBytesMax / sessionsBytesMax,
+    };
+  }
+
+  get #used(): Record<RoomLimit, number> {
+    const { counts, deleted } = this.#sessions.table;
+    return {
+      sessionsMax: counts.hot + counts.cold - deleted.count,
+      sessionsBytesMax: counts.bytes - deleted.bytes,
+    };
   }
 
   /** Makes room if it can. Otherwise reports the limit that refuses, and returns it. */
@@ -66,16 +84,46 @@ export class Room {
     this.#dropExpired(kept);
     const limit = this.#reached(demand);
     if (limit === undefined) return undefined;
-    const { hot, cold, bytes } = this.#sessions.table.counts;
-    const value = limit === "sessionsMax" ? hot + cold : bytes;
-    this.#context.emit({ type: "limit-refused", limit, value });
+    this.#context.emit({ type: "limit-refused", limit, value: this.#used[limit] });
     return limit;
   }
 
-  /** A node that only merges has to make room too. */
-  tick(): void {
+  /** A node that only merges has to make room too. Returns the deleted sessions to let expire. */
+  tick(): SessionId[] {
     const { sessionsMax, sessionsBytesMax } = this.fill;
     if (sessionsMax > 1 || sessionsBytesMax > 1) this.#dropExpired(undefined);
+    return this.#deletedExcess > 0 ? this.#thinDeleted() : [];
+  }
+
+  get #deletedExcess(): number {
+    const budget = this.#context.limits.sessionsBytesMax * DELETED_SHARE;
+    return this.#sessions.table.deleted.bytes - budget;
+  }
+
+  /**
+   * Drops those that have expired, and picks the older half of the others. They expire by a commit,
+   * because audits would bring back what only this node has dropped.
+   */
+  #thinDeleted(): SessionId[] {
+    const { table } = this.#sessions;
+    const nowMs = this.#sessions.nowMs();
+    const picked: SessionId[] = [];
+    for (let i = 0, checks = 0; i < PARTITION_COUNT && checks < CHECKS_PER_CALL; i++) {
+      if (this.#deletedExcess <= 0) break;
+      const partition = this.#nextDeletedPartition;
+      this.#nextDeletedPartition = (partition + 1) % PARTITION_COUNT;
+      const kept: Session[] = [];
+      for (const id of table.ids(partition)) {
+        checks += 1;
+        const session = table.get(id);
+        if (!session || !isDeleted(session.unknown)) continue;
+        if (lifetimeAt(session, nowMs) === "live") kept.push(session);
+        else this.#dropIfDelivered(id);
+      }
+      kept.sort((a, b) => a.hlcMax - b.hlcMax);
+      for (const { id } of kept.slice(0, Math.ceil(kept.length / 2))) picked.push(id);
+    }
+    return picked;
   }
 
   /** Whether peers may still hold commits of this node to a session that it dropped early. */

@@ -78,6 +78,10 @@ export const LOG_LINES = {
     problem: "{node} is at {percent} % of {name}.",
     remedy: "Raise `limits.{name}`, or reduce the load.",
   },
+  SM_KEYS_FILL_NODE: {
+    problem: "These keys fill {node}: {prefixes}.",
+    remedy: "List those that are a cache in `keys.cache`, or raise the limit.",
+  },
   SM_LIMIT_REACHED: {
     problem: "Refused {count} writes or waits at the limit {name}.",
     remedy: "Raise `limits.{name}`, or find the client that causes them.",

@@ -135,6 +135,11 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.destroy(session, options));
   }
 
+  /** How full the limits are that refuse sessions. 1 is the limit. */
+  get fill(): Replica["fill"] {
+    return this.#runtime.run((replica) => replica.fill);
+  }
+
   /** Whether it is certain that no other member holds anything. */
   get isAlone(): boolean {
     return this.#runtime.run((replica) => replica.isAlone);

@@ -238,6 +238,9 @@ const keys = object({
   localKeys: texts("*_LOCK")
     .default(["*_LOCK", "*.lock.*", "lock:*"])
     .meta(notes("patterns of keys that stay on this node, such as locks")),
+  cache: texts("page:*")
+    .default([])
+    .meta(notes("patterns of keys that are evicted before a session is refused")),
   localKeysMax: count(0).default(100_000).meta(notes("number of local keys")),
   acks: acks()
     .default("all")

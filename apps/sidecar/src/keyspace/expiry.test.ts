@@ -8,8 +8,7 @@ const WRITTEN_AT_MS = 1_000_000;
 
 /** A copy that was told to end then. */
 function copyUntil(endMs: number): Copy {
-  const fields = new Map([["x", { join: "last", value: endMs }]]);
-  return { lifetime: "live", absoluteExpiresAtMs: 1e12, idleMs: TTL_MS, fields } as unknown as Copy;
+  return { lifetime: "live", absoluteExpiresAtMs: 1e12, idleMs: TTL_MS, exactEndMs: endMs } as Copy;
 }
 
 function changeAt(

@@ -1,7 +1,7 @@
 /**
  * When a key expires. In its envelope, `idleMs` is the last time to live and the field `x` is the
  * exact end; the latest write of each wins (M10). The envelope's own expiry only bounds how long
- * the bytes are kept.
+ * the bytes are kept. Core moves both into the key's generation, if it has one.
  *
  * Renewing the same time to live moves the end in steps, so that not every EXPIRE is replicated. A
  * command that writes anyway stores the exact end.
@@ -22,21 +22,12 @@ const ROOM = 1.1;
 /** This node's copy of a session. */
 export type Copy = SessionState;
 
-type Lifetimes = Pick<Copy, "fields" | "absoluteExpiresAtMs" | "lifetime">;
-
 /** What a change of the end does to the envelope. */
 type EndChange = Pick<LocalCommit, "idleMs" | "fields">;
 
-/** The exact end of a copy; undefined for never. */
-export function endOf(copy: Lifetimes): Millis | undefined {
-  const value = copy.fields.get(EXACT_END)?.value;
-  if (typeof value !== "number" || value <= 0) return undefined;
-  return Math.min(value, copy.absoluteExpiresAtMs);
-}
-
 /** Whether a copy is alive at a moment, whatever it holds. */
-export function isLive(copy: Lifetimes, nowMs: Millis): boolean {
-  const endMs = endOf(copy);
+export function isLive(copy: Copy, nowMs: Millis): boolean {
+  const endMs = copy.exactEndMs;
   return copy.lifetime === "live" && (endMs === undefined || nowMs < endMs);
 }
 
@@ -52,11 +43,11 @@ export interface EndWish {
 /** The change to the envelope of a copy or of a new session. Undefined if none is needed. */
 export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | undefined {
   const { expiry, nowMs } = wish;
-  const endMs = copy && wish.isLive ? endOf(copy) : undefined;
+  const endMs = copy && wish.isLive ? copy.exactEndMs : undefined;
   if (expiry === "keep") return undefined;
   if (expiry === "never") {
     if (!copy || (endMs === undefined && wish.isLive)) return undefined;
-    return endAt(0, Math.max(1, copy.absoluteExpiresAtMs - nowMs));
+    return noEnd(copy.absoluteExpiresAtMs - nowMs);
   }
   const { atMs } = expiry;
   const ttlMs = Math.max(1, expiry.ttlMs);
@@ -74,6 +65,11 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
   if (copy.idleMs !== ttlMs || wish.isWrite) return endAt(atMs, ttlMs);
   if (endMs >= atMs) return undefined;
   return endAt(atMs + stepMs, ttlMs);
+}
+
+/** No end, stated so that it prevails over an earlier time to live that another node has. */
+export function noEnd(lifeMs: Millis): EndChange {
+  return endAt(0, Math.max(1, lifeMs));
 }
 
 function endAt(atMs: Millis, ttlMs: Millis): EndChange {

@@ -10,7 +10,7 @@
  */
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import type { Millis } from "session-mesh";
-import { KeyedHash, type SessionRecords } from "session-mesh/records";
+import { KeyedHash, type SessionRecords, type SessionState } from "session-mesh/records";
 
 /** What a key holds. */
 export type KeyType = "none" | "string" | "hash" | "set";
@@ -129,6 +129,11 @@ export class SealedNames {
     const siv = this.#sivOf(plain);
     const cipher = createCipheriv("aes-256-ctr", this.#cipherKey, siv);
     return Buffer.concat([siv, cipher.update(plain)]).toString("base64url");
+  }
+
+  /** The key that a session holds. Only the low byte of its database is known. */
+  of(copy: SessionState): KeyId | undefined {
+    return this.open(copy.fields.get(NAME_FIELD)?.value);
   }
 
   /** Undefined if the name was not sealed with this cluster's key. */

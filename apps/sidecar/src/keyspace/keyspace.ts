@@ -6,14 +6,15 @@
  * reply waits for the peers' acknowledgements.
  */
 import type { Mesh, Millis } from "session-mesh";
-import { PARTITION_COUNT } from "session-mesh/records";
-import { type Deferred, error, OK, type Outcome, refusal, type Reply } from "../resp/reply.js";
+import { type Finding, PARTITION_COUNT } from "session-mesh/records";
 import { inSlices, type Steps } from "../slices.js";
 import { Acknowledgements } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
 import { dbOf, type Key, type KeyId, keyIdOf, MEMCACHED_DB, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
-import { MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
+import { type Clock, MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
+import type { AnyReply, Done, Failure, Outcome } from "./outcome.js";
+import { prefixProblems } from "./prefixes.js";
 import { Reservations, type Scope } from "./reservations.js";
 import { Sessions } from "./sessions.js";
 import { Watches } from "./watches.js";
@@ -21,6 +22,7 @@ import { Watches } from "./watches.js";
 const DAY_MS: Millis = 86_400_000;
 const LOCAL_KEYS = ["*_LOCK", "*.lock.*", "lock:*"];
 const LOCAL_KEYS_MAX = 100_000;
+const SYSTEM_CLOCK: Clock = { wallMs: () => Date.now(), elapsedMs: () => performance.now() };
 
 /** How many keys of one command are fetched from the peers at a time. */
 const ASKED_MAX = 1_024;
@@ -39,6 +41,8 @@ export interface KeyspaceOptions {
   readonly localKeys?: readonly string[];
   /** How many local keys there may be. Default: 100,000. */
   readonly localKeysMax?: number;
+  /** Patterns of keys that are evicted before a session is refused. Default: none. */
+  readonly cache?: readonly string[];
   /** How many peers a reply to a write waits for. Default: all that are not suspected. */
   readonly acks?: number | "all";
   /** The same for writes of `MESH.SAVE`, whose users carry a token. Default: 1. */
@@ -58,6 +62,8 @@ export interface KeyspaceCounts {
   /** Misses that peers were asked about, and those of them that stayed unknown. */
   readonly missAskedCount: number;
   readonly missUnknownCount: number;
+  /** Keys of the cache that this node has evicted. */
+  readonly evictedCount: number;
 }
 
 /** The client that runs a command. */
@@ -83,14 +89,22 @@ export class Keyspace {
   #clientIdLast = 0;
   #lastKey: Key | undefined;
 
-  constructor(mesh: Mesh, options: KeyspaceOptions = {}) {
+  constructor(mesh: Mesh, options: KeyspaceOptions = {}, clock: Clock = SYSTEM_CLOCK) {
     const { localKeys = LOCAL_KEYS, localKeysMax = LOCAL_KEYS_MAX } = options;
     const { lifetimeMs = 30 * DAY_MS, merge = [], acks = "all" } = options;
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
     const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
     this.#local = new LocalKeys(localKeys, localKeysMax, onWrite);
-    this.#keys = new MeshKeys(mesh, { lifetimeMs, merge, isLocal, onWrite });
+    this.#keys = new MeshKeys(mesh, {
+      lifetimeMs,
+      merge,
+      isLocal,
+      onWrite,
+      clock,
+      cache: options.cache ?? [],
+      isReserved: (id) => this.#reservations.of(id) !== undefined,
+    });
     this.#acknowledgements = new Acknowledgements(mesh.records, acks);
     this.#waitsForAll = acks === "all";
     this.#onDegraded = options.onDegraded ?? "ok";
@@ -99,7 +113,13 @@ export class Keyspace {
 
   get counts(): KeyspaceCounts {
     const { missAskedCount, missUnknownCount } = this.#keys;
-    return { degradedCount: this.#degradedCount, missAskedCount, missUnknownCount };
+    const { evictedCount } = this.#keys.eviction;
+    return { degradedCount: this.#degradedCount, missAskedCount, missUnknownCount, evictedCount };
+  }
+
+  /** Names the keys that fill a node that is nearly full. */
+  problems(): Finding[] {
+    return prefixProblems(this.mesh, this.#keys);
   }
 
   /** Whether a client has changed a key of the mesh. */
@@ -140,12 +160,12 @@ export class Keyspace {
    * A command that `overwrites` the key without reading it need not ask the peers for a missing key:
    * they confirm their own writes only once this node has them.
    */
-  one(
+  one<R extends AnyReply>(
     client: Client,
     name: Buffer,
-    run: (key: Key) => Reply | Promise<Reply>,
+    run: (key: Key) => R | Promise<R>,
     access: "reads" | "overwrites" = "reads",
-  ): Outcome {
+  ): Outcome<R> {
     const { clientId, db } = client;
     const id = keyIdOf(db, name);
     const released = this.#reservations.released([id], clientId);
@@ -178,17 +198,21 @@ export class Keyspace {
   }
 
   /** Runs a command on a few keys, all of them at once. */
-  many(
+  many<R extends AnyReply>(
     { clientId, db }: Client,
     names: readonly Buffer[],
-    run: (keys: readonly Key[]) => Reply,
-  ): Outcome {
+    run: (keys: readonly Key[]) => R,
+  ): Outcome<R> {
     const ids = names.map((name) => keyIdOf(db, name));
     return this.manyIn(ids, run, clientId);
   }
 
   /** {@link Keyspace.many} for keys of several databases; one named twice is one key. */
-  manyIn(ids: readonly KeyId[], run: (keys: readonly Key[]) => Reply, clientId?: number): Outcome {
+  manyIn<R extends AnyReply>(
+    ids: readonly KeyId[],
+    run: (keys: readonly Key[]) => R,
+    clientId?: number,
+  ): Outcome<R> {
     const nowMs = this.#keys.nowMs();
     const pulling = ids.flatMap((id) => this.#pullIfMissing(id, this.key(id, nowMs)) ?? []);
     if (pulling.length === 0) return this.#whenFree(ids, run, clientId);
@@ -199,19 +223,19 @@ export class Keyspace {
    * Runs a command on any number of keys. `work` yields after each key, so that commands on other
    * keys can run in between.
    */
-  each(
+  each<R extends AnyReply>(
     client: Client,
     names: readonly Buffer[],
-    work: (keys: Iterable<Key>) => Steps<Reply>,
-  ): Outcome {
+    work: (keys: Iterable<Key>) => Steps<R>,
+  ): Outcome<R> {
     return inSlices(this.#each(client, names, work));
   }
 
-  *#each(
+  *#each<R extends AnyReply>(
     { clientId, db }: Client,
     names: readonly Buffer[],
-    work: (keys: Iterable<Key>) => Steps<Reply>,
-  ): Steps<Reply | Deferred> {
+    work: (keys: Iterable<Key>) => Steps<R>,
+  ): Steps<Done<R>> {
     const { ids, release } = yield* this.#reserve(clientId, idsOf(db, names));
     const key = (id: KeyId): Key => this.key(id, this.#keys.nowMs(), clientId);
     const keys = {
@@ -317,13 +341,13 @@ export class Keyspace {
   }
 
   /** Removes every key of a database, or of all of Redis', that is held here. */
-  flush(db: number | undefined): Outcome {
-    return inSlices(this.#runSteps(this.#flush(db)));
+  flush<R extends AnyReply>(db: number | undefined, done: R): Outcome<R> {
+    return inSlices(this.#runSteps(this.#flush(db, done)));
   }
 
-  *#flush(db: number | undefined): Steps<Reply> {
+  *#flush<R>(db: number | undefined, done: R): Steps<R> {
     yield* this.walk(db, (id) => this.key(id).remove());
-    return OK;
+    return done;
   }
 
   /** Visits the keys of a database, or of all of Redis', and returns their number. */
@@ -367,11 +391,11 @@ export class Keyspace {
   }
 
   /** Runs a command as soon as none of its keys is reserved. */
-  #whenFree(
+  #whenFree<R extends AnyReply>(
     ids: readonly KeyId[],
-    run: (keys: readonly Key[]) => Reply | Promise<Reply>,
+    run: (keys: readonly Key[]) => R | Promise<R>,
     clientId?: number,
-  ): Outcome {
+  ): Outcome<R> {
     const released = this.#reservations.released(ids, clientId);
     if (released) return released.then(() => this.#whenFree(ids, run, clientId));
     const nowMs = this.#keys.nowMs();
@@ -382,9 +406,9 @@ export class Keyspace {
     );
   }
 
-  #run<T>(run: (on: T) => Reply | Promise<Reply>, on: T): Outcome {
+  #run<T, R extends AnyReply>(run: (on: T) => R | Promise<R>, on: T): Outcome<R> {
     const before = this.#keys.seq;
-    let reply: Reply | Promise<Reply>;
+    let reply: R | Failure | Promise<R>;
     try {
       reply = run(on);
     } catch (thrown) {
@@ -396,7 +420,7 @@ export class Keyspace {
   }
 
   /** Like `#run`, but other commands may write between the steps. */
-  *#runSteps(work: Steps<Reply>): Steps<Reply | Deferred> {
+  *#runSteps<R extends AnyReply>(work: Steps<R>): Steps<Done<R>> {
     let hasWritten = false;
     for (;;) {
       const before = this.#keys.seq;
@@ -407,20 +431,20 @@ export class Keyspace {
     }
   }
 
-  #acknowledged(reply: Reply): Reply | Deferred {
+  #acknowledged<R>(reply: R | Failure): Done<R> {
     const settled = this.#acknowledgements.of(this.#keys.seq);
     if (!(settled instanceof Promise)) return this.#verdict(reply, settled.degraded);
     const waiting = settled.then(({ degraded }) => this.#verdict(reply, degraded));
     return { kind: "deferred", reply: waiting, unconfirmed: reply };
   }
 
-  #verdict(reply: Reply, isDegraded: boolean): Reply {
+  #verdict<R>(reply: R, isDegraded: boolean): R | Failure {
     if (!isDegraded) return reply;
     this.#degradedCount += 1;
     if (this.#onDegraded === "ok") return reply;
-    return error(
-      "NOREPLICAS Not enough peers confirmed the write in time; it may stand all the same.",
-    );
+    const text =
+      "NOREPLICAS Not enough peers confirmed the write in time; it may stand all the same.";
+    return { kind: "error", text };
   }
 }
 
@@ -428,7 +452,7 @@ function* idsOf(db: number, names: readonly Buffer[]): Iterable<KeyId> {
   for (const name of names) yield keyIdOf(db, name);
 }
 
-function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
+function stepOrRefusal<R>(work: Steps<R>): ReturnType<Steps<R | Failure>["next"]> {
   try {
     return work.next();
   } catch (thrown) {
@@ -436,7 +460,8 @@ function stepOrRefusal(work: Steps<Reply>): ReturnType<Steps<Reply>["next"]> {
   }
 }
 
-function refusalOf(thrown: unknown): Reply {
-  if (thrown instanceof RefusedWrite) return refusal(thrown.reply);
+function refusalOf(thrown: unknown): Failure {
+  if (thrown instanceof RefusedWrite)
+    return { kind: "error", text: thrown.reply, refusal: "bound" };
   throw thrown;
 }

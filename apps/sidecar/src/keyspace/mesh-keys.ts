@@ -2,17 +2,9 @@
  * Keys that are stored in sessions of the mesh: which session holds a key, and how it is read and
  * written.
  *
- * A destroyed session never returns, but a deleted key can be set again. So a key is a series of
- * sessions, its instances: a write after a deletion opens the next one. Time is cut into windows of
- * `lifetimeMs`. All instances of a window and their tombstones end together, with the following
- * window, so an instance never outlives the proof that its predecessors were destroyed.
- *
- *   window    w-1           │ w                    │ w+1
- *   instances 0✝ 1✝ 2 ······│······ ends here ─────┤
- *                           │ 0✝ 1 ················│······ ends here
- *
- * Nodes with the same tombstones agree on the instance. Until then, a write to a destroyed instance
- * is dropped with it (M9), and writes to the same instance merge.
+ * Each creation of a key begins a generation in its session, and DEL ends the generations before it.
+ * So a key can be deleted and set again any number of times, and a late write to a deleted value is
+ * dropped (M9). Until the cluster is upgraded, DEL destroys the session instead, as version 0.5 does.
  */
 import type { Mesh, Millis, SessionId } from "session-mesh";
 import {
@@ -25,7 +17,9 @@ import {
 } from "session-mesh/records";
 import { type BlobFormat, type BlobRule, BlobRules, splitBlob } from "./blobs/blob.js";
 import { type Reader, Readings } from "./blobs/readings.js";
-import { type Copy, endChange, endOf, isLive } from "./expiry.js";
+import { Eviction, type HeldKey } from "./eviction.js";
+import { type Copy, endChange, isLive, noEnd } from "./expiry.js";
+import { type Instance, Instances } from "./instances.js";
 import { Isolation } from "./isolation.js";
 import {
   dbOf,
@@ -67,21 +61,13 @@ const LONG_NAME_MIN = 1_024;
 /** The size of a hash field beside its name and value. */
 const FIELD_BYTES = 8;
 
-/** The `n`th session of a key in a window. */
-interface Instance {
-  readonly session: SessionId;
-  readonly window: number;
-  readonly n: number;
-}
-
 /** What is remembered of a key between commands. Evicting it loses nothing. */
 interface CacheEntry {
   readonly id: KeyId;
   readonly isLocal: boolean;
   readonly blobFormat: BlobFormat | undefined;
-  /** The latest known instance of each recent window. */
-  instances: readonly Instance[];
-  /** Until when a miss needs no question to the peers, in `performance.now()`. */
+  readonly instances: Instances;
+  /** Until when a miss needs no question to the peers, in monotonic time. */
   absentUntilMs: Millis;
   pulling: Promise<boolean> | undefined;
 }
@@ -92,10 +78,25 @@ export interface Validity {
   readonly untilMs: Millis;
 }
 
+/** A node's wall clock and its monotonic clock. */
+export interface Clock {
+  wallMs(): Millis;
+  elapsedMs(): Millis;
+}
+
+/**
+ * `session` is for MESH.*, which takes an expired copy rather than none and waits for no
+ * reservation. Its ids are not used again, so it needs no generations.
+ */
+type Mode = "key" | "session";
+
 interface MeshKeysOptions {
+  readonly clock: Clock;
+  readonly cache: readonly string[];
   readonly lifetimeMs: Millis;
   readonly merge: readonly BlobRule[];
   isLocal(id: KeyId): boolean;
+  isReserved(id: KeyId): boolean;
   onWrite(id: KeyId): void;
 }
 
@@ -105,6 +106,8 @@ export class MeshKeys {
   readonly records: SessionRecords;
   readonly names: SealedNames;
   readonly isolation: Isolation;
+  readonly eviction: Eviction;
+  readonly clock: Clock;
   readonly onWrite: (id: KeyId) => void;
   readonly readings: Readings = new Readings();
   /** The length of a window. */
@@ -125,7 +128,9 @@ export class MeshKeys {
   #offsetMs: Millis = 0;
   #cachedAtMs: Millis = 0;
 
-  constructor(mesh: Mesh, { lifetimeMs, merge, isLocal, onWrite }: MeshKeysOptions) {
+  constructor(mesh: Mesh, options: MeshKeysOptions) {
+    const { lifetimeMs, merge, isLocal, onWrite, clock } = options;
+    this.clock = clock;
     this.onWrite = onWrite;
     this.mesh = mesh;
     this.records = mesh.records;
@@ -134,14 +139,23 @@ export class MeshKeys {
     this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
     this.#isLocal = isLocal;
+    this.eviction = new Eviction(options.cache, {
+      records: this.records,
+      elapsedMs: () => clock.elapsedMs(),
+      keyOf: (session) => {
+        const key = this.#heldIn(session);
+        return key && !options.isReserved(key.id) ? key : undefined;
+      },
+      evict: (id, session) => new MeshKey(this, this.#entry(id), "key").evict(session),
+    });
   }
 
   /** The cluster's time, in whole milliseconds. */
   nowMs(): Millis {
-    const wallMs = Date.now();
+    const wallMs = this.clock.wallMs();
     if (wallMs >= this.#cachedAtMs + CLUSTER_CACHE_MS || wallMs < this.#cachedAtMs) {
       this.#cachedAtMs = wallMs;
-      this.#offsetMs = Math.floor(this.records.nowMs()) - Date.now();
+      this.#offsetMs = Math.floor(this.records.nowMs()) - this.clock.wallMs();
       this.isAlone = this.records.isAlone;
       this.isAnyoneMissing = this.records.isAnyoneMissing;
       this.isBehind = this.records.isBehind;
@@ -152,25 +166,23 @@ export class MeshKeys {
   /** Reads a key for a Redis command. Undefined for a key that never leaves this node. */
   key(id: KeyId, nowMs: Millis, clientId?: number): MeshKey | undefined {
     const entry = this.#entry(id);
-    return entry.isLocal ? undefined : new MeshKey(this, entry, clientId).read(nowMs);
+    return entry.isLocal ? undefined : new MeshKey(this, entry, "key", clientId).read(nowMs);
   }
 
   /** Reads a key that holds an app server's session. Such a key is never local. */
   sessionKey(id: KeyId): MeshKey {
-    const key = new MeshKey(this, this.#entry(id), undefined);
-    key.isSession = true;
-    return key.read(this.nowMs());
+    return new MeshKey(this, this.#entry(id), "session").read(this.nowMs());
   }
 
   /** Trusts the peers' last answer about a key for another while. */
   settle(id: KeyId): void {
-    this.#entry(id).absentUntilMs = performance.now() + ABSENT_MS;
+    this.#entry(id).absentUntilMs = this.clock.elapsedMs() + ABSENT_MS;
   }
 
   /** Within a transaction, a copy lives if it did when the transaction began. */
   isLive(copy: Copy, nowMs: Millis): boolean {
     if (this.isolation.nowMs === undefined || copy.lifetime === "over") return isLive(copy, nowMs);
-    return nowMs < Math.min(endOf(copy) ?? Infinity, copy.expiresAtMs);
+    return nowMs < Math.min(copy.exactEndMs ?? Infinity, copy.expiresAtMs);
   }
 
   /** The live key that a session holds, if it is in that database. Undefined means all of Redis'. */
@@ -178,12 +190,22 @@ export class MeshKeys {
     const nowMs = this.nowMs();
     const copy = this.records.get(session, "envelope");
     if (copy.status !== "held" || !this.isLive(copy, nowMs)) return undefined;
-    const opened = this.names.open(copy.fields.get(NAME_FIELD)?.value);
+    const opened = this.names.of(copy);
     // A sealed name has only the low byte of its database. The session decides the rest.
     if (opened === undefined || (db !== undefined && dbOf(opened) !== db % 256)) return undefined;
     const id = db === undefined ? opened : String.fromCharCode(db) + opened.slice(1);
-    const key = new MeshKey(this, this.#entry(id), undefined);
+    const key = new MeshKey(this, this.#entry(id), "key");
     return key.liveSessionAt(nowMs) === session ? id : undefined;
+  }
+
+  /** The key in a session that still has its bytes, in any database. It may have expired. */
+  #heldIn(session: SessionId): HeldKey | undefined {
+    const copy = this.records.get(session, "envelope");
+    if (copy.status !== "held" || copy.isDeleted || copy.lifetime === "over") return undefined;
+    // Without generations, an evicted key is an expired one.
+    if (!copy.hasGenerations && !isLive(copy, this.nowMs())) return undefined;
+    const id = this.names.of(copy);
+    return id === undefined ? undefined : { id, clock: copy.clock };
   }
 
   windowOf(atMs: Millis): number {
@@ -205,7 +227,7 @@ export class MeshKeys {
         id,
         isLocal: this.#isLocal(id),
         blobFormat: this.#blobs.formatOf(id),
-        instances: [],
+        instances: new Instances(id, this.records),
         absentUntilMs: 0,
         pulling: undefined,
       };
@@ -225,12 +247,12 @@ export class MeshKey implements Key {
   nowMs: Millis = 0;
   /** The sequence number of the last change made through this object; 0 for none. */
   writtenSeq = 0;
-  /** For MESH.*, which takes an expired copy rather than none, and waits for no reservation. */
-  isSession = false;
+  readonly #mode: Mode;
   readonly #keys: MeshKeys;
   readonly #entry: CacheEntry;
   readonly #clientId: number | undefined;
   #instance!: Instance;
+  #lastRecord: Copy | undefined;
   #lastCopy: Copy | undefined;
   #lastContent: RecordContent | undefined;
   #wasLive = false;
@@ -239,7 +261,8 @@ export class MeshKey implements Key {
   /** A write has outdated the copy. Most commands end without reading it again. */
   #isOutdated = false;
 
-  constructor(keys: MeshKeys, entry: CacheEntry, clientId: number | undefined) {
+  constructor(keys: MeshKeys, entry: CacheEntry, mode: Mode, clientId?: number) {
+    this.#mode = mode;
     this.#keys = keys;
     this.#entry = entry;
     this.#clientId = clientId;
@@ -258,7 +281,7 @@ export class MeshKey implements Key {
     }
     this.#select(this.#keys.windowOf(nowMs));
     // A copy that expired here may be live elsewhere, and a write has to merge with it.
-    const takesExpired = this.isSession || (!this.#lastCopy && !this.#isSettled);
+    const takesExpired = this.#mode === "session" || (!this.#lastCopy && !this.#isSettled);
     if (expiredIn !== undefined && takesExpired) this.#select(expiredIn);
     return this;
   }
@@ -266,10 +289,7 @@ export class MeshKey implements Key {
   /** The session that `read` would find live. Its document stays packed. */
   liveSessionAt(nowMs: Millis): SessionId | undefined {
     for (const window of this.#keys.windowsAt(nowMs)) {
-      let instance = this.#cachedInstance(window);
-      if (this.#isDestroyed(instance.session)) {
-        instance = this.#cacheInstance(window, this.#firstAfter(instance));
-      }
+      const instance = this.#entry.instances.current(window);
       const copy = this.#keys.records.get(instance.session, "envelope");
       if (copy.status === "held" && this.#keys.isLive(copy, nowMs)) return instance.session;
     }
@@ -279,7 +299,7 @@ export class MeshKey implements Key {
   /** Treats an expired copy as live: a request that read it in time continues with it. */
   revive(): void {
     this.#isRevived = true;
-    if (!this.isLive) this.#take(this.copy);
+    if (!this.isLive) this.#take(this.record);
   }
 
   get session(): SessionId {
@@ -292,6 +312,12 @@ export class MeshKey implements Key {
     return this.#lastCopy;
   }
 
+  /** Like `copy`, but also the proof of a deletion. */
+  get record(): Copy | undefined {
+    if (this.#isOutdated) this.#refresh();
+    return this.#lastRecord;
+  }
+
   get isLive(): boolean {
     if (this.#isOutdated) this.#refresh();
     return this.#wasLive;
@@ -302,9 +328,9 @@ export class MeshKey implements Key {
     return this.#lastContent;
   }
 
-  /** Whether any instance that could still be live was destroyed. */
+  /** Whether any instance that could still be live was destroyed or deleted. */
   get wasDestroyed(): boolean {
-    return this.#instances().some(({ n }) => n > 0);
+    return this.#instances().some(({ n, window }) => n > 0 || this.#copyIn(window)?.isDeleted);
   }
 
   /** When the last destroyed instance got another id; 0 if it did not (M13). */
@@ -312,7 +338,10 @@ export class MeshKey implements Key {
     let latestMs = 0;
     for (const { window, n } of this.#instances()) {
       if (n === 0) continue;
-      const copy = this.#keys.records.get(this.#sessionOf(window, n - 1), "envelope");
+      const copy = this.#keys.records.get(
+        this.#entry.instances.sessionOf(window, n - 1),
+        "envelope",
+      );
       if (copy.status === "destroyed") latestMs = Math.max(latestMs, copy.regeneratedAtMs);
     }
     return latestMs;
@@ -325,20 +354,20 @@ export class MeshKey implements Key {
     const window = this.#keys.windowOf(nowMs);
     const endMs =
       copy && this.isLive
-        ? Math.min(endOf(copy) ?? Infinity, copy.expiresAtMs)
+        ? Math.min(copy.exactEndMs ?? Infinity, copy.expiresAtMs)
         : nowMs + this.#absentMs;
     const untilMs = Math.min(endMs, (window + 1) * lifetimeMs - mesh.limits.clockMarginMs);
     // Every read of a split blob has to be recorded.
     if (untilMs <= nowMs || this.#entry.blobFormat || this.#keys.isBehind) return undefined;
-    const newer = this.#cachedInstance(window).session;
+    const newer = this.#entry.instances.last(window).session;
     // A live instance hides the window before it.
-    const older = this.isLive ? this.session : this.#cachedInstance(window - 1).session;
+    const older = this.isLive ? this.session : this.#entry.instances.last(window - 1).session;
     return { sessions: [newer, older], untilMs };
   }
 
   #select(window: number): void {
     const copy = this.#copyIn(window);
-    this.#instance = this.#cachedInstance(window);
+    this.#instance = this.#entry.instances.last(window);
     this.#take(copy);
   }
 
@@ -347,7 +376,9 @@ export class MeshKey implements Key {
     this.#take(copy.status === "held" ? copy : undefined);
   }
 
-  #take(copy: Copy | undefined): void {
+  #take(record: Copy | undefined): void {
+    const copy = record?.isDeleted ? undefined : record;
+    this.#lastRecord = record;
     this.#isOutdated = false;
     this.#lastCopy = copy;
     this.#wasLive = copy !== undefined && (this.#isRevived || this.#keys.isLive(copy, this.nowMs));
@@ -358,69 +389,31 @@ export class MeshKey implements Key {
   #instances(): Instance[] {
     return this.#keys.windowsAt(this.nowMs).map((window) => {
       this.#copyIn(window);
-      return this.#cachedInstance(window);
+      return this.#entry.instances.last(window);
     });
   }
 
   /** Advances to the first instance of a window that is not destroyed, and returns its copy. */
   #copyIn(window: number): Copy | undefined {
-    const cached = this.#cachedInstance(window);
-    let copy = this.#get(cached.session);
-    while (copy.status === "destroyed") {
-      copy = this.#get(this.#cacheInstance(window, this.#firstAfter(cached)).session);
-    }
+    const { instances } = this.#entry;
+    let copy = this.#get(instances.last(window).session);
+    while (copy.status === "destroyed") copy = this.#get(instances.current(window).session);
     return copy.status === "held" ? copy : undefined;
   }
 
   #get(session: SessionId): SessionLookup {
     const { isolation, records } = this.#keys;
-    if (this.isSession) isolation.finishUsersOf(session);
+    if (this.#mode === "session") isolation.finishUsersOf(session);
     isolation.noteUse(session);
     return records.get(session);
   }
 
-  #isDestroyed(session: SessionId): boolean {
-    return this.#keys.records.get(session, "envelope").status === "destroyed";
-  }
-
-  /** An exponential search: destroyed instances have no gaps. */
-  #firstAfter(destroyed: Instance): number {
-    const isDestroyed = (n: number): boolean =>
-      this.#isDestroyed(this.#sessionOf(destroyed.window, n));
-    let low = destroyed.n;
-    let step = 1;
-    while (isDestroyed(low + step)) {
-      low += step;
-      step *= 2;
-    }
-    let high = low + step;
-    while (high - low > 1) {
-      const middle = Math.floor((low + high) / 2);
-      if (isDestroyed(middle)) low = middle;
-      else high = middle;
-    }
-    return high;
-  }
-
-  #cachedInstance(window: number): Instance {
-    for (const instance of this.#entry.instances) if (instance.window === window) return instance;
-    return this.#cacheInstance(window, 0);
-  }
-
-  #cacheInstance(window: number, n: number): Instance {
-    const instance = { session: this.#sessionOf(window, n), window, n };
-    this.#entry.instances = this.#entry.instances
-      .filter((other) => other.window !== window && other.window >= window - 2)
-      .concat(instance);
-    return instance;
-  }
-
-  #sessionOf(window: number, n: number): SessionId {
-    return this.#keys.records.nameOf(rawIdOf(this.#entry.id, window, n));
-  }
-
+  /**
+   * Core never forgets a tombstone early that ends on a whole minute, because version 0.5 numbers
+   * instances by those. The logouts of an upgraded cluster need no such exception.
+   */
   #absoluteEndOf(window: number): Millis {
-    return (window + 2) * this.#keys.lifetimeMs;
+    return (window + 2) * this.#keys.lifetimeMs - (this.#keys.mesh.isUpgraded ? 1 : 0);
   }
 
   // Asking the peers
@@ -460,13 +453,17 @@ export class MeshKey implements Key {
   async pull(bornAtMs?: Millis): Promise<boolean> {
     if (this.#keys.records.isAlone) return true;
     this.#keys.missAskedCount += 1;
-    let asked: Instance[];
     let answers: boolean[];
     // A tombstone from a peer leads to the next instance, which has to be fetched too.
-    do {
-      asked = this.#instances();
+    for (let round = 0; ; round++) {
+      const asked = this.#instances();
       answers = await Promise.all(asked.map(({ session }) => this.#pullOne(session, bornAtMs)));
-    } while (this.#instances().some(({ n }, at) => n !== asked[at]?.n));
+      const moved = this.#instances().filter(({ n }, at) => n !== asked[at]?.n);
+      if (moved.length === 0) break;
+      // A second tombstone in a row suggests a long series.
+      if (round === 0) continue;
+      await Promise.all(moved.map(({ window }) => this.#entry.instances.fetchCurrent(window)));
+    }
     const isSettled = !answers.includes(false);
     if (isSettled) this.#settle();
     else this.#keys.missUnknownCount += 1;
@@ -475,16 +472,21 @@ export class MeshKey implements Key {
 
   async #pullOne(session: SessionId, bornAtMs: Millis | undefined): Promise<boolean> {
     const { records } = this.#keys;
+    // A session outlives its key, which may still be live elsewhere.
+    const holdsEndedKey = (): boolean => {
+      const copy = records.get(session, "envelope");
+      return (
+        copy.status === "held" && copy.lifetime === "live" && !isLive(copy, this.#keys.nowMs())
+      );
+    };
+    if (holdsEndedKey()) return records.pullAll(session);
     const status = await records.pull(session, bornAtMs);
     if (status !== "found") return status === "absent";
-    const copy = records.get(session);
-    // The envelope rounds the end up. A copy that has passed its exact end may be live elsewhere.
-    const hasEnded = copy.status === "held" && !isLive(copy, this.#keys.nowMs());
-    return hasEnded ? records.pullAll(session) : true;
+    return holdsEndedKey() ? records.pullAll(session) : true;
   }
 
   #settle(): void {
-    this.#entry.absentUntilMs = performance.now() + ABSENT_MS;
+    this.#entry.absentUntilMs = this.#keys.clock.elapsedMs() + ABSENT_MS;
   }
 
   get #isSettled(): boolean {
@@ -493,7 +495,9 @@ export class MeshKey implements Key {
 
   /** For how long a miss needs no question to the peers. */
   get #absentMs(): Millis {
-    return this.#keys.isAlone ? CLUSTER_CACHE_MS : this.#entry.absentUntilMs - performance.now();
+    return this.#keys.isAlone
+      ? CLUSTER_CACHE_MS
+      : this.#entry.absentUntilMs - this.#keys.clock.elapsedMs();
   }
 
   // What commands call
@@ -503,7 +507,7 @@ export class MeshKey implements Key {
   }
 
   get expiresAtMs(): Millis | undefined {
-    return this.#content && this.copy && endOf(this.copy);
+    return this.#content && this.copy && this.copy.exactEndMs;
   }
 
   get remainingMs(): Millis | undefined {
@@ -547,13 +551,14 @@ export class MeshKey implements Key {
     const operations =
       split ??
       setBytesOperations(
-        this.mayLiveOn ? undefined : this.copy?.root,
+        this.mayLiveOn || this.#beginsGeneration ? undefined : this.copy?.root,
         new Uint8Array(bytes),
         tag ? undefined : this.#content?.bytes,
       );
     const tagged = withTag(operations, tag, split !== undefined);
     const isShrinking = bytes.length <= (this.#content?.bytes?.length ?? -1);
-    this.#commit(tagged, expiry === "keep" && !this.#content ? "never" : expiry, isShrinking);
+    const stated = expiry === "never" ? "stated-never" : expiry;
+    this.#commit(tagged, expiry === "keep" && !this.#content ? "never" : stated, isShrinking);
   }
 
   setFields(fields: ReadonlyMap<string, Uint8Array>): number {
@@ -642,34 +647,72 @@ export class MeshKey implements Key {
   logOut({ regenerated, isSettled }: { regenerated: boolean; isSettled: boolean }): void {
     const current = this.#keys.windowOf(this.nowMs);
     const inAllWindows = !isSettled || this.#keys.isAnyoneMissing;
-    this.#destroy((window) => inAllWindows || window === current, regenerated);
+    for (const window of this.#keys.windowsAt(this.nowMs)) {
+      const isDue = this.#copyIn(window) || inAllWindows || window === current;
+      if (isDue) this.#destroy(window, regenerated);
+    }
+  }
+
+  /** Lets the key in this session expire on every node, and frees its bytes. */
+  evict(session: SessionId): void {
+    const copy = this.#keys.records.get(session, "envelope");
+    if (copy.status !== "held") return;
+    const nowMs = this.#keys.nowMs();
+    this.#keys.onWrite(this.#entry.id);
+    if (this.#hasGenerations(copy)) {
+      this.#send(session, { operations: [], generation: { kind: "delete", keptUntilMs: nowMs } });
+      return;
+    }
+    const { root } = this.#keys.records.get(session) as Copy;
+    const expiry = { atMs: nowMs, ttlMs: 1, isRelative: false };
+    const end = endChange(undefined, { expiry, isLive: true, isWrite: true, nowMs });
+    this.#send(session, { operations: emptyOperations(root), ...end, isShrinking: true });
   }
 
   // Committing
 
-  #commit(operations: readonly Operation[], expiry: Expiry, isShrinking = false): void {
-    const { copy, nowMs } = this;
-    this.#keys.onWrite(this.#entry.id);
+  #hasGenerations(record: Copy | undefined): boolean {
+    return record?.hasGenerations === true || (this.#keys.mesh.isUpgraded && this.#mode === "key");
+  }
+
+  /** Whether a write creates the key, and nothing of an expired copy has to be cleared. */
+  get #beginsGeneration(): boolean {
+    return !this.isLive && this.#hasGenerations(this.record);
+  }
+
+  /** `stated-never` is a client's wish, and `never` only the default of a new key. */
+  #commit(
+    operations: readonly Operation[],
+    wish: Expiry | "stated-never",
+    isShrinking = false,
+  ): void {
+    const { record, nowMs, session } = this;
+    const { id } = this.#entry;
+    this.#keys.onWrite(id);
+    const begins = this.#beginsGeneration;
+    const copy = begins ? undefined : this.copy;
     const isWrite = operations.length > 0;
-    const end = endChange(copy, { expiry, isLive: this.isLive, isWrite, nowMs });
+    const expiry = wish === "stated-never" ? "never" : wish;
+    const end =
+      begins && wish === "stated-never"
+        ? noEnd(this.#absoluteEndOf(this.#instance.window) - nowMs)
+        : endChange(copy, { expiry, isLive: this.isLive, isWrite, nowMs });
     if (!isWrite && copy && !end) return;
     const commit: Writable<LocalCommit> = { operations, isShrinking };
     if (end?.idleMs !== undefined) commit.idleMs = end.idleMs;
     if (end?.fields) commit.fields = end.fields;
-    if (!copy) {
-      const absoluteExpiresAtMs = this.#absoluteEndOf(this.#instance.window);
-      const idleMs = commit.idleMs ?? Math.max(1, absoluteExpiresAtMs - nowMs);
-      const value = this.#keys.names.seal(this.#entry.id);
-      commit.fields = new Map(commit.fields).set(NAME_FIELD, { join: "max", value });
-      commit.birth = { idleMs, absoluteExpiresAtMs };
+    if (begins) commit.generation = { kind: "begin", endsEarlier: !this.mayLiveOn };
+    if (!record) this.#addBirth(commit, this.#instance.window);
+    if (this.mayLiveOn && !(begins && record)) {
+      commit.birth = { ...commit.birth, isStandIn: true, hasEnded: record !== undefined };
     }
-    if (this.mayLiveOn) {
-      commit.birth = { ...commit.birth, isStandIn: true, hasEnded: copy !== undefined };
-    }
-    const result = this.#keys.records.commit(this.session, commit);
+    const { eviction, records } = this.#keys;
+    // Eviction comes first, so that the node reports only what it does refuse.
+    if (isWrite && !isShrinking) eviction.beforeWrite(id);
+    const result = records.commit(session, commit);
     if (result.status === "full") {
       throw new RefusedWrite(
-        `OOM command not allowed: this node is at its limit \`${result.limit}\`; raise it, or store less`,
+        `OOM command not allowed: this node is at its limit \`${result.limit}\`; raise it, store less, or list caches in \`keys.cache\``,
       );
     }
     this.#isOutdated = true;
@@ -678,22 +721,51 @@ export class MeshKey implements Key {
     this.#keys.seq = result.seq;
   }
 
-  /** Destroys the instances that have a copy here, and those of the windows that are forced. */
-  #destroy(isForced: (window: number) => boolean, regenerated: boolean): void {
-    for (const window of this.#keys.windowsAt(this.nowMs)) {
-      if (!this.#copyIn(window) && !isForced(window)) continue;
-      const { session } = this.#cachedInstance(window);
-      const absoluteExpiresAtMs = this.#absoluteEndOf(window);
-      const result = this.#keys.records.destroy(session, { absoluteExpiresAtMs, regenerated });
-      if (result.status === "committed") this.#keys.seq = result.seq;
-    }
+  #addBirth(commit: Writable<LocalCommit>, window: number): void {
+    const absoluteExpiresAtMs = this.#absoluteEndOf(window);
+    const idleMs = commit.idleMs ?? Math.max(1, absoluteExpiresAtMs - this.nowMs);
+    const value = this.#keys.names.seal(this.#entry.id);
+    commit.fields = new Map(commit.fields).set(NAME_FIELD, { join: "max", value });
+    commit.birth = { idleMs, absoluteExpiresAtMs };
   }
 
-  /** Destroys the key and selects its next instance. */
-  #startOver(inAllWindows: boolean): void {
-    this.#destroy(() => inAllWindows, false);
+  #send(session: SessionId, commit: LocalCommit): void {
+    const result = this.#keys.records.commit(session, commit);
+    if (result.status === "committed") this.#keys.seq = result.seq;
+  }
+
+  /** Deletes the key, and selects where it begins again. `isUnsure`: a member may have more. */
+  #startOver(isUnsure: boolean): void {
+    for (const window of this.#keys.windowsAt(this.nowMs)) {
+      const record = this.#copyIn(window);
+      if (this.#hasGenerations(record)) this.#endGenerations(window, record, isUnsure);
+      else if (record || isUnsure) this.#destroy(window, false);
+    }
     this.#settle();
     this.#select(this.#keys.windowOf(this.nowMs));
+  }
+
+  /** The proof stays for as long as the deleted value could have lived. */
+  #endGenerations(window: number, record: Copy | undefined, isUnsure: boolean): void {
+    const isHere = record !== undefined && this.#keys.isLive(record, this.nowMs);
+    if (!isHere && !isUnsure) return;
+    const keptUntilMs = (isHere ? record.exactEndMs : undefined) ?? this.#absoluteEndOf(window);
+    const commit: Writable<LocalCommit> = {
+      operations: [],
+      generation: { kind: "delete", keptUntilMs },
+    };
+    if (!record) {
+      this.#addBirth(commit, window);
+      commit.birth = { ...commit.birth, isStandIn: true };
+    }
+    this.#send(this.#entry.instances.last(window).session, commit);
+  }
+
+  #destroy(window: number, regenerated: boolean): void {
+    const { session } = this.#entry.instances.last(window);
+    const absoluteExpiresAtMs = this.#absoluteEndOf(window);
+    const result = this.#keys.records.destroy(session, { absoluteExpiresAtMs, regenerated });
+    if (result.status === "committed") this.#keys.seq = result.seq;
   }
 
   /** A value that is written whole moves to the window in which it can live longest. */
@@ -703,7 +775,8 @@ export class MeshKey implements Key {
   }
 
   #clearExpired(): Operation[] {
-    return this.#content || this.mayLiveOn ? [] : emptyOperations(this.copy?.root);
+    const isHidden = this.mayLiveOn || this.#beginsGeneration;
+    return this.#content || isHidden ? [] : emptyOperations(this.copy?.root);
   }
 
   /** The operations that write a blob field by field. Undefined if it is stored whole. */

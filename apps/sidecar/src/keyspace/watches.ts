@@ -42,5 +42,5 @@ export class Watches {
 
 function stateOf(key: Key): string {
   if (!(key instanceof MeshKey)) return key.type;
-  return `${key.type} ${key.session} ${versionOf(key.copy)} ${key.expiresAtMs}`;
+  return `${key.type} ${key.session} ${versionOf(key.record)} ${key.expiresAtMs}`;
 }

@@ -53,10 +53,10 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
     }
     this.#flushCount++;
     clearTimeout(this.#delayedFlush);
-    if (delayMs <= 0) return this.keyspace.flush(MEMCACHED_DB);
+    if (delayMs <= 0) return this.keyspace.flush(MEMCACHED_DB, OK);
     this.#delayedFlush = setTimeout(() => {
       Promise.resolve()
-        .then(() => this.keyspace.flush(MEMCACHED_DB))
+        .then(() => this.keyspace.flush(MEMCACHED_DB, OK))
         .then((outcome) => (outcome.kind === "deferred" ? outcome.reply : outcome))
         .catch((failure: unknown) => this.onFailure(failure, "flush_all"));
     }, delayMs).unref();

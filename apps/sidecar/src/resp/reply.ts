@@ -1,4 +1,5 @@
 /** Replies as data, independent of the protocol version in which they are sent. */
+import type { Deferred as DeferredOf } from "../keyspace/outcome.js";
 
 /** Byte values are not copied, and must not be changed afterwards. */
 export type Reply =
@@ -112,19 +113,6 @@ export function map(items: readonly Reply[]): Reply {
   return { kind: "map", items };
 }
 
-/** A command whose effect has happened on this node, and whose reply waits for something else. */
-export interface Deferred {
-  readonly kind: "deferred";
-  readonly reply: Promise<Reply>;
-  /** The reply if the peers confirm the write. A script continues with it. */
-  readonly unconfirmed?: Reply;
-}
+export type Deferred = DeferredOf<Reply>;
 
-/**
- * The result of a command, which decides when the next one of its connection starts.
- *
- *   Reply      it is done
- *   Deferred   it has taken effect and its reply waits for acknowledgements; the next one starts
- *   Promise    it waits for peers before it can take effect; the next one waits too
- */
 export type Outcome = Reply | Deferred | Promise<Reply | Deferred>;

@@ -29,7 +29,7 @@ import type { Envelope, Join, Tombstone, UnknownField, VersionVector } from "../
 import type { Digest, FieldsDigest } from "./digests.js";
 import {
   EMPTY_VECTOR,
-  hasExactUse,
+  hasOwnUse,
   joinVectors,
   type Lifetimes,
   NO_FIELDS,
@@ -1157,7 +1157,7 @@ export function packSession(
   if (idleWriterNumber === 0) out.number(idleStamp.writer);
   out.number(fieldBytes.length);
   if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
-  if (hasExactUse(session.unknown)) out.float(session.touchedAtMs);
+  if (hasOwnUse(session.unknown)) out.float(session.touchedAtMs);
   out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
   out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
   out.number(session.measuredBytes).number(session.addedBytes);
@@ -1188,7 +1188,7 @@ export function unpackSession(record: RecordView, session: RecordContent): void 
   session.idleStamp = { hlc, writer: writer as WriterId };
   session.fieldsDigest = readFields(reader);
   session.unknown = session.fieldsDigest?.of ?? NO_FIELDS;
-  session.touchedAtMs = hasExactUse(session.unknown) ? reader.float() : lastUseMs;
+  session.touchedAtMs = hasOwnUse(session.unknown) ? reader.float() : lastUseMs;
   session.documentHlcMax = (hlc + reader.number()) as Hlc;
   session.heardAtMs = reader.number();
   session.pushedSeq = reader.number();

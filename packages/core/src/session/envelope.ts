@@ -23,6 +23,8 @@ import {
   type UnknownField,
   type VersionVector,
 } from "../messages.js";
+import { EXACT_END, LIFE_START } from "./field-names.js";
+import { generationsIn, hasGenerations, isEndedField } from "./generations.js";
 
 type Fields = Envelope["unknown"];
 
@@ -100,7 +102,16 @@ export type Lifetimes = Pick<Envelope, "absoluteExpiresAtMs" | "idleMs" | "touch
 
 /** When the session was last used, rounded up to a quantum of its idle time. */
 export function usedAtMs(envelope: Lifetimes): Millis {
-  return exactUseOf(envelope)?.usedAtMs ?? envelope.touchedAtMs;
+  const generations = envelope.unknown && generationsIn(envelope.unknown);
+  if (!generations) return exactUseOf(envelope)?.usedAtMs ?? envelope.touchedAtMs;
+  // Generations state their end, which a late write to an ended one must not move.
+  const endMs = Math.max(generations.endMs, generations.keptUntilMs);
+  return Math.min(endMs, envelope.absoluteExpiresAtMs) - envelope.idleMs;
+}
+
+/** Whether `usedAtMs` can differ from `touchedAtMs`. */
+export function hasOwnUse(fields: Fields): boolean {
+  return hasExactUse(fields) || hasGenerations(fields);
 }
 
 /** When the session expires unless it is touched again. */
@@ -178,7 +189,7 @@ export function touchQuantum(nowMs: Millis, idleMs: Millis): Millis {
 /** The envelope after a touch at `nowMs`. */
 export function withTouch(envelope: Envelope, nowMs: Millis): Envelope {
   const lastMs = touchQuantum(nowMs, envelope.idleMs);
-  if (lastMs <= usedAtMs(envelope)) return envelope;
+  if (lastMs <= usedAtMs(envelope) || hasGenerations(envelope.unknown)) return envelope;
   const touched = withLaterUse(envelope, lastMs) ?? replaced(envelope, { touchedAtMs: lastMs });
   return withLatestLife(touched);
 }
@@ -335,9 +346,12 @@ function joinFields(a: Fields, b: Fields): Fields {
   let joined: Map<string, UnknownField> | undefined;
   for (const [name, field] of b) {
     const own = a.get(name);
-    if (own === undefined || !prevails(own, field)) (joined ??= copyOf(a)).set(name, field);
+    const isNews = own === undefined ? !isEndedField(name, a, b) : !prevails(own, field);
+    if (isNews) (joined ??= copyOf(a)).set(name, field);
   }
-  return joined ?? a;
+  if (!joined || !hasGenerations(joined)) return joined ?? a;
+  for (const name of joined.keys()) if (isEndedField(name, a, b)) joined.delete(name);
+  return joined;
 }
 
 /** Faster than `new Map(fields)`, which goes through the iterator protocol. */
@@ -511,15 +525,6 @@ export function outlived(
 /** When a life ends. The clock of its first commit completes the name, or 0 for the first life. */
 const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
-
-/** When a life began. An earlier life that lasted until then is the same session. */
-const LIFE_START = "life-from.";
-
-/**
- * The field in which a shell can say when a session ends, 0 for never. Touches are rounded up by as
- * much as days, so they cannot tell whether such a session was used recently.
- */
-export const EXACT_END = "x";
 
 /** The start of a stand-in. */
 export interface Beginning {

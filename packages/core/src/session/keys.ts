@@ -140,8 +140,8 @@ export function parseKey(key: string): Path | undefined {
   if (cached) return cached;
   const path = parsePath(key);
   if (!path) return undefined;
-  // The key of a list element rarely occurs in a second session.
-  if (key.length > CACHED_KEY_LENGTH_MAX || key.includes("~@")) return path;
+  // The key of a list element or of a generation rarely occurs in a second session.
+  if (key.length > CACHED_KEY_LENGTH_MAX || key.includes("@")) return path;
   if (cachedPaths.size === CACHED_PATHS_MAX) cachedPaths.clear();
   cachedPaths.set(key, path);
   return path;

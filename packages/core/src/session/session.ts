@@ -34,6 +34,7 @@ import {
   rawClock,
   type RecordedFields,
   type RecordView,
+  type StoredEntry,
   unpackSession,
   type UpdateFormat,
 } from "./codec.js";
@@ -59,6 +60,8 @@ import {
   withTouch,
   withVersion,
 } from "./envelope.js";
+import { MergedGenerations, soleView } from "./generation-view.js";
+import { endedIn, type Generation, generationsIn, isDeleted, isEndedEntry } from "./generations.js";
 import {
   cellKey,
   fieldKey,
@@ -114,6 +117,9 @@ export class SessionDocument {
   #encoded: Uint8Array | undefined;
   #recent: { readonly since: Hlc; readonly root: View | undefined } | undefined;
 
+  /** Only while several generations have content. */
+  #merged: MergedGenerations | undefined;
+
   protected constructor() {}
 
   /** An empty document. */
@@ -137,7 +143,7 @@ export class SessionDocument {
 
   /** Releases the entries and the value. The vector and the clock stay. */
   protected unload(): void {
-    this.#entries = this.#root = this.#encoded = this.#recent = undefined;
+    this.#entries = this.#root = this.#encoded = this.#recent = this.#merged = undefined;
   }
 
   /** Whether the entries are in memory. Reading, writing and encoding need them. */
@@ -152,7 +158,7 @@ export class SessionDocument {
 
   /** An estimate of the document's memory, without its values. */
   get overheadBytes(): Bytes {
-    return this.#loaded.overheadBytes;
+    return this.#loaded.overheadBytes + (this.#merged?.entries.overheadBytes ?? 0);
   }
 
   /** By how much the document has certainly shrunk since the last call. */
@@ -188,6 +194,42 @@ export class SessionDocument {
     return this.#recent.root;
   }
 
+  /** What these generations show together. The plain one counts from `plainSince` on. */
+  protected rootOf(shown: readonly Generation[], plainSince: Hlc): View | undefined {
+    const sole = soleView(this.root, shown);
+    if (sole !== "several") return sole;
+    const since = new Map<string, Hlc>();
+    for (const { prefix, born } of shown) {
+      since.set(prefix, prefix === "" && plainSince > born ? plainSince : born);
+    }
+    if (!this.#merged?.isOf(since))
+      this.#merged = new MergedGenerations(since, this.#loaded.list());
+    return this.#merged.entries.view();
+  }
+
+  /** The clock up to which generations have ended, if any has. */
+  protected get ended(): Hlc | undefined {
+    return undefined;
+  }
+
+  /** Drops the entries of generations that have ended since they were added. */
+  protected dropEnded(): void {
+    const entries = this.#loaded.list();
+    this.unload();
+    this.#entries = new Entries();
+    for (const entry of entries) this.#add(entry, undefined);
+  }
+
+  #add(entry: StoredEntry, context: UpdateContext | undefined): Merge | undefined {
+    const { ended } = this;
+    if (ended !== undefined && isEndedEntry(entry.raw, ended)) {
+      this.#loaded.droppedCount += 1;
+      return undefined;
+    }
+    this.#merged?.add(entry);
+    return this.#loaded.add(entry, context);
+  }
+
   /**
    * Writes `operations` as commit number `rev` of the stamp's writer. Returns the update to send,
    * in format 1, or undefined if there was nothing to write. The stamp must be later than every
@@ -211,7 +253,7 @@ export class SessionDocument {
     if (entries.length === 0) return undefined;
     const context = { writer, rev, seen: EMPTY_VECTOR };
     for (let i = 0; i < entries.length; i++) {
-      existing.add({ writer, clock: clock + i, raw: entries[i] }, context);
+      this.#add({ writer, clock: clock + i, raw: entries[i] }, context);
     }
     if (removalsMax > 0) {
       for (const list of changedLists(entries)) {
@@ -246,7 +288,7 @@ export class SessionDocument {
       for (const entry of entries) {
         if (entry.clock < known) continue;
         this.raiseHlc(rawClock(entry.raw));
-        const merge = this.#loaded.add(entry, context?.writer === writer ? context : undefined);
+        const merge = this.#add(entry, context?.writer === writer ? context : undefined);
         if (merge && merges.length < MERGES_MAX) merges.push(merge);
       }
       this.#advance(writer, toExclusive);
@@ -323,6 +365,8 @@ export class Session extends SessionDocument {
   hotBytes: Bytes = 0;
   /** Its share of the table's `bytes`. */
   countedBytes: Bytes = 0;
+  /** Those bytes count as a deletion's. */
+  isCountedAsDeleted = false;
   /** Its digest, if that was computed since the last change. */
   knownDigest: Digest | undefined;
   /** Its share of the partition sums. */
@@ -371,7 +415,13 @@ export class Session extends SessionDocument {
   /** The visible content. A stand-in shows only what was written since it began. */
   get shown(): View | undefined {
     const since = shownSince(this);
+    const generations = generationsIn(this.unknown);
+    if (generations) return this.open().rootOf(generations.shown, since ?? HLC_ZERO);
     return since === undefined ? this.open().root : this.open().rootSince(since);
+  }
+
+  protected override get ended(): Hlc | undefined {
+    return endedIn(this.unknown);
   }
 
   /** The highest clock in the document and the envelope. The next commit must be above it. */
@@ -427,7 +477,19 @@ export class Session extends SessionDocument {
     this.idleStamp = envelope.idleStamp;
     this.touchedAtMs = envelope.touchedAtMs;
     this.revisions = joinVectors(this.revisions, envelope.revisions);
+    const { ended } = this;
     this.unknown = envelope.unknown;
+    if (this.ended !== ended) this.#freeEnded();
+  }
+
+  /** A deletion frees its bytes at once, on every node. */
+  #freeEnded(): void {
+    const wasHot = this.isHot;
+    this.open().dropEnded();
+    this.packed = undefined;
+    this.measuredBytes = PackedDocument.lengthOf(this.encode());
+    this.addedBytes = 0;
+    if (!wasHot) this.close();
   }
 
   #fieldsOfBirth(): DeltaItem["fields"] {
@@ -646,6 +708,7 @@ export class Session extends SessionDocument {
     unpackSession(record, session);
     session.summedDigest = session.knownDigest = digestIn(record);
     session.countedBytes = session.takenBytes;
+    session.isCountedAsDeleted = isDeleted(session.unknown);
     session.isRecorded = true;
     return session;
   }

@@ -7,7 +7,6 @@ import {
   authorIn,
   beginningOf,
   createEnvelope,
-  EXACT_END,
   fieldsOfTouch,
   joinEnvelopes,
   processOf,
@@ -17,6 +16,7 @@ import {
   withTouch,
   writerIn,
 } from "./envelope.js";
+import { EXACT_END } from "./field-names.js";
 
 const START_MS = Date.UTC(2026, 0, 1);
 const IDLE_MS = 1_000;

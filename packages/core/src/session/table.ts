@@ -59,6 +59,7 @@ import {
   withFields,
   withVagueUse,
 } from "./envelope.js";
+import { isDeleted } from "./generations.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf, Tombstones } from "./records.js";
 import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
 
@@ -152,6 +153,7 @@ export class SessionTable {
   #hotCount = 0;
   #hotBytes: Bytes = 0;
   #bytes: Bytes = 0;
+  readonly #deleted = { count: 0, bytes: 0 };
   #nextCollectedPartition = 0;
   #sweep: { partitionsLeft: number; keptCount: number } | undefined;
 
@@ -171,6 +173,11 @@ export class SessionTable {
       tombstones: this.#tombstones.count,
       bytes: this.#bytes,
     };
+  }
+
+  /** The part of `counts` that is only the proof of deleted generations. */
+  get deleted(): { readonly count: number; readonly bytes: Bytes } {
+    return this.#deleted;
   }
 
   /** How many sessions and tombstones there are. */
@@ -540,7 +547,7 @@ export class SessionTable {
     this.#dirty.delete(session);
     this.#objects.delete(session.id);
     this.#records.remove(session.id);
-    this.#bytes -= session.countedBytes;
+    this.#tally(session, -1);
     this.#sums.change(session.id, session.summedDigest, undefined);
   }
 
@@ -609,9 +616,17 @@ export class SessionTable {
   }
 
   #count(session: Session): void {
-    const { takenBytes } = session;
-    this.#bytes += takenBytes - session.countedBytes;
-    session.countedBytes = takenBytes;
+    this.#tally(session, -1);
+    session.countedBytes = session.takenBytes;
+    session.isCountedAsDeleted = isDeleted(session.unknown);
+    this.#tally(session, 1);
+  }
+
+  #tally({ countedBytes, isCountedAsDeleted }: Session, sign: 1 | -1): void {
+    this.#bytes += sign * countedBytes;
+    if (!isCountedAsDeleted) return;
+    this.#deleted.count += sign;
+    this.#deleted.bytes += sign * countedBytes;
   }
 
   #keep(session: Session): void {
@@ -760,6 +775,8 @@ export class SessionTable {
     let counted = 0;
     for (const session of this.sessions()) counted += session.countedBytes;
     if (counted !== this.#bytes) faults.push(`the bytes, ${this.#bytes} for ${counted}`);
+    const deletedCount = [...this.sessions()].filter(({ unknown }) => isDeleted(unknown)).length;
+    if (deletedCount !== this.#deleted.count) faults.push("the count of deleted sessions");
     return { copies, faults };
   }
 }

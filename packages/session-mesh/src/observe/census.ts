@@ -90,7 +90,7 @@ export class SessionCounter {
       tally.held += 1;
       if (!this.#isSession(name)) continue;
       const copy = records.get(name, "envelope");
-      if (copy.status === "held" && copy.lifetime === "live") {
+      if (copy.status === "held" && copy.lifetime === "live" && !copy.isDeleted) {
         tally.ages.push(Math.max(0, nowMs - copy.createdAtMs));
       } else tally.expired += 1;
     }

@@ -3,7 +3,7 @@
  * it, in their order. Nothing is interpreted beyond where a field begins and ends, and what would not
  * be put together to the same bytes again is not taken apart.
  */
-import { matchesGlob } from "../../resp/glob.js";
+import { matchesGlob } from "../../glob.js";
 import { type KeyId, nameOf } from "../key.js";
 import { joinJson, splitJson } from "./json-blob.js";
 import { joinMsgpack, splitMsgpack } from "./msgpack-blob.js";

@@ -5,7 +5,7 @@
  * is left out.
  */
 import { type Command, command, type CommandFlag, container, wrongArity } from "../command.js";
-import { matchesGlob } from "../glob.js";
+import { matchesGlob } from "../../glob.js";
 import {
   array,
   bulk,

@@ -91,6 +91,7 @@ function statisticsFields({ door }: Connection): Fields {
     total_connections_received: connectionCount,
     total_commands_processed: commandCount,
     rejected_connections: closedByBound.clientsMax,
+    evicted_keys: door.keyspace.counts.evictedCount,
     total_error_replies: errorReplyCount,
   };
 }

@@ -9,7 +9,7 @@ import { type Field, type KeyId, nameOf } from "../../keyspace/key.js";
 import { SCAN_STEPS } from "../../keyspace/keyspace.js";
 import { inSlices, type Steps } from "../../slices.js";
 import { type Command, command, type CommandContext } from "../command.js";
-import { matchesGlob } from "../glob.js";
+import { matchesGlob } from "../../glob.js";
 import {
   array,
   bulk,
@@ -19,6 +19,7 @@ import {
   integer,
   NOT_AN_INTEGER,
   NULL,
+  OK,
   type Outcome,
   type Reply,
   SYNTAX_ERROR,
@@ -129,7 +130,7 @@ function flush(isAll: boolean): (args: Args, context: CommandContext) => Outcome
     const mode = args[1]?.toString("latin1").toUpperCase();
     const isKnown = mode === undefined || mode === "SYNC" || mode === "ASYNC";
     if (args.length > 2 || !isKnown) return SYNTAX_ERROR;
-    return keyspace.flush(isAll ? undefined : db);
+    return keyspace.flush(isAll ? undefined : db, OK);
   };
 }
 
