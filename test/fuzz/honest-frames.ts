@@ -50,6 +50,9 @@ export function honestFrames(): Uint8Array[] {
   tell({ type: "audit", round: 1, a: 1, b: 2, count: 3, cells: 8 });
   tell({ type: "audit", round: 1, a: 1, b: 2, count: 3, cells: 0 });
   tell({ type: "cells", round: 1, cells: new Uint8Array(48) });
+  const slice = { round: 1, slice: 0, partitions: [0, 7] };
+  tell({ type: "compare", ...slice, expiredByMs: 5, a: 1, b: 2, count: 30, cells: 8 });
+  tell({ type: "compared", round: 1, slice: 0, isEqual: false, cells: new Uint8Array(48) });
   const list = { type: "list", round: 1, isThorough: true, entries: [], differing: [4] } as const;
   tell({ ...list, partitions: [4], lacking: [] });
   tell({ ...list, partitions: [], lacking: ids });

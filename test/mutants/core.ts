@@ -108,11 +108,11 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     tests: ["packages/core/src/lifecycle.test.ts"],
   },
   {
-    name: "a joining node keeps waiting for a silent donor",
-    file: "packages/core/src/lifecycle.ts",
-    find: "isSilent || isStraggler",
-    replace: "false",
-    tests: ["packages/core/src/lifecycle.test.ts"],
+    name: "a joining node keeps waiting for a slow donor",
+    file: "packages/core/src/repair/audits.ts",
+    find: "other.openPartitions(sinceMs)",
+    replace: "other.openPartitions()",
+    tests: ["packages/core/src/repair/join.test.ts"],
   },
   {
     name: "a write counts as stored before the disk has it",

@@ -60,11 +60,11 @@ export interface Limits {
   readonly unreachedRevisionsMax: number;
   /** Largest frame sent or accepted. */
   readonly frameBytesMax: Bytes;
-  /** How large a chunk of repaired sessions grows before it is sent. */
+  /** How large any message of whole sessions grows before it is sent. */
   readonly syncChunkBytesMax: Bytes;
-  /** How large a chunk of a joining node's bulk grows before it is sent; four are in flight per donor. */
+  /** How large a chunk of a join or a repair grows before it is sent; four are in flight per peer. */
   readonly rangeChunkBytesMax: Bytes;
-  /** How long a donor may be silent before a joining node asks others for what is left. */
+  /** How long a donor may take over a slice before a joining node asks another for it too. */
   readonly rangeDeadlineMs: Millis;
   /** How far clocks may disagree before expiry is unsafe; a node further off is not ready. */
   readonly clockMarginMs: Millis;

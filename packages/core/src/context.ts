@@ -19,6 +19,7 @@ export type Ticket = number & { readonly [ticketBrand]: "Ticket" };
 export type Timer =
   | { readonly kind: "tick" }
   | { readonly kind: "audit" }
+  | { readonly kind: "repair"; readonly peer: NodeId }
   | { readonly kind: "collect" }
   | { readonly kind: "ack-deadline" }
   | { readonly kind: "push-flush"; readonly peer: NodeId }

@@ -1,211 +1,19 @@
-/** Joining, becoming ready, and draining. */
+/** Becoming ready and draining. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { PARTITION_COUNT, type WriterId } from "./ids.js";
-import type { Message, RangedMessage, RangeMessage } from "./messages.js";
+import type { WriterId } from "./ids.js";
 import { connect, deliver, factOf, settle, TestNode, writerOf } from "./model/node.suite.js";
 import { sessionId, TableNode } from "./session/model/table.suite.js";
-
-describe("P9: a bulk join", () => {
-  const COUNT = 600;
-  const AUDIT: Message = { type: "audit", round: 1, a: 1, b: 1, count: 1, cells: 0 };
-
-  /** The test speaks for the donors, and one real node makes all their answers. */
-  function joining(names: string, count = COUNT) {
-    const source = new TestNode("s", { limits: { rangeChunkBytesMax: 1_500 } }).meet("z");
-    for (let i = 0; i < count; i++) source.write(i);
-    const node = new TestNode("z");
-    const link = (name: string): void => {
-      node.open(name);
-      node.hello(name);
-    };
-    [...names].forEach(link);
-    const chunkFor = (range: RangeMessage): RangedMessage => {
-      source.hear("z", range);
-      return source.take("z", "ranged")[0]!;
-    };
-    const given: string[] = [];
-    const answer = (donors: string, rounds = Infinity): void => {
-      for (let round = 0; round < rounds; round++) {
-        const before = given.length;
-        for (const donor of donors) {
-          for (const range of node.take(donor, "range")) {
-            given.push(donor);
-            node.hear(donor, chunkFor(range));
-          }
-        }
-        if (given.length === before) return;
-      }
-    };
-    return {
-      node,
-      source,
-      link,
-      answer,
-      chunkFor,
-      given,
-      end: () => node.eventsOf("join-finished").at(-1),
-    };
-  }
-
-  test("takes a share from each donor, with little overlap, and then audits each", () => {
-    const { node, source, answer, given, end } = joining("abc");
-    answer("abc");
-    expect([node.fingerprint, end()?.outcome]).toEqual([source.fingerprint, "complete"]);
-    expect(end()?.sessions).toBeLessThan(COUNT * 1.3);
-    for (const donor of "abc") {
-      expect(given.filter((each) => each === donor).length).toBeGreaterThan(5);
-      expect(node.answerAudit(donor)).toBe(true);
-    }
-  });
-
-  test("reports progress in at most 16 rising steps", () => {
-    const { node, answer } = joining("ab");
-    answer("ab");
-    const done = node.eventsOf("join-progress").map(({ partitionsDone }) => partitionsDone);
-    expect(done.length).toBeGreaterThan(3);
-    expect(done).toEqual([...new Set(done)].sort((a, b) => a - b).slice(0, 16));
-    expect(done.at(-1)).toBe(PARTITION_COUNT);
-  });
-
-  test("P12: asks a new donor for one chunk, and one that has answered for four", () => {
-    expect(joining("a").node.take("a", "range")).toHaveLength(1);
-    const { node, answer } = joining("a");
-    answer("a", 2);
-    expect(node.take("a", "range")).toHaveLength(4);
-  });
-
-  test("P3: brings tombstones, and revives no destroyed session", () => {
-    const { node, source, answer } = joining("a");
-    node.replica.destroy(sessionId(5));
-    source.replica.destroy(sessionId(7));
-    answer("a");
-    expect([node.read(5), node.read(7)]).toEqual(["destroyed", "destroyed"]);
-  });
-
-  test("asks an empty cluster once", () => {
-    const { answer, given, end } = joining("a", 0);
-    answer("a");
-    expect([given, end()?.outcome]).toEqual([["a"], "complete"]);
-  });
-
-  const reply = (over: Partial<RangedMessage>) => (node: TestNode) => {
-    const { request } = node.take("b", "range")[0]!;
-    node.hear("b", { type: "ranged", request, isGiven: true, last: undefined, items: [], ...over });
-  };
-  test.each<[string, (node: TestNode) => void]>([
-    ["dies", (node) => node.lose("b")],
-    ["drains", (node) => node.hearDraining("b")],
-    ["is the last and slow", (node) => node.pass(500)],
-    ["is joining itself", reply({ isGiven: false })],
-    ["sends an empty chunk that is not the last", reply({ last: sessionId(63) })],
-  ])("moves a range to another donor when its donor %s", (_name, happen) => {
-    const { node, source, answer, end } = joining("ab");
-    answer("ab", 2);
-    answer("a");
-    expect(end()).toBeUndefined();
-    happen(node);
-    node.pass(250);
-    answer("a");
-    expect([node.fingerprint, end()?.outcome]).toEqual([source.fingerprint, "complete"]);
-  });
-
-  test("dismisses a donor that repeats a chunk", () => {
-    const { node, chunkFor, end } = joining("a");
-    const chunk = chunkFor(node.take("a", "range")[0]!);
-    node.hear("a", chunk);
-    node.hear("a", { ...chunk, request: node.take("a", "range")[0]!.request });
-    expect(end()?.outcome).toBe("incomplete");
-  });
-
-  test("gives nothing to others while it runs", () => {
-    const { node } = joining("a");
-    node.hear("a", node.take("a", "range")[0]!);
-    expect(node.take("a", "ranged")).toMatchObject([{ isGiven: false }]);
-  });
-
-  test("ends when its only donor is silent, and then answers the deferred audit", () => {
-    const { node, end } = joining("a");
-    node.hear("a", AUDIT);
-    expect(node.take("a", "partitions")).toEqual([]);
-    node.pass(1_250);
-    expect([end()?.outcome, node.take("a", "partitions").length]).toEqual(["incomplete", 1]);
-  });
-
-  test("continues where it broke off when a new donor appears", () => {
-    const { node, source, link, answer, end } = joining("a", 1_500);
-    answer("a", 30);
-    node.lose("a");
-    expect(end()?.outcome).toBe("incomplete");
-    expect(end()?.sessions).toBeGreaterThan(1_000);
-    link("b");
-    answer("b");
-    expect(node.fingerprint).toBe(source.fingerprint);
-    expect(end()?.sessions).toBeLessThan(600);
-  });
-
-  test("does not blame a donor for a stall of this node", () => {
-    const { node, end } = joining("a");
-    node.nowMs += 5_000;
-    node.pass(0);
-    expect(end()).toBeUndefined();
-  });
-
-  test("P12: ends after five minutes when a donor trickles for ever", () => {
-    const { node, end } = joining("a", 0);
-    for (let i = 0; i < 2_000 && !end(); i++) {
-      const session = sessionId(i * 64);
-      const item = {
-        kind: "tombstone",
-        session,
-        absoluteExpiresAtMs: 1,
-        regeneratedAtMs: 0,
-      } as const;
-      const { request } = node.take("a", "range")[0]!;
-      node.hear("a", { type: "ranged", request, isGiven: true, last: session, items: [item] });
-      node.pass(250);
-    }
-    expect(end()).toMatchObject({ outcome: "incomplete", durationMs: 300_250 });
-  });
-
-  test("does not start on a node with many sessions", () => {
-    const { node, link } = joining("", 0);
-    for (let i = 0; i < 1_001; i++) node.write(i);
-    link("a");
-    expect(node.eventsOf("join-started")).toEqual([]);
-  });
-
-  test.each<[string, (node: TestNode) => void]>([
-    ["drains", (node) => node.wait((ticket) => node.replica.drain(ticket, 9_000))],
-    ["was audited", (node) => node.answerAudit("a")],
-  ])("does not start again on a node that %s", (_name, happen) => {
-    const { node, link, answer } = joining("a");
-    answer("a", 2);
-    node.pass(1_250);
-    happen(node);
-    link("b");
-    expect(node.take("b", "range")).toEqual([]);
-  });
-
-  test("ignores chunks that it did not ask for", () => {
-    const { node, chunkFor } = joining("ab");
-    const chunk = chunkFor(node.take("a", "range")[0]!);
-    node.hear("b", chunk);
-    node.hear("a", { ...chunk, request: 77 });
-    expect(node.replica.held()).toEqual([]);
-  });
-});
 
 describe("a starting node", () => {
   const isFilled = (node: TestNode): boolean => node.replica.status().filling.isFilled;
 
-  /** A node that has finished its bulk join with these peers. */
+  /** A node that has just linked to these peers. */
   function joined(peers: string): TestNode {
     const node = new TestNode("z", { seeds: ["a:1"] });
     for (const peer of peers) {
       node.open(peer, `${peer}:1`);
       node.hello(peer);
-      node.giveNothing(peer);
     }
     node.pass(250);
     return node;
@@ -364,33 +172,11 @@ describe("P7: a drain", () => {
         else if (step === "w") a.write(i);
         else if (step === "t") a.replica.fire({ kind: "tick" });
         else connect(a, (b = new TestNode("b", { writer: (1_000 + i) as WriterId })));
-        a.pass(0);
+        for (const node of [a, b]) node.pass(0);
       }
       expect(outcome()).toMatchObject({ confirmed: true });
       expect(b.fingerprint).toBe(a.fingerprint);
     });
     fc.assert(property);
   });
-});
-
-test.each([
-  { asker: "a starting node", filledForMs: 0, sentBeforeAnswer: 100 },
-  { asker: "a ready node", filledForMs: 1, sentBeforeAnswer: 4 },
-])("P9: $asker gets $sentBeforeAnswer of 100 sessions before its audit is answered", (expected) => {
-  const node = new TestNode("a", { limits: { syncChunkBytesMax: 1 } });
-  for (let i = 0; i < 100; i++) node.write(i);
-  node.open("z");
-  node.hello("z", { filledForMs: expected.filledForMs });
-  const partitions = Array.from({ length: PARTITION_COUNT }, (_, i) => i);
-  const list = { round: 1, partitions, entries: [], differing: [], lacking: [], isThorough: true };
-  node.hear("z", { type: "list", ...list });
-  let sentCount = 0;
-  for (let isAnswered = false, turn = 0; !isAnswered && turn < 100; turn++) {
-    isAnswered = node.take("z", "listed").length > 0;
-    const chunks = node.take("z", "sync");
-    sentCount += chunks.length;
-    for (const { request } of chunks) node.hear("z", { type: "synced", request });
-    if (chunks.length === 0) expect(isAnswered).toBe(true);
-  }
-  expect(sentCount).toBe(expected.sentBeforeAnswer);
 });

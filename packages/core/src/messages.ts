@@ -155,6 +155,33 @@ export interface PartitionsMessage {
   readonly type: "partitions";
   readonly round: number;
   readonly sums: readonly number[];
+  /** How many sessions and tombstones each partition has; undefined from version 0.5. */
+  readonly sizes?: readonly number[] | undefined;
+}
+
+/** Compares some partitions, without the sessions that had expired by a time. Not for version 0.5. */
+export interface CompareMessage {
+  readonly type: "compare";
+  readonly round: number;
+  /** Names the question within its round. */
+  readonly slice: number;
+  readonly partitions: readonly number[];
+  readonly expiredByMs: Millis;
+  readonly a: number;
+  readonly b: number;
+  readonly count: number;
+  /** How many cells the receiver is to answer with at least where the sums differ. */
+  readonly cells: number;
+}
+
+/** The answer to a `compare`. */
+export interface ComparedMessage {
+  readonly type: "compared";
+  readonly round: number;
+  readonly slice: number;
+  readonly isEqual: boolean;
+  /** The first coded cells of those partitions; none if they are equal, or a list is shorter. */
+  readonly cells: Uint8Array;
 }
 
 /** What the sender holds in some partitions: asks for what differs and is answered with `listed`. */
@@ -169,9 +196,11 @@ export interface ListMessage {
   readonly differing: readonly number[];
   /** Sessions that the receiver holds and the sender does not, outside of the partitions listed. */
   readonly lacking: readonly SessionId[];
+  /** The sender does not want unlisted copies that had expired by then; undefined from version 0.5. */
+  readonly expiredByMs?: Millis | undefined;
 }
 
-/** The list was compared; what the lister lacks follows as `sync`. */
+/** The list was compared, and what the lister lacks was sent as `sync`. */
 export interface ListedMessage {
   readonly type: "listed";
   readonly round: number;
@@ -276,6 +305,8 @@ export type Message =
   | AuditMessage
   | CellsMessage
   | PartitionsMessage
+  | CompareMessage
+  | ComparedMessage
   | ListMessage
   | ListedMessage
   | SyncMessage

@@ -22,7 +22,7 @@ import {
 } from "./context.js";
 import type { MemberState } from "./events.js";
 import type { Bytes, LinkId, Millis, NodeId, SessionId, WriterId } from "./ids.js";
-import { BulkJoin, Drain, Filling, type FillingStatus } from "./lifecycle.js";
+import { Drain, Filling, type FillingStatus } from "./lifecycle.js";
 import {
   type CommitResult,
   type LocalCommit,
@@ -66,7 +66,10 @@ import {
   type Unshared,
   type WantedRevisions,
 } from "./reads.js";
+import { Responder } from "./repair/responder.js";
 import { type AuditResult, Audits } from "./repair/audits.js";
+import { Outboxes } from "./repair/outbox.js";
+import { Ranges } from "./repair/ranges.js";
 import { Retention } from "./repair/retention.js";
 import { type MergePath, type MergeVerdict, ReplicatedSessions } from "./replicated-sessions.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
@@ -95,6 +98,9 @@ export class Replica {
   readonly #sessions: ReplicatedSessions;
   readonly #persister: Persister;
   readonly #retention: Retention;
+  readonly #outboxes: Outboxes;
+  readonly #responder: Responder;
+  readonly #ranges: Ranges;
   readonly #audits: Audits;
   readonly #pusher: Pusher;
   readonly #follower: Follower;
@@ -103,7 +109,6 @@ export class Replica {
   readonly #pulls: Pulls;
   readonly #freshness: Freshness;
   readonly #sharing: Sharing;
-  readonly #join: BulkJoin;
   readonly #filling: Filling;
   readonly #drain: Drain;
   readonly #catchUp: CatchUp;
@@ -123,8 +128,14 @@ export class Replica {
     this.#persister = new Persister(context, membership, sessions, storage, this.#upgrade);
     this.#signals = new Signals(context, membership);
     this.#cookieSecrets = new CookieSecrets(context, membership);
-    this.#retention = new Retention(context, membership, sessions);
-    this.#audits = new Audits(context, membership, sessions, this.#retention);
+    const retention = new Retention(context, membership, sessions);
+    const outboxes = new Outboxes(context, membership, sessions);
+    const repair = { context, membership, sessions, retention, outboxes };
+    this.#retention = retention;
+    this.#outboxes = outboxes;
+    this.#responder = new Responder(repair);
+    this.#ranges = new Ranges(context, sessions);
+    this.#audits = new Audits(repair, this.#responder);
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
     this.#follower = new Follower(context, membership, storage);
     this.#acks = new Acks(context, this.#pusher, storage);
@@ -132,9 +143,8 @@ export class Replica {
     this.#pulls = new Pulls(context, membership, sessions, this.#retention);
     this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
     this.#sharing = new Sharing(context, membership, this.#pusher);
-    this.#join = new BulkJoin(context, membership, sessions, this.#audits);
-    this.#filling = new Filling(context, membership, this.#audits, this.#follower, this.#join);
-    this.#drain = new Drain(context, membership, sessions, this.#audits, this.#pusher);
+    this.#filling = new Filling(context, membership, this.#audits, this.#follower);
+    this.#drain = new Drain(context, membership, sessions, this.#audits, retention, this.#pusher);
     this.#catchUp = new CatchUp(context, membership, this.#audits, this.#filling);
     this.#opener = new Opener(context, {
       membership,
@@ -180,7 +190,7 @@ export class Replica {
       return true;
     }
     const items = parts.take(peer, message);
-    if (items) this.#mergeMissed(peer, items, "audit");
+    if (items) this.#mergeMissed(peer, items);
     return false;
   }
 
@@ -205,30 +215,28 @@ export class Replica {
         return this.#onPulled(peer, message);
 
       case "audit":
-        if (!this.#join.deferAudit(peer, message)) this.#audits.onAudit(peer, message);
-        return;
-      case "cells":
-        return this.#audits.onCells(peer, message);
-      case "partitions":
-        return this.#audits.onPartitions(peer, message);
+        return this.#audits.onAudit(peer, message);
+      case "compare":
+        return this.#responder.onCompare(peer, message);
       case "list":
-        return this.#audits.onList(peer, message);
+        return this.#responder.onList(peer, message);
+      case "cells":
+      case "partitions":
+      case "compared":
       case "listed":
-        return this.#audits.onListed(peer, message);
+        return this.#audits.onAnswer(peer, message);
       case "sync":
         // An empty one says that a peer with other digests has sent all of its sessions.
         if (message.items.length === 0) return this.#audited(peer, true);
-        this.#mergeMissed(peer, message.items, "audit");
+        this.#mergeMissed(peer, message.items);
         return this.#audits.onSync(peer, message);
       case "synced":
         return this.#audits.onSynced(peer, message.request);
-
       case "range":
-        return this.#join.onRange(peer, message);
+        return this.#ranges.onRange(peer, message, { isGiven: !this.#audits.isJoining });
       case "ranged":
-        if (!this.#join.expects(peer, message.request)) return;
-        this.#mergeMissed(peer, message.items, "join");
-        return this.#join.onRanged(peer, message);
+        // Only version 0.5 asks for ranges.
+        return;
 
       case "members":
         if (this.#membership.onMembers(peer, message.members)) this.#trustChanged();
@@ -289,14 +297,15 @@ export class Replica {
   /** Every item from a peer passes through here. What it changes is queued for the disk. */
   #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const verdict = this.#sessions.merge(peer, item, path);
-    if (verdict === "tombstoned") this.#audits.offer(peer, [item.session]);
+    if (verdict === "tombstoned") this.#outboxes.offer(peer, [item.session]);
     else if (verdict === "no-room") this.#follower.stopAcknowledging(peer);
     this.#freshness.arrived(item.session);
     return verdict;
   }
 
-  #mergeMissed(peer: NodeId, items: readonly WholeItem[], path: MergePath): void {
+  #mergeMissed(peer: NodeId, items: readonly WholeItem[]): void {
     if (items.length === 0) return;
+    const path = this.#audits.joinShare === undefined ? "audit" : "join";
     this.#filling.progressed();
     this.#catchUp.progressed();
     for (const item of items) this.#merge(peer, item, path);
@@ -312,7 +321,6 @@ export class Replica {
   #onAuditResult(result: AuditResult): void {
     const { peer } = result;
     if (result.kind === "equal") return this.#audited(peer, true);
-    if (result.isComplete) this.#join.audited();
     // A round with a peer that has other digests only sends. It proves nothing about this node.
     if (this.#membership.isComparable(peer)) this.#audited(peer, result.isComplete);
     this.#drain.audited(peer, result);
@@ -389,13 +397,9 @@ export class Replica {
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
     this.#freshness.peerUp();
-    this.#join.peerUp(peer);
     this.#cookieSecrets.peerUp(peer);
     this.#sessions.offerUnreadable(peer);
-    // One round repairs both sides, so only one node starts it. With other digests, each must send.
-    if (this.#context.config.node < peer || !this.#membership.isComparable(peer)) {
-      this.#audits.request(peer, { thorough: true });
-    }
+    this.#audits.peerUp(peer);
     this.#trustChanged();
   }
 
@@ -408,7 +412,6 @@ export class Replica {
     this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
     for (const end of this.#pulls.peerDown(peer)) this.#freshness.searchEnded(end);
-    this.#join.peerDown(peer);
     this.#drain.peerDown(peer);
     this.#filling.peerDown(peer);
     this.#cookieSecrets.peerDown(peer);
@@ -441,6 +444,9 @@ export class Replica {
       case "audit":
         this.#audits.requestNextInTurn();
         return this.#scheduleAudit();
+      case "repair":
+        this.#outboxes.fire(timer.peer);
+        return this.#audits.sent(timer.peer);
       case "collect":
         if (this.#retention.collect()) return this.#context.schedule(timer, SWEEP_PAUSE_MS);
         return this.#scheduleCollect();
@@ -469,7 +475,7 @@ export class Replica {
     this.#upgrade.tick();
     this.#sessions.table.tick();
     this.#local.tick();
-    this.#join.tick();
+    this.#ranges.tick();
     this.#audits.tick();
     this.#catchUp.tick();
     this.#actOnAudits();

@@ -105,7 +105,8 @@ export class ReplicatedSessions {
     // What had expired by then has expired by every clock within the margin.
     const deadMs = this.nowMs() - this.#context.limits.clockMarginMs;
     if (this.#isOver(item, deadMs) || this.#isOfFormerSession(item, deadMs)) return "ok";
-    if (item.kind === "state" && path !== "audit" && this.#hasAllRevisions(item)) return "ok";
+    const isRepair = path === "audit" || path === "join";
+    if (item.kind === "state" && !isRepair && this.#hasAllRevisions(item)) return "ok";
 
     const isChange = item.kind === "delta";
     const { verdict, merges, changed } = isChange

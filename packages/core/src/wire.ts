@@ -32,6 +32,7 @@ import {
   type DigestEntry,
   type Envelope,
   hasNoFields,
+  type HelloMessage,
   type Item,
   itemBytes,
   type Join,
@@ -76,6 +77,8 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   signal: 23,
   "cookie-secrets": 24,
   upgrade: 25,
+  compare: 30,
+  compared: 31,
 };
 
 /** The number of each kind of item on the wire. */
@@ -112,16 +115,8 @@ export function encodeMessage(message: Message): Uint8Array {
 
 function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
   switch (message.type) {
-    case "hello": {
-      const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
-      const wire = [protocolMin, protocolMax, digestVersion, cluster, memberToWire(member)];
-      const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
-      const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
-      const { readsRanges = null, isDiskless = null } = message;
-      const optional = [memberSums, adminUrl, filledForMs, prints, readsRanges, isDiskless];
-      const upgrade = message.upgrade ? upgradeToWire(message.upgrade) : null;
-      return withoutTail([...wire, wallMs, hlc, ...optional, upgrade]);
-    }
+    case "hello":
+      return helloToWire(message);
     case "upgrade":
       return [upgradeToWire(message.facts)];
     case "resume":
@@ -143,7 +138,13 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
     case "cells":
       return [message.round, message.cells];
     case "partitions":
-      return [message.round, message.sums];
+      return withoutTail([message.round, message.sums, message.sizes ?? null]);
+    case "compare": {
+      const { round, slice, partitions, expiredByMs, a, b, count, cells } = message;
+      return [round, slice, partitions, expiredByMs, a, b, count, cells];
+    }
+    case "compared":
+      return [message.round, message.slice, message.isEqual, message.cells];
     case "list":
       return listToWire(message);
     case "listed":
@@ -176,10 +177,21 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
   }
 }
 
+function helloToWire(message: HelloMessage): Wire {
+  const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
+  const wire = [protocolMin, protocolMax, digestVersion, cluster, memberToWire(member)];
+  const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
+  const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
+  const { readsRanges = null, isDiskless = null } = message;
+  const optional = [memberSums, adminUrl, filledForMs, prints, readsRanges, isDiskless];
+  const upgrade = message.upgrade ? upgradeToWire(message.upgrade) : null;
+  return withoutTail([...wire, wallMs, hlc, ...optional, upgrade]);
+}
+
 function listToWire(list: ListMessage): Wire {
-  const { round, partitions, isThorough, differing, lacking } = list;
+  const { round, partitions, isThorough, differing, lacking, expiredByMs = null } = list;
   const entries = list.entries.map(({ session, a, b }) => [session, a, b]);
-  return [round, partitions, entries, isThorough, differing, lacking];
+  return withoutTail([round, partitions, entries, isThorough, differing, lacking, expiredByMs]);
 }
 
 function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
@@ -441,6 +453,18 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
       type: "partitions",
       round: readCount(w[1], "round"),
       sums: readCounts(w[2], "sums"),
+      ...(Array.isArray(w[3]) && { sizes: readCounts(w[3], "sizes") }),
+    }),
+  ],
+  [MESSAGE_CODES.compare, readCompare],
+  [
+    MESSAGE_CODES.compared,
+    (w) => ({
+      type: "compared",
+      round: readCount(w[1], "round"),
+      slice: readCount(w[2], "slice"),
+      isEqual: w[3] === true,
+      cells: readCells(w[4]),
     }),
   ],
   [MESSAGE_CODES.list, readList],
@@ -548,6 +572,25 @@ function readAudit(w: readonly unknown[]): Message {
   };
 }
 
+function readCompare(w: readonly unknown[]): Message {
+  const partitions = readCounts(w[3], "partitions");
+  const isEachOnce = new Set(partitions).size === partitions.length;
+  if (!isEachOnce || partitions.some((partition) => partition >= PARTITION_COUNT)) {
+    throw new Malformed(`partitions must be distinct and below ${PARTITION_COUNT}`);
+  }
+  return {
+    type: "compare",
+    round: readCount(w[1], "round"),
+    slice: readCount(w[2], "slice"),
+    partitions,
+    expiredByMs: readTime(w[4], "expiredBy"),
+    a: readCount(w[5], "a"),
+    b: readCount(w[6], "b"),
+    count: readCount(w[7], "count"),
+    cells: readCount(w[8], "cells"),
+  };
+}
+
 function readCells(value: unknown): Uint8Array {
   const coded = readBytes(value);
   const isWhole = coded.length % CELL_BYTES === 0 && coded.length <= CELLS_MAX * CELL_BYTES;
@@ -568,6 +611,7 @@ function readList(w: readonly unknown[]): Message {
     isThorough: w[4] === true,
     differing: readCounts(w[5], "differing"),
     lacking: isPresent(w[6]) ? readArray(w[6], "lacking").map(readSession) : [],
+    ...(typeof w[7] === "number" && { expiredByMs: readTime(w[7], "expiredBy") }),
   };
 }
 

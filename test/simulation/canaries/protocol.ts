@@ -12,9 +12,9 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/repair/audits.ts`,
-        find: "this.#ask(round, CELLS_FIRST);",
-        replace: "void CELLS_FIRST;",
+        file: `${CORE}/repair/round.ts`,
+        find: "return this.#ask(CELLS_FIRST);",
+        replace: "return;",
       },
     ],
   },
@@ -250,7 +250,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/repair/audits.ts`,
+        file: `${CORE}/repair/responder.ts`,
         find: "entry && entry.a === digest.a && entry.b === digest.b",
         replace: "entry && entry.a === digest.a && entry.b === digest.b && !isThorough",
       },

@@ -19,7 +19,9 @@ import { type Birth, LocalSessions } from "../local-sessions.js";
 import { Membership } from "../membership.js";
 import type { HelloMessage, MemberFact, Message } from "../messages.js";
 import { Persister } from "../persister.js";
+import { Responder } from "../repair/responder.js";
 import { Audits } from "../repair/audits.js";
+import { Outboxes } from "../repair/outbox.js";
 import { Retention } from "../repair/retention.js";
 import { Replica } from "../replica.js";
 import { ReplicatedSessions } from "../replicated-sessions.js";
@@ -119,7 +121,9 @@ export class TestRuntime implements Runtime {
     const membership = new Membership(context, storage);
     const sessions = new ReplicatedSessions(context, membership, storage);
     const retention = new Retention(context, membership, sessions);
-    const audits = new Audits(context, membership, sessions, retention);
+    const outboxes = new Outboxes(context, membership, sessions);
+    const repair = { context, membership, sessions, retention, outboxes };
+    const audits = new Audits(repair, new Responder(repair));
     const pusher = new Pusher(context, membership, sessions, audits);
     const local = new LocalSessions(context, membership, sessions, pusher, storage);
     const upgrade = new Upgrade(context, membership, storage);
@@ -169,18 +173,11 @@ export class TestNode extends TestRuntime {
     this.open(peer);
     this.hello(peer, hello);
     this.hear(peer, { type: "resume", haveSeq: 0 });
-    this.giveNothing(peer);
     while (this.answerAudit(peer));
     return this;
   }
 
-  giveNothing(peer: string): void {
-    for (const { request } of this.take(peer, "range")) {
-      this.hear(peer, { type: "ranged", request, isGiven: true, last: undefined, items: [] });
-    }
-  }
-
-  /** Answers an audit with "equal". Returns whether there was one. */
+  /** Responder an audit with "equal". Returns whether there was one. */
   answerAudit(peer: string): boolean {
     const audit = this.take(peer, "audit").at(-1);
     if (audit) this.hear(peer, { type: "partitions", round: audit.round, sums: [] });

@@ -22,7 +22,6 @@ function pair(shared = 0, limits: Partial<Limits> = {}) {
   connect(a, b);
   settle(nodes);
   for (let i = 0; i < shared; i++) a.write(i, {});
-  // After a complete audit of some data, a new link starts no bulk join.
   a.write(99_999, {}, { idleMs: 1e9 });
   settle(nodes);
   for (const node of nodes) node.replica.fire({ kind: "audit" });
@@ -63,15 +62,25 @@ describe("a thorough round", () => {
     fc.assert(property);
   });
 
-  test("uses several lists when more differs than cells can name", () => {
-    const { a, b, thorough } = pair(3_000);
-    for (let i = 3_000; i < 11_000; i++) a.write(i, {});
-    const sent = thorough();
-    expect(countOf(sent, "list")).toBeGreaterThan(1);
-    expect([countOf(sent, "listed"), a.fingerprint]).toEqual([
-      countOf(sent, "list"),
-      b.fingerprint,
-    ]);
+  test("lists only what differs when that is more than the cells of everything can name", () => {
+    const { a, b, thorough } = pair(12_000, { rangeChunkBytesMax: 16_000 });
+    for (let i = 0; i < 12_000; i += 7) a.write(i, { changed: true });
+    const lists = thorough().filter((each) => each.type === "list");
+    expect(a.fingerprint).toBe(b.fingerprint);
+    expect(lists.length).toBeGreaterThan(10);
+    expect(lists.flatMap(({ entries }) => entries)).toHaveLength(1_715);
+  });
+
+  test("P11: lists one partition at a time to a peer of version 0.5", () => {
+    const { a, b, thorough } = pair(100);
+    for (let i = 0; i < 100; i++) a.write(i, { changed: true });
+    const sent = thorough((each, ...ends) => {
+      if (each.type === "hello") return { ...each, upgrade: undefined };
+      return each.type === "partitions" ? { ...each, sizes: undefined } : NO_PUSH(each, ...ends);
+    });
+    const lists = sent.filter((each) => each.type === "list");
+    expect([a.fingerprint, countOf(sent, "compare")]).toEqual([b.fingerprint, 0]);
+    expect(lists.map(({ partitions }) => partitions.length)).toEqual(Array(64).fill(1));
   });
 
   test("P11: falls back to lists when the peer has no cells", () => {
@@ -175,14 +184,6 @@ describe("a periodic round", () => {
     expect([a.read(0), a.read(64)]).toEqual(["absent", "expired"]);
   });
 
-  test("P7: leaves expired sessions to a thorough round", () => {
-    const { a, b, pass, thorough } = pair(0, { idleMs: 1_000 });
-    a.write(1);
-    b.write(2);
-    pass(70_000);
-    expect(syncedOf(thorough())).toHaveLength(2);
-  });
-
   test("P4: revives a copy that expired here and was used there", () => {
     const { a, b, pass, periodic } = pair(1, { idleMs: 10_000 });
     pass(80_000);
@@ -199,6 +200,51 @@ describe("a periodic round", () => {
     periodic();
     pass(300_000);
     expect([a.read(0), b.read(0), a.read(1)]).toEqual(["absent", "absent", "expired"]);
+  });
+});
+
+describe("expired sessions", () => {
+  const SHORT = { idleMs: 1_000 };
+  const KEEPING = { collectIntervalMs: 1e9 };
+
+  test.each([3, 3_000])("are no work where %i differ or are missing", (count) => {
+    const { a, b, pass, thorough } = pair(count, { ...SHORT, ...KEEPING });
+    for (let i = 0; i < count; i++) {
+      a.write(i, { changed: true });
+      a.write(count + i);
+    }
+    pass(70_000);
+    const sent = thorough();
+    expect([countOf(sent, "list"), countOf(sent, "sync")]).toEqual([0, 0]);
+    expect(a.eventsOf("audit-finished").at(-1)).toMatchObject({ outcome: "equal" });
+    pass(1);
+    for (const node of [a, b]) {
+      node.replica.fire({ kind: "collect" });
+      node.pass(1_000);
+    }
+    expect([a, b].map(({ replica }) => replica.held().length)).toEqual([1, 1]);
+  });
+
+  test.each([1, 300])("P4: merge both ways with %i live copies of the peer", (count) => {
+    const { a, b, pass, thorough } = pair(count, { idleMs: 10_000, ...KEEPING });
+    for (let i = 0; i < count; i++) a.write(i, { early: true });
+    pass(80_000);
+    for (let i = 0; i < count; i++) b.replica.touch(sessionId(i));
+    thorough();
+    expect([a.fingerprint, b.read(0)]).toEqual([b.fingerprint, { early: true }]);
+  });
+
+  test.each([
+    { isMemberMissing: false, held: "absent" },
+    { isMemberMissing: true, held: "expired" },
+  ])("P7: go with a drain only while a member is missing: $isMemberMissing", (expected) => {
+    const { a, b, pass } = pair(0, { ...SHORT, ...KEEPING });
+    a.write(1);
+    pass(70_000);
+    if (expected.isMemberMissing) a.meet("c").lose("c");
+    a.wait((ticket) => a.replica.drain(ticket, 9_000));
+    settle([a, b], NO_PUSH);
+    expect(b.read(1)).toBe(expected.held);
   });
 });
 
@@ -278,6 +324,7 @@ describe("whole sessions", () => {
       differing: [],
       lacking,
     });
+    node.pass(0);
     return { node, lacking, chunks: node.take("b", "sync") };
   }
 
@@ -287,10 +334,23 @@ describe("whole sessions", () => {
     node.replica.destroy(sessionId(9));
     for (const { request } of chunks) {
       node.hear("b", { type: "synced", request });
+      node.pass(0);
       chunks.push(...node.take("b", "sync"));
     }
     expect(syncedOf(chunks).map(({ session }) => session)).toEqual(lacking);
     expect(syncedOf(chunks).at(-1)?.kind).toBe("tombstone");
+  });
+
+  test("P9: all go before the list is answered", () => {
+    const { node, chunks } = offering();
+    for (const { request } of chunks) {
+      expect(node.take("b", "listed")).toHaveLength(chunks.length === 10 ? 1 : 0);
+      if (chunks.length === 10) break;
+      node.hear("b", { type: "synced", request });
+      node.pass(0);
+      chunks.push(...node.take("b", "sync"));
+    }
+    expect(chunks).toHaveLength(10);
   });
 
   test("do not advance on a confirmation that is foreign, unknown or repeated", () => {
@@ -322,6 +382,7 @@ describe("whole sessions", () => {
       differing: [],
       lacking: [],
     });
+    node.pass(0);
     expect([node.take("b", "listed").length, node.take("b", "sync")]).toEqual([1, []]);
   });
 });

@@ -3,13 +3,14 @@ import type { Context } from "../context.js";
 import { type Millis, type NodeId, PARTITION_COUNT, partitionOf, type SessionId } from "../ids.js";
 import type { Membership } from "../membership.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
+import type { AuditElement } from "../session/digests.js";
 import { lifetimeAt } from "../session/envelope.js";
 import type { SessionSummary } from "../session/table.js";
 
 /** How many settled sessions one collection checks for having been dropped. */
 const SWEPT_MAX = 10_000;
 
-interface Moment {
+export interface Moment {
   /** By the slowest clock of a live member. The median could be wrong, and a drop is final. */
   readonly earliestMs: Millis;
   /** By the monotonic clock, on which changes of sessions are noted. */
@@ -30,6 +31,8 @@ export class Retention {
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
   readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
+  /** For each member and partition: it had no live copy of a session that had expired here by then. */
+  readonly #cleared = new Map<NodeId, Moment[]>();
   /** Expired sessions, and when each member was seen with the same copy or none. */
   readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
   #sweep = this.#settled.keys();
@@ -47,7 +50,7 @@ export class Retention {
       // The numbers may come from the peer.
       if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
     }
-    this.#comparisons.set(peer, { moment: this.#now(), earlier });
+    this.#comparisons.set(peer, { moment: this.now(), earlier });
   }
 
   /**
@@ -55,7 +58,7 @@ export class Retention {
    * one partition could keep each other from being dropped.
    */
   comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
-    this.#exact.set(peer, { moment: this.#now(), differing: new Set(differing) });
+    this.#exact.set(peer, { moment: this.now(), differing: new Set(differing) });
   }
 
   /** When the session's partition was last equal on `peer`; 0 for never. */
@@ -63,21 +66,44 @@ export class Retention {
     return this.#equalAt(peer, partitionOf(session)).earliestMs;
   }
 
-  /** `peer` has the same copy of a session, or none. Returns whether the session has expired. */
-  settleIfExpired(peer: NodeId, session: SessionId): boolean {
-    const local = this.#sessions.table.get(session);
-    const now = this.#now();
-    const deadMs = now.earliestMs - this.#context.limits.clockMarginMs;
-    if (!local || lifetimeAt(local.envelope, deadMs) === "live") return false;
+  /** At `moment`, `peer` had no live copy of any session of these partitions that had expired here. */
+  cleared(peer: NodeId, partitions: readonly number[], moment: Moment): void {
+    const moments = this.#cleared.get(peer) ?? Array.from({ length: PARTITION_COUNT }, () => NEVER);
+    for (const partition of partitions) moments[partition] = moment;
+    this.#cleared.set(peer, moments);
+  }
+
+  /** At `moment`, `peer` had the same copy of a session or none. Returns whether it had expired. */
+  settleIfExpired(peer: NodeId, { session, expiresAtMs }: AuditElement, moment: Moment): boolean {
+    if (expiresAtMs > this.expiredByMs(moment)) return false;
     const moments = this.#settled.get(session) ?? new Map<NodeId, Moment>();
-    this.#settled.set(session, moments.set(peer, now));
+    this.#settled.set(session, moments.set(peer, moment));
     return true;
+  }
+
+  /** What had expired by the result had expired at `moment` by every clock within the margin. */
+  expiredByMs({ earliestMs }: Moment): Millis {
+    return Math.max(0, earliestMs - this.#context.limits.clockMarginMs);
+  }
+
+  /** Now, but by a peer's clock if its {@link expiredByMs} is the earlier one. */
+  momentOf(expiredByMs: Millis): Moment {
+    const { earliestMs, elapsedMs } = this.now();
+    const theirsMs = expiredByMs + this.#context.limits.clockMarginMs;
+    return { earliestMs: Math.min(earliestMs, theirsMs), elapsedMs };
+  }
+
+  /** Whether a node that cannot be asked may have a touch that revives an expired copy. */
+  get mayBeRevived(): boolean {
+    const { roster } = this.#membership;
+    return this.#membership.expected()?.some((member) => !roster.isTrusted(member)) ?? true;
   }
 
   /** The peer's process ended, and its data with it. */
   forget(peer: NodeId): void {
     this.#comparisons.delete(peer);
     this.#exact.delete(peer);
+    this.#cleared.delete(peer);
     for (const moments of this.#settled.values()) moments.delete(peer);
   }
 
@@ -85,7 +111,7 @@ export class Retention {
   collect(): boolean {
     const { table, unreadable, replaced } = this.#sessions;
     const members = this.#membership.expected();
-    const hasMore = table.collect(this.#now().earliestMs, (summary) => {
+    const hasMore = table.collect(this.now().earliestMs, (summary) => {
       return members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
     });
     if (hasMore) return true;
@@ -113,6 +139,7 @@ export class Retention {
     const moments = [
       exact && !exact.differing.has(session) ? exact.moment : NEVER,
       this.#equalAt(member, partitionOf(session)),
+      this.#cleared.get(member)?.[partitionOf(session)] ?? NEVER,
       this.#settled.get(session)?.get(member) ?? NEVER,
     ];
     return moments.some(({ earliestMs, elapsedMs }) => {
@@ -127,7 +154,7 @@ export class Retention {
     return comparison?.earlier.get(partition) ?? comparison?.moment ?? NEVER;
   }
 
-  #now(): Moment {
+  now(): Moment {
     const earliestMs = this.#context.wallMs() - this.#membership.clockAheadMs();
     return { earliestMs, elapsedMs: this.#context.elapsedMs() };
   }

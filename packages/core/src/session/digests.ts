@@ -307,18 +307,23 @@ const PAIR = new Uint32Array(WORDS);
 
 /** The first cells of one set, kept as it changes. */
 export class CodedCells {
+  readonly #count: number;
   #words = NO_WORDS;
+
+  constructor(count: number = CELLS_MAX) {
+    this.#count = count;
+  }
 
   /** Replaces a digest. Undefined stands for a session that is absent. */
   change(session: SessionId, before: Digest | undefined, after: Digest | undefined): void {
-    if (this.#words.length === 0) this.#words = new Uint32Array(CELLS_MAX * WORDS);
+    if (this.#words.length === 0) this.#words = new Uint32Array(this.#count * WORDS);
     if (before) toggle(this.#words, encode(session, before.a));
     if (after) toggle(this.#words, encode(session, after.a));
   }
 
   /** The first `count` cells in their wire format: big-endian words. */
   first(count: number): Uint8Array {
-    const bytes = new Uint8Array(Math.min(count, CELLS_MAX) * CELL_BYTES);
+    const bytes = new Uint8Array(Math.min(count, this.#count) * CELL_BYTES);
     const view = new DataView(bytes.buffer);
     for (let i = 0; i < bytes.length / 4; i++) view.setUint32(i * 4, this.#words[i] ?? 0);
     return bytes;

@@ -49,13 +49,10 @@ const CARRIERS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, PULLED, R
 /** Of these, those of many sessions: cut off where they are large enough. */
 const CHUNKS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, RANGED]);
 
-/**
- * Types of frames by which nodes find and mend differences. Not what a joining node asks for: as long
- * as it holds little, it asks for everything, whatever its disk has brought back.
- */
+/** Types of frames by which nodes find and mend differences, or join. */
 const REPAIR: ReadonlySet<number | undefined> = new Set([
   ...[PUSH, SYNC, PULLED],
-  ...[9, 10, 11, 12, 14, PULL],
+  ...[9, 10, 11, 12, 14, 30, 31, PULL],
 ]);
 
 interface Repair {
