@@ -40,15 +40,15 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   {
     name: "a node that is shutting down counts as an acknowledgement",
     file: "packages/core/src/replication.ts",
-    find: "if (!isLeaving) acked += 1;",
-    replace: "acked += 1;",
+    find: 'isLeaving ? undefined : "acked"',
+    replace: '"acked"',
     tests: ["packages/core/src/replication.test.ts"],
   },
   {
     name: "a write with too few acknowledgements is not reported as degraded",
     file: "packages/core/src/replication.ts",
-    find: "late > 0 : acked < acks",
-    replace: "late > 0 : false",
+    find: "degraded: !isMet",
+    replace: "degraded: false",
     tests: ["packages/core/src/replication.test.ts"],
   },
   {

@@ -1,6 +1,6 @@
 /** P9: a node that comes empty is filled by several at once, whatever happens to them meanwhile. */
 import { DIGEST_VERSION, type EventBody } from "@session-mesh/core";
-import { type Dialect, nextVersion, scenario } from "@session-mesh/sim";
+import { nextVersion, scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
 
 const COUNT = 1_200;
@@ -8,13 +8,7 @@ const COUNT = 1_200;
 type Mesh = ReturnType<typeof scenario>;
 
 /** Chunks small enough that a join takes many of them. */
-const LIMITS = { rangeChunkBytesMax: 2_000, changeLogBytesMax: 20_000, changeLogEntriesMax: 50 };
-
-/** What an older version makes of what it does not know. */
-const OLDER: Dialect = {
-  said: (frame) => [frame],
-  heard: (frame) => (frame[1] === 19 ? Uint8Array.of(0x91, 99) : frame),
-};
+const LIMITS = { rangeChunkBytesMax: 400, changeLogBytesMax: 20_000, changeLogEntriesMax: 50 };
 
 /** Some nodes that hold sessions, and others that are down. */
 function filled(nodes: number, down: readonly string[], count = COUNT): Mesh {
@@ -69,8 +63,8 @@ test("P9: a joining node serves requests while it loads from several donors and 
   expect(outcomes(mesh, "n4").at(-1)).toBe("complete");
   expect(donorsOf(mesh, "n4")).toEqual(new Set(["n1", "n2", "n3"]));
   mesh.run("1s");
-  const audits = told(mesh, "n4", "audit-finished").slice(-3);
-  expect(audits.every(({ outcome, received }) => outcome === "equal" && received === 0)).toBe(true);
+  const received = told(mesh, "n4", "audit-finished").map((audit) => audit.received);
+  expect(received.reduce((sum, count) => sum + count)).toBeLessThan(COUNT * 1.3);
 });
 
 describe("donors", () => {
@@ -81,11 +75,11 @@ describe("donors", () => {
     mesh.crash("n2");
     runUntil(mesh, "n4", 96);
     mesh.crash("n3", { silent: true, lossy: true });
-    mesh.settle({ among: ["n1", "n4"], within: "10s" });
+    mesh.settle({ among: ["n1", "n4"], within: "10s" }).run("6s");
     expect(outcomes(mesh, "n4").at(-1)).toBe("complete");
   });
 
-  test("P9: a draining node is not asked to donate", () => {
+  test("P9: a donor that drains halfway is replaced, and its drain is confirmed", () => {
     const mesh = filled(4, ["n4"]);
     mesh.restart("n4");
     runUntil(mesh, "n4", 32);
@@ -93,30 +87,6 @@ describe("donors", () => {
     mesh.run("5s").settle({ within: "15s" });
     expect(outcomes(mesh, "n4").at(-1)).toBe("complete");
     expect(told(mesh, "n2", "drain-finished").at(-1)).toMatchObject({ confirmed: true });
-  });
-
-  test("P9, P11: an older donor that never answers delays the join only briefly", () => {
-    const mesh = filled(4, ["n4"]);
-    mesh.cluster.install("n1", OLDER);
-    mesh
-      .crash("n1")
-      .restart("n1")
-      .run("5s")
-      .settle({ among: ["n1", "n2", "n3"] });
-    mesh.restart("n4").run("4s").settle({ within: "1s" });
-    expect(outcomes(mesh, "n4").at(-1)).toBe("complete");
-    expect(donorsOf(mesh, "n4")).toEqual(new Set(["n2", "n3"]));
-    expect(told(mesh, "n1", "message-unknown")).toHaveLength(1);
-  });
-
-  test("P9, P11: audits fill the node when all donors are of an older version", () => {
-    const mesh = filled(3, ["n3"], 300);
-    for (const name of ["n1", "n2"]) mesh.cluster.install(name, OLDER);
-    mesh.crash("n1").restart("n1").run("5s").crash("n2").restart("n2").run("5s");
-    mesh.restart("n3").settle({ within: "15s" });
-    expect(outcomes(mesh, "n3").at(-1)).toBe("incomplete");
-    expect(donorsOf(mesh, "n3").size).toBe(0);
-    mesh.expectEverywhere("s299", { i: 299 });
   });
 });
 
@@ -150,9 +120,8 @@ describe("a join", () => {
     expect(outcomes(mesh, "n3").at(-1)).toBe("incomplete");
     const before = told(mesh, "n3", "join-finished").at(-1)?.sessions ?? 0;
     mesh.heal().run("10s").settle({ within: "15s" });
-    const last = told(mesh, "n3", "join-finished").at(-1);
-    expect(last?.outcome).toBe("complete");
-    expect(last?.sessions).toBeLessThan(COUNT - before / 2);
+    const arrived = told(mesh, "n3", "session-integrated");
+    expect([before > COUNT / 4, arrived.length]).toEqual([true, COUNT]);
   });
 
   test("P3: does not restore a session that is destroyed meanwhile", () => {

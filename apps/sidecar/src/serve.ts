@@ -173,6 +173,7 @@ export async function meshOptions(
     requirePeers,
     log,
     adminUrl: config.admin?.url,
+    zone: config.zone,
     ackDeadlineMs: config.ackDeadlineMs,
     listen: { host, port, ...(tls && { tls: tls.listen }) },
     tls: tls?.dial,

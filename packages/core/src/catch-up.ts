@@ -55,6 +55,11 @@ export class CatchUp {
     return this.#isStarting && roster.unlinked().length > 0;
   }
 
+  /** The linked peers that may have changes which this node missed, suspected or not. */
+  get peersAhead(): NodeId[] {
+    return [...this.#ahead.keys()];
+  }
+
   mayLack(session: SessionId): boolean {
     return this.isBehind && !this.#current.has(session);
   }
@@ -141,7 +146,7 @@ export class CatchUp {
   }
 
   #trustedAhead(): NodeId[] {
-    return [...this.#ahead.keys()].filter((peer) => this.#membership.roster.isTrusted(peer));
+    return this.peersAhead.filter((peer) => this.#membership.roster.isTrusted(peer));
   }
 
   get #isStarting(): boolean {

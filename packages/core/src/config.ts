@@ -50,6 +50,8 @@ export interface Limits {
   readonly ackWaitersMax: number;
   /** How long a miss waits for the answers of peers. */
   readonly pullDeadlineMs: Millis;
+  /** How long it waits at most for a slow peer that may hold the session, unless that is set. */
+  readonly slowPeerMsMax: Millis;
   /** How many sessions may be asked for at once; a further one is answered "unknown". */
   readonly pullsMax: number;
   /** How long a request waits for what its user has seen on another node (P5). */
@@ -128,7 +130,8 @@ export const DEFAULT_LIMITS: Limits = {
   ackDeadlineMs: 100,
   ackWaitersMax: 100_000,
   pullDeadlineMs: 150,
-  pullsMax: 10_000,
+  slowPeerMsMax: 5 * SECOND,
+  pullsMax: 50_000,
   tokenDeadlineMs: 150,
   tokenWaitersMax: 10_000,
   unreachedRevisionsMax: 10_000,
@@ -170,6 +173,11 @@ export interface KeyPrints {
   readonly plain: string;
 }
 
+/** The deadlines that grow with the round trip to the peers, unless the user has set them. */
+export const DEADLINE_NAMES = ["ackDeadlineMs", "pullDeadlineMs", "tokenDeadlineMs"] as const;
+
+export type DeadlineName = (typeof DEADLINE_NAMES)[number];
+
 /** What a replica is told at its birth. */
 export interface ReplicaConfig {
   /** Nodes of another cluster are refused. 1 to 64 characters. */
@@ -184,6 +192,10 @@ export interface ReplicaConfig {
   /** Keys the fingerprints, so that outsiders cannot craft colliding sessions. */
   readonly digestKey: readonly [number, number];
   readonly limits: Limits;
+  /** The deadlines that the user has set. One that differs from its default need not be listed. */
+  readonly fixedDeadlines?: readonly DeadlineName[] | undefined;
+  /** Nodes that can fail together have the same one. Without it, every peer counts as apart. */
+  readonly zone?: string | undefined;
   /** Default: `none`. */
   readonly durability?: Durability;
   /** Where people can watch this node, told to every peer; nothing is dialled there. */

@@ -23,6 +23,7 @@ export type Timer =
   | { readonly kind: "collect" }
   | { readonly kind: "ack-deadline" }
   | { readonly kind: "push-flush"; readonly peer: NodeId }
+  | { readonly kind: "pull-flush"; readonly peer: NodeId }
   | { readonly kind: "pull-deadline"; readonly request: number }
   | { readonly kind: "token-deadline"; readonly ticket: Ticket }
   | { readonly kind: "token-retry"; readonly ask: number }

@@ -7,6 +7,8 @@
  */
 export {
   CALLERS_MS,
+  DEADLINE_NAMES,
+  type DeadlineName,
   DEFAULT_LIMITS,
   type Durability,
   type KeyPrints,
@@ -120,3 +122,4 @@ export {
   type View,
 } from "./session/view.js";
 export { decodeFrame, encodeMessage, sealRecord } from "./wire.js";
+export { GROWN_DEADLINE_MS_MAX } from "./deadlines.js";

@@ -41,12 +41,7 @@ export class Filling {
   #progressAtMs: Millis;
   #filledAtMs: Millis | undefined;
 
-  constructor(
-    context: Context,
-    membership: Membership,
-    audits: Audits,
-    follower: Follower,
-  ) {
+  constructor(context: Context, membership: Membership, audits: Audits, follower: Follower) {
     this.#context = context;
     this.#membership = membership;
     this.#audits = audits;

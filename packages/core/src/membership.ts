@@ -49,6 +49,8 @@ const HEARSAY_MS: Millis = 10_000;
 
 const REFUSALS_MAX = 32;
 
+const ROUND_TRIPS_KEPT = 3;
+
 /** Why a dial failed: no answer, or a refusal in the transport's handshake. */
 export type DialFailure =
   | {
@@ -91,6 +93,9 @@ interface Link {
   /** The address that this node dialled; undefined if it accepted the link. */
   readonly dialled: string | undefined;
   readonly silence: SilenceMeter;
+  readonly openedAtMs: Millis;
+  /** The latest round trips. The shortest counts, since a busy peer prolongs the others. */
+  readonly roundTripsMs: Millis[];
   /** What this node said in its hello. */
   readonly filledForMs: Millis;
   /** The hello of the other end, accepted or not. */
@@ -122,6 +127,7 @@ export class Membership {
   /** A filled peer that knew the cluster before has listed all members. */
   #wasIntroduced = false;
   #isClockSafe = true;
+  #roundTripMsMax: Millis | undefined;
 
   constructor(context: Context, storage: Storage) {
     this.#context = context;
@@ -163,6 +169,33 @@ export class Membership {
     return this.roster.isTrusted(peer) && this.isResponsive(peer);
   }
 
+  /** Whether a peer is linked, and does not share this node's zone. */
+  isApart(peer: NodeId): boolean {
+    const hello = this.#linkTo(peer)?.hello;
+    return hello !== undefined && (!hello.zone || hello.zone !== this.#context.config.zone);
+  }
+
+  /** How long ago a peer's last frame arrived; infinite without a link. */
+  silenceMs(peer: NodeId): Millis {
+    const heardAtMs = this.#linkTo(peer)?.silence.heardAtMs ?? Number.NEGATIVE_INFINITY;
+    return this.#context.elapsedMs() - heardAtMs;
+  }
+
+  /** A peer has answered a question after this long. */
+  noteRoundTrip(peer: NodeId, tookMs: Millis): void {
+    const roundTripsMs = this.#linkTo(peer)?.roundTripsMs;
+    if (roundTripsMs && roundTripsMs.push(tookMs) > ROUND_TRIPS_KEPT) roundTripsMs.shift();
+    this.#roundTripMsMax = undefined;
+  }
+
+  /** The round trip to the farthest peer; 0 while none is known. */
+  get roundTripMsMax(): Millis {
+    this.#roundTripMsMax ??= [...this.#links.values()]
+      .filter(({ roundTripsMs }) => roundTripsMs.length > 0)
+      .reduce((max, { roundTripsMs }) => Math.max(max, Math.min(...roundTripsMs)), 0);
+    return this.#roundTripMsMax;
+  }
+
   #linkTo(peer: NodeId): Link | undefined {
     const link = this.roster.get(peer)?.link;
     return link === undefined ? undefined : this.#links.get(link);
@@ -186,7 +219,7 @@ export class Membership {
   expected(): readonly NodeId[] | undefined {
     const { config, limits } = this.#context;
     // A member from before this node's start counts as gone after `goneAfterMs`, like any other.
-    if (this.#uptimeMs < limits.goneAfterMs) {
+    if (this.uptimeMs < limits.goneAfterMs) {
       const isAlone = config.isAddressNew === true && !this.#hasSeeds;
       const isListed = this.roster.hasHeardOfAll && this.callersLeftMs === 0;
       if (!(isAlone || isListed) || this.#dialer.hasSilentSeed(this.roster)) return undefined;
@@ -208,7 +241,7 @@ export class Membership {
   /** Whether this node has a sign of another one: a member, or a seed that may yet answer. */
   get mayHavePeers(): boolean {
     if (this.roster.expectedNodes().length > 0) return true;
-    return this.#uptimeMs < this.#context.limits.goneAfterMs && this.#dialer.maySeedAnswer;
+    return this.uptimeMs < this.#context.limits.goneAfterMs && this.#dialer.maySeedAnswer;
   }
 
   /**
@@ -229,7 +262,13 @@ export class Membership {
     const isDialling = this.#hasSeeds && !this.roster.hasHeardOfAll;
     if (this.#wasIntroduced || (this.#context.config.isAddressNew === true && !isDialling))
       return 0;
-    return Math.max(0, CALLERS_MS - this.#uptimeMs);
+    return Math.max(0, CALLERS_MS - this.uptimeMs);
+  }
+
+  /** Whether this node has just started, and its first link may be about to open. */
+  get awaitsLinks(): boolean {
+    const isNew = this.uptimeMs < this.#context.limits.slowPeerMsMax;
+    return isNew && this.#linkedWriters.size === 0 && this.mayMeetMore;
   }
 
   /** Whether this node may soon link to more members. */
@@ -279,7 +318,7 @@ export class Membership {
     this.#tickedAtMs = this.#context.elapsedMs();
   }
 
-  get #uptimeMs(): Millis {
+  get uptimeMs(): Millis {
     return this.#context.elapsedMs() - this.#startedAtMs;
   }
 
@@ -316,6 +355,8 @@ export class Membership {
       id,
       dialled,
       silence: new SilenceMeter(this.#context.elapsedMs(), { intervalMs, floorMs }),
+      openedAtMs: this.#context.elapsedMs(),
+      roundTripsMs: [],
       filledForMs,
       hello: undefined,
       peer: undefined,
@@ -341,6 +382,7 @@ export class Membership {
       readsRanges: true,
       isDiskless: (config.durability ?? "none") === "none" || undefined,
       upgrade,
+      zone: config.zone,
     });
   }
 
@@ -414,6 +456,7 @@ export class Membership {
     const link = this.#links.get(id);
     if (!link) return undefined;
     this.#links.delete(id);
+    this.#roundTripMsMax = undefined;
     if (link.dialled !== undefined) this.#dialer.failed(link.dialled);
     const member = this.#memberAt(link);
     if (member?.link !== id) return undefined;
@@ -466,6 +509,11 @@ export class Membership {
     const { roster } = this;
     const { self } = roster;
     const sender = roster.get(from);
+    const link = this.#linkTo(from);
+    // The first of these messages answers this node's hello.
+    if (link?.roundTripsMs.length === 0) {
+      this.noteRoundTrip(from, this.#context.elapsedMs() - link.openedAtMs);
+    }
     // A sender that knows only itself and this process was alone, and cannot know of other callers.
     const isOfThirdParty = ({ node, writer }: MemberFact): boolean =>
       node !== from && (node !== self.node || writer !== self.writer);
@@ -483,7 +531,7 @@ export class Membership {
     const known = this.roster.get(fact.node)?.fact;
     const isGivenUp = known
       ? known.state === "gone"
-      : this.#uptimeMs >= this.#context.limits.goneAfterMs;
+      : this.uptimeMs >= this.#context.limits.goneAfterMs;
     const isDoubt = fact.state === "suspect" || fact.state === "down";
     if (isGivenUp && isRemembered(fact) && fact.state !== "gone") {
       // The sender has the member only from its disk, and this node knows that it will not return.
@@ -712,6 +760,10 @@ export class SilenceMeter {
     this.#intervalMs = bounds.intervalMs;
     this.#meanMs = bounds.intervalMs;
     this.#heardAtMs = nowMs;
+  }
+
+  get heardAtMs(): Millis {
+    return this.#heardAtMs;
   }
 
   /** A frame arrived. */

@@ -70,6 +70,8 @@ export interface HelloMessage {
   readonly isDiskless?: true | undefined;
   /** Undefined from version 0.5 and earlier. */
   readonly upgrade?: UpgradeFacts | undefined;
+  /** Nodes that can fail together have the same one; undefined from version 0.5 and earlier. */
+  readonly zone?: string | undefined;
 }
 
 /** Says how far the receiver of the link has followed the other's changes; the stream begins there. */
@@ -237,6 +239,21 @@ export interface PulledMessage {
   readonly item: WholeItem | undefined;
 }
 
+/** How many pulls one message has at most. Their answers take a few milliseconds. */
+export const PULLS_PER_BATCH_MAX = 128;
+
+/** Several pulls in one frame. Not for version 0.5. */
+export interface PullsMessage {
+  readonly type: "pulls";
+  readonly pulls: readonly PullMessage[];
+}
+
+/** Answers to some or all of them. The others come as `pulled`. */
+export interface PullsAnsweredMessage {
+  readonly type: "pulls-answered";
+  readonly answers: readonly PulledMessage[];
+}
+
 /**
  * Asks for everything held in the partitions from `fromInclusive` to `toExclusive`, a chunk at a time
  * and in order: by partition, then by session. `after` is where the last chunk ended, in the first of
@@ -313,6 +330,8 @@ export type Message =
   | SyncedMessage
   | PullMessage
   | PulledMessage
+  | PullsMessage
+  | PullsAnsweredMessage
   | RangeMessage
   | RangedMessage
   | LeaveMessage

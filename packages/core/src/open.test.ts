@@ -135,7 +135,6 @@ describe("a node that may have missed changes", () => {
     const node = settled();
     relink(node, "c");
     expect(node.replica.isBehind).toBe(true);
-    node.giveNothing("c");
     while (node.answerAudit("b") || node.answerAudit("c"));
     expect(open(node)()).toBe("held");
   });

@@ -9,6 +9,7 @@
  */
 import type { CatchUp } from "./catch-up.js";
 import type { Answers, Context, Ticket } from "./context.js";
+import { deadlineMs } from "./deadlines.js";
 import type { Millis, SessionId } from "./ids.js";
 import type { LocalSessions, ReadDepth, SessionLookup, SessionState } from "./local-sessions.js";
 import type { Membership } from "./membership.js";
@@ -162,8 +163,9 @@ export class Opener {
     const revisions = isLive(copy) ? unseen(reader, copy) : NOTHING;
     if (revisions.length === 0) return settle();
     const waitedMs = this.#context.elapsedMs() - question.startedAtMs;
-    const deadlineMs = Math.max(1, this.#context.limits.tokenDeadlineMs - waitedMs);
-    this.#freshness.wait(ticket, session, { revisions, deadlineMs }, ({ missing, lost }) => {
+    const leftMs = deadlineMs(this.#context, this.#membership, "tokenDeadlineMs") - waitedMs;
+    const wanted = { revisions, deadlineMs: Math.max(1, leftMs) };
+    this.#freshness.wait(ticket, session, wanted, ({ missing, lost }) => {
       answers.missing = missing;
       answers.lost = lost;
       // The session may have expired here during the wait, and still live elsewhere.

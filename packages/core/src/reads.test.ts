@@ -135,7 +135,7 @@ describe("P9: a pull", () => {
   test("ends as unknown while a seed is silent, and as absent once the seed is removed", () => {
     const node = new TestNode("a", { seeds: ["b:1"] });
     const outcome = pull(node);
-    node.pass(1_500);
+    node.pass(5_000);
     node.replica.setSeeds([]);
     expect([outcome(), pull(node)()]).toMatchObject([{ status: "unknown" }, { status: "absent" }]);
   });

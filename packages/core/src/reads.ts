@@ -10,9 +10,11 @@
  */
 import { setNewest } from "./config.js";
 import type { Context, FreshnessOutcome, PullOutcome, Ticket } from "./context.js";
+import { deadlineMs, isFixed } from "./deadlines.js";
 import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
-import type { PulledMessage, PullMessage, VersionVector } from "./messages.js";
+import type { PulledMessage, VersionVector } from "./messages.js";
+import type { PullBatches } from "./pull-batches.js";
 import type { Retention } from "./repair/retention.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
@@ -111,15 +113,24 @@ interface Pull {
   isSearch: boolean;
 }
 
+/** From this many pulls on, waiting for the end of the turn saves more than it costs. */
+const BATCHED_FROM_COUNT = 8;
+
 const UNKNOWN: PullOutcome = { kind: "pull", status: "unknown", isCertain: false };
 const NO_PEERS: ReadonlySet<NodeId> = new Set();
 
-/** Asks peers for single sessions. The first live copy ends a wait; later ones are merged too. */
+/**
+ * Asks peers for single sessions. The first live copy ends a wait; later ones are merged too.
+ *
+ * A slow peer is not a missing peer. At its deadline a pull goes on, up to `slowPeerMsMax`, while a
+ * peer that owes its answer is still sending, or is the likely holder of a session that is missing.
+ */
 export class Pulls {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
   readonly #retention: Retention;
+  readonly #batches: PullBatches;
   readonly #pulls = new Map<number, Pull>();
   /** The pulls that later requests can share. */
   readonly #bySession = new Map<SessionId, Pull>();
@@ -132,11 +143,13 @@ export class Pulls {
     membership: Membership,
     sessions: ReplicatedSessions,
     retention: Retention,
+    batches: PullBatches,
   ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
     this.#retention = retention;
+    this.#batches = batches;
   }
 
   get count(): number {
@@ -159,11 +172,8 @@ export class Pulls {
 
   #pullFor(waiters: readonly PullWaiter[], session: SessionId, options: PullOptions): void {
     // A node that has just started also waits for the members that are about to dial it.
-    const deadlineMs = Math.max(
-      this.#context.limits.pullDeadlineMs,
-      this.#membership.callersLeftMs,
-    );
-    const pull = this.#start(session, options, deadlineMs);
+    const waitMs = Math.max(this.#deadlineMs, this.#membership.callersLeftMs);
+    const pull = this.#start(session, options, waitMs);
     if (!pull) {
       for (const waiter of waiters) waiter({ outcome: UNKNOWN, answered: NO_PEERS });
       return;
@@ -175,7 +185,7 @@ export class Pulls {
 
   /** Asks every linked peer. Returns the request number, or the end if there is nothing to wait for. */
   search(session: SessionId): number | SearchEnd {
-    const pull = this.#start(session, { thorough: true }, this.#context.limits.pullDeadlineMs);
+    const pull = this.#start(session, { thorough: true }, this.#deadlineMs);
     if (!pull) return { session, request: 0, isComplete: true, isCertain: false };
     pull.isSearch = true;
     return (pull.waitingFor.size === 0 ? this.#finish(pull.request) : undefined) ?? pull.request;
@@ -197,11 +207,7 @@ export class Pulls {
   fetch(peer: NodeId, session: SessionId): void {
     this.#requestCount += 1;
     this.#gaps.set(this.#requestCount, { peer, session });
-    this.#membership.send(peer, { type: "pull", request: this.#requestCount, session });
-  }
-
-  onPull(peer: NodeId, { request, session }: PullMessage): void {
-    this.#sessions.send(peer, { type: "pulled", request, item: this.#sessions.wholeItem(session) });
+    this.#send(peer, this.#requestCount, session);
   }
 
   /** A late answer is welcome, but an awaited one must be about the session that was asked for. */
@@ -253,10 +259,32 @@ export class Pulls {
     return ends;
   }
 
-  fireDeadline(request: number): SearchEnd | undefined {
-    const waitingFor = this.#pulls.get(request)?.waitingFor ?? [];
-    for (const peer of waitingFor) this.#membership.markOverdue(peer);
+  /** `peersAhead` may have changes that this node missed. */
+  fireDeadline(request: number, peersAhead: readonly NodeId[]): SearchEnd | undefined {
+    const pull = this.#pulls.get(request);
+    if (!pull) return undefined;
+    const leftMs =
+      pull.startedAtMs + this.#context.limits.slowPeerMsMax - this.#context.elapsedMs();
+    if (leftMs >= 1 && this.#isWorthWaiting(pull, peersAhead)) {
+      this.#context.schedule(
+        { kind: "pull-deadline", request },
+        Math.min(leftMs, this.#deadlineMs),
+      );
+      return undefined;
+    }
+    for (const peer of pull.waitingFor) this.#membership.markOverdue(peer);
     return this.#finish(request);
+  }
+
+  #isWorthWaiting({ session, waitingFor, isSearch }: Pull, peersAhead: readonly NodeId[]): boolean {
+    if (isSearch || isFixed(this.#context, "pullDeadlineMs")) return false;
+    const isSending = (peer: NodeId): boolean =>
+      this.#membership.silenceMs(peer) < this.#deadlineMs;
+    if ([...waitingFor].some(isSending)) return true;
+    const mayBeHeld =
+      this.#membership.awaitsLinks || peersAhead.some((peer) => waitingFor.has(peer));
+    if (!mayBeHeld) return false;
+    return this.existence(session) !== "found" && !this.#sessions.table.tombstone(session);
   }
 
   /** Ends a pull with the answers that it has. */
@@ -301,7 +329,7 @@ export class Pulls {
   }
 
   /** Returns undefined at `pullsMax`. */
-  #start(session: SessionId, options: PullOptions, deadlineMs: Millis): Pull | undefined {
+  #start(session: SessionId, options: PullOptions, waitMs: Millis): Pull | undefined {
     if (this.count >= this.#context.limits.pullsMax) {
       this.#context.emit({ type: "limit-refused", limit: "pullsMax", value: this.count });
       return undefined;
@@ -321,20 +349,32 @@ export class Pulls {
     };
     this.#pulls.set(request, pull);
     for (const peer of this.#membership.roster.linked()) this.#ask(peer, pull);
-    this.#context.schedule({ kind: "pull-deadline", request }, deadlineMs);
+    this.#context.schedule({ kind: "pull-deadline", request }, waitMs);
     return pull;
   }
 
   #ask(peer: NodeId, { request, session, waitingFor }: Pull): void {
     waitingFor.add(peer);
-    this.#membership.send(peer, { type: "pull", request, session });
+    this.#send(peer, request, session);
+  }
+
+  #send(peer: NodeId, request: number, session: SessionId): void {
+    const mayGather = this.#pulls.size + this.#gaps.size >= BATCHED_FROM_COUNT;
+    this.#batches.ask(peer, { type: "pull", request, session }, { mayGather });
+  }
+
+  get #deadlineMs(): Millis {
+    return deadlineMs(this.#context, this.#membership, "pullDeadlineMs");
   }
 
   #hasAllAnswers({ waitingFor }: Pull): boolean {
-    return waitingFor.size === 0 && this.#membership.callersLeftMs === 0;
+    const membership = this.#membership;
+    if (waitingFor.size > 0 || membership.callersLeftMs > 0) return false;
+    return !membership.awaitsLinks || isFixed(this.#context, "pullDeadlineMs");
   }
 
   #dropGaps(peer: NodeId): void {
+    this.#batches.drop(peer);
     for (const [request, gap] of this.#gaps) if (gap.peer === peer) this.#gaps.delete(request);
   }
 }
@@ -408,13 +448,13 @@ export class Freshness {
   wait(
     ticket: Ticket,
     session: SessionId,
-    { revisions, deadlineMs }: WantedRevisions,
+    { revisions, deadlineMs: waitMs }: WantedRevisions,
     done: Waiter["done"],
   ): void {
     const { lost, wanted } = this.#unreached.split(session, this.#missing(session, revisions));
     const startedAtMs = this.#context.elapsedMs();
     const waiter: Waiter = { ticket, session, wanted, lost, startedAtMs, done, search: undefined };
-    const { tokenWaitersMax, tokenDeadlineMs } = this.#context.limits;
+    const { tokenWaitersMax } = this.#context.limits;
     if (wanted.length === 0) {
       done({ kind: "freshness", status: "fresh", missing: wanted, lost });
     } else if (this.waiterCount >= tokenWaitersMax) {
@@ -426,7 +466,8 @@ export class Freshness {
       this.#end(waiter, wanted);
     } else {
       this.#waiters.set(ticket, waiter);
-      this.#context.schedule({ kind: "token-deadline", ticket }, deadlineMs ?? tokenDeadlineMs);
+      const delayMs = waitMs ?? deadlineMs(this.#context, this.#membership, "tokenDeadlineMs");
+      this.#context.schedule({ kind: "token-deadline", ticket }, delayMs);
       this.#search(waiter);
     }
   }

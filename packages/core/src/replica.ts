@@ -58,6 +58,7 @@ import type {
 } from "./messages.js";
 import { type Opened, Opener, type Reader } from "./open.js";
 import { Persister, type Restored } from "./persister.js";
+import { PullBatches } from "./pull-batches.js";
 import {
   Freshness,
   type PullOptions,
@@ -106,6 +107,7 @@ export class Replica {
   readonly #follower: Follower;
   readonly #acks: Acks;
   readonly #local: LocalSessions;
+  readonly #pullBatches: PullBatches;
   readonly #pulls: Pulls;
   readonly #freshness: Freshness;
   readonly #sharing: Sharing;
@@ -138,9 +140,10 @@ export class Replica {
     this.#audits = new Audits(repair, this.#responder);
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
     this.#follower = new Follower(context, membership, storage);
-    this.#acks = new Acks(context, this.#pusher, storage);
+    this.#acks = new Acks(context, membership, this.#pusher, storage);
     this.#local = new LocalSessions(context, membership, sessions, this.#pusher, storage);
-    this.#pulls = new Pulls(context, membership, sessions, this.#retention);
+    this.#pullBatches = new PullBatches(context, membership, sessions);
+    this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
     this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
     this.#sharing = new Sharing(context, membership, this.#pusher);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
@@ -210,7 +213,12 @@ export class Replica {
         return this.#onAck(peer, message.haveSeq);
 
       case "pull":
-        return this.#pulls.onPull(peer, message);
+        return this.#pullBatches.answer(peer, [message]);
+      case "pulls":
+        return this.#pullBatches.answer(peer, message.pulls);
+      case "pulls-answered":
+        for (const answer of message.answers) this.#onPulled(peer, answer);
+        return;
       case "pulled":
         return this.#onPulled(peer, message);
 
@@ -454,8 +462,10 @@ export class Replica {
         return this.#acks.fireDeadline();
       case "push-flush":
         return this.#pusher.fireFlush(timer.peer);
+      case "pull-flush":
+        return this.#pullBatches.flush(timer.peer);
       case "pull-deadline": {
-        const end = this.#pulls.fireDeadline(timer.request);
+        const end = this.#pulls.fireDeadline(timer.request, this.#catchUp.peersAhead);
         return end && this.#freshness.searchEnded(end);
       }
       case "token-deadline":

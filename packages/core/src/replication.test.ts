@@ -482,3 +482,38 @@ test("the change log stays within its bounds, and keeps every change above its r
     }),
   );
 });
+
+describe("P1: zones", () => {
+  /** Node b is a worker of the same machine, and c runs on another. */
+  function written(acks: number, apart: { zone?: string } = { zone: "there" }) {
+    const node = new TestNode("a", { zone: "here" }).meet("b", { zone: "here" }).meet("c", apart);
+    const seq = node.write(1);
+    const outcome = node.wait((ticket) => node.replica.awaitAcks(ticket, { seq, acks }));
+    node.pass(0);
+    node.hear("b", { type: "ack", seq });
+    return { node, seq, outcome };
+  }
+
+  test.each([
+    { acks: 1, apart: { zone: "there" } },
+    { acks: 2, apart: { zone: "there" } },
+    { acks: 1, apart: {} },
+  ])("$acks acknowledgements include one from $apart", ({ acks, apart }) => {
+    const { node, seq, outcome } = written(acks, apart);
+    expect(outcome()).toBeUndefined();
+    node.hear("c", { type: "ack", seq });
+    expect(outcome()).toEqual({ kind: "acks", acks: 2, degraded: false });
+  });
+
+  test("a write that only its own zone confirms in time is degraded", () => {
+    const { node, outcome } = written(1);
+    node.pass(100);
+    expect(outcome()).toEqual({ kind: "acks", acks: 1, degraded: true });
+  });
+
+  test("a node of the same zone counts once no other zone is reachable", () => {
+    const { node, outcome } = written(1);
+    node.lose("c");
+    expect(outcome()).toEqual({ kind: "acks", acks: 1, degraded: false });
+  });
+});

@@ -12,6 +12,7 @@
  */
 import { type Limits, setNewest } from "./config.js";
 import type { AckOutcome, Context, Ticket } from "./context.js";
+import { deadlineMs } from "./deadlines.js";
 import { assert } from "./errors.js";
 import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
@@ -75,6 +76,8 @@ interface Acker {
   readonly isTrusted: boolean;
   /** It drains, or another process has taken its name, so its copy protects nothing. */
   readonly isLeaving: boolean;
+  /** It is linked and in another zone, so its copy survives the loss of this node's machine. */
+  readonly isApart: boolean;
 }
 
 /** Sends this process's changes to every peer. */
@@ -412,6 +415,7 @@ export class Pusher {
       skipped: this.#skipped.get(stream.peer),
       isTrusted: member?.fact.state === "alive",
       isLeaving: member !== undefined && this.#membership.isLeaving(member),
+      isApart: this.#membership.isApart(stream.peer),
     };
   }
 
@@ -623,14 +627,16 @@ interface Waiter {
  */
 export class Acks {
   readonly #context: Context;
+  readonly #membership: Membership;
   readonly #pusher: Pusher;
   readonly #storage: Storage;
   #waiters: Waiter[] = [];
   #isDiskLate = false;
   #timerAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(context: Context, pusher: Pusher, storage: Storage) {
+  constructor(context: Context, membership: Membership, pusher: Pusher, storage: Storage) {
     this.#context = context;
+    this.#membership = membership;
     this.#pusher = pusher;
     this.#storage = storage;
   }
@@ -646,9 +652,11 @@ export class Acks {
   }
 
   wait(ticket: Ticket, wanted: WantedAcks): void {
-    const { ackDeadlineMs, ackWaitersMax } = this.#context.limits;
+    const { ackWaitersMax } = this.#context.limits;
     const startedAtMs = this.#context.elapsedMs();
-    const deadlineAtMs = startedAtMs + (wanted.deadlineMs ?? ackDeadlineMs);
+    const waitMs =
+      wanted.deadlineMs ?? deadlineMs(this.#context, this.#membership, "ackDeadlineMs");
+    const deadlineAtMs = startedAtMs + waitMs;
     const waiter: Waiter = { ticket, wanted, startedAtMs, deadlineAtMs };
     const ackers = this.#pusher.ackers();
     if (this.#trySettle(waiter, ackers)) return;
@@ -727,22 +735,41 @@ export class Acks {
   }
 }
 
-/** Returns undefined while waiting can still help. */
+/** How many peers have acknowledged a change, and how many still may. */
+interface Tally {
+  acked: number;
+  awaited: number;
+  late: number;
+}
+
+/**
+ * Returns undefined while waiting can still help. Peers of other zones count first: one of this zone
+ * stands in only for as many as are not there.
+ */
 function countAcks({ seq, acks }: WantedAcks, ackers: readonly Acker[]): AckOutcome | undefined {
-  let acked = 0;
-  let awaited = 0;
-  let late = 0;
-  for (const { stream, skipped, isTrusted, isLeaving } of ackers) {
-    if (isAcked(stream, skipped, seq)) {
-      if (!isLeaving) acked += 1;
-    } else if (isTrusted && (acks === "all" || !isLeaving)) {
-      if (stream.isLate) late += 1;
-      else awaited += 1;
-    }
+  const all: Tally = { acked: 0, awaited: 0, late: 0 };
+  const apart: Tally = { acked: 0, awaited: 0, late: 0 };
+  for (const acker of ackers) {
+    const standing = standingOf(acker, seq, acks);
+    if (standing === undefined) continue;
+    all[standing] += 1;
+    if (acker.isApart) apart[standing] += 1;
   }
-  const isOpen = acks === "all" ? awaited > 0 : acked < acks && acked + awaited >= acks;
-  if (isOpen) return undefined;
-  return { kind: "acks", acks: acked, degraded: acks === "all" ? late > 0 : acked < acks };
+  if (acks === "all") {
+    return all.awaited > 0 ? undefined : { kind: "acks", acks: all.acked, degraded: all.late > 0 };
+  }
+  const wantedApart = Math.min(acks, apart.acked + apart.awaited + apart.late);
+  const isMet = all.acked >= acks && apart.acked >= wantedApart;
+  const lacksApart = apart.acked < wantedApart && apart.awaited > 0;
+  if (all.acked + all.awaited >= acks && (all.acked < acks || lacksApart)) return undefined;
+  return { kind: "acks", acks: all.acked, degraded: !isMet };
+}
+
+function standingOf(acker: Acker, seq: number, acks: number | "all"): keyof Tally | undefined {
+  const { stream, skipped, isTrusted, isLeaving } = acker;
+  if (isAcked(stream, skipped, seq)) return isLeaving ? undefined : "acked";
+  if (!isTrusted || (acks !== "all" && isLeaving)) return undefined;
+  return stream.isLate ? "late" : "awaited";
 }
 
 /**

@@ -26,6 +26,9 @@ function passedOn(message: Message): Message {
   const pass = <T extends Item | undefined>(item: T): T =>
     item?.kind === "unreadable" ? { ...item, isChange: false, isPassedOn: true } : item;
   if (message.type === "pulled") return { ...message, item: pass(message.item) };
+  if (message.type === "pulls-answered") {
+    return { ...message, answers: message.answers.map(passedOn) } as Message;
+  }
   if (!("items" in message)) return message;
   return { ...message, items: message.items.map(pass) } as Message;
 }

@@ -39,6 +39,9 @@ import {
   type ListMessage,
   type MemberFact,
   type Message,
+  type PulledMessage,
+  type PullMessage,
+  PULLS_PER_BATCH_MAX,
   type PushMessage,
   type ReadableItem,
   SIGNAL_LENGTH_MAX,
@@ -79,6 +82,8 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   upgrade: 25,
   compare: 30,
   compared: 31,
+  pulls: 32,
+  "pulls-answered": 33,
 };
 
 /** The number of each kind of item on the wire. */
@@ -157,6 +162,10 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
       return [message.request, message.session];
     case "pulled":
       return [message.request, message.item ? itemToWire(message.item) : null];
+    case "pulls":
+      return [message.pulls.map(fieldsOf)];
+    case "pulls-answered":
+      return [message.answers.map(fieldsOf)];
     case "range":
       return [message.request, message.fromInclusive, message.toExclusive, message.after ?? null];
     case "ranged":
@@ -179,7 +188,8 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
 
 function helloToWire(message: HelloMessage): Wire {
   const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
-  const wire = [protocolMin, protocolMax, digestVersion, cluster, memberToWire(member)];
+  const sender = withoutTail([...memberToWire(member), message.zone ?? null]);
+  const wire = [protocolMin, protocolMax, digestVersion, cluster, sender];
   const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
   const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
   const { readsRanges = null, isDiskless = null } = message;
@@ -482,11 +492,13 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
     (w) => ({ type: "sync", request: readCount(w[1], "request"), items: readWholeItems(w[2]) }),
   ],
   [MESSAGE_CODES.synced, (w) => ({ type: "synced", request: readCount(w[1], "request") })],
+  [MESSAGE_CODES.pull, (w) => readPull(w.slice(1))],
+  [MESSAGE_CODES.pulled, (w) => readPulled(w.slice(1))],
+  [MESSAGE_CODES.pulls, (w) => ({ type: "pulls", pulls: readBatch(w[1]).map(readPull) })],
   [
-    MESSAGE_CODES.pull,
-    (w) => ({ type: "pull", request: readCount(w[1], "request"), session: readSession(w[2]) }),
+    MESSAGE_CODES["pulls-answered"],
+    (w) => ({ type: "pulls-answered", answers: readBatch(w[1]).map(readPulled) }),
   ],
-  [MESSAGE_CODES.pulled, readPulled],
   [MESSAGE_CODES.range, readRange],
   [
     MESSAGE_CODES.ranged,
@@ -519,6 +531,7 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
 ] satisfies [number, (wire: readonly unknown[]) => Message][]);
 
 function readHello(w: readonly unknown[]): Message {
+  const zone = readArray(w[5], "member")[6];
   return {
     type: "hello",
     protocolMin: readCount(w[1], "protocolMin"),
@@ -535,6 +548,7 @@ function readHello(w: readonly unknown[]): Message {
     readsRanges: w[12] === true ? true : undefined,
     isDiskless: w[13] === true ? true : undefined,
     upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
+    zone: typeof zone === "string" ? readText(zone, "zone") : undefined,
   };
 }
 
@@ -623,10 +637,21 @@ function readRange(w: readonly unknown[]): Message {
   return { type: "range", request: readCount(w[1], "request"), fromInclusive, toExclusive, after };
 }
 
-function readPulled(w: readonly unknown[]): Message {
-  const found = w[2] === null ? undefined : readItem(w[2]);
+function readBatch(value: unknown): Wire[] {
+  const batch = readArray(value, "batch");
+  const isShort = batch.length <= PULLS_PER_BATCH_MAX;
+  if (!isShort) throw new Malformed(`a batch has ${PULLS_PER_BATCH_MAX} pulls at most`);
+  return batch.map((each) => readArray(each, "pull"));
+}
+
+function readPull([request, session]: Wire): PullMessage {
+  return { type: "pull", request: readCount(request, "request"), session: readSession(session) };
+}
+
+function readPulled([request, item]: Wire): PulledMessage {
+  const found = item === null ? undefined : readItem(item);
   if (found && !isWhole(found)) throw new Malformed("a pull is answered with a whole copy");
-  return { type: "pulled", request: readCount(w[1], "request"), item: found };
+  return { type: "pulled", request: readCount(request, "request"), item: found };
 }
 
 function readRefuse(w: readonly unknown[]): Message {

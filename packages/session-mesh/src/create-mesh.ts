@@ -78,6 +78,8 @@ async function assemble(
       seeds,
       digestKey,
       limits,
+      fixedDeadlines: checked.fixedDeadlines,
+      zone: checked.zone ?? hostname(),
       durability,
       adminUrl,
       joinGraceMs: checked.joinGraceMs,

@@ -6,6 +6,8 @@ import cluster from "node:cluster";
 import { Resolver } from "node:dns";
 import type { Server } from "node:http";
 import {
+  DEADLINE_NAMES,
+  type DeadlineName,
   DEFAULT_LIMITS,
   type Durability,
   type Event,
@@ -84,6 +86,11 @@ export interface MeshOptions {
   readonly cluster?: string;
   /** This node's name, unique in the cluster. Default: host name and a random part. */
   readonly node?: string;
+  /**
+   * Nodes that can fail together, such as the workers of one machine, have the same zone. `acks`
+   * counts the nodes of other zones first. @default the host's name
+   */
+  readonly zone?: string;
   /** How long after its last use a session expires. @default 86_400_000, one day */
   readonly idleMs?: Duration;
   /** How long after its creation a session expires whatever happens; finite. @default 30 days */
@@ -95,7 +102,7 @@ export interface MeshOptions {
   readonly userAttribute?: string | readonly string[];
   /** How many peers a commit waits for, unless it says otherwise. @default 1 */
   readonly acks?: number | "all";
-  /** How long a commit waits for acknowledgements. @default 100 */
+  /** How long a commit waits for acknowledgements. @default 100, or three round trips */
   readonly ackDeadlineMs?: Duration;
   /**
    * After how long a node whose seeds are all unreachable is ready alone. Default: 10 s, or 45 s
@@ -151,11 +158,13 @@ export interface CheckedOptions {
   readonly idKey: string | undefined;
   readonly cluster: string;
   readonly node: string | undefined;
+  readonly zone: string | undefined;
   readonly userPath: UserPath | undefined;
   readonly acks: number | "all";
   readonly joinGraceMs: Millis;
   readonly requirePeers: boolean;
   readonly limits: Limits;
+  readonly fixedDeadlines: readonly DeadlineName[];
   readonly adminUrl: string | undefined;
   readonly transport: Transport | undefined;
   readonly webRtc: WebRtc | undefined;
@@ -415,6 +424,7 @@ const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
   idKey: key,
   cluster: shortText,
   node: name,
+  zone: name,
   idleMs: durationMs,
   absoluteMs,
   userAttribute: userAttributeProblem,
@@ -468,11 +478,15 @@ export function checkOptions(written: MeshOptions): CheckedOptions {
     idKey: options.idKey,
     cluster: options.cluster ?? CLUSTER,
     node: options.node,
+    zone: options.zone,
     userPath: options.userAttribute === undefined ? undefined : userPathOf(options.userAttribute),
     acks: options.acks ?? 1,
     joinGraceMs: options.joinGraceMs ?? (waitsForDns ? DNS_CACHE_GRACE_MS : JOIN_GRACE_MS),
     requirePeers: options.requirePeers ?? false,
     limits,
+    fixedDeadlines: DEADLINE_NAMES.filter(
+      (each) => (given[each] ?? options.limits?.[each]) !== undefined,
+    ),
     adminUrl: options.adminUrl,
     transport: options.transport,
     webRtc: options.webRtc,

@@ -15,6 +15,7 @@ import type { ClusterOptions, Seeding } from "./world/cluster.js";
 import { FAULTS, type NemesisOptions } from "./faults/nemesis.js";
 import type { NetworkOptions } from "./world/network.js";
 import { type Override, overridden } from "./override.js";
+import type { StrangersOptions } from "./users/strangers.js";
 import {
   ABSENTEES,
   BRIMFUL,
@@ -33,6 +34,8 @@ export interface SwarmOptions extends ClusterOptions {
   readonly network: NetworkOptions;
   readonly nemesis: NemesisOptions;
   readonly workload: WorkloadOptions;
+  /** Sessions that nobody reads, beside those of the users. */
+  readonly strangers?: StrangersOptions;
   /** How far clocks are off at most, and how fast they drift. */
   readonly clockErrorMsMax: Millis;
   readonly driftMax: number;
@@ -57,6 +60,10 @@ const CROSSERS_RATE = 0.08;
 /** How many of those whose sessions last have one clock that is wrong from the start, and by how much. */
 const WRONG_CLOCK_RATE = 0.05;
 const WRONG_MS: Millis = 180_000;
+
+/** How many seeds have hundreds of sessions, and how fast the links of half of these are. */
+const STRANGERS_RATE = 0.08;
+const SLOW_BYTES_PER_MS = 50;
 
 const BRIM_LIMITS: Partial<Limits> = {
   changeLogEntriesMax: 5,
@@ -83,6 +90,22 @@ const WILD_LIFE_MS_MIN: Millis = 86_400_000;
 
 /** What a seed draws. */
 export function drawOptions(seed: number): SwarmOptions {
+  return overridden(drawCourse(seed), drawScale(createPrng(seed * 4_096 + 4_037)));
+}
+
+/** Workers that share a computer, and now and then a large difference, which may travel slowly. */
+function drawScale(random: Prng): Override<SwarmOptions> {
+  const sharing = { workers: random.pick([1, 1, 2, 3]), areDeadlinesFixed: random.chance(0.5) };
+  if (!random.chance(STRANGERS_RATE)) return sharing;
+  return {
+    ...sharing,
+    strangers: { perWave: random.range(40, 160), waves: random.range(2, 5) },
+    limits: { rangeChunkBytesMax: random.pick([400, 1_500]) },
+    ...(random.chance(0.5) && { network: { bytesPerMs: SLOW_BYTES_PER_MS } }),
+  };
+}
+
+function drawCourse(seed: number): SwarmOptions {
   const drawn = drawCluster(seed);
   const random = createPrng(seed * 4_096 + 4_089);
   if (random.chance(ABSENTEES_RATE)) return overridden(drawn, drawAbsentees(random));

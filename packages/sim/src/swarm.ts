@@ -24,6 +24,7 @@ import { Cluster } from "./world/cluster.js";
 import type { DiskCounts } from "./world/disk.js";
 import type { LinkEnd } from "./world/link-end.js";
 import { Network } from "./world/network.js";
+import { sendStrangers } from "./users/strangers.js";
 import type { NodeRun } from "./world/node-run.js";
 import { type Failure, Halted, SimulationFailure, Simulator } from "./world/simulator.js";
 
@@ -134,6 +135,14 @@ export class SwarmRun {
     for (const name of this.cluster.names) this.cluster.start(name);
     this.#checked.workload.start();
     this.#unknown.start();
+    const { strangers, workload } = this.#options;
+    if (strangers) {
+      sendStrangers(this.simulator, this.cluster, {
+        ...workload,
+        ...strangers,
+        durationMs: faultsMs,
+      });
+    }
     this.#nemesis.start();
     this.#checkBounds();
     this.simulator.runFor(faultsMs);
@@ -180,7 +189,7 @@ export class SwarmRun {
       this.simulator.runFor(1_000);
       if (this.simulator.nowMs - this.#linkedAtMs >= 1_000) break;
     }
-    // Each node drops expired sessions at its own time, and a thorough audit fetches them again.
+    // Each node drops expired sessions at its own time, so audits find differences.
     this.#isQuiet = this.#shortLifeMs === 0;
     this.simulator.tell({ type: "phase", phase: "quiet" });
     if (this.#isQuiet) this.#checked.quiet();

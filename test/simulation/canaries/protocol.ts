@@ -191,6 +191,20 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "sibling-acks",
+    says: "a worker of the same machine counts although another machine is there",
+    checkers: ["P1 acks"],
+    seedsMax: 20,
+    override: { nodes: 4, workers: 2, workload: { acks: 1 } },
+    edits: [
+      {
+        file: `${CORE}/replication.ts`,
+        find: "isApart: this.#membership.isApart(stream.peer)",
+        replace: "isApart: true",
+      },
+    ],
+  },
+  {
     name: "short-batch",
     says: "the last session of a full batch is left out, and confirmed",
     checkers: ["P1", "M8", "P8"],
@@ -261,11 +275,12 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     says: "a request waits four times as long as it may for what its user has seen",
     checkers: ["waits end"],
     seedsMax: 60,
+    override: { areDeadlinesFixed: true },
     edits: [
       {
         file: `${CORE}/reads.ts`,
-        find: "deadlineMs ?? tokenDeadlineMs)",
-        replace: "(deadlineMs ?? tokenDeadlineMs) * 4)",
+        find: "ticket }, delayMs)",
+        replace: "ticket }, delayMs * 4)",
       },
     ],
   },

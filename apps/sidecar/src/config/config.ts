@@ -34,6 +34,7 @@ export interface Config {
   readonly secretFile?: string | undefined;
   readonly idKey?: string | undefined;
   readonly idKeyFile?: string | undefined;
+  readonly zone?: string | undefined;
   readonly ackDeadlineMs?: number | undefined;
   readonly joinGraceMs?: number | undefined;
   readonly requirePeers: boolean;

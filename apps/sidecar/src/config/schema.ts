@@ -291,6 +291,9 @@ export const configSchema: z.ZodType<Config> = object({
   node: name("web-1")
     .optional()
     .meta(notes("name of this node; default: host name and a random part")),
+  zone: name("rack-1")
+    .optional()
+    .meta(notes("nodes that can fail together have the same one; default: host name")),
   cluster: name("shop")
     .default("default")
     .meta(notes("name of the cluster; nodes of other clusters are refused")),

@@ -176,6 +176,9 @@ type FieldsOf<T extends Message["type"]> = {
   >;
 };
 
+const PULL = { request: COUNT, session: SESSION };
+const PULLED = { request: COUNT, item: fc.option(WHOLE, { nil: undefined }) };
+
 const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
   hello: {
     protocolMin: COUNT,
@@ -192,6 +195,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     readsRanges: fc.constant(true as const),
     isDiskless: fc.constant(true as const),
     upgrade: UPGRADE,
+    zone: TEXT,
   },
   upgrade: { facts: UPGRADE },
   "cookie-secrets": { prints: few(TEXT) },
@@ -215,7 +219,23 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     cells: COUNT,
   },
   cells: { round: COUNT, cells: fc.uint8Array({ minLength: 48, maxLength: 48 }) },
-  partitions: { round: COUNT, sums: few(LANE) },
+  partitions: { round: COUNT, sums: few(LANE), sizes: few(COUNT) },
+  compare: {
+    round: COUNT,
+    slice: COUNT,
+    partitions: fc.uniqueArray(fc.nat(255)),
+    expiredByMs: TIME,
+    a: LANE,
+    b: LANE,
+    count: COUNT,
+    cells: COUNT,
+  },
+  compared: {
+    round: COUNT,
+    slice: COUNT,
+    isEqual: fc.boolean(),
+    cells: fc.uint8Array({ minLength: 48, maxLength: 48 }),
+  },
   list: {
     round: COUNT,
     isThorough: fc.boolean(),
@@ -223,12 +243,17 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     entries: few(fc.record({ session: SESSION, a: LANE, b: LANE })),
     differing: few(fc.nat(255)),
     lacking: few(SESSION),
+    expiredByMs: TIME,
   },
   listed: { round: COUNT, wanted: few(SESSION), lacking: few(SESSION) },
   sync: { request: COUNT, items: few(WHOLE) },
   synced: { request: COUNT },
-  pull: { request: COUNT, session: SESSION },
-  pulled: { request: COUNT, item: fc.option(WHOLE, { nil: undefined }) },
+  pull: PULL,
+  pulled: PULLED,
+  pulls: { pulls: few(fc.record({ type: fc.constant("pull" as const), ...PULL })) },
+  "pulls-answered": {
+    answers: few(fc.record({ type: fc.constant("pulled" as const), ...PULLED })),
+  },
   range: {
     request: COUNT,
     fromInclusive: COUNT,

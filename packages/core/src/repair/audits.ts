@@ -62,7 +62,8 @@ export class Audits {
   readonly #compared = new Set<NodeId>();
   #isFilled = false;
   #join: JoinReport | undefined;
-  #hasJoined = false;
+  /** Nodes that start together become donors for each other later, which is not worth a report. */
+  #joinState: "none" | "due" | "complete" = "none";
 
   constructor(parts: RepairParts, responder: Responder) {
     this.#parts = parts;
@@ -119,6 +120,7 @@ export class Audits {
   /** One round repairs both sides, so only one node starts it. With other digests, each must send. */
   peerUp(peer: NodeId): void {
     const isFirst = this.#context.config.node < peer || !this.#membership.isComparable(peer);
+    if (this.#isDonor(peer) && this.#joinState === "none") this.#joinState = "due";
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
 
@@ -309,11 +311,13 @@ export class Audits {
   #reviewJoin(): void {
     const donors = this.#donorCount;
     if (donors > 0) {
-      if (!this.#hasJoined) this.#join ??= new JoinReport(this.#context, donors);
+      if (this.#joinState === "due") this.#join ??= new JoinReport(this.#context, donors);
       return;
     }
-    if (this.#join?.isComplete) this.#join.advance(PARTITION_COUNT, 0);
-    this.#hasJoined ||= this.#join?.isComplete === true;
+    if (this.#join?.isComplete) {
+      this.#join.advance(PARTITION_COUNT, 0);
+      this.#joinState = "complete";
+    }
     this.#join?.finish();
     this.#join = undefined;
     const sinceMs = this.#context.elapsedMs() - this.#context.limits.auditDeadlineMs;

@@ -94,7 +94,13 @@ describe("P9: a join", () => {
     const { node, run } = joining("a");
     run("a");
     node.hear("a", { type: "audit", round: 99, a: 1, b: 1, count: 1, cells: 0 });
-    node.hear("a", { type: "range", request: 1, fromInclusive: 0, toExclusive: 1, after: undefined });
+    node.hear("a", {
+      type: "range",
+      request: 1,
+      fromInclusive: 0,
+      toExclusive: 1,
+      after: undefined,
+    });
     expect(node.take("a", "partitions")).toEqual([]);
     expect(node.take("a", "ranged")).toMatchObject([{ isGiven: false }]);
   });

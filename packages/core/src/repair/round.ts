@@ -97,7 +97,8 @@ export class Round {
   #cells = 0;
   /** The partitions that differ and the peer's sizes of all, once its sums have come. */
   #sums: { differing: readonly number[]; sizes: readonly number[] | undefined } | undefined;
-  #isAsking = false;
+  /** When the `audit` was sent that waits for its answer. */
+  #askedAtMs: Millis | undefined;
   /** Slices that wait for `compared`, by their first partition. */
   readonly #compared = new Map<number, Slice>();
   /** Slices that wait for `listed`, which come in order. */
@@ -119,12 +120,12 @@ export class Round {
 
   /** Whether the partitions that differ are known. */
   get hasCompared(): boolean {
-    return !this.#isAsking;
+    return this.#askedAtMs === undefined;
   }
 
   /** Whether everything that it found is repaired. */
   get isDone(): boolean {
-    if (this.#isAsking || this.waiting.size > 0 || this.#slices.length > 0) return false;
+    if (!this.hasCompared || this.waiting.size > 0 || this.#slices.length > 0) return false;
     return this.#rung === "none" || this.#parts.outboxes.isEmpty(this.peer);
   }
 
@@ -166,13 +167,27 @@ export class Round {
     const sums = this.#parts.sessions.table.currentSums();
     const { a, b } = sums.root();
     this.#cells = cells;
-    this.#isAsking = true;
+    this.#askedAtMs = this.#parts.context.elapsedMs();
     const round = this.#number;
-    this.#parts.membership.send(this.peer, { type: "audit", round, a, b, count: sums.count, cells });
+    this.#parts.membership.send(this.peer, {
+      type: "audit",
+      round,
+      a,
+      b,
+      count: sums.count,
+      cells,
+    });
+  }
+
+  #takeAnswer(message: CellsMessage | PartitionsMessage): boolean {
+    if (this.#askedAtMs === undefined || !this.#isAnswer(message)) return false;
+    const { context, membership } = this.#parts;
+    membership.noteRoundTrip(this.peer, context.elapsedMs() - this.#askedAtMs);
+    return true;
   }
 
   onCells(message: CellsMessage): void {
-    if (!this.#isAsking || !this.#isAnswer(message)) return;
+    if (!this.#takeAnswer(message)) return;
     const sessions = this.#parts.sessions.table.currentSums().cells.differing(message.cells);
     if (sessions && sessions.size > 0) this.#repairSessions([...sessions]);
     else if (sessions || !this.#sums) this.#ask(0);
@@ -181,7 +196,7 @@ export class Round {
   }
 
   onPartitions(message: PartitionsMessage): void {
-    if (!this.#isAsking || !this.#isAnswer(message)) return;
+    if (!this.#takeAnswer(message)) return;
     if (message.sums.length === 0) {
       this.isEqual = true;
       return this.#repairPartitions([]);
@@ -208,7 +223,7 @@ export class Round {
   }
 
   #repairPartitions(partitions: readonly number[]): void {
-    this.#isAsking = false;
+    this.#askedAtMs = undefined;
     for (const partition of partitions) this.waiting.add(partition);
   }
 
@@ -392,7 +407,7 @@ export class Round {
 
   /** Sessions were merged, or confirmed. Before the differences are known they are not the round's. */
   onSync(items: readonly WholeItem[]): void {
-    if (this.#isAsking) return;
+    if (!this.hasCompared) return;
     this.#received += items.length;
     this.progressAtMs = this.#parts.context.elapsedMs();
     // The copy that had expired here may have writes that the live one lacks.

@@ -24,6 +24,7 @@ export interface AwaitedChange {
 /** Checks acknowledgements. */
 export class AckChecker {
   readonly #simulator: Course;
+  readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
   readonly #areMembersExact: boolean;
   /** By origin: its changes in order, and how many of them each acker was asked for. */
@@ -41,6 +42,7 @@ export class AckChecker {
   ) {
     this.#simulator = simulator;
     this.#areMembersExact = options.areMembersExact;
+    this.#cluster = cluster;
     this.#ledger = ledger;
     ledger.onSaid = (origin, acker, seq) => this.#said(origin, acker, seq);
     cluster.onEvent((run, event) => {
@@ -80,6 +82,7 @@ export class AckChecker {
     const holding = this.#ledger.sayers({ origin, seq }).filter((acker) => {
       return !this.#ledger.wasSkipped(origin, acker, seq) || this.#isHeld(acker, change);
     });
+    if (!degraded && wanted !== "all" && wanted > 0) this.#checkApart(origin, change, holding);
     if (acks <= holding.length) return;
     const detail = `${acks} acknowledgements of ${session}, and ${holding.length} hold it`;
     this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
@@ -99,6 +102,27 @@ export class AckChecker {
     });
     if (!lacking) return;
     const detail = `${session} is said to be kept by all, and ${lacking.node} has not confirmed it`;
+    this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
+  }
+
+  /** While a node of another computer is linked, unsuspected and stays, one of them has confirmed. */
+  #checkApart(origin: NodePort, { record }: AwaitedChange, holding: readonly NodePort[]): void {
+    const { zone } = origin.config;
+    if (zone === undefined || holding.some(({ config }) => config.zone !== zone)) return;
+    const trustedAtMs = this.#trustedAtMs.get(origin);
+    const { members } = origin.replica.status();
+    const apart = this.#cluster.runs().find((run) => {
+      const member = members.find(({ writer }) => writer === run.config.writer);
+      if (run.config.zone === zone || !member?.isLinked || member.isDraining) return false;
+      // The link may still be that of a former process under the same name.
+      const isMutual = run.replica.status().members.some((each) => {
+        return each.isLinked && each.writer === origin.config.writer && each.ackedSeq !== undefined;
+      });
+      if (!isMutual || this.#cluster.isNameShared(run)) return false;
+      return member.state === "alive" && trustedAtMs?.get(run.node) !== this.#simulator.nowMs;
+    });
+    if (!apart) return;
+    const detail = `${record.session} is said to be kept by ${zone} alone, beside ${apart.machine}`;
     this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
   }
 

@@ -68,9 +68,10 @@ export const NODE_FAULTS: readonly Fault[] = [
     field.cluster.crash(machine, { lossy: field.random.chance(0.5) });
     return { undo: () => revive(field, machine) };
   }),
-  ofRun("power-loss", (field, { machine }) => {
-    field.cluster.crash(machine, { silent: true });
-    return { undo: () => revive(field, machine) };
+  ofRun("power-loss", (field, { config }) => {
+    const workers = field.cluster.runs().filter((run) => run.config.zone === config.zone);
+    for (const { machine } of workers) field.cluster.crash(machine, { silent: true });
+    return { undo: () => workers.forEach(({ machine }) => revive(field, machine)) };
   }),
   ofRun("crash-within", crashWithin),
   ofRun("pause", (field, run) => {

@@ -58,7 +58,7 @@ export interface NodePort {
   readonly machine: string;
   readonly node: NodeId;
   readonly config: Pick<ReplicaConfig, "writer" | "limits" | "durability"> &
-    Partial<Pick<ReplicaConfig, "address" | "seeds">>;
+    Partial<Pick<ReplicaConfig, "address" | "seeds" | "zone">>;
   readonly replica: ReplicaPort;
   /** What it stores on, if it does; told from other disks by being another object. */
   readonly disk: object | undefined;

@@ -6,6 +6,7 @@
  */
 import {
   assert,
+  DEADLINE_NAMES,
   DEFAULT_LIMITS,
   type DrainOutcome,
   type Durability,
@@ -42,6 +43,10 @@ export interface ClusterOptions {
   readonly seeding?: Seeding;
   /** How many machines a node names as seeds where it names others. */
   readonly seedsMax: number;
+  /** So many consecutive nodes are workers of one computer: they share a zone and its power. @default 1 */
+  readonly workers?: number;
+  /** The user has set the deadlines of requests, so none grows. */
+  readonly areDeadlinesFixed?: boolean;
   /** Requests reach every process that runs, ready or not: no balancer asks. */
   readonly isReadinessIgnored?: boolean;
   /** How disks behave, and what an acknowledgement says of them; without, nothing is stored. */
@@ -89,6 +94,7 @@ export interface Deploy {
 interface Machine {
   readonly name: string;
   readonly address: string;
+  readonly zone: string;
   readonly clock: NodeClock;
   /** The node's id where it is not drawn from the machine's name. */
   readonly node: string | undefined;
@@ -105,6 +111,7 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #random: Prng;
   readonly #machines = new Map<string, Machine>();
+  #addedCount = 0;
   readonly #sharedNames = new Set<string>();
   readonly #listeners: EventListener[] = [];
   readonly #restored: ((run: NodeRun) => void)[] = [];
@@ -174,7 +181,8 @@ export class Cluster {
     const { disks } = this.#options;
     const disk = disks && new Disk(this.#simulator, disks);
     const idle = { disk, run: undefined, runs: 0, dialect: undefined };
-    this.#machines.set(name, { name, address, clock: nodeClock, node, ...idle });
+    const zone = `host${Math.floor(this.#addedCount++ / (this.#options.workers ?? 1)) + 1}`;
+    this.#machines.set(name, { name, address, zone, clock: nodeClock, node, ...idle });
   }
 
   /** Takes away a machine on which nothing runs; discovery tells the others where to dial now. */
@@ -238,6 +246,8 @@ export class Cluster {
         durability,
         digestKey,
         idKeyPrints,
+        zone: machine.zone,
+        fixedDeadlines: this.#options.areDeadlinesFixed ? DEADLINE_NAMES : [],
       },
       {
         simulator: this.#simulator,

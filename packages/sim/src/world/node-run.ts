@@ -6,6 +6,9 @@
  */
 import {
   CALLERS_MS,
+  type DeadlineName,
+  DEFAULT_LIMITS,
+  GROWN_DEADLINE_MS_MAX,
   type EventBody,
   type LinkId,
   type Millis,
@@ -157,7 +160,7 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** After a pause, a request that shared another one's pull may have to ask again. */
   #lateMs(untilMs: Millis): Millis {
-    const resumedUntilMs = this.#resumedAtMs + this.config.limits.pullDeadlineMs;
+    const resumedUntilMs = this.#resumedAtMs + this.#pullMsMax;
     return this.elapsedMs() - Math.max(untilMs, resumedUntilMs);
   }
 
@@ -273,13 +276,30 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   get #requestWaitMsMax(): Millis {
-    const { ackDeadlineMs, pullDeadlineMs, tokenDeadlineMs } = this.config.limits;
+    const ackDeadlineMs = this.#deadlineMsMax("ackDeadlineMs");
+    const tokenDeadlineMs = this.#deadlineMsMax("tokenDeadlineMs");
+    const pullDeadlineMs = this.#pullMsMax;
     // A node that has just started waits for peers that are about to dial it.
     const callersLeftMs = this.#startedAtMs + CALLERS_MS - this.elapsedMs();
     // A request that joins a running pull may need a second pull.
     const pullMs = Math.max(pullDeadlineMs, callersLeftMs) + pullDeadlineMs;
     // A session that expires during the wait for its revisions is pulled once more.
     return Math.max(ackDeadlineMs, Math.max(pullMs, tokenDeadlineMs) + 2 * pullDeadlineMs);
+  }
+
+  /** A deadline that the user has set is exact. The others grow with the round trip. */
+  #deadlineMsMax(name: DeadlineName): Millis {
+    return this.#isFixed(name) ? this.config.limits[name] : GROWN_DEADLINE_MS_MAX;
+  }
+
+  get #pullMsMax(): Millis {
+    const { pullDeadlineMs, slowPeerMsMax } = this.config.limits;
+    return this.#isFixed("pullDeadlineMs") ? pullDeadlineMs : slowPeerMsMax;
+  }
+
+  #isFixed(name: DeadlineName): boolean {
+    const { limits, fixedDeadlines } = this.config;
+    return limits[name] !== DEFAULT_LIMITS[name] || fixedDeadlines?.includes(name) === true;
   }
 
   /** As the shell judges. */
