@@ -15,7 +15,7 @@ import type { AdminConfig, Config } from "./config/config.js";
 import { falsePasswords } from "./config/secrets.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
-import { sessionsOfId } from "./keyspace/session-search.js";
+import { searchSessions, sessionsOfId } from "./keyspace/session-search.js";
 import { KnownPeers } from "./known-peers.js";
 import { MemcachedServer } from "./memcached/server.js";
 import { readTls } from "./mesh-tls.js";
@@ -77,6 +77,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const keyspace = new Keyspace(mesh, config.keys);
   mesh.problems.addSource(() => keyspace.problems());
   mesh.inspector.namesOf = (id) => sessionsOfId(keyspace, id);
+  mesh.inspector.search = (ids) => searchSessions(keyspace, ids);
   const onFailure = failureLogger(mesh, log);
   const doors: SocketDoor[] = [];
   const open = async (name: DoorName, door: SocketDoor): Promise<string[]> => {

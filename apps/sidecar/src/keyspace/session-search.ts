@@ -1,7 +1,10 @@
 /** Finds the sessions behind a key, or behind an id to which a client adds its prefix. */
+import { inSlices, type Steps } from "../slices.js";
 import { keyIdOf, MEMCACHED_DB } from "./key.js";
 import type { Keyspace } from "./keyspace.js";
 import { MeshKey } from "./mesh-keys.js";
+
+type Session = MeshKey["session"];
 
 /** The defaults of common session libraries. */
 const PREFIXES = [
@@ -16,7 +19,7 @@ const PREFIXES = [
 const DATABASES = [MEMCACHED_DB, ...Array(16).keys()];
 
 /** Includes absent keys of the two usual databases, because a peer may have them. */
-export function sessionsOfId(keyspace: Keyspace, id: string): MeshKey["session"][] {
+export function sessionsOfId(keyspace: Keyspace, id: string): Session[] {
   return DATABASES.flatMap((db) =>
     PREFIXES.flatMap((prefix) => {
       const key = keyspace.key(keyIdOf(db, Buffer.from(prefix + id)));
@@ -24,4 +27,25 @@ export function sessionsOfId(keyspace: Keyspace, id: string): MeshKey["session"]
       return key instanceof MeshKey && (key.isLive || isUsual) ? [key.session] : [];
     }),
   );
+}
+
+/** A database, then `PREFIX:APPLICATION:ID`, and perhaps a dot and the name of a Tomcat. */
+const TOMCAT_KEY = /^.[^:]+:.+?:([^:.]{16,})(\..*)?$/s;
+
+/** Finds Tomcat's sessions. It goes through all keys, because only Tomcat knows its applications. */
+export function searchSessions(
+  keyspace: Keyspace,
+  ids: readonly string[],
+): Session[] | Promise<Session[]> {
+  return inSlices(search(keyspace, new Set(ids)));
+}
+
+function* search(keyspace: Keyspace, ids: ReadonlySet<string>): Steps<Session[]> {
+  const found: Session[] = [];
+  yield* keyspace.walk(0, (name) => {
+    const id = TOMCAT_KEY.exec(name)?.[1];
+    const key = id !== undefined && ids.has(id) ? keyspace.key(name) : undefined;
+    if (key instanceof MeshKey) found.push(key.session);
+  });
+  return found;
 }

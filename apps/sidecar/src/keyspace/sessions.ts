@@ -21,6 +21,7 @@ import type { Copy } from "./expiry.js";
 import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
 import { type LeaseRequest, Leases } from "./leases.js";
 import { MeshKey, type MeshKeys } from "./mesh-keys.js";
+import { RecentChanges } from "./recent-changes.js";
 
 const TOKEN_PREFIX = "mesh-token";
 
@@ -93,6 +94,7 @@ const NO_VERSION = "";
 
 export class Sessions {
   readonly leases: Leases;
+  readonly changes: RecentChanges = new RecentChanges((session) => this.#versionNow(session));
   readonly #keys: MeshKeys;
   readonly #records: SessionRecords;
   readonly #slots = new TokenSlots(TOKEN_PREFIX);
@@ -104,6 +106,7 @@ export class Sessions {
     this.#keys = keys;
     this.#records = keys.records;
     this.#acknowledgements = new Acknowledgements(keys.records, acks);
+    keys.records.changes.listen((session) => session && this.changes.note(session));
     const secret = keys.records.deriveKey("sidecar tokens 1", 32);
     this.#secrets = [Buffer.from(secret).toString("base64url")];
   }
@@ -122,12 +125,12 @@ export class Sessions {
     const copy = key.copy as Copy;
     const ttlMs = key.expiresAtMs === undefined ? 0 : copy.idleMs;
     const leftMs = key.remainingMs ?? 0;
-    const before = versionOf(copy);
+    const before = namedVersionOf(key);
     const fields = before === version ? undefined : [...key.fields()];
     const isUnshared = this.#records.unshared(key.session, copy.revisions).revisions.length > 0;
     const isStale = staleness !== undefined;
     if (isTouch) key.expire(expiryOf(key, ttlMs));
-    const after = key.writtenSeq === 0 ? before : versionOf(key.copy);
+    const after = key.writtenSeq === 0 ? before : namedVersionOf(key);
     const leaseMs = isUnshared ? 0 : this.#lease(key, load);
     return { status: "found", ttlMs, leftMs, fields, isStale, isUnshared, version: after, leaseMs };
   }
@@ -176,9 +179,9 @@ export class Sessions {
     if (Date.now() > save.beforeMs) throw new RefusedWrite("TOOLATE The deadline has passed");
     if (save.mode !== "adopt") key.revive();
     const isNew = !key.copy;
-    const isUpToDate = versionOf(key.copy) === save.version;
+    const isUpToDate = namedVersionOf(key) === save.version;
     const isWrite = key.change(save.fields, expiryOf(key, save.ttlMs)) || isNew;
-    const version = isUpToDate ? versionOf(key.copy) : NO_VERSION;
+    const version = isUpToDate ? namedVersionOf(key) : NO_VERSION;
     const { acks, degraded } = isWrite ? await this.#acknowledgements.of(key.writtenSeq) : NO_ACKS;
     const status = isWrite ? "committed" : "unchanged";
     // The session may have changed while the peers were awaited.
@@ -191,7 +194,7 @@ export class Sessions {
       const cookies = await this.#share(key.session, { unshared, revisions, lost: [] }, save);
       return { status, acks, degraded, cookies, version, leaseMs: 0 };
     }
-    const leaseMs = isSame && versionOf(now.copy) === version ? this.#lease(now, save) : 0;
+    const leaseMs = isSame && namedVersionOf(now) === version ? this.#lease(now, save) : 0;
     return { status, acks, degraded, cookies: [], version, leaseMs };
   }
 
@@ -216,6 +219,13 @@ export class Sessions {
     if (this.#open(key, tokens).staleness) return 0;
     const untilMs = Math.min(validity.untilMs, (key.expiresAtMs ?? Infinity) - copy.idleMs);
     return this.leases.grant(validity.sessions, lease, untilMs - key.nowMs);
+  }
+
+  #versionNow(session: SessionId): string {
+    const copy = this.#records.get(session, "envelope");
+    if (copy.status === "held") return `${session}:${versionOf(copy)}`;
+    const isReplaced = copy.status === "destroyed" && copy.regeneratedAtMs > 0;
+    return `${session}:${isReplaced ? "replaced" : copy.status}`;
   }
 
   #reread(key: MeshKey): MeshKey {
@@ -264,8 +274,13 @@ function expiryOf({ nowMs }: MeshKey, ttlMs: Millis): Expiry {
   return ttlMs === 0 ? "never" : { atMs: nowMs + ttlMs, ttlMs, isRelative: true, isAtLeast: true };
 }
 
+/** Callers recognize their session in MESH.CHANGES by the part before the colon. */
+function namedVersionOf({ session, copy }: MeshKey): string {
+  return copy ? `${session}:${versionOf(copy)}` : NO_VERSION;
+}
+
 /** A text that changes whenever the visible content of a copy does. */
-export function versionOf(copy: Copy | undefined): string {
+export function versionOf(copy: Pick<Copy, "revisions" | "fields"> | undefined): string {
   if (!copy) return NO_VERSION;
   const revisions = copy.revisions.join(".");
   const since = shownSince({ unknown: copy.fields });

@@ -77,6 +77,8 @@ export class Inspector {
   /** The sessions that an id may name. A front door with its own naming replaces this. */
   namesOf = (id: string): SessionId[] =>
     [...this.prefixes].map((prefix) => this.#mesh.records.nameOf(prefix + id));
+  /** Further sessions of these ids, where a front door has to search for them. */
+  search: ((ids: readonly string[]) => SessionId[] | Promise<SessionId[]>) | undefined;
   readonly #mesh: Mesh;
   readonly #cluster: string;
   readonly #counter: SessionCounter;
@@ -135,9 +137,10 @@ export class Inspector {
   /** Finds sessions. Peers are sent only hashes, and never answer with values. */
   async lookup({ user, cookie, isEverywhere }: SessionQuery, withValues: boolean): Promise<Lookup> {
     const mesh = this.#mesh;
+    const ids = idsIn(cookie);
     const all =
       user === undefined
-        ? idsIn(cookie).flatMap(this.namesOf)
+        ? [...ids.flatMap(this.namesOf), ...((await this.search?.(ids)) ?? [])]
         : mesh.sessions.ofUser(user).map(({ name }) => name);
     const names = [...new Set(all)];
     const sessions = this.#copies(names, withValues);

@@ -8,6 +8,8 @@
  *     → [status, tokenName, tokenValue, acks, degraded, [further names and values], version]
  *   MESH.DESTROY key [REGENERATED]
  *     → [acks, degraded]
+ *   MESH.CHANGES cursor
+ *     → [cursor, [version, ...]]
  *   MESH.WATCH port
  *     → [number, ...], and later +CHANGED
  *   MESH.IDKEY
@@ -195,6 +197,11 @@ function destroy(args: readonly Buffer[], { db, keyspace }: CommandContext): Rep
   );
 }
 
+function changes(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
+  const { cursor, versions } = keyspace.sessions.changes.since(String(args[1]));
+  return array([bulk(cursor), versions ? array(versions.map((each) => bulk(each))) : NULL_ARRAY]);
+}
+
 /** What servers make ids with, and the time to put into them. */
 function idKey(_args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const { ids } = keyspace.mesh.records;
@@ -218,6 +225,7 @@ export const meshCommands: readonly Command[] = [
   command("mesh.load", -2, { flags: ["readonly"], keys: [1, 1, 1], run: load }),
   command("mesh.save", -4, { flags: ["write", "denyoom"], keys: [1, 1, 1], run: save }),
   command("mesh.destroy", -2, { flags: ["write"], keys: [1, 1, 1], run: destroy }),
+  command("mesh.changes", 2, { flags: ["readonly"], run: changes }),
   command("mesh.idkey", 1, { flags: ["readonly", "fast"], run: idKey }),
   command("mesh.info", 1, { flags: ["readonly", "fast"], run: info }),
 ];
