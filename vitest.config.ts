@@ -19,7 +19,7 @@ const EXTENDED = [
   "test/package/*.test.ts",
   "test/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
   "test/interop/{memcached-clients,memcached-suite,redis-suite}.test.ts",
-  "test/tomcat/{tomcat9,tomcat11,jars}.test.ts",
+  "test/tomcat/{tomcat9,tomcat11,jars,differential,releases,previous}.test.ts",
   "test/demo-tomcat/*.test.ts",
   "test/demo/sabotage.test.ts",
   "test/processes/{nat,networks}.test.ts",

@@ -12,8 +12,11 @@ export interface Page {
 export class Browser {
   readonly cookies: Map<string, string>;
   readonly #browser: AnyBrowser;
+  readonly #headers: Record<string, string>;
 
-  constructor(browser = new AnyBrowser()) {
+  /** Sends `headers` with each request. */
+  constructor(browser = new AnyBrowser(), headers: Record<string, string> = {}) {
+    this.#headers = headers;
     this.#browser = browser;
     this.cookies = browser.cookies;
   }
@@ -31,12 +34,13 @@ export class Browser {
     form?: Readonly<Record<string, string>>,
   ): Promise<Response> {
     const url = tomcat.url + (path.startsWith("/") ? path : `/do/${path}`);
-    return this.#browser.fetch(url, form && { method: "POST", body: new URLSearchParams(form) });
+    const post = form && { method: "POST", body: new URLSearchParams(form) };
+    return this.#browser.fetch(url, { headers: this.#headers, ...post });
   }
 
   /** The same user in another tab that has not seen anything since. */
   copy(): Browser {
-    return new Browser(this.#browser.copy());
+    return new Browser(this.#browser.copy(), this.#headers);
   }
 
   /** The id of the session. */

@@ -139,8 +139,9 @@ export function failures(cluster: () => Cluster): void {
       for (const name of user.cookies.keys()) {
         if (name.startsWith("mesh-token-")) user.cookies.delete(name);
       }
+      // A sidecar that has restarted and cannot ask its peers says so without a token too.
       const unaware = await user.get(tomcat, "get?name=x");
-      expect([unaware.text, unaware.headers.get("session-mesh-stale")]).toEqual(["1", null]);
+      expect([unaware.text, unaware.headers.get("session-mesh-stale")]).toEqual(["1", "1"]);
       await Promise.all([tomcat.stop(), alone.stop()]);
       rmSync(dataDir, { recursive: true, force: true });
     });

@@ -1,22 +1,34 @@
 #!/bin/sh
-# Fetches the jars of Tomcat 11 from Debian 13, to where the tests look for them. Nothing is
-# installed, and the machine's own package lists stay as they are.
+# Fetches Debian's example and admin applications, and the jars of Tomcat 11 from Debian 13, to where
+# the tests look for them. Nothing is installed, and the machine's own package lists stay as they are.
 set -eu
+apps=${TOMCAT_APPS:-$HOME/.cache/session-mesh/tomcat10-apps}
 lib=${TOMCAT11_LIB:-$HOME/.cache/session-mesh/tomcat11}
-[ ! -e "$lib/tomcat11-catalina.jar" ] || exit 0
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
-mkdir -p lists/partial
 key=/usr/share/keyrings/debian-archive-keyring.gpg
-echo "deb [signed-by=$key] http://deb.debian.org/debian trixie main" >sources.list
 apt() {
-  apt-get -qq -o Dir::Etc::SourceList="$scratch/sources.list" -o Dir::Etc::SourceParts=/dev/null \
-    -o Dir::State::Lists="$scratch/lists" -o Dir::Cache="$scratch" \
+  apt-get -qq -o Dir::State::Lists="$scratch/lists" -o Dir::Cache="$scratch" \
     -o APT::Sandbox::User="$(id -un)" "$@"
 }
-apt update
-apt download libtomcat11-java
+mkdir -p lists/partial
+
+if [ ! -e "$apps/usr" ]; then
+  # One source that fails leaves the others usable.
+  apt update || true
+  apt download tomcat10-examples tomcat10-admin
+  mkdir -p "$apps"
+  for package in tomcat10-*.deb; do dpkg-deb --extract "$package" "$apps"; done
+fi
+
+[ ! -e "$lib/tomcat11-catalina.jar" ] || exit 0
+echo "deb [signed-by=$key] http://deb.debian.org/debian trixie main" >sources.list
+trixie() {
+  apt -o Dir::Etc::SourceList="$scratch/sources.list" -o Dir::Etc::SourceParts=/dev/null "$@"
+}
+trixie update
+trixie download libtomcat11-java
 dpkg-deb --extract libtomcat11-java_*.deb .
 mkdir -p "$lib"
 # Each jar is there twice, once with its version in the name.

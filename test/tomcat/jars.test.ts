@@ -85,19 +85,14 @@ describe("docs/TOMCAT.md", () => {
     const options = [...java.matchAll(/public void set(\w)(\w+)\((?!Context )/g)].map(
       ([, first, rest]) => `${first?.toLowerCase()}${rest}`,
     );
-    const guide = readFileSync(join(ROOT, "docs/TOMCAT.md"), "utf8");
+    const page = readFileSync(join(ROOT, "docs/TOMCAT.md"), "utf8");
+    const [guide = ""] = /^## Options of the Manager$[^]*?^## /m.exec(page) ?? [];
     const rows = [...guide.matchAll(/^\| (`.*?`) \| /gm)].flatMap(([, names]) =>
       [...(names as string).matchAll(/`(\w+)`/g)].map(([, name]) => name as string),
     );
     const inherited = ["sessionAttributeNameFilter", "sessionAttributeValueClassNameFilter"];
     // Still accepted, but not documented.
-    const unlisted = [
-      "allowWebappClasses",
-      "connectTimeoutMs",
-      "keyPrefix",
-      "localIdleSeconds",
-      "localSessionsMax",
-    ];
+    const unlisted = ["allowWebappClasses", "connectTimeoutMs", "keyPrefix", "localIdleSeconds"];
     const listed = rows.filter((name) => !inherited.includes(name));
     expect([...listed, ...unlisted].sort()).toEqual(options.sort());
   });

@@ -210,30 +210,23 @@ function expectations(cluster: () => Cluster): void {
     expect((await user.get(second, "info")).text).toContain(made);
   });
 
-  test("listeners are notified only of changes on their own Tomcat", async () => {
+  test("listeners hear of attributes on their own Tomcat, and of the id and the end on each", async () => {
     const { first, second } = cluster();
-    const counts = async (tomcat: Tomcat): Promise<Record<string, number>> => {
-      const { text } = await new Browser().get(tomcat, "counts");
-      return Object.fromEntries(
-        text.split(" ").map((pair) => [pair.split("=")[0], Number(pair.split("=")[1])]),
-      );
-    };
-    const before = [await counts(first), await counts(second)];
     const user = new Browser();
+    const heard = async (tomcat: Tomcat): Promise<string> =>
+      (await new Browser().get(tomcat, `heard?value=${user.id}`)).text;
     await user.get(first, "set?name=x&value=1");
     await user.get(second, "set?name=x&value=2");
     await user.get(second, "regenerate");
     await user.get(first, "remove?name=x");
     await user.get(first, "set?name=y&value=1");
     await user.get(second, "logout");
-    const after = [await counts(first), await counts(second)];
-    const differences = after.map((now, at) =>
-      Object.fromEntries(Object.entries(now).map(([k, v]) => [k, v - (before[at]?.[k] ?? 0)])),
-    );
-    expect(differences).toEqual([
-      { created: 1, destroyed: 0, added: 2, replaced: 0, removed: 1, renamed: 0 },
-      { created: 0, destroyed: 1, added: 0, replaced: 1, removed: 1, renamed: 1 },
-    ]);
+    await expect
+      .poll(() => Promise.all([first, second].map(heard)), { timeout: 15_000 })
+      .toEqual([
+        "created added renamed removed added destroyed removed",
+        "replaced renamed destroyed removed",
+      ]);
   });
 
   test("a FORM login may be asked for, sent and used on different Tomcats", async () => {

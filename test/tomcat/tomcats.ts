@@ -90,13 +90,13 @@ function distributable(descriptor: string): string {
 export class TomcatFactory {
   readonly #release: Release;
   readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-test-"));
-  readonly #running = new Set<Tomcat>();
+  readonly #running = new Set<Program>();
   #count = 0;
 
-  constructor(release: Release) {
+  /** `sources` are those of the manager, if not the current ones. */
+  constructor(release: Release, sources?: string) {
     this.#release = release;
-    compileJar(join(this.#directory, "manager.jar"), jarsOf(release === "11" ? "10" : release));
-    this.#compile(join(SOURCES, "server"), "server");
+    compileJar(this.jar, jarsOf(release === "11" ? "10" : release), sources);
   }
 
   /** The manager's jar. */
@@ -150,7 +150,7 @@ export class TomcatFactory {
   }
 
   async #start(version: AppVersion, how: HowToStart): Promise<Tomcat> {
-    const base = join(this.#directory, `tomcat-${(this.#count += 1)}`);
+    const base = this.newBase();
     const webapp = join(base, "webapp");
     const app = join(this.#directory, `app${version}`);
     if (!existsSync(app)) this.#compileApp(version);
@@ -162,33 +162,64 @@ export class TomcatFactory {
       const descriptor = join(webapp, "WEB-INF/web.xml");
       writeFileSync(descriptor, how.describe(readFileSync(descriptor, "utf8")));
     }
-    const tomcat = await this.#run([base, webapp, ...(how.words ?? [])], how.java);
-    this.#running.add(tomcat);
-    return tomcat;
+    const words = ["server.Server", base, webapp, ...(how.words ?? [])];
+    return this.#whenPrinted(this.#java(how.java, [this.#compiled("server")], words));
+  }
+
+  /** Names a directory for one Tomcat. */
+  newBase(): string {
+    return join(this.#directory, `tomcat-${(this.#count += 1)}`);
+  }
+
+  /** The directory of a web application, compiled from the folder of that name. */
+  compiledApp(name: string): string {
+    const app = join(this.#directory, name);
+    if (existsSync(app)) return app;
+    this.#compile(join(SOURCES, name), `${name}/WEB-INF/classes`);
+    cpSync(join(SOURCES, name, "web.xml"), join(app, "WEB-INF/web.xml"));
+    return app;
+  }
+
+  /** Starts one from the conf/server.xml in `base`, which names `port`. */
+  async startCatalina(base: string, port: number): Promise<Tomcat> {
+    const flags = [...QUICK_START, `-Dcatalina.home=${base}`, "-Duser.language=en"];
+    const words = ["org.apache.catalina.startup.Bootstrap", "start"];
+    const program = this.#java(flags, [this.#compiled("realm")], words);
+    const isUp = (): boolean => program.stderr.includes("Server startup in");
+    await program.until("Tomcat has started", isUp, 3 * START_DEADLINE_MS);
+    return tomcatOf(program, port);
+  }
+
+  /** Starts one that is embedded as in Spring Boot, with the probe. */
+  startEmbedded(words: readonly string[]): Promise<Tomcat> {
+    const path = [this.#compiled("boot"), join(this.compiledApp("probe"), "WEB-INF/classes")];
+    const main = "org.springframework.boot.web.embedded.tomcat.Embedded";
+    return this.#whenPrinted(this.#java(QUICK_START, path, [main, this.newBase(), ...words]));
   }
 
   /** Ends all, and removes what was compiled. */
   async close(): Promise<void> {
-    await Promise.all([...this.#running].map((each) => each.kill()));
+    await Promise.all([...this.#running].map((each) => each.stop()));
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  async #run(words: readonly string[], java: readonly string[]): Promise<Tomcat> {
-    const path = [join(this.#directory, "server"), this.jar, ...jarsOf(this.#release)];
+  #java(flags: readonly string[], classes: readonly string[], words: readonly string[]): Program {
+    const path = [...classes, this.jar, ...jarsOf(this.#release)].join(":");
     const scan = "-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar";
-    const main = [scan, "-cp", path.join(":"), "server.Server", ...words];
-    const program = new Program("java", [...java, ...main]);
+    const program = new Program("java", [...flags, scan, "-cp", path, ...words]);
+    this.#running.add(program);
+    return program;
+  }
+
+  async #whenPrinted(program: Program): Promise<Tomcat> {
     const port = await program.untilPrinted(/^port (\d+)\n/m, START_DEADLINE_MS);
-    return {
-      url: `http://127.0.0.1:${port}`,
-      child: program.child,
-      log: () => program.stderr,
-      stop: async () => {
-        program.child.stdin?.end();
-        await program.exited;
-      },
-      kill: async () => void (await program.stop()),
-    };
+    return tomcatOf(program, Number(port));
+  }
+
+  #compiled(name: string): string {
+    const classes = join(this.#directory, name);
+    if (!existsSync(classes)) this.#compile(join(SOURCES, name), name);
+    return classes;
   }
 
   #compileApp(version: AppVersion): void {
@@ -214,13 +245,26 @@ export class TomcatFactory {
       });
     const out = join(this.#directory, to);
     mkdirSync(out, { recursive: true });
-    const path = jarsOf(this.#release).join(":");
+    const path = [this.jar, ...jarsOf(this.#release)].join(":");
     const quickly = QUICK_START.map((flag) => `-J${flag}`);
     const javac = spawnSync("javac", [...quickly, "-nowarn", "-d", out, "-cp", path, ...files], {
       encoding: "utf8",
     });
     if (javac.status !== 0) throw new Error(javac.stderr);
   }
+}
+
+function tomcatOf(program: Program, port: number): Tomcat {
+  return {
+    url: `http://127.0.0.1:${port}`,
+    child: program.child,
+    log: () => program.stderr,
+    stop: async () => {
+      program.child.stdin?.end();
+      await program.exited;
+    },
+    kill: async () => void (await program.stop()),
+  };
 }
 
 /** The three lines that switch it on. */

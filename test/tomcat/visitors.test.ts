@@ -141,14 +141,14 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
     });
 
     test("listeners are notified of the new session once, before any attribute is set", async () => {
-      const created = async (): Promise<string | undefined> =>
-        /created=\d+/.exec((await new Browser().get(first, "counts")).text)?.[0];
       const user = await returning();
-      const before = Number((await created())?.split("=")[1]);
+      const heard = async (): Promise<string> =>
+        (await new Browser().get(first, `heard?value=${user.id}`)).text;
+      const before = await heard();
       expect((await user.get(first, "new")).text).toBe(`true ${user.id}`);
       expect((await user.get(first, "new")).text).toBe(`false ${user.id}`);
       await user.get(first, "set?name=x&value=1");
-      expect(await created()).toBe(`created=${before + 1}`);
+      expect(await heard()).toBe(`${before} created added`);
     });
 
     test("P9: a Tomcat form login invalidates the old id", async () => {

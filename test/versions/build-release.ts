@@ -22,7 +22,7 @@ export type SidecarRelease = typeof import("../../apps/sidecar/src/keyspace/keys
   typeof import("../../apps/sidecar/src/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-const PREVIOUS = "3a8ac36";
+export const PREVIOUS = "3a8ac36";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";

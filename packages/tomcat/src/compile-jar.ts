@@ -46,14 +46,18 @@ function jarsIn(directory: string, pattern: RegExp): readonly string[] {
  * Writes a jar made of the sources to `file`, compiled against the jars in `libraries`.
  * Throws {@link TomcatJarError} where the JDK or Tomcat is missing, or the compiler has complaints.
  */
-export function compileJar(file: string, libraries: readonly string[]): void {
+export function compileJar(
+  file: string,
+  libraries: readonly string[],
+  sources: string = SOURCES,
+): void {
   if (libraries.length === 0) {
     throw new TomcatJarError(errorMessage("SM_JAR_NO_TOMCAT", {}));
   }
   const classes = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
   try {
     const options = ["--release", "8", "-encoding", "UTF-8", "-Xlint:-options", "-d", classes];
-    run("javac", [...options, "-cp", libraries.join(":"), ...javaSources(SOURCES)]);
+    run("javac", [...options, "-cp", libraries.join(":"), ...javaSources(sources)]);
     mkdirSync(dirname(file), { recursive: true });
     run("jar", ["--create", "--file", file, "-C", classes, "."]);
   } finally {

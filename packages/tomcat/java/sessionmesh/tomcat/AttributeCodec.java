@@ -12,11 +12,17 @@ import java.io.ObjectStreamClass;
 import java.io.OptionalDataException;
 import java.io.OutputStream;
 import java.io.StreamCorruptedException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One attribute as bytes: a letter, then text for strings and numbers, a JDK stream for all else.
@@ -24,18 +30,36 @@ import java.util.NoSuchElementException;
  *   s text · i 42 · l 42 · d 4.2 · b true · j JDK object stream
  *
  * Each attribute is a stream of its own, so one that cannot be read takes no other along; an object
- * that two attributes share becomes two.
+ * that two attributes share becomes two. With a key, a MAC follows each stream.
  */
 final class AttributeCodec {
   private static final int TRIES = 4;
+  private static final Map<String, Class<?>> PRIMITIVES =
+      Stream.of(
+              boolean.class, byte.class, char.class, short.class, int.class, long.class,
+              float.class, double.class, void.class)
+          .collect(Collectors.toMap(Class::getName, type -> type));
 
   private final ClassAllowList allowed;
+  private final List<String> keys;
+  private final ValueSigner signer;
   private final ClassLoader loader;
 
+  /** Whether signed values may have any class. */
+  private final boolean trustsSigned;
+
   /** `loader`: the web application's, whose version of a class counts. */
-  AttributeCodec(ClassAllowList allowed, ClassLoader loader) {
+  AttributeCodec(ClassAllowList allowed, List<String> keys, String application, ClassLoader loader) {
     this.allowed = allowed;
+    this.keys = keys;
     this.loader = loader;
+    signer = new ValueSigner(keys, application);
+    trustsSigned = allowed.hasStar && !keys.isEmpty();
+  }
+
+  /** The same rules, for values that belong to something else than this application. */
+  AttributeCodec signingAs(String application) {
+    return new AttributeCodec(allowed, keys, application, loader);
   }
 
   /** Whether a value cannot be changed in place, so that only setting it can change it. */
@@ -49,7 +73,7 @@ final class AttributeCodec {
 
   /** Whether the outermost class may be written at all; the inner ones are seen when it is. */
   boolean allows(Object value) {
-    return allowed.allows(value.getClass(), loader);
+    return trustsSigned || allowed.allows(value.getClass(), loader);
   }
 
   /** Throws where something in it is not serialisable or not allowed. */
@@ -66,6 +90,15 @@ final class AttributeCodec {
     return stream(value);
   }
 
+  /** What is stored for an encoded value. Text needs no MAC, because reading it runs no code. */
+  byte[] sign(String field, byte[] encoded) {
+    return encoded[0] == 'j' ? signer.sign(field, encoded) : encoded;
+  }
+
+  Object copy(Object value) throws IOException, ClassNotFoundException {
+    return readStream(stream(value), trustsSigned);
+  }
+
   /**
    * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
    * notice that and write a wrong count, so bytes that differ from `before` are read back. If other
@@ -79,7 +112,7 @@ final class AttributeCodec {
     for (int tries = 0; tries < TRIES; tries++) {
       try {
         byte[] bytes = stream(value);
-        if (Arrays.equals(bytes, before)) return bytes;
+        if (isSame(before, bytes)) return bytes;
         if (!Holders.awaitProgress(holders)) break;
         if (isShared && !Arrays.equals(bytes, stream(value))) continue;
         cause = findTear(bytes);
@@ -106,11 +139,22 @@ final class AttributeCodec {
     }
   }
 
-  /** Returns the error that shows a broken stream, or null. */
-  private Exception findTear(byte[] bytes) {
+  /** A class is not among those that `allow` names. */
+  static final class NotAllowedException extends InvalidClassException {
+    private static final long serialVersionUID = 1L;
+
+    NotAllowedException(String className, String reason) {
+      super(className, reason);
+    }
+  }
+
+  /** Returns the error that shows a broken stream, or null. Throws if no server would read it. */
+  private Exception findTear(byte[] bytes) throws StreamLimits.ExceededException {
     try {
-      decode(bytes);
+      readStream(bytes, trustsSigned);
       return null;
+    } catch (StreamLimits.ExceededException error) {
+      throw error;
     } catch (OptionalDataException | StreamCorruptedException | EOFException error) {
       return error;
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
@@ -120,7 +164,7 @@ final class AttributeCodec {
   }
 
   /** Throws where a class is unknown here, has changed in an incompatible way, or is not allowed. */
-  Object decode(byte[] bytes) throws IOException, ClassNotFoundException {
+  Object decode(String field, byte[] bytes) throws IOException, ClassNotFoundException {
     switch (bytes.length == 0 ? 0 : bytes[0]) {
       case 's':
         return text(bytes);
@@ -133,35 +177,42 @@ final class AttributeCodec {
       case 'd':
         return Double.valueOf(text(bytes));
       case 'j':
-        try (ObjectInputStream in = new AllowedInput(bytes)) {
-          return in.readObject();
-        }
+        return readStream(bytes, trustsSigned && signer.isSigned(field, bytes));
       default:
         throw new IOException("it was written by a later version of session-mesh");
     }
   }
 
-  /**
-   * Whether `now` is only another way of writing what `before` says: a HashMap, say, may change its
-   * order by being read back.
-   */
-  boolean isSame(byte[] before, byte[] now) {
-    if (Arrays.equals(before, now)) return true;
-    if (before == null || now[0] != 'j' || before.length == 0 || before[0] != 'j') return false;
-    try {
-      return Arrays.equals(encode(decode(before)), now);
-    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
-      return false;
-    }
+  /** Whether `before`, which may be null and may end with a MAC, has the bytes of `encoded`. */
+  static boolean isSame(byte[] before, byte[] encoded) {
+    boolean isSigned =
+        before != null && encoded[0] == 'j' && before.length == encoded.length + ValueSigner.MAC_BYTES;
+    if (!isSigned) return Arrays.equals(before, encoded);
+    return ByteBuffer.wrap(before, 0, encoded.length).equals(ByteBuffer.wrap(encoded));
   }
 
   private byte[] stream(Object value) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
+    ClassLoader outer = Application.useLoader(loader);
     try (AllowedOutput out = new AllowedOutput(bytes)) {
       out.writeObject(value);
+    } catch (StackOverflowError error) {
+      throw new StreamLimits.ExceededException("more levels than the thread's stack holds");
+    } finally {
+      Application.useLoader(outer);
     }
     return bytes.toByteArray();
+  }
+
+  private Object readStream(byte[] bytes, boolean isTrusted)
+      throws IOException, ClassNotFoundException {
+    ClassLoader outer = Application.useLoader(loader);
+    try (ObjectInputStream in = new AllowedInput(bytes, isTrusted)) {
+      return StreamLimits.readObject(in, bytes.length);
+    } finally {
+      Application.useLoader(outer);
+    }
   }
 
   private static byte[] tagged(char tag, String text) {
@@ -176,47 +227,69 @@ final class AttributeCodec {
     return new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8);
   }
 
-  private static InvalidClassException notAllowed(String className) {
-    return new InvalidClassException(className, "not among the classes that `allow` names");
+  private NotAllowedException notAllowed(String className) {
+    String reason = "not among the classes that `allow` names";
+    return new NotAllowedException(
+        className, trustsSigned ? reason + ", and not signed with a key of `keyFile`" : reason);
   }
 
   /** Refuses classes that no server would read. */
   private final class AllowedOutput extends ObjectOutputStream {
+    /** The stream then writes the exception itself, whose class must not replace the culprit's. */
+    private boolean hasRefused;
+
     AllowedOutput(OutputStream out) throws IOException {
       super(out);
     }
 
     @Override
     protected void annotateClass(Class<?> type) throws IOException {
-      if (!type.isPrimitive() && !allowed.allows(type, loader)) throw notAllowed(type.getName());
+      if (trustsSigned || hasRefused || allowed.allows(type, loader)) return;
+      hasRefused = true;
+      throw notAllowed(type.getName());
     }
 
     @Override
     protected void annotateProxyClass(Class<?> type) throws IOException {
-      throw notAllowed(type.getName());
+      for (Class<?> each : type.getInterfaces()) annotateClass(each);
     }
   }
 
   /** Loads nothing that is not allowed, and what it loads it takes from the web application. */
   private final class AllowedInput extends ObjectInputStream {
-    AllowedInput(byte[] bytes) throws IOException {
+    private final boolean isTrusted;
+
+    AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
       super(skippingTag(bytes));
+      this.isTrusted = isTrusted;
     }
 
     @Override
     protected Class<?> resolveClass(ObjectStreamClass description)
         throws IOException, ClassNotFoundException {
-      String name = description.getName();
-      boolean isNamed = allowed.allows(name);
+      Class<?> primitive = PRIMITIVES.get(description.getName());
+      return primitive != null ? primitive : load(description.getName());
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // reason: a stream needs the class, not an instance
+    protected Class<?> resolveProxyClass(String[] names) throws IOException, ClassNotFoundException {
+      Class<?>[] interfaces = new Class<?>[names.length];
+      ClassLoader definer = loader;
+      for (int at = 0; at < names.length; at++) {
+        interfaces[at] = load(names[at]);
+        // Only its own loader can implement an interface that is not public.
+        if (!Modifier.isPublic(interfaces[at].getModifiers())) definer = interfaces[at].getClassLoader();
+      }
+      return Proxy.getProxyClass(definer, interfaces);
+    }
+
+    private Class<?> load(String name) throws IOException, ClassNotFoundException {
+      boolean isNamed = isTrusted || allowed.allows(name);
       if (!isNamed && !allowed.asksLoader()) throw notAllowed(name);
       Class<?> type = Class.forName(name, false, loader);
       if (!isNamed && !allowed.allows(type, loader)) throw notAllowed(name);
       return type;
-    }
-
-    @Override
-    protected Class<?> resolveProxyClass(String[] interfaces) throws IOException {
-      throw notAllowed("a proxy of " + String.join(", ", interfaces));
     }
   }
 

@@ -1,38 +1,38 @@
 package sessionmesh.tomcat;
 
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
 import java.security.Principal;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.catalina.Session;
 import org.apache.catalina.authenticator.SavedRequest;
-import org.apache.catalina.realm.GenericPrincipal;
-import org.apache.catalina.session.StandardSession;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 
 /**
- * What Tomcat's own log-in keeps in a session, as fields of the mesh: the user and the roles, and,
- * while a FORM login goes on, the request that it began with.
- *
- * Never a password, and no principal but Tomcat's own: others stay on this server, and its user logs in
- * again elsewhere.
+ * What Tomcat's own login keeps in one session, as fields of the mesh: the user, the single sign-on,
+ * and, while a FORM login goes on, the request that it began with. The session's lock guards it.
  */
 final class Authentication {
   private static final Log LOG = LogFactory.getLog(Authentication.class);
-  private static final String PRINCIPAL = "p";
-  private static final String NOTE = "n:";
 
-  /** As in Tomcat's authenticator.Constants, one of which is in Tomcat 9 only. */
-  private static final String NOTES = "org.apache.catalina.authenticator.";
+  static final String PRINCIPAL = "p";
+  static final String PRINCIPAL_OBJECT = "q";
+  private static final String SIGN_ON = "s";
+  private static final String FORM_PRINCIPAL = "n:PRINCIPAL";
+  private static final String FORM_PRINCIPAL_OBJECT = "n:PRINCIPAL:q";
+  private static final String SESSION_ID = "n:SESSION_ID";
+  private static final String REQUEST = "n:REQUEST";
 
-  private static final String REQUEST = "REQUEST";
-  private static final String SESSION_ID = "SESSION_ID";
-  private static final String FORM_PRINCIPAL = "PRINCIPAL";
+  /** As in Tomcat's authenticator.Constants. Only early releases of Tomcat 9 have the first. */
+  private static final String FORM_PRINCIPAL_NOTE = "org.apache.catalina.authenticator.PRINCIPAL";
+
+  private static final String SESSION_ID_NOTE = "org.apache.catalina.authenticator.SESSION_ID";
+  private static final String REQUEST_NOTE = "org.apache.catalina.authenticator.REQUEST";
 
   private static final AttributeCodec CODEC =
       new AttributeCodec(
@@ -41,117 +41,89 @@ final class Authentication {
                   + " org.apache.tomcat.util.buf javax.servlet.http.Cookie"
                   + " jakarta.servlet.http.Cookie",
               false),
+          Collections.emptyList(),
+          "",
           SavedRequest.class.getClassLoader());
 
-  private static final Constructor<GenericPrincipal> NEW_PRINCIPAL = principalConstructor();
+  private final SyncedSession session;
+  private Login user = Login.NONE;
+  private Login formUser = Login.NONE;
 
-  private Authentication() {}
-
-  /** The fields as they should be in the mesh; null where there is none. */
-  static Map<String, byte[]> fieldsOf(StandardSession session) {
-    Map<String, byte[]> fields = new LinkedHashMap<>();
-    fields.put(PRINCIPAL, principal(session.getPrincipal(), session.getAuthType()));
-    Object formPrincipal = session.getNote(NOTES + FORM_PRINCIPAL);
-    fields.put(NOTE + FORM_PRINCIPAL, principal((Principal) formPrincipal, null));
-    Object id = session.getNote(NOTES + SESSION_ID);
-    fields.put(NOTE + SESSION_ID, id == null ? null : bytes(id.toString()));
-    fields.put(NOTE + REQUEST, request(session.getNote(NOTES + REQUEST)));
-    return fields;
-  }
-
-  /** Gives a session what its fields say, where they have changed between two readings. */
-  static void apply(StandardSession session, SessionContent content, Map<String, byte[]> before) {
-    if (isNews(PRINCIPAL, content, before)) {
-      String[] parts = parts(content.field(PRINCIPAL));
-      session.setPrincipal(principal(parts));
-      session.setAuthType(parts == null || parts[0].isEmpty() ? null : parts[0]);
-    }
-    if (isNews(NOTE + FORM_PRINCIPAL, content, before)) {
-      note(session, FORM_PRINCIPAL, principal(parts(content.field(NOTE + FORM_PRINCIPAL))));
-    }
-    if (isNews(NOTE + SESSION_ID, content, before)) {
-      byte[] id = content.field(NOTE + SESSION_ID);
-      note(session, SESSION_ID, id == null ? null : new String(id, StandardCharsets.UTF_8));
-    }
-    if (isNews(NOTE + REQUEST, content, before)) {
-      note(session, REQUEST, request(content.field(NOTE + REQUEST)));
-    }
+  Authentication(SyncedSession session) {
+    this.session = session;
   }
 
   /** Whether a FORM login has been asked for, and is not complete. */
-  static boolean isAsked(StandardSession session) {
-    boolean isAsked = session.getNote(NOTES + REQUEST) != null;
-    return isAsked && session.getNote(NOTES + FORM_PRINCIPAL) == null;
+  static boolean isAsked(Session session) {
+    return session.getNote(REQUEST_NOTE) != null && session.getNote(FORM_PRINCIPAL_NOTE) == null;
   }
 
-  private static boolean isNews(
-      String field, SessionContent content, Map<String, byte[]> before) {
-    return !Arrays.equals(content.field(field), before.get(field));
+  /** The fields as they should be in the mesh; null where there is none. */
+  Map<String, byte[]> fields() {
+    MeshManager owner = session.owner;
+    user = user.update(session.getPrincipal(), session.getAuthType(), owner, owner.codec());
+    Principal formPrincipal = (Principal) session.getNote(FORM_PRINCIPAL_NOTE);
+    formUser = formUser.update(formPrincipal, null, owner, owner.codec());
+    Map<String, byte[]> fields = new LinkedHashMap<>();
+    fields.put(PRINCIPAL, user.text);
+    fields.put(PRINCIPAL_OBJECT, user.object);
+    fields.put(FORM_PRINCIPAL, formUser.text);
+    fields.put(FORM_PRINCIPAL_OBJECT, formUser.object);
+    fields.put(SIGN_ON, bytesOf(session.getNote(MeshSingleSignOn.NOTE)));
+    fields.put(SESSION_ID, bytesOf(session.getNote(SESSION_ID_NOTE)));
+    fields.put(REQUEST, encode(session.getNote(REQUEST_NOTE)));
+    return fields;
   }
 
-  private static void note(StandardSession session, String name, Object value) {
-    if (value == null) session.removeNote(NOTES + name);
-    else session.setNote(NOTES + name, value);
-  }
-
-  private static byte[] principal(Principal principal, String authType) {
-    if (!(principal instanceof GenericPrincipal)) return null;
-    List<String> parts = new ArrayList<>();
-    parts.add(authType == null ? "" : authType);
-    parts.add(principal.getName());
-    parts.addAll(Arrays.asList(((GenericPrincipal) principal).getRoles()));
-    return bytes(String.join("\0", parts));
-  }
-
-  private static String[] parts(byte[] field) {
-    return field == null ? null : new String(field, StandardCharsets.UTF_8).split("\0", -1);
-  }
-
-  private static Principal principal(String[] parts) {
-    if (parts == null || parts.length < 2) return null;
-    List<String> roles = new ArrayList<>(Arrays.asList(parts).subList(2, parts.length));
-    try {
-      return NEW_PRINCIPAL.getParameterCount() == 2
-          ? NEW_PRINCIPAL.newInstance(parts[1], roles)
-          : NEW_PRINCIPAL.newInstance(parts[1], null, roles);
-    } catch (ReflectiveOperationException error) {
-      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+  /** Gives the session what has changed in the mesh. `isWhole` also undoes unsaved changes. */
+  void apply(Map<String, byte[]> fields, boolean isWhole) {
+    Predicate<String> isNews =
+        field -> isWhole || !Arrays.equals(fields.get(field), session.content.field(field));
+    MeshManager owner = session.owner;
+    if (isNews.test(PRINCIPAL) || isNews.test(PRINCIPAL_OBJECT)) {
+      user = Login.read(fields.get(PRINCIPAL), fields.get(PRINCIPAL_OBJECT), owner, owner.codec());
+      session.setPrincipal(user.principal);
+      session.setAuthType(user.authType);
     }
-  }
-
-  /** Tomcat 9 has only the constructor with a password, and Tomcat 11 only the one without. */
-  private static Constructor<GenericPrincipal> principalConstructor() {
-    try {
-      return GenericPrincipal.class.getConstructor(String.class, List.class);
-    } catch (NoSuchMethodException onTomcat9) {
-      try {
-        return GenericPrincipal.class.getConstructor(String.class, String.class, List.class);
-      } catch (NoSuchMethodException error) {
-        throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
-      }
+    if (isNews.test(FORM_PRINCIPAL) || isNews.test(FORM_PRINCIPAL_OBJECT)) {
+      byte[] object = fields.get(FORM_PRINCIPAL_OBJECT);
+      formUser = Login.read(fields.get(FORM_PRINCIPAL), object, owner, owner.codec());
+      note(FORM_PRINCIPAL_NOTE, formUser.principal);
     }
+    if (isNews.test(SIGN_ON)) note(MeshSingleSignOn.NOTE, textOf(fields.get(SIGN_ON)));
+    if (isNews.test(SESSION_ID)) note(SESSION_ID_NOTE, textOf(fields.get(SESSION_ID)));
+    if (isNews.test(REQUEST)) note(REQUEST_NOTE, decode(fields.get(REQUEST)));
   }
 
-  private static byte[] request(Object note) {
-    if (!(note instanceof SavedRequest)) return null;
+  private void note(String name, Object value) {
+    if (value == null) session.removeNote(name);
+    else session.setNote(name, value);
+  }
+
+  private static byte[] encode(Object request) {
+    if (!(request instanceof SavedRequest)) return null;
     try {
-      return CODEC.encode(note);
+      return CODEC.encode(request);
     } catch (IOException error) {
       LOG.warn(Problem.SM_TOMCAT_LOGIN_REQUEST.message(error));
       return null;
     }
   }
 
-  private static Object request(byte[] field) {
+  private static Object decode(byte[] request) {
     try {
-      return field == null ? null : CODEC.decode(field);
+      return request == null ? null : CODEC.decode(REQUEST, request);
     } catch (IOException | ClassNotFoundException | RuntimeException error) {
       LOG.warn(Problem.SM_TOMCAT_LOGIN_REQUEST.message(error));
       return null;
     }
   }
 
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+  private static byte[] bytesOf(Object note) {
+    return note == null ? null : note.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String textOf(byte[] field) {
+    return field == null ? null : new String(field, StandardCharsets.UTF_8);
   }
 }

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat;
 
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -9,7 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Which classes may be written to a session and read from one: values and collections of the JDK, what
- * `allow` names, and the web application's own where `allowWebappClasses` is on.
+ * Tomcat stores itself, what `allow` names, and the web application's own where `allowWebappClasses`
+ * is on. A `*` in `allow` adds nothing here: it is about signed values, which skip this list.
  *
  * It looks at every class in an attribute, not only at the outermost, and alike when writing and when
  * reading, so that what one server accepts another can read. Arrays are judged by what is in them.
@@ -35,9 +37,12 @@ final class ClassAllowList {
               "java.awt.Point",
               "java.awt.Rectangle",
               "java.io.File",
+              "java.io.Serializable",
               "java.lang.Boolean",
               "java.lang.Byte",
               "java.lang.Character",
+              "java.lang.Cloneable",
+              "java.lang.Comparable",
               "java.lang.Double",
               "java.lang.Enum",
               "java.lang.Float",
@@ -52,6 +57,7 @@ final class ClassAllowList {
               "java.lang.StringBuffer",
               "java.lang.StringBuilder",
               "java.lang.Throwable",
+              "java.lang.reflect.Proxy",
               "java.net.URI",
               "java.sql.Date",
               "java.sql.Time",
@@ -60,6 +66,13 @@ final class ClassAllowList {
               "javax.security.auth.x500.X500Principal",
               "sun.util.calendar.ZoneInfo"));
 
+  private static final List<String> TOMCAT_CLASSES =
+      Arrays.asList(
+          "org.apache.catalina.filters.CsrfPreventionFilter",
+          "org.apache.catalina.realm.GenericPrincipal",
+          "org.apache.catalina.valves.CrawlerSessionManagerValve",
+          "org.apache.tomcat.websocket.server.WsHttpSessionBindingListener");
+
   /** Excludes JMX, JNDI and RMI: their exceptions can run code or hold remote references. */
   private static final Pattern JDK_EXCEPTIONS =
       Pattern.compile(
@@ -67,13 +80,18 @@ final class ClassAllowList {
               + "|javax\\.(crypto|net\\.ssl|security\\.auth\\.login|servlet)|jakarta\\.servlet)"
               + "\\.\\w*(Exception|Error)");
 
+  /** Whether `allow` has a `*`. */
+  final boolean hasStar;
+
   private final String[] named;
   private final boolean isWebappAllowed;
 
   /** `allow`: classes, and packages with those beneath them, separated by commas or blanks. */
   ClassAllowList(String allow, boolean isWebappAllowed) {
-    List<String> names = new ArrayList<>();
-    for (String each : allow.split("[\\s,]+")) {
+    List<String> names = new ArrayList<>(TOMCAT_CLASSES);
+    List<String> words = Arrays.asList(allow.split("[\\s,]+"));
+    hasStar = words.contains("*");
+    for (String each : words) {
       String name = each.replaceAll("\\.?\\*?$", "");
       if (!name.isEmpty()) names.add(name);
     }
@@ -96,7 +114,11 @@ final class ClassAllowList {
 
   /** Whether a class may pass; `loader` is the web application's. */
   boolean allows(Class<?> type, ClassLoader loader) {
-    if (allows(type.getName())) return true;
+    if (type.isPrimitive() || allows(type.getName())) return true;
+    // Its handler is judged as any other object.
+    if (Proxy.isProxyClass(type)) {
+      return Arrays.stream(type.getInterfaces()).allMatch(each -> allows(each, loader));
+    }
     Class<?> element = type;
     while (element.isArray()) element = element.getComponentType();
     return isWebappAllowed && element.getClassLoader() == loader;

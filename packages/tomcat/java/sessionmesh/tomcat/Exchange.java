@@ -1,5 +1,6 @@
 package sessionmesh.tomcat;
 
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,8 +19,8 @@ import org.apache.juli.logging.LogFactory;
 import org.apache.tomcat.util.http.MimeHeaders;
 
 /**
- * One request and its response, from the valve to the last byte: which sessions it uses, what its user
- * has seen of them elsewhere, and the gate through which its bytes leave.
+ * One request and its response, from the first use of a session to the last byte: which sessions it
+ * uses, what its user has seen of them elsewhere, and the gate through which its bytes leave.
  *
  * The gate stands between the response and Tomcat's protocol handler, because error pages are made
  * outside of all valves and big bodies leave inside the application: whatever makes the headers go,
@@ -27,7 +28,7 @@ import org.apache.tomcat.util.http.MimeHeaders;
  */
 final class Exchange implements ActionHook {
   private static final Log LOG = LogFactory.getLog(Exchange.class);
-  private static final ThreadLocal<Exchange> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<Request> SERVED = new ThreadLocal<>();
   private static final ThreadLocal<Boolean> PEEKING = new ThreadLocal<>();
   private static final String NOTE = "sessionmesh.exchange";
   private static final Pattern TOKEN = Pattern.compile("mesh-token-(?:[0-3][0-9a-z]{6}|more)");
@@ -45,6 +46,9 @@ final class Exchange implements ActionHook {
 
     /** What had been handed out of it when this exchange last saved it; -1: not yet. */
     long accessesSeen = -1;
+
+    /** Whether this exchange counts among the session's running requests. */
+    boolean isRunning;
   }
 
   private final Request request;
@@ -53,10 +57,12 @@ final class Exchange implements ActionHook {
   private final Map<SyncedSession, View> views = new IdentityHashMap<>();
   private final Map<MeshManager, Map<String, MeshSession>> found = new IdentityHashMap<>();
   private final Map<String, String> cookies = new LinkedHashMap<>();
+  private Map<MeshManager, Map<String, Session>> listed;
   private Map<String, String> tokens;
   private boolean isStale;
   private boolean isQuiet;
-  private boolean isClosed;
+  private boolean isInApplication;
+  private boolean isAnswered;
   private RuntimeException failure;
 
   private Exchange(Request request, Response response) throws ReflectiveOperationException {
@@ -68,31 +74,32 @@ final class Exchange implements ActionHook {
     hookField().set(response.getCoyoteResponse(), this);
   }
 
-  /** The exchange of a request, begun now if it has none, made known to this thread. */
-  static Exchange enter(Request request, Response response) {
-    Exchange exchange = (Exchange) request.getNote(NOTE);
-    if (exchange == null) {
-      try {
-        exchange = new Exchange(request, response);
-      } catch (ReflectiveOperationException error) {
-        throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
-      }
-      request.setNote(NOTE, exchange);
-    }
-    exchange.isQuiet = false;
-    CURRENT.set(exchange);
-    return exchange;
+  /** This thread works for `request` now, or for none. Returns the request to set back. */
+  static Request serve(Request request) {
+    Request outer = SERVED.get();
+    SERVED.set(request);
+    return outer;
   }
 
-  /** The exchange that this thread works for, or null. */
+  /** The exchange that this thread works for, or null if none has begun. */
   static Exchange current() {
-    Exchange exchange = CURRENT.get();
-    return exchange == null || exchange.isClosed ? null : exchange;
+    Request request = SERVED.get();
+    return request == null ? null : (Exchange) request.getNote(NOTE);
   }
 
-  /** This thread goes on to something else. */
-  static void leave() {
-    CURRENT.remove();
+  /** The same, begun now if there is none. Null outside of requests. */
+  static Exchange begin() {
+    Request request = SERVED.get();
+    if (request == null) return null;
+    Exchange exchange = (Exchange) request.getNote(NOTE);
+    if (exchange != null) return exchange;
+    try {
+      exchange = new Exchange(request, request.getResponse());
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+    }
+    request.setNote(NOTE, exchange);
+    return exchange;
   }
 
   /** Whether Tomcat is only asked which session a request has, so that none is to be looked for. */
@@ -109,9 +116,40 @@ final class Exchange implements ActionHook {
     return field;
   }
 
+  void enterApplication() {
+    isInApplication = true;
+    isQuiet = false;
+  }
+
+  void leaveApplication() {
+    isInApplication = false;
+  }
+
+  /** Only there does an exception lead to the right status and error page. */
+  boolean isInApplication() {
+    return isInApplication;
+  }
+
   View view(SyncedSession session) {
     synchronized (views) {
       return views.computeIfAbsent(session, key -> new View());
+    }
+  }
+
+  /** The request uses this session until its thread leaves the Engine. */
+  void run(SyncedSession session) {
+    View view = view(session);
+    if (!view.isRunning) session.running.incrementAndGet();
+    view.isRunning = true;
+  }
+
+  void stopRunning() {
+    synchronized (views) {
+      views.forEach(
+          (session, view) -> {
+            if (view.isRunning) session.running.decrementAndGet();
+            view.isRunning = false;
+          });
     }
   }
 
@@ -128,6 +166,16 @@ final class Exchange implements ActionHook {
     found.computeIfAbsent(manager, key -> new HashMap<>()).put(id, session);
   }
 
+  /** All sessions of an application, if this request has listed them. */
+  synchronized Map<String, Session> listed(MeshManager manager) {
+    return listed == null ? null : listed.get(manager);
+  }
+
+  synchronized void rememberListed(MeshManager manager, Map<String, Session> sessions) {
+    if (listed == null) listed = new IdentityHashMap<>();
+    listed.put(manager, sessions);
+  }
+
   /** The session that stands for one of which it is not known whether it exists (P9). */
   void isUnknown() {
     request.setAttribute("session-mesh.unknown", Boolean.TRUE);
@@ -135,6 +183,11 @@ final class Exchange implements ActionHook {
 
   void isStale() {
     isStale = true;
+  }
+
+  /** Whether this request got an outdated copy of that session. */
+  boolean seesStale(MeshSession session) {
+    return isStale && ownSession() == session;
   }
 
   /** The response is to be an error, whatever the application makes of it. */
@@ -146,8 +199,41 @@ final class Exchange implements ActionHook {
     return failure;
   }
 
+  boolean owesAnswer() {
+    return failure != null && !isAnswered;
+  }
+
+  /** Makes the response an error, for the failure. */
+  void answer() {
+    isAnswered = true;
+    LOG.error("[session-mesh] " + request.getMethod() + " " + request.getRequestURI(), failure);
+    if (response.isCommitted()) return;
+    // Else Tomcat would answer 500, as for any exception that came out of a servlet.
+    request.removeAttribute("javax.servlet.error.exception");
+    request.removeAttribute("jakarta.servlet.error.exception");
+    response.reset();
+    int status = setErrorStatus();
+    try {
+      response.sendError(status, status == 503 ? "Sessions are not available" : null);
+    } catch (IOException error) {
+      LOG.debug("[session-mesh] the client has gone", error);
+    }
+  }
+
+  private int setErrorStatus() {
+    boolean isPassing = failure instanceof MeshUnavailableException;
+    if (isPassing) response.getCoyoteResponse().setHeader("Retry-After", "1");
+    response.getCoyoteResponse().setStatus(isPassing ? 503 : 500);
+    return response.getStatus();
+  }
+
   /** Saves all sessions of this exchange; `isEnd`: the application has done with them. */
   void save(boolean isEnd) {
+    save(isEnd, isEnd);
+  }
+
+  /** `isComplete`: the response is, although filters may still change the session. */
+  private void save(boolean isEnd, boolean isComplete) {
     if (failure != null) return;
     boolean canSetCookies = !response.getCoyoteResponse().isCommitted();
     MeshSession own = ownSession();
@@ -158,7 +244,7 @@ final class Exchange implements ActionHook {
     }
     try {
       for (Map.Entry<SyncedSession, View> each : all.entrySet()) {
-        saveOne(each.getKey(), each.getValue(), canSetCookies);
+        saveOne(each.getKey(), each.getValue(), canSetCookies, isComplete || isQuiet);
         if (isEnd) each.getKey().isQuietSince(each.getValue().accessesSeen);
       }
     } catch (MeshUnavailableException | AttributeException error) {
@@ -200,19 +286,30 @@ final class Exchange implements ActionHook {
       next.action(code, parameter);
       return;
     }
+    if (code == ActionCode.ASYNC_START) findOwnSession();
     boolean isClose = code == ActionCode.CLOSE;
     if (isClose || code == ActionCode.COMMIT || code == ActionCode.CLIENT_FLUSH) open(isClose);
     if (isClose) uninstall();
     next.action(code, parameter);
   }
 
-  private void open(boolean isEnd) {
+  /** Other threads may use the request from now on, and the manager cannot tell whose they are. */
+  private void findOwnSession() {
+    try {
+      request.getSessionInternal(false);
+    } catch (MeshUnavailableException error) {
+      fail(error);
+    }
+  }
+
+  private void open(boolean isClose) {
     boolean hadFailed = failure != null;
-    save(isEnd && !request.isAsync());
+    save(false, isClose);
     // The valve, or Tomcat itself, makes an error of it; that one shall leave.
     if (failure != null && !hadFailed && !response.isCommitted()) throw failure;
     if (failure != null && !hadFailed) LOG.error(MeshManager.CHANGE_LOST, failure);
     if (response.getCoyoteResponse().isCommitted()) return;
+    if (owesAnswer()) setErrorStatus();
     withholdCookie();
     for (String each : cookies.values()) response.getCoyoteResponse().addHeader("Set-Cookie", each);
     cookies.clear();
@@ -232,8 +329,6 @@ final class Exchange implements ActionHook {
   }
 
   private void uninstall() {
-    isClosed = true;
-    if (CURRENT.get() == this) CURRENT.remove();
     try {
       hookField().set(response.getCoyoteResponse(), next);
     } catch (ReflectiveOperationException error) {
@@ -241,11 +336,11 @@ final class Exchange implements ActionHook {
     }
   }
 
-  private void saveOne(SyncedSession session, View view, boolean canSetCookies) {
+  private void saveOne(SyncedSession session, View view, boolean canSetCookies, boolean isDone) {
     // Where the application has done with it, only what it was given since can have changed.
     boolean isUnchanged = isQuiet && view.accessesSeen == session.accesses();
     if (isUnchanged && !(canSetCookies && session.needsToken(view))) return;
-    session.save(view, canSetCookies ? this : null);
+    session.save(view, canSetCookies ? this : null, isDone);
   }
 
   /** The request's session, without looking for one. */
@@ -255,7 +350,7 @@ final class Exchange implements ActionHook {
       Session session = request.getSessionInternal(false);
       return session instanceof MeshSession ? (MeshSession) session : null;
     } finally {
-      PEEKING.remove();
+      PEEKING.set(null);
     }
   }
 

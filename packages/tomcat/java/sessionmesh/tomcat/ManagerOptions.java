@@ -1,5 +1,7 @@
 package sessionmesh.tomcat;
 
+import java.util.Collections;
+import java.util.List;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.session.ManagerBase;
 
@@ -9,25 +11,51 @@ import org.apache.catalina.session.ManagerBase;
  * Public for Tomcat's sake only. What each means is in docs/TOMCAT.md.
  */
 public abstract class ManagerOptions extends ManagerBase {
+  private static final int KEY_LENGTH_MIN = 16;
+
   String host = "127.0.0.1";
   int port = 6379;
   String password = "";
+  String passwordFile = "";
+  String keyFile = "";
   String keyPrefix = "tomcat";
   String application = "";
   int connectTimeoutMs = 500;
   int timeoutMs = 2_000;
   int reconnectMs = 5_000;
   String onError = "fail";
-  String unserializable = "fail";
+
+  /** Null: it depends on the application. */
+  String unserializable;
+
   String allow = "";
   boolean allowWebappClasses;
   boolean isLeasing = true;
-  int localSessionsMax = 10_000;
-  int localIdleSeconds = 60;
+  int localSessionsMax = 100_000;
 
   void checkOptions() throws LifecycleException {
     check("onError", onError, "fail", "empty");
-    check("unserializable", unserializable, "fail", "skip");
+    if (unserializable != null) check("unserializable", unserializable, "fail", "skip");
+  }
+
+  String readPassword() throws LifecycleException {
+    if (passwordFile.isEmpty()) return password;
+    if (!password.isEmpty()) throw new LifecycleException(Problem.SM_TOMCAT_PASSWORD_TWICE.message());
+    List<String> lines = SecretFile.lines("passwordFile", passwordFile, getContext().getCatalinaBase());
+    if (lines.size() > 1) throw SecretFile.problem("passwordFile", "has more than one line");
+    return lines.get(0);
+  }
+
+  List<String> readKeys() throws LifecycleException {
+    if (keyFile.isEmpty()) return Collections.emptyList();
+    List<String> keys = SecretFile.lines("keyFile", keyFile, getContext().getCatalinaBase());
+    keys.replaceAll(String::trim);
+    // A comment is the same in many installations, and must not become a key.
+    keys.removeIf(line -> line.startsWith("#"));
+    if (keys.isEmpty() || keys.stream().anyMatch(key -> key.length() < KEY_LENGTH_MIN)) {
+      throw SecretFile.problem("keyFile", "needs keys of at least " + KEY_LENGTH_MIN + " characters");
+    }
+    return keys;
   }
 
   public void setHost(String host) {
@@ -40,6 +68,14 @@ public abstract class ManagerOptions extends ManagerBase {
 
   public void setPassword(String password) {
     this.password = password;
+  }
+
+  public void setPasswordFile(String passwordFile) {
+    this.passwordFile = passwordFile;
+  }
+
+  public void setKeyFile(String keyFile) {
+    this.keyFile = keyFile;
   }
 
   public void setKeyPrefix(String keyPrefix) {
@@ -86,9 +122,8 @@ public abstract class ManagerOptions extends ManagerBase {
     this.localSessionsMax = localSessionsMax;
   }
 
-  public void setLocalIdleSeconds(int localIdleSeconds) {
-    this.localIdleSeconds = localIdleSeconds;
-  }
+  /** Accepted without effect: a copy is kept for as long as its session lives. */
+  public void setLocalIdleSeconds(int localIdleSeconds) {}
 
   /** A word that is none of those known stops the application: Tomcat would only log a setter's. */
   private static void check(String option, String value, String one, String other)

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat;
 
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -113,10 +114,39 @@ final class MeshClient {
     final Map<String, byte[]> set = new LinkedHashMap<>();
     final List<String> removed = new ArrayList<>();
 
+    /** Null removes. */
+    void put(String field, byte[] bytes) {
+      if (bytes != null) {
+        set.put(field, bytes);
+      } else {
+        set.remove(field);
+        removed.add(field);
+      }
+    }
+
     boolean isEmpty() {
       return set.isEmpty() && removed.isEmpty();
     }
   }
+
+  /** What CHANGES said. */
+  static final class Changes {
+    String cursor = "";
+
+    /** Null if any session may have changed. */
+    List<String> versions;
+  }
+
+  /** The live keys under a prefix. */
+  static final class Listing {
+    final List<String> keys = new ArrayList<>();
+    long endedAtNanos;
+
+    /** Whether the sidecar has so many keys that it took several commands. */
+    boolean isLong;
+  }
+
+  private static final String KEYS_PER_SCAN = "1000";
 
   /** How long a key is used: another one comes with another secret, or release of the sidecar. */
   private static final int KEY_SECONDS = 60;
@@ -133,6 +163,69 @@ final class MeshClient {
     this.prefix = prefix;
   }
 
+  /** A client for other keys, on the same connections. */
+  MeshClient under(String otherPrefix) {
+    return new MeshClient(pool, otherPrefix);
+  }
+
+  /** A client for another kind of key of the same application. */
+  MeshClient beside(String kind) {
+    return under(kind + "-" + prefix);
+  }
+
+  String keyOf(String id) {
+    return prefix + id;
+  }
+
+  InetSocketAddress address() {
+    return pool.address;
+  }
+
+  /** The part of a version that names its session; null if the sidecar is too old to say. */
+  static String nameIn(String version) {
+    int colon = version.indexOf(':');
+    return colon < 0 ? null : version.substring(0, colon);
+  }
+
+  /** Throws unless a sidecar answers. Redis would not. */
+  void ping() {
+    call("MESH.INFO");
+  }
+
+  Changes changes(String cursor) {
+    Changes changes = new Changes();
+    try {
+      return understood(
+          () -> {
+            Object[] reply = array(call("MESH.CHANGES", cursor), 2);
+            changes.cursor = text(reply[0]);
+            if (reply[1] != null) changes.versions = texts(reply[1]);
+            return changes;
+          });
+    } catch (MeshUnavailableException error) {
+      boolean isOlder = error.isRefusal() && error.getCause().getMessage().startsWith("ERR unknown");
+      if (!isOlder) throw error;
+      return changes;
+    }
+  }
+
+  Listing list() {
+    Listing listing = new Listing();
+    String pattern = prefix.replaceAll("[\\\\*?\\[\\]]", "\\\\$0") + "*";
+    for (String cursor = "0"; ; listing.isLong = true) {
+      Object reply = call("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_SCAN);
+      listing.keys.addAll(understood(() -> texts(array(reply, 2)[1])));
+      listing.endedAtNanos = System.nanoTime();
+      cursor = understood(() -> text(array(reply, 2)[0]));
+      if (cursor.equals("0")) return listing;
+    }
+  }
+
+  /** Reads all fields of a key whose name the cluster did not make. */
+  Loaded read(String id, boolean isTouch) {
+    return load(id, false, "", Collections.emptyMap(), isTouch, null);
+  }
+
   /** What ids are made with; asked for once a minute. */
   IdKey idKey() {
     if (!idKey.isOld()) return idKey;
@@ -143,10 +236,8 @@ final class MeshClient {
   }
 
   private IdKey askForKey(IdKey known) {
-    List<byte[]> command = new ArrayList<>();
-    add(command, "MESH.IDKEY");
     try {
-      Object[] reply = understood(() -> array(pool.call(command), 2));
+      Object[] reply = understood(() -> array(call("MESH.IDKEY"), 2));
       byte[] key = Base64.getUrlDecoder().decode((byte[]) reply[0]);
       return new IdKey(key, (Long) reply[1] - System.currentTimeMillis(), KEY_SECONDS);
     } catch (MeshUnavailableException error) {
@@ -244,6 +335,12 @@ final class MeshClient {
     }
   }
 
+  private Object call(String... words) {
+    List<byte[]> command = new ArrayList<>();
+    add(command, words);
+    return pool.call(command);
+  }
+
   private List<byte[]> command(String name, String id) {
     List<byte[]> command = new ArrayList<>();
     add(command, name, prefix + id);
@@ -280,6 +377,12 @@ final class MeshClient {
     Map<String, byte[]> fields = new LinkedHashMap<>();
     for (int i = 0; i + 1 < flat.length; i += 2) fields.put(text(flat[i]), (byte[]) flat[i + 1]);
     return fields;
+  }
+
+  private static List<String> texts(Object array) {
+    List<String> texts = new ArrayList<>();
+    for (Object each : (Object[]) array) texts.add(text(each));
+    return texts;
   }
 
   private static String text(Object bytes) {

@@ -1,22 +1,17 @@
 package sessionmesh.tomcat;
 
-import java.io.IOException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
-import org.apache.juli.logging.Log;
-import org.apache.juli.logging.LogFactory;
 
 /**
- * Begins an exchange for every request of a web application, and makes an error of a response whose
- * sessions could not be read or saved.
+ * Saves a request's sessions when the application has done with them, and makes an error of a response
+ * whose sessions could not be read or saved. The application's error page then applies.
  *
  * The manager puts it into the pipeline, before Tomcat's authenticators, which answer requests without
  * asking those behind them.
  */
 public final class MeshValve extends ValveBase {
-  private static final Log LOG = LogFactory.getLog(MeshValve.class);
-
   /** For the manager. */
   public MeshValve() {
     super(true);
@@ -24,39 +19,37 @@ public final class MeshValve extends ValveBase {
 
   @Override
   public void invoke(Request request, Response response) {
-    Exchange exchange = Exchange.enter(request, response);
+    // The application's own Manager may have replaced the one that added this valve.
+    if (!(request.getContext().getManager() instanceof MeshManager)) {
+      invokeNext(request, response);
+      return;
+    }
+    // Code that used a session before this valve can change its objects after it.
+    boolean isUsedOutside = Exchange.current() != null;
+    Exchange exchange = Exchange.begin();
+    exchange.enterApplication();
     try {
-      getNext().invoke(request, response);
+      if (!exchange.owesAnswer()) invokeNext(request, response);
     } catch (MeshUnavailableException error) {
       exchange.fail(error);
-    } catch (Exception error) {
-      // Not named, because its package is another in Tomcat 9 than in 10.
-      throw MeshValve.<RuntimeException>unchanged(error);
     } finally {
-      exchange.save(!request.isAsync());
-      if (request.isAsync()) Exchange.leave();
+      exchange.leaveApplication();
+      exchange.save(!request.isAsync() && !isUsedOutside);
     }
-    if (exchange.failure() != null) answer(exchange.failure(), request, response);
+    if (exchange.failure() != null) exchange.answer();
   }
 
-  private void answer(RuntimeException failure, Request request, Response response) {
-    LOG.error("[session-mesh] " + request.getMethod() + " " + request.getRequestURI(), failure);
-    if (response.isCommitted()) return;
-    // Else Tomcat would answer 500, as for any exception that came out of a servlet.
-    request.removeAttribute("javax.servlet.error.exception");
-    request.removeAttribute("jakarta.servlet.error.exception");
-    response.reset();
-    boolean isPassing = failure instanceof MeshUnavailableException;
-    if (isPassing) response.setHeader("Retry-After", "1");
+  private void invokeNext(Request request, Response response) {
     try {
-      response.sendError(isPassing ? 503 : 500, isPassing ? "Sessions are not available" : null);
-    } catch (IOException error) {
-      LOG.debug("[session-mesh] the client has gone", error);
+      getNext().invoke(request, response);
+    } catch (Exception error) {
+      throw unchanged(error);
     }
   }
 
+  /** Throws ServletException without naming it: its package is another in Tomcat 9 than in 10. */
   @SuppressWarnings("unchecked") // reason: the compiler shall not know which exception it is
-  private static <T extends Throwable> T unchanged(Throwable error) throws T {
+  static <T extends Throwable> RuntimeException unchanged(Throwable error) throws T {
     throw (T) error;
   }
 }

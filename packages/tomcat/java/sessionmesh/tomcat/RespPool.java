@@ -27,9 +27,9 @@ final class RespPool {
   private static final int PAUSE_MS = 25;
   private static final String TOO_LARGE = "TOOLARGE";
 
+  final InetSocketAddress address;
   private final ConcurrentLinkedDeque<RespConnection> idle = new ConcurrentLinkedDeque<>();
   private final AtomicInteger idleCount = new AtomicInteger();
-  private final InetSocketAddress address;
   private final int connectTimeoutMs;
   private final int timeoutMs;
   private final int reconnectMs;

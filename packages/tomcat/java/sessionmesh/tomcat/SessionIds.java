@@ -1,11 +1,9 @@
 package sessionmesh.tomcat;
 
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.apache.catalina.SessionIdGenerator;
 import org.apache.catalina.util.StandardSessionIdGenerator;
 
 /**
@@ -30,6 +28,13 @@ final class SessionIds extends StandardSessionIdGenerator {
     this.owner = owner;
   }
 
+  /** Whether nobody chose this generator. Spring Boot sets one that only starts Tomcat's lazily. */
+  static boolean isDefault(SessionIdGenerator generator) {
+    if (generator == null) return true;
+    String name = generator.getClass().getName();
+    return name.startsWith("org.springframework.boot.") && name.endsWith(".LazySessionIdGenerator");
+  }
+
   /** The id without the name of the Tomcat that made it. */
   static String withoutRoute(String id) {
     int dot = id.indexOf('.');
@@ -47,18 +52,9 @@ final class SessionIds extends StandardSessionIdGenerator {
     long nowMs = System.currentTimeMillis() + key.aheadMs;
     ByteBuffer id = ByteBuffer.allocate(BODY_BYTES + PROOF_BYTES);
     id.put(random).putInt((int) (nowMs / 1000));
-    id.put(proof(Arrays.copyOf(id.array(), BODY_BYTES), key.bytes), 0, PROOF_BYTES);
+    byte[] proof = ValueSigner.hmac(key.bytes).doFinal(Arrays.copyOf(id.array(), BODY_BYTES));
+    id.put(proof, 0, PROOF_BYTES);
     String text = Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
     return route == null || route.isEmpty() ? text : text + "." + route;
-  }
-
-  private static byte[] proof(byte[] body, byte[] key) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key, "HmacSHA256"));
-      return mac.doFinal(body);
-    } catch (GeneralSecurityException error) {
-      throw new AssertionError("This Java lacks HmacSHA256", error);
-    }
   }
 }

@@ -2,8 +2,8 @@ package sessionmesh.tomcat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.catalina.session.StandardSession;
@@ -16,13 +16,25 @@ abstract class SyncedSession extends StandardSession {
   private static final long serialVersionUID = 1L;
   private static final String CREATED_AT = "m";
 
+  /** Tomcat keeps this for the WebSockets of one server. */
+  private static final String WEBSOCKETS =
+      "org.apache.tomcat.websocket.server.WsHttpSessionBindingListener";
+
+  /** A session without an idle time ends too, with its lifetime. */
+  private static final long UNCHECKED_MS_MAX = 600_000;
+
   final transient MeshManager owner;
   final transient SessionContent content;
+  private final transient Authentication authentication = new Authentication(this);
 
   /** Held while the sidecar is asked or told something of this session. */
   final transient ReentrantLock talking = new ReentrantLock();
 
   final transient AtomicInteger requests = new AtomicInteger();
+
+  /** Of these, the ones that a thread is serving. An asynchronous request may wait for hours. */
+  final transient AtomicInteger running = new AtomicInteger();
+
   transient volatile boolean isSaved;
   transient volatile boolean isPlaceholder;
   transient volatile boolean isInvalidating;
@@ -30,7 +42,23 @@ abstract class SyncedSession extends StandardSession {
   private transient volatile long commits;
   transient volatile long quietAccesses = -1;
   transient volatile long usedAtNanos = System.nanoTime();
-  transient String version = "";
+  private transient volatile long dueAtNanos = usedAtNanos + UNCHECKED_MS_MAX * 1_000_000L;
+  transient volatile String version = "";
+
+  /** What the sidecar calls it in its list of changes; null while that is not known. */
+  transient volatile String name;
+
+  /** Why its id is gone from the mesh; null while it is not. */
+  transient volatile Ending ending;
+
+  /** Whether another Tomcat is known to have changed its id, and the new one if that is known. */
+  transient volatile boolean isReplaced;
+
+  transient volatile String newId;
+
+  /** Whether changes that could not be saved have to be undone with the next load. */
+  private transient boolean isDiverged;
+
   private transient long savedIdleMs;
 
   /** While it holds, `version` is what the sidecar has. */
@@ -62,17 +90,24 @@ abstract class SyncedSession extends StandardSession {
     CLOSED
   }
 
+  enum Ending {
+    /** Or the mesh has lost it. */
+    EXPIRED,
+    /** By a logout, or by a change of its id. */
+    DESTROYED
+  }
+
   SyncedSession(MeshManager manager) {
     super(manager);
     owner = manager;
-    content = new SessionContent(attributes, manager, requests, this::exclude, this::onRead);
+    content = new SessionContent(this, attributes);
   }
 
   /** Takes in what the mesh has by now; `exchange` may be null. */
-  Verdict refresh(Exchange exchange) {
+  Verdict refresh(Exchange exchange, MeshClient client) {
     talking.lock();
     try {
-      if (!isValid) return Verdict.NONE;
+      if (!isValid || isInvalidating) return Verdict.NONE;
       if (!isSaved || isPlaceholder) return Verdict.FOUND;
       Map<String, String> tokens =
           exchange == null ? Collections.emptyMap() : exchange.tokens();
@@ -82,19 +117,25 @@ abstract class SyncedSession extends StandardSession {
         exchange.view(this).commitsSeen = commits;
         return Verdict.FOUND;
       }
-      Leases.Lease next = replaceLease(exchange);
-      MeshClient.Loaded loaded = owner.client().load(id, version, tokens, isRequest, next);
-      usedAtNanos = System.nanoTime();
+      // Without a request, the lease stays: the sidecar has ended it if there is anything new.
+      Leases.Lease next = isRequest ? replaceLease(exchange) : lease;
+      MeshClient.Loaded loaded = client.load(id, version, tokens, isRequest, isRequest ? next : null);
+      if (isRequest) usedAtNanos = System.nanoTime();
       if (loaded.isStale && exchange != null) exchange.isStale();
       boolean isForeign = "foreign".equals(loaded.status);
       boolean isUnknown = isForeign || "unknown".equals(loaded.status);
+      if (isUnknown && loaded.leftMs > 0) {
+        // Requests under way continue with it.
+        isReplaced = true;
+        leave(Ending.DESTROYED);
+      }
       if (isUnknown && (!loaded.isIdJudged || loaded.leftMs > 0)) return Verdict.CLOSED;
       // The sidecar has lost it, and a request under way here has it: it is given back when saved.
       boolean isLost = isUnknown || "absent".equals(loaded.status);
       if (isLost && requests.get() > 0) return Verdict.FOUND;
       if (isUnknown) return isForeign ? Verdict.FOREIGN : Verdict.UNKNOWN;
       if (!"found".equals(loaded.status)) {
-        vanish();
+        vanish("destroyed".equals(loaded.status) ? Ending.DESTROYED : Ending.EXPIRED);
         return Verdict.NONE;
       }
       take(loaded);
@@ -112,19 +153,20 @@ abstract class SyncedSession extends StandardSession {
 
   /**
    * Saves what has changed, and returns when it is acknowledged. `exchange` takes the tokens; null: no
-   * cookie can be set any more. `view` is null outside of requests.
+   * cookie can be set any more. `view` is null outside of requests. `isDone`: the caller no longer
+   * uses the session's objects.
    */
-  void save(Exchange.View view, Exchange exchange) {
+  void save(Exchange.View view, Exchange exchange, boolean isDone) {
     talking.lock();
     try {
       if (isPlaceholder && (isStandIn || isRenamed) && isUsed()) begin(exchange);
       if (!isValid || isPlaceholder || isInvalidating) return;
       long accesses = content.accesses();
-      SessionContent.Draft draft = content.draft(ownFields(), !isSaved);
+      SessionContent.Draft draft = content.draft(ownFields(), !isSaved, isDone);
       boolean isChanged = !isSaved || !draft.change.isEmpty() || idleMs() != savedIdleMs;
       if (isChanged || (exchange != null && needsToken(view))) send(draft, exchange);
       if (view == null) return;
-      view.accessesSeen = accesses;
+      view.accessesSeen = content.hasDeferred() ? -1 : accesses;
       view.commitsSeen = commits;
       if (exchange != null) view.isUnshared = false;
     } catch (AttributeException error) {
@@ -132,7 +174,7 @@ abstract class SyncedSession extends StandardSession {
       throw error;
     } catch (MeshUnavailableException error) {
       isSpoiled = true;
-      owner.onOutage(error);
+      owner.onUnsaved(error);
     } finally {
       talking.unlock();
     }
@@ -162,6 +204,68 @@ abstract class SyncedSession extends StandardSession {
     return requests.get() == 0 && System.nanoTime() - usedAtNanos >= ms * 1_000_000L;
   }
 
+  /** Whether its time will be over by then, unless it was used elsewhere. */
+  boolean isDueIn(long ms) {
+    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms) - dueAtNanos >= 0;
+  }
+
+  /** Restarts the idle time, if the session still lives. */
+  void renew(MeshClient client) {
+    if (!isValid || !isShared() || idleMs() == 0) return;
+    try {
+      client.load(id, version, Collections.emptyMap(), true, null);
+      checkIn(idleMs());
+    } catch (MeshUnavailableException error) {
+      owner.onOutage();
+    }
+  }
+
+  void checkIn(long ms) {
+    dueAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(ms, UNCHECKED_MS_MAX));
+  }
+
+  /** Whether the configuration, or Tomcat itself, keeps an attribute on this server. */
+  boolean isLocal(String attribute, Object value) {
+    return attribute.equals(WEBSOCKETS) || exclude(attribute, value);
+  }
+
+  /** The last request has ended. What could not be saved is undone, and local attributes stay. */
+  void rest() {
+    if (!isSpoiled) {
+      content.rest(false);
+      return;
+    }
+    talking.lock();
+    try {
+      if (!content.rest(true)) return;
+      isSpoiled = false;
+      isDiverged = true;
+      version = "";
+      lease = null;
+    } finally {
+      talking.unlock();
+    }
+  }
+
+  /** Continues under the id that another Tomcat has given it. */
+  void moveTo(String otherId) {
+    talking.lock();
+    try {
+      id = otherId;
+      isValid = true;
+      isSaved = true;
+      formerId = null;
+      ending = null;
+      isReplaced = false;
+      newId = null;
+      name = null;
+      version = "";
+      lease = null;
+    } finally {
+      talking.unlock();
+    }
+  }
+
   private void send(SessionContent.Draft draft, Exchange exchange) {
     MeshClient client = owner.client();
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
@@ -178,18 +282,26 @@ abstract class SyncedSession extends StandardSession {
       saved = client.save(id, MeshClient.Mode.RESTORE, options);
     }
     if ("gone".equals(saved.status)) {
-      vanish();
+      isSpoiled = true;
+      vanish(Ending.DESTROYED);
       return;
     }
     content.saved(draft);
+    if (!isSaved || options.idleMs != savedIdleMs) {
+      checkIn(options.idleMs == 0 ? UNCHECKED_MS_MAX : options.idleMs);
+    }
     if (!isSaved || "committed".equals(saved.status)) commits++;
     isSaved = true;
     isStandIn = false;
-    version = saved.version;
+    setVersion(saved.version);
     lease = options.lease;
     savedIdleMs = options.idleMs;
     owner.onSaved(saved.isDegraded);
-    if (formerId != null) client.destroy(formerId, true);
+    if (formerId != null) {
+      Renames.record(client, formerId, id);
+      MeshSingleSignOn.onRenamed(this);
+      client.destroy(formerId, true);
+    }
     formerId = null;
     if (exchange == null) return;
     saved.cookies.forEach((name, value) -> exchange.setToken(owner, name, value));
@@ -216,6 +328,7 @@ abstract class SyncedSession extends StandardSession {
   private void begin(Exchange exchange) {
     isPlaceholder = false;
     isSaved = false;
+    owner.held().add((MeshSession) this);
     // A login ends the id that it came with, whatever is under that elsewhere.
     if (isStandIn && isRenamed) formerId = cameAs;
     if (exchange != null && !isRenamed) exchange.giveCookie(id);
@@ -227,29 +340,40 @@ abstract class SyncedSession extends StandardSession {
     nothing.idleMs = savedIdleMs;
     MeshClient.Saved saved = owner.client().save(oldId, MeshClient.Mode.UPDATE, nothing);
     if (!"gone".equals(saved.status)) return false;
-    vanish();
+    isSpoiled = true;
+    // Another Tomcat may have changed the id first. Nothing is known under this one's new id.
+    newId = Renames.newIdOf(owner.client(), oldId);
+    vanish(Ending.EXPIRED);
     return true;
   }
 
   private void take(MeshClient.Loaded loaded) {
-    version = loaded.version;
+    setVersion(loaded.version);
+    isReplaced = false;
+    checkIn(loaded.idleMs == 0 ? UNCHECKED_MS_MAX : loaded.leftMs);
     long now = System.currentTimeMillis();
-    boolean isIdleChanged = idleMs() != savedIdleMs && creationTime != 0;
+    boolean isIdleChanged = idleMs() != savedIdleMs && creationTime != 0 && !isDiverged;
     savedIdleMs = loaded.idleMs;
     if (!isIdleChanged) {
       maxInactiveInterval = loaded.idleMs == 0 ? -1 : (int) Math.max(1, loaded.idleMs / 1000);
       savedIdleMs = idleMs();
     }
     if (loaded.fields != null) {
-      Map<String, byte[]> before = Authentication.fieldsOf(this);
+      authentication.apply(loaded.fields, isDiverged);
       content.rebase(loaded.fields, requests.get() > 0);
-      Authentication.apply(this, content, before);
+      isDiverged = false;
     }
     if (creationTime == 0) creationTime = createdAt(now);
     if (requests.get() > 0) return;
     long touchedAt = loaded.idleMs == 0 ? now : now - Math.max(0, loaded.idleMs - loaded.leftMs);
     lastAccessedTime = Math.max(creationTime, Math.min(now, touchedAt));
     thisAccessedTime = lastAccessedTime;
+  }
+
+  private void setVersion(String now) {
+    version = now;
+    String known = name;
+    if (!now.isEmpty() && (known == null || !now.startsWith(known))) name = MeshClient.nameIn(now);
   }
 
   private long createdAt(long now) {
@@ -262,21 +386,26 @@ abstract class SyncedSession extends StandardSession {
   }
 
   private Map<String, byte[]> ownFields() {
-    Map<String, byte[]> fields = new LinkedHashMap<>(Authentication.fieldsOf(this));
+    Map<String, byte[]> fields = authentication.fields();
     fields.put(CREATED_AT, Long.toString(creationTime).getBytes(StandardCharsets.UTF_8));
+    if (formerId != null) {
+      fields.put(Renames.FORMER_IDS, Renames.withFormerId(content.field(Renames.FORMER_IDS), formerId));
+    }
     return fields;
   }
 
-  private long idleMs() {
+  long idleMs() {
     return maxInactiveInterval <= 0 ? 0 : maxInactiveInterval * 1000L;
   }
 
   /** Another server has destroyed it, or its time is over: it is no session any more. */
-  private void vanish() {
+  private void vanish(Ending how) {
     isValid = false;
-    owner.forget(this);
+    leave(how);
   }
 
-  /** An attribute was made of bytes. */
-  abstract void onRead(String name);
+  private void leave(Ending how) {
+    if (ending == null) ending = how;
+    owner.held().leave((MeshSession) this);
+  }
 }

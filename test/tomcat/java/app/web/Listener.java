@@ -5,49 +5,54 @@ import jakarta.servlet.http.HttpSessionBindingEvent;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionIdListener;
 import jakarta.servlet.http.HttpSessionListener;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts what Tomcat tells of sessions. */
+/** Notes what Tomcat tells of each session. */
 public final class Listener
     implements HttpSessionListener, HttpSessionAttributeListener, HttpSessionIdListener {
-  private static final AtomicIntegerArray COUNTS = new AtomicIntegerArray(6);
+  /** Benchmarks change one session millions of times. */
+  private static final int LENGTH_MAX = 200;
 
-  static String counts() {
-    return "created=" + COUNTS.get(0)
-        + " destroyed=" + COUNTS.get(1)
-        + " added=" + COUNTS.get(2)
-        + " replaced=" + COUNTS.get(3)
-        + " removed=" + COUNTS.get(4)
-        + " renamed=" + COUNTS.get(5);
+  private static final Map<String, String> HEARD = new ConcurrentHashMap<>();
+
+  static String heard(String id) {
+    return HEARD.getOrDefault(id, "");
+  }
+
+  private static void note(HttpSessionEvent event, String what) {
+    String id = event.getSession().getId();
+    HEARD.merge(id, what, (all, last) -> all.length() > LENGTH_MAX ? all : all + " " + last);
   }
 
   @Override
   public void sessionCreated(HttpSessionEvent event) {
-    COUNTS.incrementAndGet(0);
+    note(event, "created");
   }
 
   @Override
   public void sessionDestroyed(HttpSessionEvent event) {
-    COUNTS.incrementAndGet(1);
+    note(event, "destroyed");
   }
 
   @Override
   public void attributeAdded(HttpSessionBindingEvent event) {
-    COUNTS.incrementAndGet(2);
+    note(event, "added");
   }
 
   @Override
   public void attributeReplaced(HttpSessionBindingEvent event) {
-    COUNTS.incrementAndGet(3);
+    note(event, "replaced");
   }
 
   @Override
   public void attributeRemoved(HttpSessionBindingEvent event) {
-    COUNTS.incrementAndGet(4);
+    note(event, "removed");
   }
 
   @Override
   public void sessionIdChanged(HttpSessionEvent event, String oldId) {
-    COUNTS.incrementAndGet(5);
+    HEARD.put(event.getSession().getId(), heard(oldId));
+    note(event, "renamed");
   }
 }

@@ -71,8 +71,8 @@ public final class Shop extends HttpServlet {
         request.getSession();
         response.getWriter().print(request.changeSessionId());
         return;
-      case "/counts":
-        response.getWriter().print(Listener.counts());
+      case "/heard":
+        response.getWriter().print(Listener.heard(value));
         return;
       default:
         serviceOddly(request, response, name, value);

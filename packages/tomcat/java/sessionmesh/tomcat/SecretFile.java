@@ -1,0 +1,47 @@
+package sessionmesh.tomcat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.catalina.LifecycleException;
+
+/** Reads a password or keys from a text file, whichever editor saved it. */
+final class SecretFile {
+  private static final int BYTES_MAX = 65_536;
+
+  private SecretFile() {}
+
+  /** The lines that are not blank; at least one. A relative `path` starts at `base`. */
+  static List<String> lines(String option, String path, File base) throws LifecycleException {
+    File file = new File(path).isAbsolute() ? new File(path) : new File(base, path);
+    if (file.length() > BYTES_MAX) throw problem(option, "is too large");
+    byte[] bytes;
+    try {
+      bytes = Files.readAllBytes(file.toPath());
+    } catch (IOException | InvalidPathException error) {
+      // Not the path: the secret itself may stand in its place.
+      throw problem(option, "cannot be read (" + error.getClass().getSimpleName() + ")");
+    }
+    List<String> lines = new ArrayList<>();
+    for (String line : text(bytes).split("[\r\n]+")) {
+      if (!line.trim().isEmpty()) lines.add(line);
+    }
+    if (lines.isEmpty()) throw problem(option, "is empty");
+    return lines;
+  }
+
+  static LifecycleException problem(String option, String problem) {
+    return new LifecycleException(Problem.SM_TOMCAT_SECRET_FILE.message(option, problem));
+  }
+
+  private static String text(byte[] bytes) {
+    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | bytes[1] & 0xff;
+    if (mark == 0xfeff || mark == 0xfffe) return new String(bytes, StandardCharsets.UTF_16);
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.startsWith("\ufeff") ? text.substring(1) : text;
+  }
+}

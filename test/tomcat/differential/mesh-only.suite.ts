@@ -1,0 +1,272 @@
+/** What has no counterpart in DeltaManager. The last test stops a sidecar. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { bundled } from "../../kit/bundled.js";
+import { freePort, Program, tempFolder } from "../../kit/index.js";
+import { RespConnection } from "../../kit/resp-connection.js";
+import type { Sidecar } from "../../kit/sidecars.js";
+import { ROOT } from "../../tidy/sources.js";
+import { Browser } from "../browser.js";
+import { portOf, whilePaused } from "../cluster.js";
+import type { Tomcat, TomcatFactory } from "../tomcats.js";
+import { KEY, managerLine, SIDECAR_PASSWORD } from "./mesh-site.js";
+import { heardAfter, openSocket, text } from "./scenario.js";
+import { otherHost, type Site } from "./site.js";
+
+const PATIENT = { timeout: 20_000 };
+
+interface MeshSite {
+  readonly factory: TomcatFactory;
+  readonly site: Site;
+  readonly sidecars: readonly Sidecar[];
+}
+
+/** Applications of the first Tomcat, with Manager lines of their own. */
+export async function ownManagers(sidecar: Sidecar): Promise<Record<string, string>> {
+  const lines = {
+    listed: managerLine(sidecar, 'allow="probe"'),
+    keyless: managerLine(sidecar, 'allow="*"'),
+    "short-key": managerLine(sidecar, 'allow="*" keyFile="conf/short.txt"'),
+    rotated: managerLine(sidecar, 'allow="*" keyFile="conf/two-keys.txt" application="/"'),
+    small: managerLine(sidecar, 'localSessionsMax="3" sessionAttributeNameFilter="[^x].*"'),
+    "wrong-port": `<Manager className="sessionmesh.tomcat.MeshManager" port="${await freePort()}" reconnectMs="0"/>`,
+  };
+  const descriptors = Object.entries(lines).map(([name, line]) => [
+    `conf/Catalina/main/${name}.xml`,
+    `<Context docBase="@PROBE@">${line}</Context>`,
+  ]);
+  return {
+    "conf/short.txt": "secret\n",
+    "conf/two-keys.txt": `# The first one signs.\r\na key for the next year\r\n ${KEY} `,
+    ...Object.fromEntries(descriptors),
+  };
+}
+
+export function meshOnly(started: () => MeshSite): void {
+  classes(started);
+  operation(started);
+  outages(started);
+}
+
+async function connectTo(sidecar: Sidecar | undefined): Promise<RespConnection> {
+  const redis = await RespConnection.open((sidecar as Sidecar).address);
+  onTestFinished(() => redis.close());
+  await redis.call("AUTH", SIDECAR_PASSWORD);
+  return redis;
+}
+
+function classes(started: () => MeshSite): void {
+  test("a value is read with any class only under its own MAC", async () => {
+    const { site, sidecars } = started();
+    const [user, other] = [new Browser(), new Browser()];
+    await user.get(site[0], "/set?name=x&value=seat");
+    await user.get(site[0], "/set?name=jdk&value=list");
+    await other.get(site[0], "/counted/set?name=y&value=1");
+    const redis = await connectTo(sidecars[0]);
+    const key = `tomcat:/:${user.id}`;
+    const bytesOf = async (field: string): Promise<Buffer> =>
+      Buffer.from((await redis.call("HGET", key, field)) as string, "latin1");
+    const [signed, list] = [await bytesOf("a:x"), await bytesOf("a:jdk")];
+    await redis.call("HSET", key, "a:moved", signed, "a:jdk", list.subarray(0, -32));
+    await redis.call("HSET", `tomcat:/counted:${other.id}`, "a:x", signed);
+    expect(await text(user, site[1], "/get?name=x")).toBe("seat");
+    expect(await text(user, site[1], "/get?name=jdk")).toBe("[]");
+    expect(await text(user, site[1], "/get?name=moved")).toBe("null");
+    expect(await text(other, site[1], "/counted/get?name=x")).toBe("null");
+    await redis.call("HSET", key, "a:x", signed.subarray(0, -32));
+    expect(await text(user, site[1], "/get?name=x")).toBe("null");
+    await expect.poll(site[1].log, PATIENT).toContain("not signed with a key of `keyFile`");
+  });
+
+  test("each key of the file is accepted, and the first one signs", async () => {
+    const [first] = started().site;
+    const user = new Browser();
+    await user.get(first, "/set?name=x&value=seat");
+    await user.get(first, "/rotated/set?name=y&value=seat");
+    expect(await text(user, first, "/rotated/get?name=x")).toBe("seat");
+    expect(await text(user, first, "/get?name=y")).toBe("null");
+  });
+
+  test("a value that is too deep is refused, and an array that is too long is hidden", async () => {
+    const { site, sidecars } = started();
+    const user = new Browser();
+    await user.get(site[0], "/set?name=x&value=list");
+    expect(await text(user, site[0], "/set?name=y&value=deep")).toBe("status 500");
+    await expect.poll(site[0].log, PATIENT).toMatch(/it has more (than 1000 )?levels/);
+    const redis = await connectTo(sidecars[0]);
+    const key = `tomcat:/:${user.id}`;
+    const list = Buffer.from((await redis.call("HGET", key, "a:x")) as string, "latin1");
+    // An empty ArrayList ends with its size, a block with its capacity, and an end mark.
+    list.writeInt32BE(2 ** 30, list.length - 32 - 11);
+    await redis.call("HSET", key, "a:x", list);
+    expect(await text(user, site[1], "/get?name=x")).toBe("null");
+    await expect.poll(site[1].log, PATIENT).toContain("far longer than its bytes");
+  });
+
+  test("a list in allow admits proxies, primitive types and Tomcat's classes, and no others", async () => {
+    const [first] = started().site;
+    const user = new Browser();
+    for (const path of ["set?name=a&value=proxy", "set?name=b&value=primitive", "csrf/form"]) {
+      expect((await user.get(first, `/listed/${path}`)).status).toBe(200);
+    }
+    expect(await text(user, first, "/listed/set?name=c&value=url")).toBe("status 500");
+    await expect
+      .poll(first.log, PATIENT)
+      .toMatch(/Name java\.net\.URL, or its package.* or set allow="\*" and `keyFile`/);
+  });
+
+  test("a missing or weak key is reported at the start", async () => {
+    const [first] = started().site;
+    expect(first.log()).toContain("without a key, so /keyless can only");
+    expect(await text(new Browser(), first, "/keyless/set?name=x&value=seat")).toBe("status 500");
+    expect(first.log()).toContain("`keyFile` of the Manager needs keys of at least 16 characters");
+    expect(first.log()).not.toContain("sessions of /short-key");
+  });
+
+  test("an attribute that stays on its Tomcat is logged once", async () => {
+    const [first] = started().site;
+    for (const name of ["often", "often", "often", "last"]) {
+      await new Browser().get(first, `/plain/set?name=${name}&value=unserializable`);
+    }
+    await expect.poll(first.log, PATIENT).toContain('Attribute "last"');
+    expect(first.log().match(/Attribute "often"/g)).toHaveLength(1);
+  });
+
+  test("above localSessionsMax, copies with local attributes are dropped last", async () => {
+    const [first] = started().site;
+    const users = Array.from({ length: 8 }, () => new Browser());
+    const [local, shared] = users as [Browser, Browser];
+    for (const user of users) {
+      await user.get(first, `/small/set?name=${user === local ? "x" : "y"}&value=1`);
+    }
+    await expect.poll(first.log, PATIENT).toContain("holds more than 3 sessions");
+    expect(await text(local, first, "/small/get?name=x")).toBe("1");
+    expect(await text(shared, first, "/small/get?name=y")).toBe("1");
+  });
+}
+
+function operation(started: () => MeshSite): void {
+  test("the log names the sidecar only once that has answered", () => {
+    const log = started().site[0].log();
+    expect(log).toContain("sessions of /examples are kept by the sidecar at");
+    expect(log).not.toContain("sessions of /wrong-port");
+    expect(log).toContain("(SM_TOMCAT_SIDECAR)");
+  });
+
+  test("JMX has the attributes that the guide names", async () => {
+    const [, names = ""] = /Over JMX, the Manager also reports (.*?)\./.exec(guide("TOMCAT")) ?? [];
+    const values = [...names.matchAll(/`(\w+)`/g)].map(([, name]) =>
+      text(new Browser(), started().site[0], `/jmx?name=${name}&value=/`),
+    );
+    expect((await Promise.all(values)).join(" ")).toMatch(/^\d+ \d+ \d+ \d+$/);
+  });
+
+  test("the command finds and logs out a JSESSIONID, with its single sign-on", async () => {
+    const { site, sidecars } = started();
+    const [first, second] = site.map(otherHost) as [Tomcat, Tomcat];
+    const user = new Browser();
+    await user.get(first, "/login?name=grace");
+    await user.get(second, "/b/secret/user");
+    const redis = await connectTo(sidecars[1]);
+    const [, node] = (await redis.call("MESH.INFO")) as string[];
+    const run = async (...words: string[]): Promise<string> => {
+      const main = bundled("apps/sidecar", "src/main.ts");
+      const command = new Program(process.execPath, [main, ...words, `--node=${node}`]);
+      command.child.stdin?.end(`JSESSIONID=${user.id}\n`);
+      await command.exited;
+      return command.output;
+    };
+    expect(await run("sessions", "--stdin")).toContain("Found 1 live session.");
+    expect(await run("logout")).toContain("Ended 1 session.");
+    await heardAfter("destroyed", [second], user.cookies.get("B"), "/b");
+    expect(await text(user, second, "/b/secret/user")).toBe("status 401");
+  });
+
+  test("the guide's Apache configuration serves pages and WebSockets of both Tomcats", async () => {
+    const apache = await startApache(started().site);
+    const user = new Browser();
+    await user.get(apache, "/login?name=ada");
+    for (let turn = 0; turn < 2; turn++) {
+      const socket = await openSocket(user, apache, "/secret/feed");
+      expect(await socket.say("hello")).toBe("news for ada");
+      socket.close();
+    }
+    expect(await text(user, apache, "/secret/user")).toBe("ada of sales true");
+  });
+
+  test("embedded as Spring Boot does it, Tomcat makes the cluster's ids and shares sessions", async () => {
+    const { factory, site, sidecars } = started();
+    const files = [KEY, SIDECAR_PASSWORD].map((secret) => {
+      const file = join(tempFolder(), "secret.txt");
+      writeFileSync(file, Buffer.from(`\ufeff${secret}\r\n`, "utf16le"));
+      return file;
+    });
+    const boot = await factory.startEmbedded([String(portOf(sidecars[0] as Sidecar)), ...files]);
+    const user = new Browser();
+    await user.get(boot, "/set?name=x&value=seat");
+    expect(user.id).toMatch(/^[\w-]{48}$/);
+    expect(await text(user, site[1], "/get?name=x")).toBe("seat");
+    await boot.kill();
+    const folder = "test/tomcat/java/boot/org/springframework/boot/web/embedded/tomcat";
+    const source = readFileSync(join(ROOT, folder, "Embedded.java"), "utf8");
+    const lines = guide("SPRING-BOOT").match(/(MeshManager manager|manager\.set|context\.set).*;/g);
+    expect(lines).toHaveLength(5);
+    for (const line of lines ?? []) expect(source).toContain(line);
+  });
+}
+
+function outages(started: () => MeshSite): void {
+  test("P5: stale data is marked although a valve read the session first", async () => {
+    const { site, sidecars } = started();
+    const user = new Browser();
+    await user.get(site[0], "/set?name=x&value=1");
+    user.cookies.set("mesh-token-more", "1");
+    const page = await whilePaused(sidecars.slice(1), () => user.get(site[0], "/get?name=x"));
+    expect([page.text, page.headers.get("session-mesh-stale")]).toEqual(["1", "1"]);
+  });
+
+  test("without a sidecar, valves and listeners lead to a 503, and no cookie changes", async () => {
+    const { site, sidecars } = started();
+    const [user, signedOn, unshared] = [new Browser(), new Browser(), new Browser()];
+    await user.get(site[0], "/set?name=x&value=1");
+    await signedOn.get(otherHost(site[0]), "/login?name=grace");
+    await sidecars[0]?.stop();
+    const pages = [
+      await user.get(site[0], "/get?name=x"),
+      await signedOn.get(otherHost(site[0]), "/b/secret/user"),
+    ];
+    for (const { status, headers } of pages) {
+      expect([status, headers.get("retry-after"), headers.getSetCookie()]).toEqual([503, "1", []]);
+    }
+    expect(await text(unshared, site[0], "/own/set?name=x&value=1")).toBe("ok");
+  });
+}
+
+function guide(name: string): string {
+  return readFileSync(join(ROOT, `docs/${name}.md`), "utf8");
+}
+
+/** Apache with the modules and the lines of the guide. */
+async function startApache([first, second]: Site): Promise<Tomcat> {
+  const [folder, port] = [tempFolder(), await freePort()];
+  const [, modules = ""] = /`a2enmod ([\w ]+)`/.exec(guide("TOMCAT")) ?? [];
+  const [, lines = ""] = /```apache\n([^`]+)```/.exec(guide("TOMCAT")) ?? [];
+  const loaded = ["mpm_event", "authz_core", "authz_host", "alias", ...modules.split(" ")].map(
+    (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,
+  );
+  const configuration = [
+    `ServerName shop\nListen 127.0.0.1:${port}\nPidFile ${folder}/pid\nErrorLog ${folder}/log`,
+    `DefaultRuntimeDir ${folder}\nStartServers 1`,
+    process.getuid?.() === 0 ? "User www-data\nGroup www-data" : "",
+    ...loaded,
+    lines.replace("http://10.0.0.5:8080", first.url).replace("http://10.0.0.6:8080", second.url),
+  ];
+  writeFileSync(join(folder, "httpd.conf"), configuration.join("\n"));
+  const words = ["-d", folder, "-f", "httpd.conf", "-DFOREGROUND"];
+  const apache = new Program("/usr/sbin/apache2", words, { detached: true });
+  onTestFinished(async () => void (await apache.stop("SIGTERM")));
+  const url = `http://127.0.0.1:${port}`;
+  await apache.untilAnswers(`${url}/user`, 200);
+  return { ...first, url };
+}

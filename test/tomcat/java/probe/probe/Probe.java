@@ -1,0 +1,125 @@
+package probe;
+
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSession;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/** The last part of the path says what to do with the session. It knows nothing of the manager. */
+@SuppressWarnings({"serial", "unchecked"})
+public final class Probe extends HttpServlet {
+  private final Semaphore holding = new Semaphore(0);
+  private final Semaphore released = new Semaphore(0);
+  private final Map<String, HttpSession> kept = new ConcurrentHashMap<>();
+
+  @Override
+  protected void service(HttpServletRequest request, HttpServletResponse response)
+      throws ServletException, IOException {
+    String action = request.getRequestURI().replaceAll(".*/", "");
+    try {
+      response.getWriter().print(act(action, request, response));
+    } catch (InterruptedException | JMException error) {
+      throw new ServletException(error);
+    }
+  }
+
+  private Object act(String action, HttpServletRequest request, HttpServletResponse response)
+      throws ServletException, IOException, InterruptedException, JMException {
+    String name = request.getParameter("name");
+    String value = request.getParameter("value");
+    HttpSession session = request.getSession(false);
+    switch (action) {
+      case "get":
+        return session == null ? "no session" : session.getAttribute(name);
+      case "size":
+        return ((Map<?, ?>) session.getAttribute(name)).size();
+      case "same":
+        return session.getAttribute("one") == session.getAttribute("other");
+      case "user":
+        return request.getUserPrincipal() + " " + request.isUserInRole("user");
+      case "form":
+        return response.encodeURL("/csrf/user");
+      case "heard":
+        return Events.heard(value);
+      case "jmx":
+        ObjectName manager = new ObjectName("Catalina:type=Manager,host=main,context=" + value);
+        return ManagementFactory.getPlatformMBeanServer().getAttribute(manager, name);
+      case "hold":
+        return hold(session.getAttribute(name));
+      case "until-held":
+        holding.acquire();
+        return "ok";
+      default:
+        change(action, request, name, value);
+        return "ok";
+    }
+  }
+
+  private void change(String action, HttpServletRequest request, String name, String value)
+      throws ServletException, IOException {
+    switch (action) {
+      case "set":
+        request.getSession().setAttribute(name, Values.of(value));
+        return;
+      case "set-twice":
+        request.getSession().setAttribute("one", Values.of("list"));
+        request.getSession().setAttribute("other", request.getSession().getAttribute("one"));
+        return;
+      case "buy":
+        Map<Object, Integer> cart = (Map<Object, Integer>) request.getSession().getAttribute(name);
+        cart.put(new Values.Product(cart.size()), 1);
+        request.getSession().setAttribute(name, cart);
+        return;
+      case "add":
+        ((List<String>) request.getSession().getAttribute(name)).add(value);
+        return;
+      case "write":
+        ((Values.Letter) request.getSession().getAttribute(name)).text.append(value);
+        return;
+      case "idle":
+        request.getSession().setMaxInactiveInterval(Integer.parseInt(value));
+        return;
+      case "login":
+        request.getSession();
+        request.login(name, "open-sesame");
+        return;
+      case "logout":
+        request.logout();
+        return;
+      case "rename":
+        request.changeSessionId();
+        return;
+      case "invalidate":
+        request.getSession().invalidate();
+        return;
+      case "keep":
+        kept.put(name, request.getSession());
+        return;
+      case "invalidate-kept":
+        kept.remove(name).invalidate();
+        return;
+      case "release":
+        released.release();
+        return;
+      default:
+        throw new ServletException("unknown action " + action);
+    }
+  }
+
+  /** Uses an attribute without changing it, until it is released. */
+  private String hold(Object attribute) throws InterruptedException {
+    Object text = attribute instanceof Values.Letter ? ((Values.Letter) attribute).text : null;
+    holding.release();
+    released.acquire();
+    return text == null || text == ((Values.Letter) attribute).text ? "undisturbed" : "disturbed";
+  }
+}

@@ -1,0 +1,118 @@
+package probe;
+
+import jakarta.servlet.http.HttpSessionActivationListener;
+import jakarta.servlet.http.HttpSessionBindingEvent;
+import jakarta.servlet.http.HttpSessionBindingListener;
+import jakarta.servlet.http.HttpSessionEvent;
+import java.io.IOException;
+import java.io.Serializable;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** What applications put into sessions. */
+@SuppressWarnings("serial")
+final class Values {
+  /** Has no hashCode, so each copy of a map of them has another order. */
+  static final class Product implements Serializable {
+    final int number;
+
+    Product(int number) {
+      this.number = number;
+    }
+  }
+
+  /** Only its packed state is serialized, and it cannot be used while it is packed. */
+  static final class Letter implements Serializable, HttpSessionActivationListener {
+    transient StringBuilder text = new StringBuilder();
+    private String packed;
+
+    @Override
+    public void sessionWillPassivate(HttpSessionEvent event) {
+      packed = text.toString();
+      text = null;
+    }
+
+    @Override
+    public void sessionDidActivate(HttpSessionEvent event) {
+      text = new StringBuilder(packed == null ? "" : packed);
+      packed = null;
+    }
+
+    @Override
+    public String toString() {
+      return "letter:" + text;
+    }
+  }
+
+  static class Seat implements HttpSessionBindingListener {
+    @Override
+    public void valueUnbound(HttpSessionBindingEvent event) {
+      Events.note(event.getSession(), "unbound");
+    }
+
+    @Override
+    public String toString() {
+      return "seat";
+    }
+  }
+
+  static final class SharedSeat extends Seat implements Serializable {}
+
+  interface Service {}
+
+  static final class Handler implements InvocationHandler, Serializable {
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] arguments) {
+      return "service";
+    }
+  }
+
+  private Values() {}
+
+  static Object of(String kind) throws IOException {
+    switch (kind) {
+      case "cart":
+        Map<Product, Integer> cart = new HashMap<>();
+        while (cart.size() < 20) cart.put(new Product(cart.size()), 1);
+        return cart;
+      case "list":
+        return new ArrayList<>();
+      case "letter":
+        Letter letter = new Letter();
+        letter.text.append("dear");
+        return letter;
+      case "seat":
+        return new SharedSeat();
+      case "unserializable":
+        return new Seat();
+      case "nested":
+        return new ArrayList<>(List.of(new Seat()));
+      case "primitive":
+        return new ArrayList<>(List.of(int.class, void.class, long[].class));
+      case "proxy":
+        ClassLoader loader = Service.class.getClassLoader();
+        return Proxy.newProxyInstance(loader, new Class<?>[] {Service.class}, new Handler());
+      case "lambda":
+        TreeSet<String> sorted =
+            new TreeSet<>((Comparator<String> & Serializable) (a, b) -> b.compareTo(a));
+        sorted.addAll(List.of("a", "b"));
+        return sorted;
+      case "url":
+        return new URL("file:/shop");
+      case "deep":
+        Object nested = "core";
+        for (int depth = 0; depth < 1_100; depth++) nested = new Object[] {nested};
+        return nested;
+      default:
+        return kind;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/** The probe's scenarios on one Tomcat 9 and one Tomcat 11, which share their sessions. */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { Sidecar } from "../kit/sidecars.js";
+import { Browser } from "./browser.js";
+import { meshManager, SIDECAR_PASSWORD, startTwoSidecars } from "./differential/mesh-site.js";
+import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
+import { PASSWORD, type Site, startTomcat } from "./differential/site.js";
+import { missingFor, TomcatFactory } from "./tomcats.js";
+import { RespConnection } from "../kit/resp-connection.js";
+
+const START_DEADLINE_MS = 240_000;
+
+const missing = missingFor("9") ?? missingFor("11");
+if (missing !== undefined) process.stderr.write(`Tomcat 9 beside 11 is left out: ${missing}\n`);
+
+describe.skipIf(missing !== undefined)("Tomcat 9 beside Tomcat 11", { timeout: 120_000 }, () => {
+  const factories: TomcatFactory[] = [];
+  let sidecars: Sidecar[] = [];
+  let site: Site;
+
+  beforeAll(async () => {
+    factories.push(new TomcatFactory("9"), new TomcatFactory("11"));
+    sidecars = await startTwoSidecars();
+    const start = (at: number) =>
+      startTomcat(factories[at] as TomcatFactory, meshManager(sidecars[at] as Sidecar));
+    site = await Promise.all([start(0), start(1)]);
+  }, START_DEADLINE_MS);
+  afterAll(async () => {
+    await Promise.all(factories.map((each) => each.close()));
+    await Promise.all(sidecars.map((each) => each.stop()));
+  });
+
+  test.each(PROBE_SCENARIOS.map((each) => [each.name, each] as const))("%s", async (_, each) => {
+    expect(await each.run(site, new Browser())).toEqual(each.seen);
+  });
+
+  test("the password in a principal of Tomcat 9 is not stored", async () => {
+    const user = new Browser();
+    await user.get(site[0], "/login?name=ada");
+    const redis = await RespConnection.open((sidecars[0] as Sidecar).address);
+    await redis.call("AUTH", SIDECAR_PASSWORD);
+    const stored = String(await redis.call("HGETALL", `tomcat:/:${user.id}`));
+    redis.close();
+    expect(stored).toContain("realm.Staff");
+    expect(stored).not.toContain(PASSWORD);
+  });
+});
