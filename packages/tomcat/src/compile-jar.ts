@@ -57,7 +57,15 @@ export function compileJar(
   const classes = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
   try {
     const options = ["--release", "8", "-encoding", "UTF-8", "-Xlint:-options", "-d", classes];
-    run("javac", [...options, "-cp", libraries.join(":"), ...javaSources(sources)]);
+    // A compiler that runs for seconds is done before the JVM's best code would be.
+    run("javac", [
+      "-J-XX:TieredStopAtLevel=1",
+      "-J-XX:+UseSerialGC",
+      ...options,
+      "-cp",
+      libraries.join(":"),
+      ...javaSources(sources),
+    ]);
     mkdirSync(dirname(file), { recursive: true });
     run("jar", ["--create", "--file", file, "-C", classes, "."]);
   } finally {

@@ -52,7 +52,7 @@ public final class Listener
 
   @Override
   public void sessionIdChanged(HttpSessionEvent event, String oldId) {
-    HEARD.put(event.getSession().getId(), heard(oldId));
+    if (HEARD.containsKey(oldId)) HEARD.put(event.getSession().getId(), heard(oldId));
     note(event, "renamed");
   }
 }

@@ -31,6 +31,8 @@ final class Values {
 
   /** Only its packed state is serialized, and it cannot be used while it is packed. */
   static final class Letter implements Serializable, HttpSessionActivationListener {
+    private static final long serialVersionUID = 1L;
+
     transient StringBuilder text = new StringBuilder();
     private String packed;
 
