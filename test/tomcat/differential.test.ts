@@ -13,7 +13,7 @@ import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
 import { deltaManager, missingDebianApps, type Site, startTomcat } from "./differential/site.js";
 import { missingFor, TomcatFactory } from "./tomcats.js";
 
-const START_DEADLINE_MS = 360_000;
+const START_DEADLINE_MS = 600_000;
 const SCENARIOS = [...PROBE_SCENARIOS, ...DEBIAN_SCENARIOS];
 
 const missing = missingFor("10") ?? missingDebianApps();

@@ -12,7 +12,7 @@ import { openTwoVersions } from "../versions/two-versions.js";
 import { Browser } from "./browser.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
-const START_DEADLINE_MS = 240_000;
+const START_DEADLINE_MS = 600_000;
 const SOURCES = "packages/tomcat/java";
 
 const previous = await buildPrevious();

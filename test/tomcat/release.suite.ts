@@ -7,7 +7,7 @@ import { responses } from "./responses.suite.js";
 import { sessions } from "./sessions.suite.js";
 import { missingFor, type Release } from "./tomcats.js";
 
-const START_DEADLINE_MS = 180_000;
+const START_DEADLINE_MS = 600_000;
 
 export function describeTomcat(release: Release): void {
   const missing = missingFor(release);

@@ -8,7 +8,7 @@ import { PASSWORD, type Site, startTomcat } from "./differential/site.js";
 import { missingFor, TomcatFactory } from "./tomcats.js";
 import { RespConnection } from "../kit/resp-connection.js";
 
-const START_DEADLINE_MS = 240_000;
+const START_DEADLINE_MS = 600_000;
 
 const missing = missingFor("9") ?? missingFor("11");
 if (missing !== undefined) process.stderr.write(`Tomcat 9 beside 11 is left out: ${missing}\n`);

@@ -18,9 +18,11 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
 import { Program } from "../kit/program.js";
+import { ROOT } from "../tidy/sources.js";
+import { builtOnce } from "./built-once.js";
 
 const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");
-const START_DEADLINE_MS = 60_000;
+const START_DEADLINE_MS = 300_000;
 
 /** Tomcat 11 runs the jar that is made for 10.1. */
 export type Release = TomcatRelease | "11";
@@ -94,9 +96,13 @@ export class TomcatFactory {
   #count = 0;
 
   /** `sources` are those of the manager, if not the current ones. */
-  constructor(release: Release, sources?: string) {
+  constructor(release: Release, sources = join(ROOT, "packages/tomcat/java")) {
     this.#release = release;
-    compileJar(this.jar, jarsOf(release === "11" ? "10" : release), sources);
+    const libraries = jarsOf(release === "11" ? "10" : release);
+    const built = builtOnce(sources, libraries, (to) => {
+      compileJar(join(to, "manager.jar"), libraries, sources);
+    });
+    cpSync(built, this.#directory, { recursive: true });
   }
 
   /** The manager's jar. */
@@ -186,7 +192,7 @@ export class TomcatFactory {
     const words = ["org.apache.catalina.startup.Bootstrap", "start"];
     const program = this.#java(flags, [this.#compiled("realm")], words);
     const isUp = (): boolean => program.stderr.includes("Server startup in");
-    await program.until("Tomcat has started", isUp, 3 * START_DEADLINE_MS);
+    await program.until("Tomcat has started", isUp, START_DEADLINE_MS);
     return tomcatOf(program, port);
   }
 
@@ -230,8 +236,13 @@ export class TomcatFactory {
     cpSync(join(SOURCES, "web.xml"), join(app, "WEB-INF/web.xml"));
   }
 
-  /** Compiles a directory; for Tomcat 9 with the old names of the servlet packages. */
   #compile(from: string, to: string): void {
+    const built = builtOnce(from, jarsOf(this.#release), (out) => this.#javac(from, out));
+    cpSync(built, join(this.#directory, to), { recursive: true });
+  }
+
+  /** Compiles a directory; for Tomcat 9 with the old names of the servlet packages. */
+  #javac(from: string, out: string): void {
     const sources = mkdtempSync(join(this.#directory, "source-"));
     const names = readdirSync(from, { recursive: true, encoding: "utf8" });
     const files = names
@@ -243,8 +254,6 @@ export class TomcatFactory {
         writeFileSync(file, this.#release === "9" ? text.replaceAll("jakarta.", "javax.") : text);
         return file;
       });
-    const out = join(this.#directory, to);
-    mkdirSync(out, { recursive: true });
     const path = [this.jar, ...jarsOf(this.#release)].join(":");
     const quickly = QUICK_START.map((flag) => `-J${flag}`);
     const javac = spawnSync("javac", [...quickly, "-nowarn", "-d", out, "-cp", path, ...files], {

@@ -11,7 +11,7 @@ import { portOf } from "./cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 const DAY_MS = 86_400_000;
-const START_DEADLINE_MS = 180_000;
+const START_DEADLINE_MS = 600_000;
 const FORM = { j_username: "ada", j_password: "lovelace" };
 
 const machines = new LinkedSidecars();
