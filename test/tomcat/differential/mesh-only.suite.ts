@@ -250,7 +250,7 @@ function guide(name: string): string {
 /** Apache with the modules and the lines of the guide. */
 async function startApache([first, second]: Site): Promise<Tomcat> {
   const [folder, port] = [tempFolder(), await freePort()];
-  const [, modules = ""] = /`a2enmod ([\w ]+)`/.exec(guide("TOMCAT")) ?? [];
+  const [, modules = ""] = /^a2enmod ([\w ]+)$/m.exec(guide("TOMCAT")) ?? [];
   const [, lines = ""] = /```apache\n([^`]+)```/.exec(guide("TOMCAT")) ?? [];
   const loaded = ["mpm_event", "authz_core", "authz_host", "alias", ...modules.split(" ")].map(
     (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,

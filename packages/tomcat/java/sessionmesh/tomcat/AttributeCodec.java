@@ -198,7 +198,7 @@ final class AttributeCodec {
     try (AllowedOutput out = new AllowedOutput(bytes)) {
       out.writeObject(value);
     } catch (StackOverflowError error) {
-      throw new StreamLimits.ExceededException("more levels than the thread's stack holds");
+      throw new StreamLimits.ExceededException(StreamLimits.STACK);
     } finally {
       Application.useLoader(outer);
     }

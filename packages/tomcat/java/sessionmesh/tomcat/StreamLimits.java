@@ -21,6 +21,8 @@ final class StreamLimits implements InvocationHandler {
 
   private static final int ELEMENTS_FREE = 1 << 20;
 
+  static final String STACK = "more levels than the thread's stack holds";
+
   private static final Api API = new Api();
 
   private final Object next;
@@ -50,7 +52,7 @@ final class StreamLimits implements InvocationHandler {
     } catch (IOException error) {
       throw limits.exceeded == null ? error : new ExceededException(limits.exceeded);
     } catch (StackOverflowError error) {
-      throw new ExceededException("more levels than the thread's stack holds");
+      throw new ExceededException(STACK);
     }
   }
 
