@@ -82,7 +82,9 @@ export interface Limits {
   readonly sessionsMax: number;
   /** Bytes of sessions held; creating fails at it, growing an eighth above it, merging never. */
   readonly sessionsBytesMax: Bytes;
-  /** Tombstones held; creating a session beyond it fails, destroying never does. */
+  /** Memory for tombstones. Beyond it, the oldest are forgotten before their sessions' ends. */
+  readonly tombstonesBytesMax: Bytes;
+  /** The same budget as a count; the lower of the two applies. */
   readonly tombstonesMax: number;
   /** Size of one session's plain value; growing beyond it is refused, shrinking never. */
   readonly sessionBytesMax: Bytes;
@@ -146,6 +148,7 @@ export const DEFAULT_LIMITS: Limits = {
   regenerateGraceMs: 10 * SECOND,
   sessionsMax: 1_000_000,
   sessionsBytesMax: 1_024 * MIB,
+  tombstonesBytesMax: 128 * MIB,
   tombstonesMax: 4_000_000,
   sessionBytesMax: 1 * MIB,
   hotBytesMax: 192 * MIB,

@@ -361,7 +361,8 @@ export class LocalSessions {
       table.get(session)?.absoluteExpiresAtMs ??
       options.absoluteExpiresAtMs ??
       nowMs + config.limits.absoluteMs;
-    const tombstone = { absoluteExpiresAtMs, regeneratedAtMs: isRegenerated ? nowMs : 0 };
+    const regeneratedAtMs = isRegenerated ? nowMs : 0;
+    const tombstone = { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs: nowMs };
     table.destroy(session, tombstone);
     const law = isRegenerated ? "M13" : "M9";
     this.#context.emit({ type: "session-destroyed", session, origin: config.node, law });

@@ -43,6 +43,37 @@ export interface UpgradeMessage {
   readonly facts: UpgradeFacts;
 }
 
+/** When a node was last in step with a process, by the cluster's time. */
+export interface Contact {
+  readonly writer: WriterId;
+  readonly atMs: Millis;
+}
+
+/** A member that was given up without having left. */
+export interface VanishedMember {
+  readonly node: NodeId;
+  readonly address: string;
+  /** It may lack the changes from this time on. */
+  readonly sinceMs: Millis;
+  readonly goneAtMs: Millis;
+}
+
+/** What a node knows of its cluster's past. */
+export interface HistoryFacts {
+  /** It has forgotten the tombstones from before this time. */
+  readonly horizonMs: Millis;
+  readonly contacts: readonly Contact[];
+  readonly vanished: readonly VanishedMember[];
+}
+
+/** The sender's history; after the first on a link, only its horizon. Never sent to version 0.5. */
+export interface HistoryMessage {
+  readonly type: "history";
+  readonly history: HistoryFacts;
+  /** `ask`: the receiver is to offer all that it holds. `offered`: the sender has done so. */
+  readonly step: "none" | "ask" | "offered";
+}
+
 /** The first message on a link, from both ends. */
 export interface HelloMessage {
   readonly type: "hello";
@@ -311,6 +342,7 @@ export interface CookieSecretsMessage {
 export type Message =
   | HelloMessage
   | UpgradeMessage
+  | HistoryMessage
   | ResumeMessage
   | MembersMessage
   | HeartbeatMessage
@@ -386,6 +418,8 @@ export interface Tombstone {
    * of use for seconds, so it is neither fingerprinted nor repaired.
    */
   readonly regeneratedAtMs: Millis;
+  /** When it was destroyed; the maximum where copies differ. Version 0.5 does not say. */
+  readonly destroyedAtMs?: Millis;
 }
 
 /** One commit: what it adds to the document, and what its author had seen. */

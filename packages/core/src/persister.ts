@@ -133,7 +133,8 @@ export class Persister {
     const key = this.#context.config.digestKey;
     if (name === MEMBERS_RECORD) {
       const members = this.#membership.roster.expected();
-      return encodeMembers({ members, upgrade: this.#upgrade.facts }, key);
+      const history = this.#sessions.history.facts;
+      return encodeMembers({ members, upgrade: this.#upgrade.facts, history }, key);
     }
     const session = sessionOfUnreadable(name);
     if (session !== undefined) {
@@ -171,6 +172,8 @@ export class Persister {
     if (!this.#hasClusterRecord && damaged === 0 && sessions + tombstones > 0) {
       this.#upgrade.hear(undefined);
     }
+    // A session that is missing from a damaged disk proves no logout.
+    if (damaged > 0) this.#sessions.history.horizonMs = 0;
     this.#storage.changed(MEMBERS_RECORD);
     this.#storage.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);
@@ -187,6 +190,7 @@ export class Persister {
       this.#hasClusterRecord = true;
       this.#restoredMembers = cluster.members;
       this.#upgrade.hear(cluster.upgrade);
+      if (cluster.history) this.#sessions.history.restore(cluster.history);
       return "other";
     }
     const session = sessionOfUnreadable(name);

@@ -218,6 +218,11 @@ export class Pulls {
     return !pull?.waitingFor.has(peer) || pull.session === session;
   }
 
+  /** The session that a running pull asks for. */
+  sessionOf(request: number): SessionId | undefined {
+    return this.#pulls.get(request)?.session;
+  }
+
   /** Accounts for an answer that has been merged. */
   onPulled(peer: NodeId, { request, item }: PulledMessage): Answered {
     const gap = this.#gaps.get(request);

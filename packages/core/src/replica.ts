@@ -21,6 +21,7 @@ import {
   type Timer,
 } from "./context.js";
 import type { MemberState } from "./events.js";
+import { type HistoryStatus, Horizon } from "./horizon.js";
 import type { Bytes, LinkId, Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { Drain, Filling, type FillingStatus } from "./lifecycle.js";
 import {
@@ -104,6 +105,7 @@ export class Replica {
   readonly #ranges: Ranges;
   readonly #audits: Audits;
   readonly #pusher: Pusher;
+  readonly #horizon: Horizon;
   readonly #follower: Follower;
   readonly #acks: Acks;
   readonly #local: LocalSessions;
@@ -139,6 +141,14 @@ export class Replica {
     this.#ranges = new Ranges(context, sessions);
     this.#audits = new Audits(repair, this.#responder);
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
+    this.#horizon = new Horizon(context, {
+      membership,
+      storage,
+      sessions,
+      upgrade: this.#upgrade,
+      audits: this.#audits,
+      pusher: this.#pusher,
+    });
     this.#follower = new Follower(context, membership, storage);
     this.#acks = new Acks(context, membership, this.#pusher, storage);
     this.#local = new LocalSessions(context, membership, sessions, this.#pusher, storage);
@@ -249,6 +259,8 @@ export class Replica {
       case "members":
         if (this.#membership.onMembers(peer, message.members)) this.#trustChanged();
         return;
+      case "history":
+        return this.#horizon.onHistory(peer, message);
       case "upgrade":
         return this.#upgrade.hear(message.facts);
       case "probe":
@@ -295,6 +307,7 @@ export class Replica {
   #onPulled(peer: NodeId, message: PulledMessage): void {
     const { item, request } = message;
     if (item && this.#pulls.accepts(peer, request, item.session)) this.#merge(peer, item, "pull");
+    if (!item) this.#onLacked(peer, this.#pulls.sessionOf(request));
     const { filledGap, searchEnd } = this.#pulls.onPulled(peer, message);
     if (searchEnd) this.#freshness.searchEnded(searchEnd);
     if (filledGap === undefined) return;
@@ -302,9 +315,19 @@ export class Replica {
     this.#follower.gapFilled(peer, filledGap);
   }
 
+  /** A node that was away for long serves no session whose logout its peer may have forgotten. */
+  #onLacked(peer: NodeId, id: SessionId | undefined): void {
+    const session = id && this.#sessions.table.get(id);
+    if (session && this.#horizon.isForgottenBy(peer, session)) this.#local.destroy(session.id, {});
+  }
+
   /** Every item from a peer passes through here. What it changes is queued for the disk. */
   #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
-    const verdict = this.#sessions.merge(peer, item, path);
+    const absoluteExpiresAtMs = this.#horizon.forgottenLogoutIn(peer, item)?.absoluteExpiresAtMs;
+    if (absoluteExpiresAtMs !== undefined)
+      this.#local.destroy(item.session, { absoluteExpiresAtMs });
+    const admitted = this.#horizon.admit(item);
+    const verdict = admitted ? this.#sessions.merge(peer, admitted, path) : "ok";
     if (verdict === "tombstoned") this.#outboxes.offer(peer, [item.session]);
     else if (verdict === "no-room") this.#follower.stopAcknowledging(peer);
     this.#freshness.arrived(item.session);
@@ -328,6 +351,7 @@ export class Replica {
 
   #onAuditResult(result: AuditResult): void {
     const { peer } = result;
+    this.#horizon.audited(peer, result.kind === "equal" || result.isComplete);
     if (result.kind === "equal") return this.#audited(peer, true);
     // A round with a peer that has other digests only sends. It proves nothing about this node.
     if (this.#membership.isComparable(peer)) this.#audited(peer, result.isComplete);
@@ -390,6 +414,7 @@ export class Replica {
   /** A link to a peer is up. If it replaces another, questions on that one stay unanswered. */
   #peerUp({ peer, writer, formerWriter }: Greeted, hello: HelloMessage): void {
     this.#upgrade.peerUp(peer, hello);
+    this.#horizon.peerUp(peer, writer);
     if (formerWriter !== writer) {
       // A new process starts empty.
       this.#forgetProcess(peer, formerWriter);
@@ -412,6 +437,7 @@ export class Replica {
   }
 
   #peerDown(peer: NodeId): void {
+    this.#horizon.peerDown(peer);
     this.#catchUp.peerDown(peer);
     this.#sharing.peerDown(peer);
     this.#pusher.peerDown(peer);
@@ -457,6 +483,7 @@ export class Replica {
         return this.#audits.sent(timer.peer);
       case "collect":
         if (this.#retention.collect()) return this.#context.schedule(timer, SWEEP_PAUSE_MS);
+        this.#horizon.collect();
         return this.#scheduleCollect();
       case "ack-deadline":
         return this.#acks.fireDeadline();
@@ -487,6 +514,7 @@ export class Replica {
     this.#local.tick();
     this.#ranges.tick();
     this.#audits.tick();
+    this.#horizon.tick();
     this.#catchUp.tick();
     this.#actOnAudits();
     this.#filling.review();
@@ -740,6 +768,7 @@ export class Replica {
       seq: this.seq,
       sessions: table.counts,
       fill: this.fill,
+      history: this.#horizon.status,
       unreadableCount: unreadable.count,
       logFill: this.#pusher.log.fill,
       storage: this.#storage.status,
@@ -842,6 +871,7 @@ export interface ReplicaStatus {
   /** How many changes this process has made. */
   readonly seq: number;
   readonly sessions: TableCounts;
+  readonly history: HistoryStatus;
   /** How full the limits are that refuse sessions. 1 is the limit; peers' changes can exceed it. */
   readonly fill: Readonly<Record<RoomLimit, number>>;
   /** Sessions with a copy that this version cannot read. */

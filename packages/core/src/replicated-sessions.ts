@@ -1,5 +1,6 @@
 /** The sessions of a node as its peers see them: what is merged, and what is sent. */
 import type { Context } from "./context.js";
+import { History } from "./history.js";
 import {
   type Bytes,
   type Hlc,
@@ -56,6 +57,7 @@ export const UNASKED = 0;
 
 export class ReplicatedSessions {
   readonly table: SessionTable;
+  readonly history: History;
   readonly unreadable: UnreadableCopies;
   readonly parts: EarlyParts = new EarlyParts();
   readonly replaced: ReplacedCopies;
@@ -68,6 +70,7 @@ export class ReplicatedSessions {
     this.#context = context;
     this.#membership = membership;
     this.table = new SessionTable(context, storage);
+    this.history = new History(context, membership, storage);
     this.unreadable = new UnreadableCopies(context, storage);
     this.replaced = new ReplacedCopies(context, storage, this.table);
   }

@@ -33,6 +33,8 @@ import {
   type Envelope,
   hasNoFields,
   type HelloMessage,
+  type HistoryFacts,
+  type HistoryMessage,
   type Item,
   itemBytes,
   type Join,
@@ -80,6 +82,7 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   signal: 23,
   "cookie-secrets": 24,
   upgrade: 25,
+  history: 26,
   compare: 30,
   compared: 31,
   pulls: 32,
@@ -97,6 +100,8 @@ const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
 
 /** The order in which member states are numbered on the wire. */
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
+
+const HISTORY_STEPS: readonly HistoryMessage["step"][] = ["none", "ask", "offered"];
 
 type Wire = readonly unknown[];
 
@@ -122,6 +127,8 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
   switch (message.type) {
     case "hello":
       return helloToWire(message);
+    case "history":
+      return [historyToWire(message.history), HISTORY_STEPS.indexOf(message.step)];
     case "upgrade":
       return [upgradeToWire(message.facts)];
     case "resume":
@@ -208,6 +215,14 @@ function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFac
   return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
 }
 
+function historyToWire({ horizonMs, contacts, vanished }: HistoryFacts): Wire {
+  return [
+    horizonMs,
+    contacts.map(({ writer, atMs }) => [writer, atMs]),
+    vanished.map(({ node, address, sinceMs, goneAtMs }) => [node, address, sinceMs, goneAtMs]),
+  ];
+}
+
 function memberToWire(member: MemberFact): Wire {
   const state = MEMBER_STATES.indexOf(member.state);
   const { node, incarnation, draining, writer, address } = member;
@@ -217,8 +232,10 @@ function memberToWire(member: MemberFact): Wire {
 function itemToWire(item: Item): Wire {
   const code = ITEM_CODES[item.kind];
   switch (item.kind) {
-    case "tombstone":
-      return [item.session, code, item.absoluteExpiresAtMs, item.regeneratedAtMs];
+    case "tombstone": {
+      const { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs = null } = item;
+      return withoutTail([item.session, code, absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs]);
+    }
     case "state":
       return [item.session, code, envelopeToWire(item.envelope), item.hlcMax, item.update];
     case "delta": {
@@ -431,6 +448,14 @@ function failure(reason: string): DecodeError {
 
 const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new Map([
   [MESSAGE_CODES.hello, readHello],
+  [
+    MESSAGE_CODES.history,
+    (w) => ({
+      type: "history",
+      history: readHistory(w[1]),
+      step: HISTORY_STEPS[readCount(w[2], "step")] ?? "none",
+    }),
+  ],
   [MESSAGE_CODES.upgrade, (w) => ({ type: "upgrade", facts: readUpgrade(w[1]) })],
   [MESSAGE_CODES.resume, (w) => ({ type: "resume", haveSeq: readCount(w[1], "haveSeq") })],
   [
@@ -559,6 +584,26 @@ function readUpgrade(value: unknown): UpgradeFacts {
     foundedAtMs: readTime(w[1], "foundedAtMs"),
     hasSeenOld: w[2] === true,
     isFinal: w[3] === true,
+  };
+}
+
+function readHistory(value: unknown): HistoryFacts {
+  const [horizon, contacts, vanished] = readArray(value, "history");
+  return {
+    horizonMs: readTime(horizon, "horizonMs"),
+    contacts: readArray(contacts, "contacts").map((contact) => {
+      const [writer, at] = readArray(contact, "contact");
+      return { writer: readWriter(writer), atMs: readTime(at, "atMs") };
+    }),
+    vanished: readArray(vanished, "vanished").map((member) => {
+      const [node, address, since, goneAt] = readArray(member, "vanished member");
+      return {
+        node: readNode(node),
+        address: readText(address, "address"),
+        sinceMs: readTime(since, "sinceMs"),
+        goneAtMs: readTime(goneAt, "goneAtMs"),
+      };
+    }),
   };
 }
 
@@ -743,7 +788,11 @@ function readableItem(id: SessionId, w: readonly unknown[]): ReadableItem | unde
     case ITEM_CODES.tombstone: {
       const absoluteExpiresAtMs = readTime(w[2], "absoluteExpiresAt");
       const regeneratedAtMs = readTime(w[3], "regeneratedAt");
-      return { kind: "tombstone", session: id, absoluteExpiresAtMs, regeneratedAtMs };
+      const kind = "tombstone";
+      if (typeof w[4] !== "number")
+        return { kind, session: id, absoluteExpiresAtMs, regeneratedAtMs };
+      const destroyedAtMs = readTime(w[4], "destroyedAt");
+      return { kind, session: id, absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs };
     }
     case ITEM_CODES.state: {
       const envelope = readWholeEnvelope(w[2]);
@@ -1086,22 +1135,29 @@ const MEMBERS_CODE = 3;
 export interface ClusterRecord {
   readonly members: readonly MemberFact[];
   readonly upgrade?: UpgradeFacts | undefined;
+  readonly history?: HistoryFacts | undefined;
 }
 
-export function encodeMembers({ members, upgrade }: ClusterRecord, key: RecordKey): Uint8Array {
-  const body = [members.map(memberToWire), upgrade ? upgradeToWire(upgrade) : null];
+export function encodeMembers(cluster: ClusterRecord, key: RecordKey): Uint8Array {
+  const { members, upgrade, history } = cluster;
+  const body = [
+    members.map(memberToWire),
+    upgrade ? upgradeToWire(upgrade) : null,
+    history ? historyToWire(history) : null,
+  ];
   return packRecord(withoutTail([MEMBERS_RECORD, MEMBERS_CODE, ...body]), key);
 }
 
 /** Never throws. */
 export function decodeMembers(record: Uint8Array, key: RecordKey): ClusterRecord | RecordProblem {
   return openRecord(record, key, (body) => {
-    const [name, code, members, upgrade] = readArray(body, "members");
+    const [name, code, members, upgrade, history] = readArray(body, "members");
     if (name !== MEMBERS_RECORD) throw new Malformed("another record");
     if (code !== MEMBERS_CODE) return "newer";
     return {
       members: readArray(members, "members").map(readMemberFact),
       upgrade: isPresent(upgrade) ? readUpgrade(upgrade) : undefined,
+      history: isPresent(history) ? readHistory(history) : undefined,
     };
   });
 }

@@ -5,7 +5,7 @@
  * Two phases: faults and users together, every read checked; then heal and quiet, after which all
  * nodes must be equal within {@link CONVERGENCE_MS_MAX} and have nothing left to deliver.
  */
-import { CALLERS_MS, type EventBody, type Millis } from "@session-mesh/core";
+import { CALLERS_MS, type EventBody, type Millis, type ReplicaHealth } from "@session-mesh/core";
 import { CheckedWorkload } from "./checked-workload.js";
 import { type Comparison, difference, unexpectedActivity } from "./checks/convergence.js";
 import { heirsOf } from "./checks/deploys.js";
@@ -220,8 +220,11 @@ export class SwarmRun {
 
   /** Whether a machine was removed while it was down, so that the others still expect it back. */
   #isAnyoneMissed(): boolean {
-    const members = this.cluster.runs().flatMap((run) => run.replica.status().members);
-    return this.cluster.hasSharedNames || members.some(({ state }) => state === "down");
+    const misses = ({ members, history }: ReplicaHealth): boolean =>
+      history.vanishedCount > 0 || members.some(({ state }) => state === "down");
+    return (
+      this.cluster.hasSharedNames || this.cluster.runs().some((run) => misses(run.replica.health()))
+    );
   }
 
   /** Those to nodes that have just started take a while: these wait for members that may dial them. */

@@ -131,6 +131,7 @@ const TOMBSTONE: fc.Arbitrary<TombstoneItem> = fc.record({
   session: SESSION,
   absoluteExpiresAtMs: TIME,
   regeneratedAtMs: TIME,
+  destroyedAtMs: TIME,
 });
 
 const STATE: fc.Arbitrary<StateItem> = fc.record({
@@ -198,6 +199,14 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     zone: TEXT,
   },
   upgrade: { facts: UPGRADE },
+  history: {
+    history: fc.record({
+      horizonMs: TIME,
+      contacts: few(fc.record({ writer: WRITER, atMs: TIME })),
+      vanished: few(fc.record({ node: NODE, address: ADDRESS, sinceMs: TIME, goneAtMs: TIME })),
+    }),
+    step: fc.constantFrom("none", "ask", "offered"),
+  },
   "cookie-secrets": { prints: few(TEXT) },
   resume: { haveSeq: COUNT },
   members: { members: few(MEMBER) },

@@ -95,6 +95,7 @@ export class Retention {
 
   /** Whether a node that cannot be asked may have a touch that revives an expired copy. */
   get mayBeRevived(): boolean {
+    if (this.#sessions.history.vanished.count > 0) return true;
     const { roster } = this.#membership;
     return this.#membership.expected()?.some((member) => !roster.isTrusted(member)) ?? true;
   }
@@ -112,7 +113,8 @@ export class Retention {
     const { table, unreadable, replaced } = this.#sessions;
     const members = this.#membership.expected();
     const hasMore = table.collect(this.now().earliestMs, (summary) => {
-      return members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
+      const isSettled = members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
+      return isSettled && !this.#isOwedToVanished(summary.session);
     });
     if (hasMore) return true;
     unreadable.collect();
@@ -131,6 +133,12 @@ export class Retention {
       }
       if (!table.has(session)) this.#settled.delete(session);
     }
+  }
+
+  #isOwedToVanished(id: SessionId): boolean {
+    const { table, history } = this.#sessions;
+    const session = history.vanished.count > 0 ? table.get(id) : undefined;
+    return session !== undefined && history.vanished.mayLack(session);
   }
 
   #cannotRevive(member: NodeId, summary: SessionSummary): boolean {

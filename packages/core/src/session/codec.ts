@@ -25,7 +25,7 @@ import {
   type Millis,
   type WriterId,
 } from "../ids.js";
-import type { Envelope, Join, Tombstone, UnknownField, VersionVector } from "../messages.js";
+import type { Envelope, Join, UnknownField, VersionVector } from "../messages.js";
 import type { Digest, FieldsDigest } from "./digests.js";
 import {
   EMPTY_VECTOR,
@@ -1041,7 +1041,7 @@ function varintAt(bytes: Uint8Array, start: number): number {
 
 // Records
 //
-// A record is a cold session or a tombstone in the memory of records.ts. It never leaves the process,
+// A record is a cold session in the memory of records.ts. It never leaves the process,
 // so its layout is free to change.
 
 /** A record's bytes, valid until its map next changes. */
@@ -1196,16 +1196,6 @@ export function unpackSession(record: RecordView, session: RecordContent): void 
   session.measuredBytes = reader.number();
   session.addedBytes = reader.number();
   session.packed = PackedDocument.read(reader);
-}
-
-/** A record, valid until the next call. */
-export function packTombstone({ absoluteExpiresAtMs, regeneratedAtMs }: Tombstone): Uint8Array {
-  return recordWriter.reset().float(absoluteExpiresAtMs).number(regeneratedAtMs).end();
-}
-
-export function unpackTombstone(record: RecordView): Tombstone {
-  const reader = new RecordReader(record);
-  return { absoluteExpiresAtMs: reader.float(), regeneratedAtMs: reader.number() };
 }
 
 /** Audits and the search for expired sessions read these offsets without unpacking the record. */

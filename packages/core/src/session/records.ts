@@ -1,5 +1,5 @@
 /**
- * Compact memory for sessions at rest and tombstones. A million of them are a few large buffers,
+ * Compact memory for sessions at rest. A million of them are a few large buffers,
  * which give the garbage collector no work.
  */
 import { assert } from "../errors.js";
@@ -11,9 +11,7 @@ import {
   SESSION_ID_LENGTH,
   type SessionId,
 } from "../ids.js";
-import type { Tombstone } from "../messages.js";
-import { packTombstone, type RecordView, unpackTombstone } from "./codec.js";
-import { tombstoneForgottenAtMs } from "./envelope.js";
+import type { RecordView } from "./codec.js";
 
 // Records by session id
 //
@@ -466,62 +464,4 @@ function offsetOf(address: Address): number {
 
 function roundUp(bytes: Bytes): Bytes {
   return Math.ceil(bytes / UNIT_BYTES) * UNIT_BYTES;
-}
-
-// Tombstones
-
-/** The destroyed sessions, which make a logout final (P3, M9). There can be millions. */
-export class Tombstones {
-  readonly #records = new RecordMap();
-
-  get count(): number {
-    return this.#records.count;
-  }
-
-  countOf(partition: number): number {
-    return this.#records.countOf(partition);
-  }
-
-  get(session: SessionId): Tombstone | undefined {
-    const record = this.#records.get(session);
-    return record && unpackTombstone(record);
-  }
-
-  /** Adds or joins a tombstone. Returns whether anything changed. */
-  add(session: SessionId, tombstone: Tombstone): boolean {
-    const known = this.get(session);
-    const joined: Tombstone = known
-      ? {
-          absoluteExpiresAtMs: Math.max(known.absoluteExpiresAtMs, tombstone.absoluteExpiresAtMs),
-          regeneratedAtMs: Math.max(known.regeneratedAtMs, tombstone.regeneratedAtMs),
-        }
-      : tombstone;
-    const isNews =
-      joined.absoluteExpiresAtMs !== known?.absoluteExpiresAtMs ||
-      joined.regeneratedAtMs !== known.regeneratedAtMs;
-    if (isNews) this.#records.set(session, packTombstone(joined), joined.absoluteExpiresAtMs);
-    return isNews;
-  }
-
-  /** The tombstones of one partition that can go at `nowMs`. */
-  forgettable(partition: number, nowMs: Millis, clockMarginMs: Millis): SessionId[] {
-    const forgettable: SessionId[] = [];
-    this.#records.visitDue(partition, nowMs, (record) => {
-      const forgottenAtMs = tombstoneForgottenAtMs(
-        unpackTombstone(record).absoluteExpiresAtMs,
-        clockMarginMs,
-      );
-      if (forgottenAtMs <= nowMs) forgettable.push(sessionOf(record));
-    });
-    return forgettable;
-  }
-
-  /** Calls `visit` for each tombstone of one partition. It must not change them. */
-  visit(partition: number, visit: (session: SessionId, tombstone: Tombstone) => void): void {
-    this.#records.visit(partition, (record) => visit(sessionOf(record), unpackTombstone(record)));
-  }
-
-  remove(session: SessionId): void {
-    this.#records.remove(session);
-  }
 }

@@ -60,13 +60,15 @@ import {
   withVagueUse,
 } from "./envelope.js";
 import { isDeleted } from "./generations.js";
-import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf, Tombstones } from "./records.js";
+import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
 import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
+import { Tombstones } from "./tombstones.js";
 
 /** Bounds the work when the sums are read. Beyond it, changes are flushed at once. */
 export const DIRTY_SESSIONS_MAX = 16_384;
 /** Each of these slices takes a few milliseconds. */
 const FLUSHES_PER_TICK = 1_024;
+const TOMBSTONES_PER_TICK = 4_096;
 const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
 const EXPIRY_CHECKS_PER_SLICE = 1_000;
 /** A sweep ends early when it has met this many expired sessions that must stay. */
@@ -133,11 +135,11 @@ export interface Inspection {
 /** The table of sessions. */
 export class SessionTable {
   readonly digester: SessionDigester;
+  readonly tombstones: Tombstones = new Tombstones();
   readonly #context: Context;
   readonly #storage: Storage;
   readonly #sums = new PartitionSums();
   readonly #records = new RecordMap();
-  readonly #tombstones = new Tombstones();
   /** The sessions that are hot, dirty, or unfit for a record. */
   readonly #objects = new Map<SessionId, Session>();
   readonly #dirty = new Set<Session>();
@@ -170,7 +172,7 @@ export class SessionTable {
       hot: this.#hotCount,
       hotBytes: this.#hotBytes,
       cold: this.#records.count - this.#hotCount,
-      tombstones: this.#tombstones.count,
+      tombstones: this.tombstones.count,
       bytes: this.#bytes,
     };
   }
@@ -182,7 +184,7 @@ export class SessionTable {
 
   /** How many sessions and tombstones there are. */
   get size(): number {
-    return this.#records.count + this.#tombstones.count;
+    return this.#records.count + this.tombstones.count;
   }
 
   has(id: SessionId): boolean {
@@ -198,8 +200,8 @@ export class SessionTable {
   }
 
   tombstone(id: SessionId): Tombstone | undefined {
-    const isImpossible = this.#tombstones.count === 0 || this.#objects.has(id);
-    return isImpossible ? undefined : this.#tombstones.get(id);
+    const isImpossible = this.tombstones.count === 0 || this.#objects.has(id);
+    return isImpossible ? undefined : this.tombstones.get(id);
   }
 
   /** The ids of all sessions, or of those in one partition. */
@@ -258,16 +260,27 @@ export class SessionTable {
   }
 
   /** Destroys a session for good (M9). Returns whether anything changed. */
-  destroy(id: SessionId, { absoluteExpiresAtMs, regeneratedAtMs }: Tombstone): boolean {
+  destroy(id: SessionId, tombstone: Tombstone): boolean {
+    const { absoluteExpiresAtMs, regeneratedAtMs } = tombstone;
     const session = this.get(id);
     const before = this.#tombstoneDigest(id);
     // The tombstone must outlive this copy, which its author may not have known.
     const endMs = Math.max(absoluteExpiresAtMs, session?.absoluteExpiresAtMs ?? 0);
-    if (!this.#tombstones.add(id, { absoluteExpiresAtMs: endMs, regeneratedAtMs })) return false;
+    const destroyedAtMs = this.dateOf(tombstone);
+    if (!this.tombstones.add(id, { absoluteExpiresAtMs: endMs, regeneratedAtMs, destroyedAtMs })) {
+      return false;
+    }
     if (session) this.#remove(session);
     this.#sums.change(id, before, this.#tombstoneDigest(id));
     this.#storage.changed(id);
     return true;
+  }
+
+  /** When a session was destroyed. If version 0.5 did it, the time of its creation has to do. */
+  dateOf({ destroyedAtMs, regeneratedAtMs, absoluteExpiresAtMs }: Tombstone): Millis {
+    if (destroyedAtMs !== undefined || regeneratedAtMs > 0) return destroyedAtMs ?? regeneratedAtMs;
+    const createdAtMs = absoluteExpiresAtMs - this.#context.limits.absoluteMs;
+    return Math.max(0, Math.min(createdAtMs, this.#context.wallMs()));
   }
 
   // Changes from peers
@@ -393,7 +406,7 @@ export class SessionTable {
         expiresAtMs: expiresAtMs(object ?? lifetimesIn(record)),
       });
     });
-    this.#tombstones.visit(partition, (id, tombstone) => {
+    this.tombstones.visit(partition, (id, tombstone) => {
       const digest = this.digester.ofTombstone(id, tombstone);
       elements.push({ session: id, digest, changedAtMs: -Infinity, expiresAtMs: Infinity });
     });
@@ -410,7 +423,7 @@ export class SessionTable {
 
   /** How many sessions and tombstones one partition has. */
   sizeOf(partition: number): number {
-    return this.#records.countOf(partition) + this.#tombstones.countOf(partition);
+    return this.#records.countOf(partition) + this.tombstones.countOf(partition);
   }
 
   /** The sum and count of some partitions, without the sessions that had expired by a time. */
@@ -452,7 +465,7 @@ export class SessionTable {
   }
 
   #tombstoneDigest(id: SessionId): Digest | undefined {
-    const tombstone = this.#tombstones.get(id);
+    const tombstone = this.tombstones.get(id);
     return tombstone && this.digester.ofTombstone(id, tombstone);
   }
 
@@ -479,7 +492,7 @@ export class SessionTable {
         if (isOver || isSettled(summary)) this.drop(summary.session, isOver ? "absolute" : "idle");
         else sweep.keptCount += 1;
       }
-      for (const id of this.#tombstones.forgettable(partition, nowMs, clockMarginMs)) {
+      for (const id of this.tombstones.forgettable(partition, nowMs, clockMarginMs)) {
         forgotten.push(id);
       }
     }
@@ -489,11 +502,21 @@ export class SessionTable {
     return this.#sweep !== undefined;
   }
 
+  /** Forgets a slice of the tombstones from before a horizon. */
+  forgetTombstonesBefore(horizonMs: Millis): void {
+    const forgotten: SessionId[] = [];
+    for (let partition = 0; partition < PARTITION_COUNT; partition++) {
+      if (forgotten.length >= Math.max(TOMBSTONES_PER_TICK, this.tombstones.count / 256)) break;
+      for (const id of this.tombstones.before(partition, horizonMs)) forgotten.push(id);
+    }
+    this.#forgetTombstones(forgotten);
+  }
+
   #forgetTombstones(forgotten: readonly SessionId[]): void {
     if (forgotten.length === 0) return;
     for (const id of forgotten) {
       this.#sums.change(id, this.#tombstoneDigest(id), undefined);
-      this.#tombstones.remove(id);
+      this.tombstones.remove(id);
       this.#storage.changed(id);
     }
     this.#context.emit({ type: "tombstones-collected", count: forgotten.length });

@@ -185,10 +185,9 @@ function limitProblems({ health, limits, nearLimits }: NodeState): Finding[] {
     );
 }
 
-/** Caches and the change log are left out, because they are full on a healthy node. */
+/** Caches, tombstones and the change log are left out, because they are full on a healthy node. */
 function limitShares(health: ReplicaHealth, limits: Limits): { name: string; share: number }[] {
   const used = {
-    tombstonesMax: health.sessions.tombstones,
     membersMax: health.members.length,
     ackWaitersMax: health.ackWaiterCount,
     pullsMax: health.pullCount,

@@ -22,6 +22,7 @@ export interface ProcessMemory {
 const SHARES = {
   hotBytesMax: { heap: 1 / 6, total: 1 / 10 },
   sessionsBytesMax: { heap: 1 / 2, total: 1 / 4 },
+  tombstonesBytesMax: { heap: 1 / 16, total: 1 / 16 },
   changeLogBytesMax: { heap: 1 / 32, total: 1 / 32 },
 } as const satisfies Partial<Record<keyof Limits, object>>;
 

@@ -108,6 +108,9 @@ function sessionGauges(registry: Registry, mesh: Mesh): Setter {
     labels: ["kind"],
   });
   const tombstones = gauge(registry, "tombstones", { help: "Records of destroyed sessions" });
+  const remembered = gauge(registry, "logouts_remembered_seconds", {
+    help: "How far back logouts are remembered; the absolute lifetime while their budget suffices",
+  });
   const bytes = gauge(registry, "sessions_bytes", { help: "Approximate size of all sessions" });
   const unreadable = gauge(registry, "unreadable_sessions", {
     help: "Sessions of another version that are kept for nodes that can read them",
@@ -117,6 +120,7 @@ function sessionGauges(registry: Registry, mesh: Mesh): Setter {
     sessions.set({ kind: "hot" }, status.sessions.hot);
     sessions.set({ kind: "cold" }, status.sessions.cold);
     tombstones.set(status.sessions.tombstones);
+    remembered.set(status.history.logoutsRememberedMs / 1_000);
     bytes.set(status.sessions.bytes);
     unreadable.set(status.unreadableCount);
   };
@@ -151,6 +155,7 @@ function fillsOf(status: ReplicaHealth, limits: Limits): Fills {
   return {
     ...status.fill,
     tombstonesMax: tombstones / limits.tombstonesMax,
+    tombstonesBytesMax: status.history.tombstoneBytes / limits.tombstonesBytesMax,
     hotBytesMax: hotBytes / limits.hotBytesMax,
     hotSessionsMax: hot / limits.hotSessionsMax,
     membersMax: status.members.length / limits.membersMax,

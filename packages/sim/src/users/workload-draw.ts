@@ -211,7 +211,6 @@ export function drawWorkloadLimits(seed: number): Partial<Limits> {
     ...(random.chance(0.2) && { sessionBytesMax: random.range(400, 4_000) }),
     ...(random.chance(0.1) && { sessionsMax: random.range(2, 12) }),
     ...(random.chance(0.1) && { sessionsBytesMax: random.range(4_000, 40_000) }),
-    ...(random.chance(0.1) && { tombstonesMax: random.range(1, 6) }),
     ...(random.chance(0.1) && { ackWaitersMax: random.range(1, 6) }),
     ...(random.chance(0.1) && { pullsMax: random.range(1, 4) }),
     ...(random.chance(0.1) && { tokenWaitersMax: random.range(1, 3) }),

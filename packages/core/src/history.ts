@@ -1,0 +1,174 @@
+/**
+ * What a node knows of its cluster's past, however long ago: the horizon of forgotten logouts, and
+ * since when it has been apart from others. The roster forgets a member after `goneAfterMs`. These
+ * facts are stored, and pass to the nodes that follow in a deploy.
+ */
+import { setNewest } from "./config.js";
+import type { Context } from "./context.js";
+import { hlcToMillis, type Millis, type WriterId } from "./ids.js";
+import { type Membership, silentForMsMax } from "./membership.js";
+import type { Contact, HistoryFacts, MemberFact, VanishedMember } from "./messages.js";
+import type { Session } from "./session/session.js";
+import type { Storage } from "./storage.js";
+import { MEMBERS_RECORD } from "./wire.js";
+
+export class History {
+  /** Tombstones from before this time are forgotten. 0 while their budget has sufficed. */
+  horizonMs: Millis = 0;
+  readonly contacts: Contacts;
+  readonly vanished: VanishedMembers;
+
+  constructor(context: Context, membership: Membership, storage: Storage) {
+    this.contacts = new Contacts(context, membership);
+    this.vanished = new VanishedMembers(context, membership, storage, this.contacts);
+  }
+
+  get facts(): HistoryFacts {
+    const { horizonMs, contacts, vanished } = this;
+    return { horizonMs, contacts: contacts.list(), vanished: vanished.list() };
+  }
+
+  restore({ horizonMs, contacts, vanished }: HistoryFacts): void {
+    this.horizonMs = Math.max(this.horizonMs, horizonMs);
+    this.contacts.learn(contacts);
+    this.vanished.learn(vanished);
+  }
+}
+
+/** When this node was last in step with each of the latest processes, itself or through others. */
+class Contacts {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  #atMs = new Map<WriterId, Millis>();
+
+  constructor(context: Context, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  /** 0 for never. */
+  of(writer: WriterId): Millis {
+    return writer === this.#context.config.writer ? this.#sureMs : (this.#atMs.get(writer) ?? 0);
+  }
+
+  list(): Contact[] {
+    const own = { writer: this.#context.config.writer, atMs: this.#sureMs };
+    return [own, ...Array.from(this.#atMs, ([writer, atMs]) => ({ writer, atMs }))];
+  }
+
+  /** The last time at which this node and the one with these contacts were on one side. */
+  sharedWith(theirs: readonly Contact[]): Millis {
+    return theirs.reduce(
+      (ms, { writer, atMs }) => Math.max(ms, Math.min(atMs, this.of(writer))),
+      0,
+    );
+  }
+
+  /** A process is in step with this one, except for the changes of the last `lagMs`. */
+  note(writer: WriterId, lagMs: Millis): void {
+    this.learn([{ writer, atMs: this.#sureMs - lagMs }]);
+  }
+
+  /** Takes over the contacts of a node that is in step with this one, or those on its own disk. */
+  learn(contacts: readonly Contact[]): void {
+    const { config, limits } = this.#context;
+    for (const { writer, atMs } of contacts) {
+      if (writer !== config.writer && atMs > this.of(writer)) this.#atMs.set(writer, atMs);
+    }
+    if (this.#atMs.size <= limits.membersMax) return;
+    const latestFirst = [...this.#atMs].sort(([, a], [, b]) => b - a);
+    this.#atMs = new Map(latestFirst.slice(0, limits.membersMax));
+  }
+
+  /** A contact from a clock that was ahead says nothing. */
+  forgetAfter(latestMs: Millis): void {
+    for (const [writer, atMs] of this.#atMs) if (atMs > latestMs) this.#atMs.delete(writer);
+  }
+
+  /** A link can be dead for a while before that shows. */
+  get #sureMs(): Millis {
+    return Math.max(0, this.#membership.nowMs() - silentForMsMax(this.#context.limits));
+  }
+}
+
+/**
+ * Members that were given up without having left. One may be running beyond a cut, where it keeps a
+ * session alive that has expired here. The writes that it never got must then still exist (P1).
+ */
+class VanishedMembers {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #storage: Storage;
+  readonly #contacts: Contacts;
+  /** By address, or by name if it has none. */
+  readonly #members = new Map<string, VanishedMember>();
+  readonly #noted = new WeakSet<MemberFact>();
+
+  constructor(context: Context, membership: Membership, storage: Storage, contacts: Contacts) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#storage = storage;
+    this.#contacts = contacts;
+  }
+
+  get count(): number {
+    return this.#members.size;
+  }
+
+  list(): VanishedMember[] {
+    return [...this.#members.values()];
+  }
+
+  /** Whether one of them may hold the session, and lack its last write. */
+  mayLack({ createdAtMs, hlcMax }: Session): boolean {
+    const { clockMarginMs } = this.#context.limits;
+    for (const { sinceMs, goneAtMs } of this.#members.values()) {
+      const mayHold = createdAtMs <= goneAtMs + clockMarginMs;
+      if (mayHold && hlcToMillis(hlcMax) >= sinceMs - clockMarginMs) return true;
+    }
+    return false;
+  }
+
+  /** Notes the members that are gone now, and forgets those whose sessions have all ended. */
+  review(): void {
+    const nowMs = this.#membership.nowMs();
+    for (const { fact } of this.#membership.roster.members()) {
+      if (fact.state !== "gone" || this.#noted.has(fact)) continue;
+      this.#noted.add(fact);
+      const { node, address, writer } = fact;
+      this.learn([{ node, address, sinceMs: this.#contacts.of(writer), goneAtMs: nowMs }]);
+    }
+    const { absoluteMs, clockMarginMs } = this.#context.limits;
+    this.#forget(({ goneAtMs }) => goneAtMs + absoluteMs + 2 * clockMarginMs < nowMs);
+  }
+
+  learn(members: readonly VanishedMember[]): void {
+    for (const member of members) {
+      if (isAt(member, this.#membership.roster.self)) continue;
+      const place = member.address || member.node;
+      const known = this.#members.get(place) ?? member;
+      const sinceMs = Math.min(known.sinceMs, member.sinceMs);
+      const goneAtMs = Math.max(known.goneAtMs, member.goneAtMs);
+      const { membersMax } = this.#context.limits;
+      setNewest(this.#members, place, { ...member, sinceMs, goneAtMs }, membersMax);
+      this.#storage.changed(MEMBERS_RECORD);
+    }
+  }
+
+  /** This member is in step. If it has the name or address of a vanished one, it has its place. */
+  returned(fact: MemberFact): void {
+    this.#forget((member) => isAt(member, fact));
+  }
+
+  #forget(isOver: (member: VanishedMember) => boolean): void {
+    for (const [place, member] of this.#members) {
+      if (!isOver(member)) continue;
+      this.#members.delete(place);
+      this.#storage.changed(MEMBERS_RECORD);
+    }
+  }
+}
+
+function isAt(member: VanishedMember, { node, address }: MemberFact): boolean {
+  return member.node === node || (address !== "" && member.address === address);
+}

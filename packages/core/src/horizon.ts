@@ -1,0 +1,294 @@
+/**
+ * Keeps tombstones within their budget, and logouts final all the same (P3).
+ *
+ * Over the budget, a node raises the *horizon* and forgets the tombstones from before it. Peers
+ * follow, and no node stores such a tombstone again.
+ *
+ * A node that was last in step before the horizon, such as an old disk, may hold a session whose
+ * logout is forgotten. So two such nodes first offer each other all that they hold. A session from
+ * before the receiver's horizon that the receiver lacks is destroyed again.
+ *
+ *   A ──history(horizon, contacts)──▶ B    both ways on a new link, before any session
+ *   A ──history(ask)────────────────▶ B    if they were last in step before either horizon
+ *   A ◀─a thorough audit────────────▶ B    by each of them
+ *   A ◀─history(offered)───────────── B    now A believes B, and follows its horizon
+ *
+ * Invariant: a node has a horizon only if it got all sessions from before it, by being in step with
+ * the node that it has the horizon from.
+ */
+import type { Context } from "./context.js";
+import type { History } from "./history.js";
+import type { Bytes, Millis, NodeId, WriterId } from "./ids.js";
+import type { Membership } from "./membership.js";
+import type { Contact, Envelope, HistoryFacts, HistoryMessage, Item } from "./messages.js";
+import type { Audits } from "./repair/audits.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
+import type { Pusher } from "./replication.js";
+import { envelopeOfBirth } from "./session/envelope.js";
+import { isPinned, TOMBSTONE_BYTES } from "./session/tombstones.js";
+import type { Storage } from "./storage.js";
+import type { Upgrade } from "./upgrade.js";
+import { MEMBERS_RECORD } from "./wire.js";
+
+/** The field of a session that holds a cutoff of "log out everywhere" (P13). */
+const CUTOFF_FIELD = "cutoff";
+
+/** A step frees this much beyond the excess. An audit's cells can still name so many differences. */
+const STEP_COUNT_MAX = 1_000;
+const STEP_SHARE = 1 / 16;
+
+/** Pinned tombstones leave at least this share of the budget to the others. */
+const UNPINNED_SHARE_MIN = 1 / 4;
+
+/** Version 0.5 knows no horizon, so the budget is stretched while a rollback is possible. */
+const ROLLBACK_STRETCH = 2;
+
+/** How much of the past a node remembers. */
+export interface HistoryStatus {
+  /** How far back logouts are remembered. `absoluteMs` while the budget suffices. */
+  readonly logoutsRememberedMs: Millis;
+  readonly tombstoneBytes: Bytes;
+  /** Members that were given up, and for which expired sessions are kept. */
+  readonly vanishedCount: number;
+}
+
+/** A linked peer. */
+interface Peer {
+  readonly writer: WriterId;
+  horizonMs: Millis;
+  /** Its contacts, until this node takes them over. */
+  contacts: readonly Contact[];
+  /** When the two were last in step, by those contacts. */
+  sharedMs: Millis;
+  /** They were compared, and nothing has come between them since. */
+  isInStep: boolean;
+  /** This node's question whether the peer has offered everything, and the answer. */
+  theirOffer: "unasked" | "asked" | "made";
+  /** This node's thorough audit of the peer. */
+  ownOffer: "none" | "due" | "running" | "made";
+  isOfferOwed: boolean;
+}
+
+/** The machines that a {@link Horizon} calls. */
+interface HorizonParts {
+  readonly membership: Membership;
+  readonly storage: Storage;
+  readonly upgrade: Upgrade;
+  readonly sessions: ReplicatedSessions;
+  readonly audits: Audits;
+  readonly pusher: Pusher;
+}
+
+export class Horizon {
+  #toldMs: Millis = 0;
+  readonly #context: Context;
+  readonly #parts: HorizonParts;
+  readonly #history: History;
+  readonly #peers = new Map<NodeId, Peer>();
+
+  constructor(context: Context, parts: HorizonParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.#history = parts.sessions.history;
+  }
+
+  get status(): HistoryStatus {
+    const { sessions } = this.#parts;
+    const { vanished } = this.#history;
+    const ageMs = Math.max(0, sessions.nowMs() - this.#history.horizonMs);
+    return {
+      logoutsRememberedMs: Math.min(ageMs, this.#context.limits.absoluteMs),
+      tombstoneBytes: sessions.table.tombstones.bytes,
+      vanishedCount: vanished.count,
+    };
+  }
+
+  // Items from peers
+
+  /** The item's envelope, if it brings back a session whose logout may have been forgotten. */
+  forgottenLogoutIn(from: NodeId, item: Item): Envelope | undefined {
+    const { horizonMs } = this.#history;
+    if (horizonMs === 0 || (item.kind !== "state" && item.kind !== "delta")) return undefined;
+    const peer = this.#peers.get(from);
+    if (!peer || !this.#isBefore(peer, horizonMs)) return undefined;
+    const envelope = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
+    if (!envelope || this.#parts.sessions.table.has(item.session)) return undefined;
+    return mayBeLoggedOut(envelope, horizonMs) ? envelope : undefined;
+  }
+
+  /** Whether the peer's lack of a session that this node holds shows a forgotten logout. */
+  isForgottenBy(from: NodeId, envelope: Envelope): boolean {
+    const peer = this.#peers.get(from);
+    if (!peer || !this.#isBefore(peer, peer.horizonMs)) return false;
+    return mayBeLoggedOut(envelope, peer.horizonMs);
+  }
+
+  /**
+   * The item to merge, if any. A tombstone from before the horizon counts only if it destroys a
+   * session. It is then news to others too, and is dated anew.
+   */
+  admit(item: Item): Item | undefined {
+    if (item.kind !== "tombstone" || isPinned(item.absoluteExpiresAtMs)) return item;
+    const { sessions } = this.#parts;
+    const destroyedAtMs = sessions.table.dateOf(item);
+    if (destroyedAtMs >= this.#history.horizonMs) return item;
+    const local = sessions.table.get(item.session);
+    if (!local) return undefined;
+    const isIdReused = local.createdAtMs > destroyedAtMs + this.#context.limits.clockMarginMs;
+    if (isIdReused && item.destroyedAtMs !== undefined) return undefined;
+    return { ...item, destroyedAtMs: sessions.nowMs() };
+  }
+
+  #isBefore({ isInStep, sharedMs, writer }: Peer, horizonMs: Millis): boolean {
+    return !isInStep && Math.max(sharedMs, this.#history.contacts.of(writer)) < horizonMs;
+  }
+
+  // Getting in step
+
+  peerUp(node: NodeId, writer: WriterId): void {
+    const unknown = { horizonMs: 0, contacts: [], sharedMs: 0, isInStep: false };
+    this.#peers.set(node, { writer, ...unknown, ...NO_OFFERS, isOfferOwed: false });
+    const { sessions } = this.#parts;
+    const { vanished } = this.#history;
+    const hasHistory = this.#history.horizonMs > 0 || vanished.count > 0 || sessions.table.size > 0;
+    if (hasHistory) this.#send(node, "none", this.#history.facts);
+  }
+
+  peerDown(node: NodeId): void {
+    this.#peers.delete(node);
+  }
+
+  onHistory(from: NodeId, { history, step }: HistoryMessage): void {
+    const peer = this.#peers.get(from);
+    if (!peer) return;
+    peer.horizonMs = history.horizonMs;
+    if (history.contacts.length > 0) {
+      peer.contacts = history.contacts.slice(0, this.#context.limits.membersMax + 1);
+      peer.sharedMs = this.#history.contacts.sharedWith(peer.contacts);
+    }
+    this.#history.vanished.learn(history.vanished);
+    if (step === "offered" && peer.theirOffer === "asked") peer.theirOffer = "made";
+    if (step !== "ask") return;
+    peer.isOfferOwed = true;
+    if (peer.ownOffer !== "running") peer.ownOffer = "due";
+  }
+
+  /** An audit with a peer has ended. It is complete if the peer was offered everything. */
+  audited(node: NodeId, isComplete: boolean): void {
+    const peer = this.#peers.get(node);
+    if (!peer || peer.ownOffer === "none" || peer.ownOffer === "made") return;
+    peer.ownOffer = isComplete ? "made" : "due";
+    if (!isComplete || !peer.isOfferOwed) return;
+    peer.isOfferOwed = false;
+    this.#send(node, "offered");
+  }
+
+  tick(): void {
+    const { sessions } = this.#parts;
+    const { contacts, vanished } = this.#history;
+    vanished.review();
+    let wantedMs = 0;
+    for (const [node, peer] of this.#peers) {
+      this.#review(node, peer);
+      if (peer.isInStep) wantedMs = Math.max(wantedMs, peer.horizonMs);
+    }
+    // What a clock said while it was ahead must not outlast its correction.
+    const latestMs = sessions.nowMs() + this.#context.limits.clockMarginMs;
+    contacts.forgetAfter(latestMs);
+    if (this.#history.horizonMs > latestMs) this.#set(this.#latestHorizonMs());
+    this.#raise(wantedMs);
+    if (this.#history.horizonMs > 0) sessions.table.forgetTombstonesBefore(this.#history.horizonMs);
+  }
+
+  #review(node: NodeId, peer: Peer): void {
+    const { audits, membership, pusher } = this.#parts;
+    const { contacts, vanished } = this.#history;
+    const member = membership.roster.get(node);
+    if (!member || !membership.roster.isTrusted(node)) {
+      // An audit is dropped if its peer is suspected when its turn comes.
+      Object.assign(peer, NO_OFFERS, { isInStep: false });
+      if (peer.isOfferOwed) peer.ownOffer = "due";
+      return;
+    }
+    if (this.#isBefore(peer, Math.max(this.#history.horizonMs, peer.horizonMs)))
+      this.#exchange(node, peer);
+    else peer.isInStep ||= audits.hasCompared(node);
+    if (peer.ownOffer === "due") {
+      peer.ownOffer = "running";
+      audits.request(node, { thorough: true });
+    }
+    if (!peer.isInStep) return;
+    contacts.learn(peer.contacts);
+    peer.contacts = [];
+    contacts.note(peer.writer, pusher.lagMs(node));
+    vanished.returned(member.fact);
+  }
+
+  #exchange(node: NodeId, peer: Peer): void {
+    if (peer.theirOffer === "unasked") {
+      // Version 0.5 cannot answer, so this node's own audit has to do.
+      peer.theirOffer = this.#parts.membership.isCurrent(node) ? "asked" : "made";
+      if (peer.ownOffer !== "running") peer.ownOffer = "due";
+      this.#send(node, "ask");
+    }
+    peer.isInStep = peer.theirOffer === "made" && peer.ownOffer === "made";
+  }
+
+  // The budget
+
+  /** Raises the horizon if the tombstones exceed their budget, and tells the peers. */
+  collect(): void {
+    const { tombstones } = this.#parts.sessions.table;
+    const budget = this.#budget();
+    const allowed = Math.max(budget - tombstones.pinnedCount, budget * UNPINNED_SHARE_MIN);
+    const excess = tombstones.count - tombstones.pinnedCount - allowed;
+    if (excess > 0) {
+      this.#raise(tombstones.horizonFor(excess + Math.min(STEP_COUNT_MAX, allowed * STEP_SHARE)));
+    }
+    if (this.#toldMs === this.#history.horizonMs) return;
+    this.#toldMs = this.#history.horizonMs;
+    for (const node of this.#peers.keys()) this.#send(node, "none");
+  }
+
+  /** How many tombstones may stay. */
+  #budget(): number {
+    const { tombstonesMax, tombstonesBytesMax } = this.#context.limits;
+    const { isOn, hasOldPeer } = this.#parts.upgrade;
+    const count = Math.min(tombstonesMax, Math.floor(tombstonesBytesMax / TOMBSTONE_BYTES));
+    if (isOn) return count;
+    return hasOldPeer ? Infinity : count * ROLLBACK_STRETCH;
+  }
+
+  #raise(wantedMs: Millis): void {
+    if (wantedMs <= this.#history.horizonMs) return;
+    const atMs = Math.min(wantedMs, this.#latestHorizonMs());
+    if (atMs > this.#history.horizonMs) this.#set(atMs);
+  }
+
+  /** Requests that began before a logout still need its tombstone, and so do peers that lag. */
+  #latestHorizonMs(): Millis {
+    const { regenerateGraceMs, goneAfterMs } = this.#context.limits;
+    const { pusher, sessions } = this.#parts;
+    let lagMs = 0;
+    for (const node of this.#peers.keys()) lagMs = Math.max(lagMs, pusher.lagMs(node));
+    return Math.max(0, sessions.nowMs() - regenerateGraceMs - Math.min(lagMs, goneAfterMs));
+  }
+
+  #set(atMs: Millis): void {
+    this.#history.horizonMs = atMs;
+    this.#parts.storage.changed(MEMBERS_RECORD);
+    this.#parts.storage.urge(MEMBERS_RECORD);
+  }
+
+  #send(node: NodeId, step: HistoryMessage["step"], all?: HistoryFacts): void {
+    const { membership } = this.#parts;
+    const history = all ?? { horizonMs: this.#history.horizonMs, contacts: [], vanished: [] };
+    if (membership.isCurrent(node)) membership.send(node, { type: "history", history, step });
+  }
+}
+
+const NO_OFFERS = { theirOffer: "unasked", ownOffer: "none" } as const;
+
+function mayBeLoggedOut({ createdAtMs, unknown }: Envelope, horizonMs: Millis): boolean {
+  return createdAtMs < horizonMs && !unknown.has(CUTOFF_FIELD);
+}
