@@ -40,6 +40,7 @@ export type Wish =
       readonly seeds: number;
     }
   | { readonly kind: "membership"; readonly sizes: readonly number[] }
+  | { readonly kind: "year"; readonly days: number; readonly seed: number }
   | { readonly kind: "help" };
 
 /** Someone wrote something that cannot be; the message says what to write. */
@@ -61,12 +62,16 @@ export const USAGE = `npm run sim -- [what]
   --mutants FILE:LINE hunts all mistakes that this line could hold
   --compare COMMIT    gives that core and this one the same inputs, with --seeds (20) --from S (1)
   --membership N,N    measures membership alone, in clusters of so many nodes
+  --year              plays a year of a shop, with --days (365) --seed S (1), and checks that it levels off
 
   --nodes N           clusters of N nodes, in place of what a seed draws
   --override JSON     other parts in place of what a seed draws, such as '{"workload":{"users":1}}'
   --record FILE       with --seed or --scenario: what happens, as lines of JSON
 
 docs/SIMULATOR.md explains the trace, the faults, the checkers and the recording.`;
+
+/** Sessions live for 30 days, and two such spans must follow before anything can be level. */
+const YEAR_DAYS_MIN = 90;
 
 const NODES_MAX = 100;
 
@@ -79,6 +84,14 @@ export function wishOf(words: readonly string[]): Wish {
   const values = parsed(words);
   const { seed, scenario, canary, record, report, minutes, seeds, from } = values;
   if (values.help) return { kind: "help" };
+  if (values.year) {
+    refuse(values, "year", ["days", "seed"]);
+    const days = integer("days", values.days ?? "365");
+    if (days < YEAR_DAYS_MIN)
+      throw new UsageError(`--days takes ${YEAR_DAYS_MIN} or more, not ${days}`);
+    return { kind: "year", days, seed: integer("seed", seed ?? "1") };
+  }
+  if (values.days !== undefined) throw new UsageError("--days needs --year");
   if (values.membership !== undefined) {
     refuse(values, "membership", []);
     return { kind: "membership", sizes: values.membership.split(",").map(sizeOf) };
@@ -140,12 +153,16 @@ const OPTIONS = {
   nodes: { type: "string" },
   override: { type: "string" },
   record: { type: "string" },
+  year: { type: "boolean" },
+  days: { type: "string" },
   help: { type: "boolean" },
 } as const;
 
 type Values = { -readonly [K in keyof typeof OPTIONS]?: string } & { help?: string };
 
-function parsed(words: readonly string[]): Omit<Values, "help"> & { help?: boolean } {
+function parsed(
+  words: readonly string[],
+): Omit<Values, "help" | "year"> & { help?: boolean; year?: boolean } {
   try {
     return parseArgs({ args: [...words], options: OPTIONS, strict: true }).values;
   } catch (error) {

@@ -15,7 +15,8 @@ test.each(["stays", "breaks"])(
     for (let i = 1; i <= list.length; i++) {
       mesh.write("n1", "s", { list: list.slice(0, i) }, "30s").run("50ms");
     }
-    mesh.settle().partition(["n1"], ["n2"]);
+    // A write from just before the cut would be kept for the member that vanishes.
+    mesh.settle().run("15s").partition(["n1"], ["n2"]);
     const isHeld = (): boolean =>
       mesh.cluster.runOn("n1")!.replica.held().includes(sessionIdOf("s"));
     for (let i = 0; i < 30; i++) mesh.touch("n2", "s").run("5s");
@@ -37,7 +38,9 @@ test.each(["stays", "breaks"])(
 test.each(["n1", "n2"])(
   "P1: a write survives when a collected session of %s returns without the writer's last commit",
   (creator) => {
-    const mesh = scenario({ nodes: 3, limits: { goneAfterMs: 15_000, clockMarginMs: 2_000 } });
+    // n2 lacks that commit, so n1 keeps the session until it needs the room.
+    const limits = { goneAfterMs: 15_000, clockMarginMs: 2_000, sessionsMax: 1 };
+    const mesh = scenario({ nodes: 3, limits });
     const useElsewhere = (times: number): void => {
       for (let i = 0; i < times; i++) mesh.touch("n2", "s").touch("n3", "s").run("5s");
     };
@@ -45,7 +48,7 @@ test.each(["n1", "n2"])(
     mesh.reset("n2", "n1").reset("n2", "n3").increment("n1", "s", "views");
     mesh.run("1s").partition(["n1"], ["n3"]);
     useElsewhere(30);
-    mesh.expect("n1", "s", "absent").write("n1", "other", { a: 1 });
+    mesh.write("n1", "other", { a: 1 }).expect("n1", "s", "absent");
 
     mesh.network.mend("n1", "n2");
     mesh.network.mend("n2", "n1");

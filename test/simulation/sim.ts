@@ -9,6 +9,7 @@ import { measureMembership } from "./run-membership.js";
 import { huntMutants } from "./run-mutants.js";
 import { playScenario, replay } from "./run-one.js";
 import { runSeeds } from "./run-seeds.js";
+import { runYear } from "./run-year.js";
 
 /** Says whether all was well. */
 async function grant(wish: Wish): Promise<boolean> {
@@ -30,6 +31,8 @@ async function grant(wish: Wish): Promise<boolean> {
       return huntMutants(wish);
     case "membership":
       return measureMembership(wish.sizes);
+    case "year":
+      return runYear(wish);
     case "help":
       console.info(USAGE);
       return true;

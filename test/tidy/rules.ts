@@ -55,6 +55,7 @@ const CORE_LAYERS = [
   "horizon",
   "room",
   "local-sessions",
+  "future-stamps",
   "pull-batches",
   "reads",
   "lifecycle",

@@ -96,6 +96,8 @@ export interface Limits {
   readonly coldDeltasMax: number;
   /** Removals that a list keeps one by one before they become ranges; 0 keeps all. */
   readonly listRemovalsMax: number;
+  /** Deleted attribute names that a session keeps however old. Beyond it, old ones are forgotten. */
+  readonly deletedNamesMax: number;
   /** @deprecated It has no effect. See `rollbackWindowMs`. */
   readonly rollbackVersionsMax: number;
   /**
@@ -155,6 +157,7 @@ export const DEFAULT_LIMITS: Limits = {
   hotSessionsMax: 50_000,
   coldDeltasMax: 64,
   listRemovalsMax: 2,
+  deletedNamesMax: 64,
   rollbackVersionsMax: 1,
   rollbackWindowMs: 7 * DAY,
   collectIntervalMs: 5 * SECOND,

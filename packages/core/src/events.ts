@@ -242,6 +242,11 @@ export type EventBody =
       /** The cluster has run version 0.5, and is not a new one. */
       readonly wasOld: boolean;
     }
+  | {
+      /** Writes that were stamped while the clock was ahead have been stamped anew. */
+      readonly type: "stamps-repaired";
+      readonly sessions: number;
+    }
   | { readonly type: "drain-started" }
   | {
       readonly type: "drain-finished";

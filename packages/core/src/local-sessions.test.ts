@@ -189,7 +189,13 @@ test("M13: a session that is not held can be destroyed for as long as it could h
   expect(local.destroy(S, { regenerated: true })).toEqual({ status: "committed", seq: 1, rev: 0 });
   const absoluteExpiresAtMs = START_MS + DEFAULT_LIMITS.absoluteMs;
   expect(pushed()).toEqual([
-    { kind: "tombstone", session: S, absoluteExpiresAtMs, regeneratedAtMs: START_MS },
+    {
+      kind: "tombstone",
+      session: S,
+      absoluteExpiresAtMs,
+      regeneratedAtMs: START_MS,
+      destroyedAtMs: START_MS,
+    },
   ]);
   expect(events).toEqual([{ type: "session-destroyed", session: S, origin: "a", law: "M13" }]);
 });

@@ -7,12 +7,13 @@
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { type Bytes, type Hlc, HLC_ZERO, hlcAfter, type Millis, type SessionId } from "./ids.js";
+import { type Bytes, type Hlc, HLC_ZERO, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { Room, type RoomLimit } from "./room.js";
+import { fieldsToForget } from "./session/deleted-names.js";
 import type { Operation } from "./session/diff.js";
 import { withLazyDigest } from "./session/digests.js";
 import {
@@ -22,6 +23,7 @@ import {
   counterWriterIn,
   createEnvelope,
   expiresAtMs,
+  hasLifeAfter,
   type Lifetime,
   lifetimeAt,
   NO_STAMP,
@@ -36,6 +38,7 @@ import { generationsIn, hasGenerations, isDeleted } from "./session/generations.
 import { type Session, SessionDocument } from "./session/session.js";
 import { readSnapshot, type Snapshot, type View } from "./session/view.js";
 import type { Storage } from "./storage.js";
+import type { Upgrade } from "./upgrade.js";
 
 /** A copy of a live session, or the reason why there is none. */
 export type ReadResult =
@@ -112,7 +115,7 @@ export class SessionState {
     this.root = root;
     this.#session = session;
     this.#envelope = session.envelope;
-    this.#stateVector = session.stateVector;
+    this.#stateVector = session.digestedUnder(session);
     this.#digest = session.knownDigest;
   }
 
@@ -251,6 +254,7 @@ export class LocalSessions {
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
   readonly #storage: Storage;
+  readonly #upgrade: Upgrade;
 
   constructor(
     context: Context,
@@ -258,12 +262,14 @@ export class LocalSessions {
     sessions: ReplicatedSessions,
     pusher: Pusher,
     storage: Storage,
+    upgrade: Upgrade,
   ) {
     this.#context = context;
     this.room = new Room(context, membership, sessions, pusher);
     this.#sessions = sessions;
     this.#pusher = pusher;
     this.#storage = storage;
+    this.#upgrade = upgrade;
   }
 
   blank(): Snapshot {
@@ -302,8 +308,7 @@ export class LocalSessions {
     if (limit) return { status: "full", limit };
 
     const session = known ?? this.#create(id, birth ?? {});
-    const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);
-    this.#sessions.sawClock(hlc);
+    const hlc = this.#sessions.nextHlc(session.hlcMax);
     const seen = known ? known.hlcMax : HLC_ZERO;
     const wanted = { operations, idleMs, fields: change.fields, generation };
     const writes = intoGeneration(wanted, session.unknown, { hlc, seen, nowMs });
@@ -320,6 +325,9 @@ export class LocalSessions {
       const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }
+    const forgot =
+      this.#upgrade.isOn && fieldsToForget(table.use(session).deletedNames, nowMs, limits);
+    if (forgot) fields = new Map([...forgot, ...(fields ?? [])]);
     const item = table.commit(session, {
       operations: writes.operations,
       removalsMax: limits.listRemovalsMax,
@@ -370,6 +378,17 @@ export class LocalSessions {
     return { status: "committed", seq, rev: 0 };
   }
 
+  /** Writes again what a clock stamped after `limit`, while it was wrong. */
+  restamp(session: Session, limit: Hlc): void {
+    const { table } = this.#sessions;
+    // A stand-in is named after its clock. It gives way to the original, which the peers have.
+    if (hasLifeAfter(session, limit)) return table.drop(session.id, "idle");
+    const operations = table.restamp(session, limit, this.#sessions.nextHlc());
+    // The changes in the log have the former stamps, and are not sent any more.
+    if (session.firstSeq > 0) session.firstSeq = this.#pusher.log.headSeq + 1;
+    this.commit(session.id, { operations, fields: new Map(), isVital: true });
+  }
+
   #push(item: Item): number {
     const seq = this.#pusher.push(item);
     this.#storage.committed(item.session, seq);
@@ -409,8 +428,7 @@ export class LocalSessions {
 
   #create(session: SessionId, birth: Birth): Session {
     const { limits, writer } = this.#context.config;
-    const hlc = hlcAfter(this.#context.wallMs(), this.#sessions.hlc);
-    this.#sessions.sawClock(hlc);
+    const hlc = this.#sessions.nextHlc();
     const envelope = createEnvelope({
       nowMs: this.#sessions.nowMs(),
       idleMs: lifeMs(birth.idleMs, limits.idleMs),

@@ -21,6 +21,7 @@ import {
   type Timer,
 } from "./context.js";
 import type { MemberState } from "./events.js";
+import { FutureStamps } from "./future-stamps.js";
 import { type HistoryStatus, Horizon } from "./horizon.js";
 import type { Bytes, LinkId, Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { Drain, Filling, type FillingStatus } from "./lifecycle.js";
@@ -110,6 +111,7 @@ export class Replica {
   readonly #acks: Acks;
   readonly #local: LocalSessions;
   readonly #pullBatches: PullBatches;
+  readonly #futureStamps: FutureStamps;
   readonly #pulls: Pulls;
   readonly #freshness: Freshness;
   readonly #sharing: Sharing;
@@ -151,7 +153,15 @@ export class Replica {
     });
     this.#follower = new Follower(context, membership, storage);
     this.#acks = new Acks(context, membership, this.#pusher, storage);
-    this.#local = new LocalSessions(context, membership, sessions, this.#pusher, storage);
+    this.#local = new LocalSessions(
+      context,
+      membership,
+      sessions,
+      this.#pusher,
+      storage,
+      this.#upgrade,
+    );
+    this.#futureStamps = new FutureStamps(context, membership, sessions, this.#local);
     this.#pullBatches = new PullBatches(context, membership, sessions);
     this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
     this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
@@ -415,6 +425,7 @@ export class Replica {
   #peerUp({ peer, writer, formerWriter }: Greeted, hello: HelloMessage): void {
     this.#upgrade.peerUp(peer, hello);
     this.#horizon.peerUp(peer, writer);
+    this.#futureStamps.repair();
     if (formerWriter !== writer) {
       // A new process starts empty.
       this.#forgetProcess(peer, formerWriter);
@@ -510,6 +521,7 @@ export class Replica {
     if (this.#membership.suspectSilent()) this.#trustChanged();
     for (const { peer, writer } of this.#membership.tick()) this.#forgetProcess(peer, writer);
     this.#upgrade.tick();
+    this.#futureStamps.repair();
     this.#sessions.table.tick();
     this.#local.tick();
     this.#ranges.tick();
@@ -763,6 +775,7 @@ export class Replica {
       seeds: membership.seeds(),
       upgrade: this.#upgrade.status,
       clockOffsetMs,
+      stampsAheadMs: this.#futureStamps.aheadMs,
       isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
       members: this.members,
       seq: this.seq,
@@ -865,6 +878,8 @@ export interface ReplicaStatus {
   readonly upgrade: UpgradeStatus;
   /** How far the cluster's median clock is ahead of this node's. */
   readonly clockOffsetMs: Millis;
+  /** How far writes here are stamped ahead, while peers would refuse them. Otherwise 0. */
+  readonly stampsAheadMs: Millis;
   /** Whether the offset is within `clockMarginMs`. */
   readonly isClockSafe: boolean;
   readonly members: readonly MemberStatus[];

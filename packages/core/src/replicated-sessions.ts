@@ -5,6 +5,7 @@ import {
   type Bytes,
   type Hlc,
   HLC_ZERO,
+  hlcAfter,
   hlcFromMillis,
   hlcToMillis,
   type Millis,
@@ -63,6 +64,8 @@ export class ReplicatedSessions {
   readonly replaced: ReplacedCopies;
   /** The highest clock that this node has made or followed. */
   hlc: Hlc = HLC_ZERO;
+  /** The highest clock in any session here, however far ahead. */
+  highestHlc: Hlc = HLC_ZERO;
   readonly #context: Context;
   readonly #membership: Membership;
 
@@ -82,8 +85,32 @@ export class ReplicatedSessions {
 
   /** Follows a clock within the margin. One further ahead only raises the sessions it wrote to. */
   sawClock(hlc: Hlc): void {
-    const bound = hlcFromMillis(this.#context.wallMs() + this.#context.limits.clockMarginMs);
-    if (hlc > this.hlc && hlc <= bound) this.hlc = hlc;
+    if (hlc > this.highestHlc) this.highestHlc = hlc;
+    if (hlc <= this.hlc) return;
+    if (hlc <= hlcFromMillis(this.#stampMs() + this.#context.limits.clockMarginMs)) this.hlc = hlc;
+  }
+
+  /** The clock of a local write to a session whose highest clock is `seen`. */
+  nextHlc(seen?: Hlc): Hlc {
+    const nowMs = this.#stampMs();
+    // What this node followed while its time was ahead must not outlast the correction.
+    const isAhead = hlcToMillis(this.hlc) > nowMs + 2 * this.#context.limits.clockMarginMs;
+    if (isAhead) this.hlc = HLC_ZERO;
+    const hlc = hlcAfter(nowMs, this.hlc, seen);
+    this.sawClock(hlc);
+    return hlc;
+  }
+
+  /**
+   * The cluster's time. Of two nodes either can be wrong, so if one would refuse the other's stamps,
+   * both use the earlier clock.
+   */
+  #stampMs(): Millis {
+    const membership = this.#membership;
+    const nowMs = this.nowMs();
+    const slowestMs = this.#context.wallMs() - membership.clockAheadMs();
+    const isDisputed = nowMs - slowestMs > this.#context.limits.clockAheadMsMax;
+    return isDisputed && membership.roster.trusted().length === 1 ? slowestMs : nowMs;
   }
 
   // From peers

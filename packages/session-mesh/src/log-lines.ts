@@ -61,6 +61,10 @@ export const LOG_LINES = {
     problem: "The clock of {node} is {off}, so it is not ready.",
     remedy: "Set the clock, for example with NTP.",
   },
+  SM_FUTURE_STAMPS: {
+    problem: "{node} holds writes that are stamped {ahead} ahead of its clock, so it is not ready.",
+    remedy: "Set its clock and let it reach another node. It then repairs them: keep its storage.",
+  },
   SM_NO_SEED_REACHED: {
     problem: "Could not reach any seed ({failures}). This node runs alone.",
     remedy: "If other nodes are running, check their addresses and the firewall.",

@@ -398,6 +398,7 @@ export class Mesh {
 
   #emit(body: EventBody, atMs: Millis): void {
     this.problems.hear(body);
+    this.#log.hear(body);
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
     // Not a copy: copying would compute `digest`, which few listeners read.

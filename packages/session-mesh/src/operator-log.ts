@@ -1,4 +1,5 @@
 /** Writes a node's log lines, as plain text. */
+import type { EventBody } from "@session-mesh/core";
 import { logLine } from "./log-lines.js";
 
 /** Characters that end a line or steer a terminal. */
@@ -24,6 +25,17 @@ export class OperatorLog {
   failed(what: string, error: unknown): void {
     const trace = error instanceof Error ? (error.stack ?? error.message) : String(error);
     this.#write(`[session-mesh] ${this.#node}: ${what}\n${trace}`);
+  }
+
+  /** Logs the changes that cannot be undone, and that no standing problem announces. */
+  hear(event: EventBody): void {
+    if (event.type === "upgrade-switched" && event.isOn && event.wasOld) {
+      this.say("The upgrade is complete: nodes of version 0.5 are refused from now on.");
+    } else if (event.type === "stamps-repaired") {
+      this.say(
+        `Repaired writes from a clock that was ahead. Sessions affected: ${event.sessions}.`,
+      );
+    }
   }
 
   /** A listener of the app threw: said once, for it may hear thousands of events a second. */

@@ -1,5 +1,6 @@
 /** Whether a node may have traffic: a judgement of facts, without a clock or a socket. */
 import type { Refusal, ReplicaStatus } from "@session-mesh/core";
+import { LOG_LINES } from "./log-lines.js";
 import type { Problem } from "./observe/finding.js";
 
 /** Whether a node may have traffic, and if not, why. */
@@ -35,7 +36,8 @@ type Status = Pick<
   ReplicaStatus,
   | ("hasJoined" | "refusals" | "isClockSafe" | "clockOffsetMs" | "isDraining" | "members")
   | "filling"
->;
+> &
+  Partial<Pick<ReplicaStatus, "stampsAheadMs">>;
 
 interface Obstacle {
   readonly reason: string;
@@ -76,6 +78,12 @@ export function judgeReadiness(status: Status, facts: ReadinessFacts): Verdict {
     obstacles.push({
       reason: `the clock is ${offMs} ms off the other nodes'`,
       remedy: REMEDIES.clock,
+    });
+  }
+  if (status.stampsAheadMs) {
+    obstacles.push({
+      reason: `writes here are stamped ${status.stampsAheadMs} ms ahead of the clock`,
+      remedy: LOG_LINES.SM_FUTURE_STAMPS.remedy,
     });
   }
   obstacles.push(...joinObstacles(status, facts));

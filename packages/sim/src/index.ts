@@ -41,4 +41,5 @@ export { FAULTS } from "./faults/nemesis.js";
 export { CODES, NEXT_MESSAGE, nextVersion, type NextVersionOptions } from "./next/next-version.js";
 export { runSeed, runSeedUntil, type StoppedRun } from "./run-seed.js";
 export { CONVERGENCE_MS_MAX, type RunOptions } from "./swarm.js";
+export { type DayReport, playYear, type YearOptions, type YearReport } from "./year/year.js";
 export { drawOptions, type SwarmOptions } from "./swarm-draw.js";

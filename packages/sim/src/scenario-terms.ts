@@ -68,6 +68,8 @@ export function clusterOptionsOf(options: ScenarioOptions): ClusterOptions {
 /** What a session's id says of it. */
 export interface Asked {
   readonly bornAtMs?: Millis;
+  /** Wait for every peer, even if a copy is here. */
+  readonly thorough?: boolean;
 }
 
 /** What a session must be: plain data, or how it ended. */

@@ -101,8 +101,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/local-sessions.ts`,
-        find: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc, session.hlcMax);",
-        replace: "hlcAfter(this.#context.wallMs(), this.#sessions.hlc);",
+        find: "nextHlc(session.hlcMax);",
+        replace: "nextHlc();",
       },
       {
         file: `${CORE}/session/session.ts`,

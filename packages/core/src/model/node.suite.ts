@@ -125,8 +125,8 @@ export class TestRuntime implements Runtime {
     const repair = { context, membership, sessions, retention, outboxes };
     const audits = new Audits(repair, new Responder(repair));
     const pusher = new Pusher(context, membership, sessions, audits);
-    const local = new LocalSessions(context, membership, sessions, pusher, storage);
     const upgrade = new Upgrade(context, membership, storage);
+    const local = new LocalSessions(context, membership, sessions, pusher, storage, upgrade);
     const persister = new Persister(context, membership, sessions, storage, upgrade);
     const { roster } = membership;
     return { context, roster, storage, sessions, persister, retention, pusher, local };

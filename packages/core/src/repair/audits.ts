@@ -82,11 +82,6 @@ export class Audits {
     return !this.#wasPaused && this.#compared.has(peer) && this.#membership.roster.isTrusted(peer);
   }
 
-  /** Whether a peer was compared with this node, and nothing has come between them since. */
-  hasCompared(peer: NodeId): boolean {
-    return !this.#wasPaused && this.#compared.has(peer) && this.#membership.roster.isTrusted(peer);
-  }
-
   /** Peers stop waiting for a paused node, so their changes may have piled up. */
   get #wasPaused(): boolean {
     return this.#membership.stallMs > 0;

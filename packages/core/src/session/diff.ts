@@ -43,6 +43,8 @@ export type Operation =
   | { readonly kind: "set"; readonly key: string; readonly content: Content }
   /** Deletes the entry at the path. A list element is removed for good, with all its parts. */
   | { readonly kind: "clear"; readonly key: string }
+  /** Writes an entry again as it is, under a new stamp. */
+  | { readonly kind: "repeat"; readonly key: string; readonly payload: unknown }
   /** Adds an element to the list at `key`. */
   | {
       readonly kind: "insert";

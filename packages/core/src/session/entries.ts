@@ -14,7 +14,8 @@ import { assert } from "../errors.js";
 import type { Law } from "../events.js";
 import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
-import { HLC_LIMIT, type StoredEntry } from "./codec.js";
+import { HLC_LIMIT, type StoredEntry, type WriterRange } from "./codec.js";
+import type { DeletedNames } from "./deleted-names.js";
 import { isCounterWriter, versionOf } from "./envelope.js";
 import {
   parseKey,
@@ -71,6 +72,8 @@ class ParsedEntry {
   memo: View["memo"];
   /** Whether there is a branch at its key. It spares most writes a search for one. */
   hasBranch = false;
+  /** It deletes an attribute, and not a list element. */
+  readonly isDeletedName: boolean;
   readonly #rev: number;
   readonly #seen: VersionVector | undefined;
   /** Undefined if the other fields reproduce it. */
@@ -85,6 +88,7 @@ class ParsedEntry {
     this.writer = stored.writer;
     this.clock = stored.clock;
     this.leaf = leaf;
+    this.isDeletedName = step.kind === "field" && leaf.kind === "cleared";
     this.#rev = context?.rev ?? 0;
     this.#seen = context?.seen;
     const isExact =
@@ -183,6 +187,9 @@ export class Entries extends Map<string, ParsedEntry> {
   droppedCount = 0;
   /** A lower bound on the size of the long values that were overwritten. */
   overwrittenBytes = 0;
+  /** A sum over the ids of the entries in the map. */
+  idSum = 0;
+  readonly #deleted = { count: 0, hlcMin: Infinity };
   #keptCount = 0;
   readonly #root = new Branch(ROOT_KEY);
   /** Undefined in a session of scalars. */
@@ -194,6 +201,58 @@ export class Entries extends Map<string, ParsedEntry> {
   get overheadBytes(): number {
     const branches = this.#branches?.size ?? 0;
     return DOCUMENT_BYTES + this.#keptCount * ENTRY_BYTES + branches * BRANCH_BYTES;
+  }
+
+  get deletedNames(): DeletedNames {
+    return this.#deleted;
+  }
+
+  override set(key: string, entry: ParsedEntry): this {
+    this.#account(this.get(key), -1);
+    this.#account(entry, 1);
+    return super.set(key, entry);
+  }
+
+  override delete(key: string): boolean {
+    this.#account(this.get(key), -1);
+    return super.delete(key);
+  }
+
+  #account(entry: ParsedEntry | undefined, sign: 1 | -1): void {
+    if (!entry) return;
+    const mixed = Math.imul(entry.writer ^ Math.imul(entry.clock + 1, 0x9e37_79b9), 0x85eb_ca6b);
+    this.idSum = (this.idSum + sign * Math.imul(mixed ^ (mixed >>> 15), 0xc2b2_ae35)) >>> 0;
+    if (!entry.isDeletedName) return;
+    this.#deleted.count += sign;
+    this.#deleted.hlcMin = Math.min(this.#deleted.hlcMin, entry.hlc);
+  }
+
+  /** The deletions of names up to a clock, with what is left of the lists that had these names. */
+  deletionsUpTo(hlc: Hlc): Set<StoredEntry> {
+    const found = new Set<StoredEntry>();
+    for (const deletion of this.values()) {
+      if (!deletion.isDeletedName || deletion.hlc > hlc) continue;
+      found.add(deletion);
+      const { slots = [], ranges = [] } = this.#branches?.get(deletion.key) ?? {};
+      const removals = slots.filter(({ isRemoved }) => isRemoved).map(({ key }) => this.get(key));
+      for (const entry of [...removals, ...ranges.map((range) => range.entry)]) {
+        if (entry && entry.hlc <= hlc) found.add(entry);
+      }
+    }
+    return found;
+  }
+
+  /** The attributes and list elements that these ranges of a copy cover, and do not contain. */
+  missingFrom(ranges: readonly WriterRange[]): Set<StoredEntry> {
+    const copies = new Map(
+      ranges.map((range) => [range.writer, { range, has: new Set(range.entries.map(clockOf)) }]),
+    );
+    const isMissing = ({ writer, clock }: StoredEntry): boolean => {
+      const copy = copies.get(writer);
+      if (!copy || copy.has.has(clock)) return false;
+      return clock >= copy.range.fromInclusive && clock < copy.range.toExclusive;
+    };
+    return new Set([...this.values()].filter(isMissing));
   }
 
   /** Adds an entry. With a `context`, returns the concurrent write that it met, if any. */
@@ -484,6 +543,8 @@ export class Entries extends Map<string, ParsedEntry> {
     return items.sort((a, b) => ((a.rank as string) < (b.rank as string) ? -1 : 1));
   }
 }
+
+const clockOf = ({ clock }: StoredEntry): number => clock;
 
 function longValueLength(leaf: Leaf): number {
   const value = leaf.kind === "scalar" ? leaf.value : null;

@@ -277,6 +277,19 @@ export function envelopeHlcMax({ idleStamp, unknown }: Partial<Envelope>): Hlc {
   return hlc;
 }
 
+/** The envelope with `hlc` in place of stamps after `limit`. The session's end does not move. */
+export function withoutStampsAfter(envelope: Envelope, limit: Hlc, hlc: Hlc): Envelope {
+  const lowered = (stamp: Stamp): Stamp => (stamp.hlc > limit ? { ...stamp, hlc } : stamp);
+  const fields = [...envelope.unknown].map(
+    ([name, field]) => [name, { ...field, stamp: lowered(field.stamp) }] as const,
+  );
+  return replaced(envelope, {
+    createdAtMs: Math.min(envelope.createdAtMs, hlcToMillis(hlc)),
+    idleStamp: lowered(envelope.idleStamp),
+    unknown: fields.length > 0 ? new Map(fields) : NO_FIELDS,
+  });
+}
+
 // Merging (M10)
 
 /** The envelope of a session that a peer created, or undefined if the delta is not its first. */
@@ -616,6 +629,11 @@ export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): bool
   if (counter === writer) return true;
   const life = counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
   return life <= hlc;
+}
+
+/** Whether a life began after this clock. */
+export function hasLifeAfter({ unknown }: Pick<Envelope, "unknown">, hlc: Hlc): boolean {
+  return hasLives(unknown) && livesIn(unknown).some(({ since }) => since > hlc);
 }
 
 export function hasLives(fields: Fields): boolean {

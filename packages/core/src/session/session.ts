@@ -38,6 +38,7 @@ import {
   unpackSession,
   type UpdateFormat,
 } from "./codec.js";
+import { type DeletedNames, forgottenUpTo } from "./deleted-names.js";
 import type { Operation } from "./diff.js";
 import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js";
 import { Entries, type Merge } from "./entries.js";
@@ -57,6 +58,7 @@ import {
   sizeOfFields,
   versionOf,
   withChange,
+  withoutStampsAfter,
   withTouch,
   withVersion,
 } from "./envelope.js";
@@ -81,7 +83,13 @@ import {
   slotPayload,
   totalsPayload,
 } from "./values.js";
-import { type Snapshot, type UpdateContext, type View, readSnapshot } from "./view.js";
+import {
+  compareEntries,
+  type Snapshot,
+  type UpdateContext,
+  type View,
+  readSnapshot,
+} from "./view.js";
 
 /** Only `applied` changes the document. `gap` means that an earlier update is missing. */
 export type ApplyVerdict = "applied" | "known" | "gap" | "rejected";
@@ -112,6 +120,7 @@ export class SessionDocument {
   documentHlcMax: Hlc = HLC_ZERO;
   /** Undefined while the document is not loaded. */
   #entries: Entries | undefined;
+  #unloadedIdSum = 0;
   /** The results of `root`, `encode` and `rootSince`, until the next change. */
   #root: View | undefined;
   #encoded: Uint8Array | undefined;
@@ -143,6 +152,7 @@ export class SessionDocument {
 
   /** Releases the entries and the value. The vector and the clock stay. */
   protected unload(): void {
+    this.#unloadedIdSum = this.#entries?.idSum ?? this.#unloadedIdSum;
     this.#entries = this.#root = this.#encoded = this.#recent = this.#merged = undefined;
   }
 
@@ -167,6 +177,49 @@ export class SessionDocument {
     const bytes = entries.overwrittenBytes;
     entries.overwrittenBytes = 0;
     return bytes;
+  }
+
+  get deletedNames(): DeletedNames {
+    return this.#loaded.deletedNames;
+  }
+
+  /** What the digest covers of the document. If it forgets names, the vector alone says too little. */
+  digestedUnder(envelope: Pick<Envelope, "unknown">): readonly number[] {
+    if (forgottenUpTo(envelope) === undefined) return this.stateVector;
+    return [...this.stateVector, this.#entries?.idSum ?? this.#unloadedIdSum];
+  }
+
+  /** Drops the deletions up to a clock. Returns whether the document was rebuilt. */
+  protected forgetUpTo(hlc: Hlc): boolean {
+    if (this.deletedNames.hlcMin > hlc) return false;
+    this.#drop(this.#loaded.deletionsUpTo(hlc));
+    return true;
+  }
+
+  /**
+   * Moves the entries that are stamped after `limit` to `hlc`. Returns the operations that write them
+   * again, since a peer may hold them with another stamp.
+   */
+  protected lowerStamps(limit: Hlc, hlc: Hlc): Operation[] {
+    const isAhead = ({ raw }: StoredEntry): boolean => rawClock(raw) > limit;
+    const ahead = [...this.#loaded.values()].filter(isAhead).sort(compareEntries);
+    const all = this.#loaded.list().map((entry) => {
+      const { writer, clock, raw } = entry;
+      return isAhead(entry) ? { writer, clock, raw: (raw as unknown[]).with(1, hlc) } : entry;
+    });
+    this.#rebuild(all);
+    this.documentHlcMax = all.reduce((max, { raw }) => Math.max(max, rawClock(raw)) as Hlc, hlc);
+    return ahead.map(({ key, raw }) => ({ kind: "repeat", key, payload: (raw as unknown[])[2] }));
+  }
+
+  #drop(entries: ReadonlySet<StoredEntry>): void {
+    this.#rebuild(this.#loaded.list().filter((entry) => !entries.has(entry)));
+  }
+
+  #rebuild(entries: readonly StoredEntry[]): void {
+    this.#entries = new Entries();
+    for (const entry of entries) this.#entries.add(entry);
+    this.#root = this.#encoded = this.#recent = undefined;
   }
 
   /** The next commit must be above this clock. */
@@ -271,8 +324,16 @@ export class SessionDocument {
     return encodeAppended({ writer, clock, entries });
   }
 
-  /** Merges an untrusted update and never throws. Merges are reported only with a `context`. */
-  apply(update: Uint8Array, format: UpdateFormat, context?: UpdateContext): Applied {
+  /**
+   * Merges an untrusted update and never throws. Merges are reported only with a `context`. With
+   * `removes`, the entries that the update covers and lacks are dropped.
+   */
+  apply(
+    update: Uint8Array,
+    format: UpdateFormat,
+    context?: UpdateContext,
+    removes = false,
+  ): Applied {
     const parsed = parseUpdate(update, format, context?.hlc);
     const merges: Merge[] = [];
     if (!parsed) return { verdict: "rejected", merges };
@@ -282,7 +343,9 @@ export class SessionDocument {
       if (fromInclusive > known) return { verdict: "gap", merges };
       if (toExclusive > known) isNews = true;
     }
-    if (!isNews) return { verdict: "known", merges };
+    const missing = removes ? this.#loaded.missingFrom(parsed) : undefined;
+    if (missing?.size) this.#drop(missing);
+    else if (!isNews) return { verdict: "known", merges };
     for (const { writer, toExclusive, entries } of parsed) {
       const known = versionOf(this.stateVector, writer);
       for (const entry of entries) {
@@ -511,6 +574,14 @@ export class Session extends SessionDocument {
     return sent;
   }
 
+  /** Moves all stamps after `limit` to `hlc`. Returns the operations that the next commit needs. */
+  restamp(limit: Hlc, hlc: Hlc): Operation[] {
+    const operations = this.open().lowerStamps(limit, hlc);
+    this.advance(withoutStampsAfter(this, limit, hlc));
+    this.#measure();
+    return operations;
+  }
+
   // Changes from peers
 
   /**
@@ -537,12 +608,13 @@ export class Session extends SessionDocument {
   }
 
   /** Merges the document of a whole copy. The caller joins the envelopes. */
-  applyState({ update, hlcMax }: StateItem): Applied {
+  applyState({ update, hlcMax, envelope }: StateItem): Applied {
     const wasHot = this.isHot;
     let result: Applied;
     if (wasHot || this.packed) {
       const context = { writer: NO_WRITER, rev: 0, seen: EMPTY_VECTOR, hlc: hlcMax };
-      result = this.open().apply(update, 2, context);
+      const forgets = (forgottenUpTo(this) ?? forgottenUpTo(envelope)) !== undefined;
+      result = this.open().apply(update, 2, context, forgets);
       if (result.verdict === "applied") this.#documentChanged(update.length);
       if (!wasHot) this.close();
     } else {
@@ -606,14 +678,23 @@ export class Session extends SessionDocument {
 
   /** Ends a change: the digest and the record are out of date. */
   markChanged(elapsedMs: Millis): void {
+    this.#forgetNames();
     this.changedAtMs = elapsedMs;
     this.isRecorded = false;
     this.knownDigest = undefined;
   }
 
+  #forgetNames(): void {
+    const hlc = forgottenUpTo(this);
+    if (hlc === undefined) return;
+    const wasHot = this.isHot;
+    if (this.open().forgetUpTo(hlc)) this.#measure();
+    if (!wasHot) this.close();
+  }
+
   /** Computed on the first read after a change. */
   get digest(): Digest {
-    return (this.knownDigest ??= this.digestOf(this.stateVector, this));
+    return (this.knownDigest ??= this.digestOf(this.digestedUnder(this), this));
   }
 
   /** Gives an event the digest of this moment, without computing it unless it is read. */
@@ -629,8 +710,9 @@ export class Session extends SessionDocument {
 
   /** A function that computes the digest of this moment. */
   lazyDigest(): () => Digest {
-    const { knownDigest, stateVector, envelope } = this;
-    return () => knownDigest ?? this.digestOf(stateVector, envelope);
+    const { knownDigest, envelope } = this;
+    const digested = this.digestedUnder(envelope);
+    return () => knownDigest ?? this.digestOf(digested, envelope);
   }
 
   /** The digest of this session when it had this vector and envelope. */
@@ -643,6 +725,8 @@ export class Session extends SessionDocument {
 
   /** Whether so many deltas wait that the document is better opened. More are likely to come. */
   shouldTurnHot(deltasMax: number): boolean {
+    // Its digest needs the open document after each change.
+    if (forgottenUpTo(this) !== undefined) return true;
     const deltaCount = this.packed?.deltaCount ?? 0;
     return deltaCount > deltasMax || (deltaCount > 2 && this.#hasGrownBy(COLD_ADDED_BYTES));
   }
@@ -681,8 +765,12 @@ export class Session extends SessionDocument {
       this.measuredBytes = Math.max(0, this.measuredBytes + this.addedBytes);
       this.addedBytes = 0;
     }
-    if (!this.#hasGrownBy(HOT_ADDED_BYTES)) return;
-    // Encoding leaves out overwritten entries, so they stop counting against the limits.
+    if (this.#hasGrownBy(HOT_ADDED_BYTES)) this.#measure();
+  }
+
+  /** Encoding leaves out overwritten entries, so they stop counting against the limits. */
+  #measure(): void {
+    this.packed = undefined;
     this.measuredBytes = PackedDocument.lengthOf(this.encode());
     this.addedBytes = 0;
   }
@@ -756,6 +844,8 @@ class CommitBuilder {
         return this.#content(key, operation.content);
       case "clear":
         return this.#push(key);
+      case "repeat":
+        return this.#push(key, operation.payload);
       case "insert":
         return this.#insert(key, operation.position, operation.content);
       case "move":

@@ -35,6 +35,7 @@ import type {
 } from "../messages.js";
 import type { Storage } from "../storage.js";
 import { changedAtIn, digestIn, lifetimesIn } from "./codec.js";
+import type { Operation } from "./diff.js";
 import {
   type AuditElement,
   type Digest,
@@ -68,7 +69,7 @@ import { Tombstones } from "./tombstones.js";
 export const DIRTY_SESSIONS_MAX = 16_384;
 /** Each of these slices takes a few milliseconds. */
 const FLUSHES_PER_TICK = 1_024;
-const TOMBSTONES_PER_TICK = 4_096;
+const TOMBSTONES_PER_TICK = 8_192;
 const IDLE_BYTES_PER_TICK = 4 * 1_024 * 1_024;
 const EXPIRY_CHECKS_PER_SLICE = 1_000;
 /** A sweep ends early when it has met this many expired sessions that must stay. */
@@ -246,6 +247,13 @@ export class SessionTable {
     } as const;
     this.#context.emit(session.withDigest(event, this.#context));
     return item;
+  }
+
+  /** Moves a session's stamps after `limit` to `hlc`. Returns what must be committed again. */
+  restamp(session: Session, limit: Hlc, hlc: Hlc): Operation[] {
+    const operations = this.use(session).restamp(limit, hlc);
+    this.#changed(session);
+    return operations;
   }
 
   /** Notes a use. Returns the delta to push if it falls into a new quantum. */
@@ -506,7 +514,7 @@ export class SessionTable {
   forgetTombstonesBefore(horizonMs: Millis): void {
     const forgotten: SessionId[] = [];
     for (let partition = 0; partition < PARTITION_COUNT; partition++) {
-      if (forgotten.length >= Math.max(TOMBSTONES_PER_TICK, this.tombstones.count / 256)) break;
+      if (forgotten.length >= TOMBSTONES_PER_TICK) break;
       for (const id of this.tombstones.before(partition, horizonMs)) forgotten.push(id);
     }
     this.#forgetTombstones(forgotten);
@@ -784,7 +792,7 @@ export class SessionTable {
       for (const { session: id, digest } of this.elementsOf(partition)) {
         const item = this.toItem(id);
         const state = item?.kind === "state" ? item : undefined;
-        const vector = state && SessionDocument.hydrate(state.update).stateVector;
+        const vector = state && SessionDocument.hydrate(state.update).digestedUnder(state.envelope);
         const expected = vector ? this.digester.ofSession(id, vector, state.envelope) : digest;
         fresh.change(id, undefined, expected);
         copies.set(id, { digest: hexOf(digest), bytes: state?.update.length ?? 0 });

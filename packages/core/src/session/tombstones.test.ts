@@ -1,12 +1,34 @@
-/** Tombstones join by maximum and are kept until every copy is dead. */
+/** Tombstones join by maximum, take little memory, and are found by their end and their age. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { partitionOf, type SessionId } from "../ids.js";
+import { createPrng } from "../context.js";
+import { PARTITION_COUNT, partitionOf, type SessionId, sessionIdFrom } from "../ids.js";
 import { sessionId } from "./model/table.suite.js";
-import { Tombstones } from "./records.js";
+import { type DatedTombstone, TOMBSTONE_BYTES, Tombstones } from "./tombstones.js";
 
 const S = sessionId(1);
-const tombstone = fc.record({ absoluteExpiresAtMs: fc.nat(5), regeneratedAtMs: fc.nat(5) });
+const NOW_MS = 1_800_000_000_001;
+const time = fc.oneof(fc.nat(3), fc.constantFrom(NOW_MS, NOW_MS + 0.5, 2 ** 44 + 1, 2 ** 50));
+const tombstone = fc.record({
+  absoluteExpiresAtMs: time,
+  regeneratedAtMs: time,
+  destroyedAtMs: time,
+});
+
+const at = (destroyedAtMs: number, absoluteExpiresAtMs = NOW_MS): DatedTombstone => ({
+  absoluteExpiresAtMs,
+  regeneratedAtMs: 0,
+  destroyedAtMs,
+});
+
+function randomIds(count: number): SessionId[] {
+  const random = createPrng(1);
+  const words = (): number[] => [30, 30, 30, 30, 12].map((bits) => random.range(0, 2 ** bits));
+  return Array.from({ length: count }, () => sessionIdFrom(words()));
+}
+
+const before = (tombstones: Tombstones, horizonMs: number): SessionId[] =>
+  Array.from({ length: PARTITION_COUNT }, (_, each) => tombstones.before(each, horizonMs)).flat();
 
 test("M9, M13: tombstones merge to the same result in any order and with repetitions", () => {
   const property = fc.property(fc.array(tombstone, { minLength: 1, maxLength: 8 }), (news) => {
@@ -16,6 +38,7 @@ test("M9, M13: tombstones merge to the same result in any order and with repetit
     const joined = {
       absoluteExpiresAtMs: Math.max(...news.map((each) => each.absoluteExpiresAtMs)),
       regeneratedAtMs: Math.max(...news.map((each) => each.regeneratedAtMs)),
+      destroyedAtMs: Math.max(...news.map((each) => each.destroyedAtMs)),
     };
     expect(forward.get(S)).toEqual(joined);
     expect(backward.get(S)).toEqual(joined);
@@ -25,16 +48,56 @@ test("M9, M13: tombstones merge to the same result in any order and with repetit
   fc.assert(property, { numRuns: 200 });
 });
 
+test("holds what a map holds while it grows and shrinks, with ids that differ in one character", () => {
+  const random = createPrng(2);
+  const ids = [...S].flatMap((_, i) =>
+    [..."AB_z9"].map((char) => [...S].with(i, char).join("") as SessionId),
+  );
+  const [tombstones, model] = [new Tombstones(), new Map<SessionId, DatedTombstone>()];
+  for (let step = 0; step < 20_000; step++) {
+    const id = random.pick(ids);
+    if (random.chance(step % 4_000 < 2_000 ? 0.9 : 0.1)) {
+      tombstones.add(id, at(step));
+      model.set(id, at(step));
+    } else {
+      tombstones.remove(id);
+      model.delete(id);
+    }
+    if (step % 500 !== 0) continue;
+    const visited = new Map<SessionId, DatedTombstone>();
+    for (let each = 0; each < PARTITION_COUNT; each++) {
+      tombstones.visit(each, (session, found) => visited.set(session, found));
+    }
+    expect(visited).toEqual(model);
+    expect(ids.map((each) => tombstones.get(each))).toEqual(ids.map((each) => model.get(each)));
+  }
+});
+
+test("takes no more memory than its budget counts, and finds the oldest from a sample", () => {
+  const tombstones = new Tombstones();
+  const ids = randomIds(100_000);
+  ids.forEach((id, i) => tombstones.add(id, at(i)));
+  expect(tombstones.bytes / ids.length).toBeLessThan(TOMBSTONE_BYTES);
+  const horizonMs = tombstones.horizonFor(10_000);
+  expect(Math.abs(horizonMs - 10_000)).toBeLessThan(1_500);
+  expect(before(tombstones, horizonMs).sort()).toEqual(ids.slice(0, horizonMs).sort());
+});
+
 test("P3: a tombstone can go twice the margin after its end, and not before", () => {
   const tombstones = new Tombstones();
-  tombstones.add(S, { absoluteExpiresAtMs: 1_000, regeneratedAtMs: 9_999 });
-  tombstones.add(sessionId(2), { absoluteExpiresAtMs: 2_000, regeneratedAtMs: 0 });
+  tombstones.add(S, at(9_999, 1_000));
+  tombstones.add(sessionId(2), at(0, 2_000));
   const forgettable = (nowMs: number): SessionId[] =>
     [S, sessionId(2)].flatMap((id) => tombstones.forgettable(partitionOf(id), nowMs, 60));
   expect(forgettable(1_119)).toEqual([]);
   expect(forgettable(1_120)).toEqual([S]);
   expect(forgettable(2_120)).toEqual([S, sessionId(2)]);
-  tombstones.remove(S);
-  expect(tombstones.get(S)).toBeUndefined();
-  expect(tombstones.count).toBe(1);
+});
+
+test("P11: a tombstone that numbers a key of version 0.5 lies before no horizon", () => {
+  const tombstones = new Tombstones();
+  tombstones.add(S, at(1, 120_000));
+  tombstones.add(sessionId(2), at(2, 119_999));
+  expect(tombstones.pinnedCount).toBe(1);
+  expect(before(tombstones, tombstones.horizonFor(1))).toEqual([sessionId(2)]);
 });

@@ -20,6 +20,7 @@ export const PROBLEM_IDS = [
   "false-secret",
   "storage-failing",
   "clock-off",
+  "future-stamps",
   "node-down",
   "link-cut",
   "seed-unreachable",

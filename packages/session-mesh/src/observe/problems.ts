@@ -67,6 +67,11 @@ function ownProblems({ health, isAlive, disk }: NodeState): Finding[] {
     const end = "The clock agrees with the other nodes' clocks again.";
     found.push(finding({ id: "clock-off", node, end }, "SM_CLOCK_OFF", { node, off }));
   }
+  if (health.stampsAheadMs > 0) {
+    const values = { node, ahead: duration(health.stampsAheadMs) };
+    const end = "No write is stamped in the future any more.";
+    found.push(finding({ id: "future-stamps", node, end }, "SM_FUTURE_STAMPS", values));
+  }
   if (count > 0) {
     found.push(finding({ id: "unreadable-sessions", node }, "SM_UNREADABLE_SESSIONS", { count }));
   }

@@ -304,8 +304,8 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** As the shell judges. */
   #judgeReadiness(): boolean {
-    const { hasJoined, isClockSafe, refusals, filling } = this.replica.status();
-    if (!isClockSafe || !filling.isFilled) return false;
+    const { hasJoined, isClockSafe, stampsAheadMs, refusals, filling } = this.replica.status();
+    if (!isClockSafe || stampsAheadMs > 0 || !filling.isFilled) return false;
     return hasJoined || !refusals.some(({ address }) => this.config.seeds.includes(address));
   }
 

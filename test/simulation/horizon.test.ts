@@ -1,0 +1,136 @@
+/** Beyond their budget tombstones are forgotten, and logouts stay final all the same (P3). */
+import { createPrng } from "@session-mesh/core";
+import { type Scenario, scenario, type ScenarioOptions, sessionIdOf } from "@session-mesh/sim";
+import { expect, test } from "vitest";
+
+const BUDGET = 20;
+const LIMITS = {
+  tombstonesMax: BUDGET,
+  regenerateGraceMs: 1_000,
+  collectIntervalMs: 500,
+  auditIntervalMs: 2_000,
+  goneAfterMs: 5_000,
+  clockMarginMs: 1_000,
+};
+
+const start = (options: Partial<ScenarioOptions> = {}): Scenario =>
+  scenario({ nodes: 3, disks: {}, limits: LIMITS, ...options }).run("7ms");
+
+/** Twice as many logins and logouts as the budget holds, over twelve seconds. */
+function churn(mesh: Scenario, node: string): Scenario {
+  for (let i = 0; i < 2 * BUDGET; i++) {
+    const session = `${node} at ${mesh.nowMs}`;
+    expect(mesh.write(node, session, { i }).last.status).toBe("committed");
+    mesh.destroy(node, session).run("301ms");
+  }
+  return mesh.run("2s");
+}
+
+const tombstonesOn = (mesh: Scenario, node: string): number =>
+  mesh.status(node).sessions.tombstones;
+
+function expectEnded(mesh: Scenario, session: string): void {
+  for (const node of mesh.cluster.names) expect(mesh.read(node, session).status).not.toBe("found");
+}
+
+test("the oldest tombstones go on every node, and neither audits nor restarts bring them back", () => {
+  const mesh = churn(start().write("n1", "ada", { n: 1 }).destroy("n1", "ada"), "n2");
+  mesh.write("n1", "bob", { n: 1 }).destroy("n1", "bob").run("5s").deploy("n3");
+  mesh.settle().expectEverywhere("ada", "absent").expectEverywhere("bob", "destroyed");
+  mesh.events.length = 0;
+  const audits = mesh.run("10s").events.filter(({ event }) => event.type === "audit-finished");
+  expect(audits.length).toBeGreaterThan(0);
+  for (const { event } of audits) expect(event).toMatchObject({ outcome: "equal" });
+  for (const node of mesh.cluster.names) {
+    expect(tombstonesOn(mesh, node)).toBeLessThanOrEqual(BUDGET);
+    expect(tombstonesOn(mesh, node)).toBeGreaterThan(BUDGET * 0.8);
+    expect(mesh.status(node).history.logoutsRememberedMs).toBeLessThan(40_000);
+  }
+});
+
+test.each([
+  ["at once", "0s"],
+  ["after running alone for long", "30s"],
+] as const)(
+  "an old disk that returns %s undoes no logout, and keeps what still lives",
+  (_, alone) => {
+    const mesh = start().write("n1", "ada", { n: 1 }).write("n1", "bob", { n: 1 }).run("1s");
+    churn(mesh.crash("n3").destroy("n1", "ada"), "n1").expect("n1", "ada", "absent");
+    mesh.partition(["n3"], ["n1", "n2"]).restart("n3").run(alone);
+    mesh.write("n3", "bob", { m: 2 }).write("n3", "eve", { n: 1 }).heal().run("10s").settle();
+    expectEnded(mesh, "ada");
+    mesh.expectEverywhere("bob", { n: 1, m: 2 }).expectEverywhere("eve", { n: 1 });
+  },
+);
+
+test("an old disk undoes no logout when all nodes start together", () => {
+  const mesh = start().write("n1", "ada", { n: 1 }).run("1s");
+  churn(mesh.crash("n3").destroy("n1", "ada"), "n1").crash("n1").crash("n2");
+  expectEnded(mesh.restart("n3").restart("n2").restart("n1").run("10s").settle(), "ada");
+});
+
+test("a node on an old disk that asks for a session learns of its logout before any audit", () => {
+  const mesh = start({ nodes: 2, network: { latencyMs: 20 } }).write("n1", "ada", { n: 1 });
+  churn(mesh.run("1s").crash("n2").destroy("n1", "ada"), "n1").restart("n2");
+  expect(mesh.pull("n2", "ada", { thorough: true })).toBe("absent");
+});
+
+test("a logout on the quiet side of a cut counts, although it lies before the other's horizon", () => {
+  const mesh = start().write("n1", "ada", { n: 1 }).run("1s").partition(["n3"], ["n1", "n2"]);
+  churn(mesh.destroy("n3", "ada"), "n1").heal().run("10s").settle();
+  expectEnded(mesh, "ada");
+});
+
+test("P13: a cutoff from before the horizon arrives, although only an old disk has it", () => {
+  const mesh = start().partition(["n3"], ["n1", "n2"]);
+  const fields = new Map([["cutoff", { join: "max", value: 5 } as const]]);
+  const change = { operations: [], fields, birth: {} };
+  mesh.cluster.runOn("n3")!.input((replica) => replica.commit(sessionIdOf("cutoff"), change));
+  churn(mesh, "n1").heal().run("10s").expectEverywhere("cutoff", {});
+});
+
+test("P1: a node whose disk is damaged takes no missing session for a logout", () => {
+  const mesh = churn(start({ nodes: 2 }).write("n1", "ada", { n: 1 }), "n1");
+  const disk = mesh.crash("n2").cluster.diskOf("n2")!;
+  mesh.crash("n1");
+  disk.replace(new Map(disk.image()).set(sessionIdOf("ada"), Uint8Array.of(1)));
+  mesh.restart("n1").restart("n2").run("5s").expectEverywhere("ada", { n: 1 });
+});
+
+test.each([1, 2, 3, 4, 5, 6])(
+  "through cuts, crashes, old and empty disks no logout is undone, and no shared session ends (%i)",
+  (seed) => {
+    const random = createPrng(seed);
+    const mesh = start({ seed, nodes: 4, keepsNodeIds: random.chance(0.5) });
+    const { cluster } = mesh;
+    const sessions = Array.from({ length: 12 }, (_, i) => `user ${i}`);
+    for (const session of sessions) mesh.write("n1", session, { n: 1 });
+    const backup = mesh.run("1s").cluster.diskOf("n1")!.image();
+    const loggedOut: string[] = [];
+    for (let round = 0; round < 4; round++) {
+      const [first = "", second = "", ...rest] = random.shuffle(cluster.names);
+      const logOut = (node: string): void => {
+        loggedOut.push(sessions.pop()!);
+        churn(mesh.destroy(node, loggedOut.at(-1)!), node);
+      };
+      if (random.chance(0.5)) {
+        mesh.partition([first, second], rest);
+        logOut(first);
+        if (random.chance(0.5)) logOut(rest[0]!);
+        mesh.heal();
+      } else {
+        mesh.crash(first).crash(second);
+        logOut(rest[0]!);
+        for (const node of [first, second]) {
+          const disk = cluster.diskOf(node)!;
+          disk.replace(random.pick([disk.image(), backup, new Map()]));
+          mesh.restart(node).run(random.pick(["1ms", "300ms"] as const));
+        }
+      }
+      mesh.run("12s").settle();
+      for (const session of loggedOut) expectEnded(mesh, session);
+      for (const session of sessions) mesh.expectEverywhere(session, { n: 1 });
+    }
+  },
+  120_000,
+);

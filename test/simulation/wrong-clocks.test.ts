@@ -1,0 +1,69 @@
+/** A clock that jumps two days ahead, and is corrected, does no lasting harm. */
+import { type Scenario, scenario } from "@session-mesh/sim";
+import { expect, test } from "vitest";
+
+const LONG = "20d";
+
+const refusalsIn = (mesh: Scenario): unknown[] =>
+  mesh.events.filter(({ event }) => ["update-refused", "peer-refused"].includes(event.type));
+
+test.each([
+  [3, "n1"],
+  [2, "n1"],
+  [2, "n2"],
+])("of %i linked nodes, %s stamps its writes so that all accept them", (nodes, node) => {
+  const mesh = scenario({ nodes }).write("n1", "s", { a: 1 }, LONG).settle();
+  mesh.clock(node, "2d").write(node, "s", { b: 1 }).run("3s");
+  mesh.write("n1", "s", { c: 1 }).write("n2", "s", { d: 1 }).run("1s").clock(node, "0s").run("3s");
+  mesh.write(node, "t", { e: 1 }).settle().expectEverywhere("s", { a: 1, b: 1, c: 1, d: 1 });
+  expect(refusalsIn(mesh)).toEqual([]);
+});
+
+test.each([
+  ["keeps running", (mesh: Scenario) => mesh],
+  ["restarts on its disk", (mesh: Scenario) => mesh.crash("n3").restart("n3")],
+])("a node that wrote alone and %s is not ready until a peer lets it repair that", (_, restart) => {
+  const mesh = scenario({ nodes: 3, disks: {} });
+  mesh.write("n1", "s", { a: 1, gone: 1, list: [1] }, LONG).write("n1", "other", { a: 1 }, LONG);
+  mesh.settle().increment("n3", "s", "views").settle().partition(["n3"], ["n1", "n2"]).run("10s");
+  mesh
+    .clock("n3", "2d")
+    .write("n3", "s", { a: 2, list: [1, 2] })
+    .write("n3", "new", { a: 1 });
+  mesh.change("n3", "s", (value) => delete value["gone"]).increment("n3", "s", "views");
+  restart(mesh.run("1s").clock("n3", "0s")).write("n3", "other", { b: 1 }).run("15s");
+  expect(mesh.status("n3").stampsAheadMs).toBeGreaterThan(86_400_000);
+  expect(mesh.isReady("n3")).toBe(false);
+
+  mesh.heal().untilReady("n3").settle().expectEverywhere("other", { a: 1, b: 1 });
+  mesh.expectEverywhere("s", { a: 2, list: [1, 2], views: 2 }).expectEverywhere("new", { a: 1 });
+  mesh.write("n1", "s", { a: 3 }).settle().deploy("n3");
+  mesh.settle().expectEverywhere("s", { a: 3, list: [1, 2], views: 2 });
+  expect(refusalsIn(mesh)).toEqual([]);
+  expect(mesh.events.filter(({ event }) => event.type === "stamps-repaired")).toMatchObject([
+    { node: "n3", event: { sessions: 2 } },
+  ]);
+});
+
+test("all nodes recover if all clocks were ahead", () => {
+  const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }, LONG).settle();
+  for (const node of mesh.cluster.names) mesh.clock(node, "2d");
+  mesh.run("3s").write("n1", "s", { b: 1 }).settle();
+  for (const node of mesh.cluster.names) mesh.clock(node, "0s").run("400ms");
+  mesh.run("15s").write("n2", "s", { b: 2 }).deploy("n3");
+  mesh.settle().expectEverywhere("s", { a: 1, b: 2 });
+});
+
+test("a stand-in from the future gives way to the session that only seemed to have expired", () => {
+  const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }).settle();
+  mesh.partition(["n3"], ["n1", "n2"]).run("10s").clock("n3", "2d");
+  expect(mesh.visit("n3", "s", { b: 1 })).toBe("unknown");
+  mesh.clock("n3", "0s").heal().run("5s").settle().expectEverywhere("s", { a: 1 });
+});
+
+test("a single node whose clock is set back stays ready, and changes nothing", () => {
+  const mesh = scenario({ nodes: 1, clocks: { n1: 3 * 86_400_000 } }).write("n1", "s", { a: 1 });
+  const { fingerprint } = mesh.status("n1");
+  expect(mesh.clock("n1", "0s").run("5s").isReady("n1")).toBe(true);
+  expect(mesh.status("n1").fingerprint).toBe(fingerprint);
+});
