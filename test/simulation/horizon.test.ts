@@ -1,5 +1,5 @@
 /** Beyond their budget tombstones are forgotten, and logouts stay final all the same (P3). */
-import { createPrng } from "@session-mesh/core";
+import { createPrng, type LocalCommit } from "@session-mesh/core";
 import { type Scenario, scenario, type ScenarioOptions, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
@@ -87,6 +87,31 @@ test("P13: a cutoff from before the horizon arrives, although only an old disk h
   const change = { operations: [], fields, birth: {} };
   mesh.cluster.runOn("n3")!.input((replica) => replica.commit(sessionIdOf("cutoff"), change));
   churn(mesh, "n1").heal().run("10s").expectEverywhere("cutoff", {});
+});
+
+test("an old disk undoes no deletion of a key whose proof is forgotten, and the key keeps its id", () => {
+  const mesh = start({ limits: { ...LIMITS, sessionsBytesMax: 20_000 } });
+  const commit = (key: string, generation: NonNullable<LocalCommit["generation"]>): void => {
+    const change = { operations: [], generation, birth: {} };
+    mesh.cluster.runOn("n1")!.input((replica) => replica.commit(sessionIdOf(key), change));
+    mesh.run("50ms");
+  };
+  const set = (key: string): void => commit(key, { kind: "begin", endsEarlier: true });
+  const del = (key: string): void => commit(key, { kind: "delete", keptUntilMs: 2 ** 42 });
+  const isSet = (key: string): boolean[] =>
+    mesh.cluster.runs().map(({ replica }) => {
+      const copy = replica.get(sessionIdOf(key), "envelope");
+      return copy.status === "held" && !copy.isDeleted;
+    });
+  for (const key of ["ada", "bob"]) set(key);
+  mesh.run("1s").crash("n3");
+  del("ada");
+  for (let i = 0; i < 300; i++) del(`lock ${i}`);
+  mesh.run("5s").expect("n1", "ada", "absent").restart("n3").run("5s");
+  expect(isSet("ada")).toEqual([false, false, false]);
+  expect(isSet("bob")).toEqual([true, true, true]);
+  set("ada");
+  expect(isSet("ada")).toEqual([true, true, true]);
 });
 
 test("P1: a node whose disk is damaged takes no missing session for a logout", () => {

@@ -1,5 +1,6 @@
 /** A clock that jumps two days ahead, and is corrected, does no lasting harm. */
-import { type Scenario, scenario } from "@session-mesh/sim";
+import type { LocalCommit } from "@session-mesh/core";
+import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
 const LONG = "20d";
@@ -59,6 +60,24 @@ test("a stand-in from the future gives way to the session that only seemed to ha
   mesh.partition(["n3"], ["n1", "n2"]).run("10s").clock("n3", "2d");
   expect(mesh.visit("n3", "s", { b: 1 })).toBe("unknown");
   mesh.clock("n3", "0s").heal().run("5s").settle().expectEverywhere("s", { a: 1 });
+});
+
+test("a key that was deleted by a clock from the future stays deleted, and can be set again", () => {
+  const mesh = scenario({ nodes: 2 });
+  const id = sessionIdOf("key");
+  const commit = (node: string, generation: NonNullable<LocalCommit["generation"]>): void => {
+    const change = { operations: [], generation, birth: {} };
+    mesh.cluster.runOn(node)!.input((replica) => replica.commit(id, change));
+    mesh.run("1s");
+  };
+  const copies = () => mesh.cluster.runs().map(({ replica }) => replica.get(id, "envelope"));
+  commit("n1", { kind: "begin", endsEarlier: true });
+  mesh.partition(["n1"], ["n2"]).run("10s").clock("n2", "2d");
+  commit("n2", { kind: "delete", keptUntilMs: 2 ** 42 });
+  mesh.clock("n2", "0s").heal().run("10s");
+  expect(copies()).toMatchObject([{ isDeleted: true }, { isDeleted: true }]);
+  commit("n1", { kind: "begin", endsEarlier: true });
+  expect(copies()).toMatchObject([{ isDeleted: false }, { isDeleted: false }]);
 });
 
 test("a single node whose clock is set back stays ready, and changes nothing", () => {

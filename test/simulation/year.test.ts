@@ -14,7 +14,7 @@ test.each([
   {
     name: "a session from before the horizon is believed",
     file: "horizon.ts",
-    find: "return createdAtMs < horizonMs &&",
+    find: "return isOlder &&",
     replace: "return false &&",
     failure: /the logout of "regular \d+" is final/,
   },

@@ -7,14 +7,17 @@ import { setNewest } from "./config.js";
 import type { Context } from "./context.js";
 import { hlcToMillis, type Millis, type WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
-import type { Contact, HistoryFacts, MemberFact, VanishedMember } from "./messages.js";
+import type { Contact, HistoryFacts, Horizons, MemberFact, VanishedMember } from "./messages.js";
 import type { Session } from "./session/session.js";
 import type { Storage } from "./storage.js";
 import { MEMBERS_RECORD } from "./wire.js";
 
+export const NO_HORIZONS: Horizons = { horizonMs: 0, deletionHorizonMs: 0 };
+
 export class History {
-  /** Tombstones from before this time are forgotten. 0 while their budget has sufficed. */
-  horizonMs: Millis = 0;
+  horizons: Horizons = NO_HORIZONS;
+  /** When the latest deletion was made whose proof this node has let expire early. */
+  releasedMs: Millis = 0;
   readonly contacts: Contacts;
   readonly vanished: VanishedMembers;
 
@@ -24,12 +27,11 @@ export class History {
   }
 
   get facts(): HistoryFacts {
-    const { horizonMs, contacts, vanished } = this;
-    return { horizonMs, contacts: contacts.list(), vanished: vanished.list() };
+    return { ...this.horizons, contacts: this.contacts.list(), vanished: this.vanished.list() };
   }
 
-  restore({ horizonMs, contacts, vanished }: HistoryFacts): void {
-    this.horizonMs = Math.max(this.horizonMs, horizonMs);
+  restore({ horizonMs, deletionHorizonMs, contacts, vanished }: HistoryFacts): void {
+    if (horizonMs + deletionHorizonMs > 0) this.horizons = { horizonMs, deletionHorizonMs };
     this.contacts.learn(contacts);
     this.vanished.learn(vanished);
   }

@@ -4,6 +4,9 @@
  * Over the budget, a node raises the *horizon* and forgets the tombstones from before it. Peers
  * follow, and no node stores such a tombstone again.
  *
+ * The proofs of deleted generations have a budget too (room.ts), and a horizon of their own, which
+ * concerns only sessions with generations.
+ *
  * A node that was last in step before the horizon, such as an old disk, may hold a session whose
  * logout is forgotten. So two such nodes first offer each other all that they hold. A session from
  * before the receiver's horizon that the receiver lacks is destroyed again.
@@ -17,14 +20,22 @@
  * the node that it has the horizon from.
  */
 import type { Context } from "./context.js";
-import type { History } from "./history.js";
+import { type History, NO_HORIZONS } from "./history.js";
 import type { Bytes, Millis, NodeId, WriterId } from "./ids.js";
 import type { Membership } from "./membership.js";
-import type { Contact, Envelope, HistoryFacts, HistoryMessage, Item } from "./messages.js";
+import type {
+  Contact,
+  Envelope,
+  HistoryFacts,
+  HistoryMessage,
+  Horizons,
+  Item,
+} from "./messages.js";
 import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { envelopeOfBirth } from "./session/envelope.js";
+import { generationsIn } from "./session/generations.js";
 import { isPinned, TOMBSTONE_BYTES } from "./session/tombstones.js";
 import type { Storage } from "./storage.js";
 import type { Upgrade } from "./upgrade.js";
@@ -55,7 +66,7 @@ export interface HistoryStatus {
 /** A linked peer. */
 interface Peer {
   readonly writer: WriterId;
-  horizonMs: Millis;
+  horizons: Horizons;
   /** Its contacts, until this node takes them over. */
   contacts: readonly Contact[];
   /** When the two were last in step, by those contacts. */
@@ -80,7 +91,7 @@ interface HorizonParts {
 }
 
 export class Horizon {
-  #toldMs: Millis = 0;
+  #told: Horizons = NO_HORIZONS;
   readonly #context: Context;
   readonly #parts: HorizonParts;
   readonly #history: History;
@@ -95,7 +106,7 @@ export class Horizon {
   get status(): HistoryStatus {
     const { sessions } = this.#parts;
     const { vanished } = this.#history;
-    const ageMs = Math.max(0, sessions.nowMs() - this.#history.horizonMs);
+    const ageMs = Math.max(0, sessions.nowMs() - this.#history.horizons.horizonMs);
     return {
       logoutsRememberedMs: Math.min(ageMs, this.#context.limits.absoluteMs),
       tombstoneBytes: sessions.table.tombstones.bytes,
@@ -107,20 +118,28 @@ export class Horizon {
 
   /** The item's envelope, if it brings back a session whose logout may have been forgotten. */
   forgottenLogoutIn(from: NodeId, item: Item): Envelope | undefined {
-    const { horizonMs } = this.#history;
-    if (horizonMs === 0 || (item.kind !== "state" && item.kind !== "delta")) return undefined;
+    const { horizons } = this.#history;
+    if (latestOf(horizons) === 0 || (item.kind !== "state" && item.kind !== "delta"))
+      return undefined;
     const peer = this.#peers.get(from);
-    if (!peer || !this.#isBefore(peer, horizonMs)) return undefined;
+    if (!peer || peer.isInStep) return undefined;
     const envelope = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
     if (!envelope || this.#parts.sessions.table.has(item.session)) return undefined;
-    return mayBeLoggedOut(envelope, horizonMs) ? envelope : undefined;
+    return this.#mayBeLoggedOut(envelope, peer, horizons) ? envelope : undefined;
   }
 
   /** Whether the peer's lack of a session that this node holds shows a forgotten logout. */
   isForgottenBy(from: NodeId, envelope: Envelope): boolean {
     const peer = this.#peers.get(from);
-    if (!peer || !this.#isBefore(peer, peer.horizonMs)) return false;
-    return mayBeLoggedOut(envelope, peer.horizonMs);
+    return peer !== undefined && this.#mayBeLoggedOut(envelope, peer, peer.horizons);
+  }
+
+  #mayBeLoggedOut({ createdAtMs, unknown }: Envelope, peer: Peer, horizons: Horizons): boolean {
+    const generations = generationsIn(unknown);
+    const horizonMs = generations ? latestOf(horizons) : horizons.horizonMs;
+    const startMs = generations ? (generations.all[0]?.startMs ?? Infinity) : 0;
+    const isOlder = Math.max(createdAtMs, startMs) < horizonMs;
+    return isOlder && this.#isBefore(peer, horizonMs) && !unknown.has(CUTOFF_FIELD);
   }
 
   /**
@@ -131,7 +150,7 @@ export class Horizon {
     if (item.kind !== "tombstone" || isPinned(item.absoluteExpiresAtMs)) return item;
     const { sessions } = this.#parts;
     const destroyedAtMs = sessions.table.dateOf(item);
-    if (destroyedAtMs >= this.#history.horizonMs) return item;
+    if (destroyedAtMs >= this.#history.horizons.horizonMs) return item;
     const local = sessions.table.get(item.session);
     if (!local) return undefined;
     const isIdReused = local.createdAtMs > destroyedAtMs + this.#context.limits.clockMarginMs;
@@ -146,11 +165,12 @@ export class Horizon {
   // Getting in step
 
   peerUp(node: NodeId, writer: WriterId): void {
-    const unknown = { horizonMs: 0, contacts: [], sharedMs: 0, isInStep: false };
+    const unknown = { horizons: NO_HORIZONS, contacts: [], sharedMs: 0, isInStep: false };
     this.#peers.set(node, { writer, ...unknown, ...NO_OFFERS, isOfferOwed: false });
     const { sessions } = this.#parts;
     const { vanished } = this.#history;
-    const hasHistory = this.#history.horizonMs > 0 || vanished.count > 0 || sessions.table.size > 0;
+    const hasHistory =
+      latestOf(this.#history.horizons) > 0 || vanished.count > 0 || sessions.table.size > 0;
     if (hasHistory) this.#send(node, "none", this.#history.facts);
   }
 
@@ -161,7 +181,7 @@ export class Horizon {
   onHistory(from: NodeId, { history, step }: HistoryMessage): void {
     const peer = this.#peers.get(from);
     if (!peer) return;
-    peer.horizonMs = history.horizonMs;
+    peer.horizons = { horizonMs: history.horizonMs, deletionHorizonMs: history.deletionHorizonMs };
     if (history.contacts.length > 0) {
       peer.contacts = history.contacts.slice(0, this.#context.limits.membersMax + 1);
       peer.sharedMs = this.#history.contacts.sharedWith(peer.contacts);
@@ -187,17 +207,18 @@ export class Horizon {
     const { sessions } = this.#parts;
     const { contacts, vanished } = this.#history;
     vanished.review();
-    let wantedMs = 0;
     for (const [node, peer] of this.#peers) {
       this.#review(node, peer);
-      if (peer.isInStep) wantedMs = Math.max(wantedMs, peer.horizonMs);
+      if (peer.isInStep) this.#raise(peer.horizons);
     }
+    this.#raise({ horizonMs: 0, deletionHorizonMs: this.#history.releasedMs });
     // What a clock said while it was ahead must not outlast its correction.
     const latestMs = sessions.nowMs() + this.#context.limits.clockMarginMs;
     contacts.forgetAfter(latestMs);
-    if (this.#history.horizonMs > latestMs) this.#set(this.#latestHorizonMs());
-    this.#raise(wantedMs);
-    if (this.#history.horizonMs > 0) sessions.table.forgetTombstonesBefore(this.#history.horizonMs);
+    const { horizons } = this.#history;
+    if (latestOf(horizons) > latestMs) this.#set(capped(horizons, this.#latestHorizonMs()));
+    if (horizons.horizonMs > 0)
+      sessions.table.forgetTombstonesBefore(this.#history.horizons.horizonMs);
   }
 
   #review(node: NodeId, peer: Peer): void {
@@ -210,7 +231,7 @@ export class Horizon {
       if (peer.isOfferOwed) peer.ownOffer = "due";
       return;
     }
-    if (this.#isBefore(peer, Math.max(this.#history.horizonMs, peer.horizonMs)))
+    if (this.#isBefore(peer, Math.max(latestOf(this.#history.horizons), latestOf(peer.horizons))))
       this.#exchange(node, peer);
     else peer.isInStep ||= audits.hasCompared(node);
     if (peer.ownOffer === "due") {
@@ -243,10 +264,11 @@ export class Horizon {
     const allowed = Math.max(budget - tombstones.pinnedCount, budget * UNPINNED_SHARE_MIN);
     const excess = tombstones.count - tombstones.pinnedCount - allowed;
     if (excess > 0) {
-      this.#raise(tombstones.horizonFor(excess + Math.min(STEP_COUNT_MAX, allowed * STEP_SHARE)));
+      const count = excess + Math.min(STEP_COUNT_MAX, allowed * STEP_SHARE);
+      this.#raise({ horizonMs: tombstones.horizonFor(count), deletionHorizonMs: 0 });
     }
-    if (this.#toldMs === this.#history.horizonMs) return;
-    this.#toldMs = this.#history.horizonMs;
+    if (this.#told === this.#history.horizons) return;
+    this.#told = this.#history.horizons;
     for (const node of this.#peers.keys()) this.#send(node, "none");
   }
 
@@ -259,10 +281,15 @@ export class Horizon {
     return hasOldPeer ? Infinity : count * ROLLBACK_STRETCH;
   }
 
-  #raise(wantedMs: Millis): void {
-    if (wantedMs <= this.#history.horizonMs) return;
-    const atMs = Math.min(wantedMs, this.#latestHorizonMs());
-    if (atMs > this.#history.horizonMs) this.#set(atMs);
+  #raise(wanted: Horizons): void {
+    const own = this.#history.horizons;
+    if (!exceeds(wanted, own)) return;
+    const allowed = capped(wanted, this.#latestHorizonMs());
+    if (!exceeds(allowed, own)) return;
+    this.#set({
+      horizonMs: Math.max(own.horizonMs, allowed.horizonMs),
+      deletionHorizonMs: Math.max(own.deletionHorizonMs, allowed.deletionHorizonMs),
+    });
   }
 
   /** Requests that began before a logout still need its tombstone, and so do peers that lag. */
@@ -274,21 +301,32 @@ export class Horizon {
     return Math.max(0, sessions.nowMs() - regenerateGraceMs - Math.min(lagMs, goneAfterMs));
   }
 
-  #set(atMs: Millis): void {
-    this.#history.horizonMs = atMs;
+  #set(horizons: Horizons): void {
+    this.#history.horizons = horizons;
     this.#parts.storage.changed(MEMBERS_RECORD);
     this.#parts.storage.urge(MEMBERS_RECORD);
   }
 
   #send(node: NodeId, step: HistoryMessage["step"], all?: HistoryFacts): void {
     const { membership } = this.#parts;
-    const history = all ?? { horizonMs: this.#history.horizonMs, contacts: [], vanished: [] };
+    const history = all ?? { ...this.#history.horizons, contacts: [], vanished: [] };
     if (membership.isCurrent(node)) membership.send(node, { type: "history", history, step });
   }
 }
 
 const NO_OFFERS = { theirOffer: "unasked", ownOffer: "none" } as const;
 
-function mayBeLoggedOut({ createdAtMs, unknown }: Envelope, horizonMs: Millis): boolean {
-  return createdAtMs < horizonMs && !unknown.has(CUTOFF_FIELD);
+function latestOf({ horizonMs, deletionHorizonMs }: Horizons): Millis {
+  return Math.max(horizonMs, deletionHorizonMs);
+}
+
+function exceeds(a: Horizons, b: Horizons): boolean {
+  return a.horizonMs > b.horizonMs || a.deletionHorizonMs > b.deletionHorizonMs;
+}
+
+function capped({ horizonMs, deletionHorizonMs }: Horizons, maxMs: Millis): Horizons {
+  return {
+    horizonMs: Math.min(horizonMs, maxMs),
+    deletionHorizonMs: Math.min(deletionHorizonMs, maxMs),
+  };
 }

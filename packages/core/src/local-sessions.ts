@@ -7,7 +7,7 @@
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { type Bytes, type Hlc, HLC_ZERO, type Millis, type SessionId } from "./ids.js";
+import { type Bytes, type Hlc, HLC_ZERO, hlcToMillis, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
@@ -26,6 +26,7 @@ import {
   hasLifeAfter,
   type Lifetime,
   lifetimeAt,
+  NO_FIELDS,
   NO_STAMP,
   replaced,
   shownSince,
@@ -34,7 +35,13 @@ import {
 } from "./session/envelope.js";
 import { EXACT_END } from "./session/field-names.js";
 import { type GenerationChange, intoGeneration } from "./session/generation-commit.js";
-import { generationsIn, hasGenerations, isDeleted } from "./session/generations.js";
+import {
+  endedIn,
+  generationsIn,
+  hasGenerationAfter,
+  hasGenerations,
+  isDeleted,
+} from "./session/generations.js";
 import { type Session, SessionDocument } from "./session/session.js";
 import { readSnapshot, type Snapshot, type View } from "./session/view.js";
 import type { Storage } from "./storage.js";
@@ -344,7 +351,10 @@ export class LocalSessions {
   }
 
   tick(): void {
+    const { table, history } = this.#sessions;
     for (const id of this.room.tick()) {
+      const ended = endedIn(table.get(id)?.unknown ?? NO_FIELDS) ?? HLC_ZERO;
+      history.releasedMs = Math.max(history.releasedMs, hlcToMillis(ended) + 1);
       this.commit(id, { operations: [], generation: { kind: "release" } });
     }
   }
@@ -378,11 +388,30 @@ export class LocalSessions {
     return { status: "committed", seq, rev: 0 };
   }
 
+  /**
+   * Ends a session whose earlier end is lost. One with generations is deleted and not destroyed,
+   * because its key must keep the id.
+   */
+  endAgain(id: SessionId, envelope: Envelope): void {
+    const { absoluteExpiresAtMs } = envelope;
+    if (hasGenerations(envelope.unknown)) {
+      const generation = { kind: "delete", keptUntilMs: expiresAtMs(envelope) } as const;
+      const birth = { absoluteExpiresAtMs, isStandIn: true };
+      this.commit(id, { operations: [], generation, birth });
+    } else {
+      this.destroy(id, { absoluteExpiresAtMs });
+    }
+  }
+
   /** Writes again what a clock stamped after `limit`, while it was wrong. */
   restamp(session: Session, limit: Hlc): void {
     const { table } = this.#sessions;
-    // A stand-in is named after its clock. It gives way to the original, which the peers have.
-    if (hasLifeAfter(session, limit)) return table.drop(session.id, "idle");
+    // Stand-ins and generations are named after their clocks. They give way to the peers' copies.
+    if (hasLifeAfter(session, limit) || hasGenerationAfter(session.unknown, limit)) {
+      table.drop(session.id, "idle");
+      if (isDeleted(session.unknown)) this.endAgain(session.id, session);
+      return;
+    }
     const operations = table.restamp(session, limit, this.#sessions.nextHlc());
     // The changes in the log have the former stamps, and are not sent any more.
     if (session.firstSeq > 0) session.firstSeq = this.#pusher.log.headSeq + 1;

@@ -58,15 +58,21 @@ export interface VanishedMember {
   readonly goneAtMs: Millis;
 }
 
-/** What a node knows of its cluster's past. */
-export interface HistoryFacts {
+/** How much a node has forgotten. Each is 0 while its budget has sufficed. */
+export interface Horizons {
   /** It has forgotten the tombstones from before this time. */
   readonly horizonMs: Millis;
+  /** It may have forgotten that generations were deleted before this time. */
+  readonly deletionHorizonMs: Millis;
+}
+
+/** What a node knows of its cluster's past. */
+export interface HistoryFacts extends Horizons {
   readonly contacts: readonly Contact[];
   readonly vanished: readonly VanishedMember[];
 }
 
-/** The sender's history; after the first on a link, only its horizon. Never sent to version 0.5. */
+/** The sender's history; after the first on a link, only its horizons. Never sent to version 0.5. */
 export interface HistoryMessage {
   readonly type: "history";
   readonly history: HistoryFacts;

@@ -3,6 +3,7 @@
  * from the disk is trusted no more than data from a peer.
  */
 import type { Context, StoredRecord, Ticket } from "./context.js";
+import { NO_HORIZONS } from "./history.js";
 import type { SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Item, MemberFact } from "./messages.js";
@@ -173,7 +174,7 @@ export class Persister {
       this.#upgrade.hear(undefined);
     }
     // A session that is missing from a damaged disk proves no logout.
-    if (damaged > 0) this.#sessions.history.horizonMs = 0;
+    if (damaged > 0) this.#sessions.history.horizons = NO_HORIZONS;
     this.#storage.changed(MEMBERS_RECORD);
     this.#storage.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);

@@ -328,14 +328,14 @@ export class Replica {
   /** A node that was away for long serves no session whose logout its peer may have forgotten. */
   #onLacked(peer: NodeId, id: SessionId | undefined): void {
     const session = id && this.#sessions.table.get(id);
-    if (session && this.#horizon.isForgottenBy(peer, session)) this.#local.destroy(session.id, {});
+    if (session && this.#horizon.isForgottenBy(peer, session))
+      this.#local.endAgain(session.id, session);
   }
 
   /** Every item from a peer passes through here. What it changes is queued for the disk. */
   #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
-    const absoluteExpiresAtMs = this.#horizon.forgottenLogoutIn(peer, item)?.absoluteExpiresAtMs;
-    if (absoluteExpiresAtMs !== undefined)
-      this.#local.destroy(item.session, { absoluteExpiresAtMs });
+    const forgotten = this.#horizon.forgottenLogoutIn(peer, item);
+    if (forgotten) this.#local.endAgain(item.session, forgotten);
     const admitted = this.#horizon.admit(item);
     const verdict = admitted ? this.#sessions.merge(peer, admitted, path) : "ok";
     if (verdict === "tombstoned") this.#outboxes.offer(peer, [item.session]);

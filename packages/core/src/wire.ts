@@ -215,9 +215,11 @@ function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFac
   return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
 }
 
-function historyToWire({ horizonMs, contacts, vanished }: HistoryFacts): Wire {
+function historyToWire(history: HistoryFacts): Wire {
+  const { horizonMs, deletionHorizonMs, contacts, vanished } = history;
   return [
     horizonMs,
+    deletionHorizonMs,
     contacts.map(({ writer, atMs }) => [writer, atMs]),
     vanished.map(({ node, address, sinceMs, goneAtMs }) => [node, address, sinceMs, goneAtMs]),
   ];
@@ -588,9 +590,10 @@ function readUpgrade(value: unknown): UpgradeFacts {
 }
 
 function readHistory(value: unknown): HistoryFacts {
-  const [horizon, contacts, vanished] = readArray(value, "history");
+  const [horizon, deletionHorizon, contacts, vanished] = readArray(value, "history");
   return {
     horizonMs: readTime(horizon, "horizonMs"),
+    deletionHorizonMs: readTime(deletionHorizon, "deletionHorizonMs"),
     contacts: readArray(contacts, "contacts").map((contact) => {
       const [writer, at] = readArray(contact, "contact");
       return { writer: readWriter(writer), atMs: readTime(at, "atMs") };

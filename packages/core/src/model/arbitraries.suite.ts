@@ -202,6 +202,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
   history: {
     history: fc.record({
       horizonMs: TIME,
+      deletionHorizonMs: TIME,
       contacts: few(fc.record({ writer: WRITER, atMs: TIME })),
       vanished: few(fc.record({ node: NODE, address: ADDRESS, sinceMs: TIME, goneAtMs: TIME })),
     }),

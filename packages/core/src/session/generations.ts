@@ -74,6 +74,12 @@ export function isDeleted(fields: Fields): boolean {
   return generationsIn(fields)?.all.length === 0;
 }
 
+/** Whether a generation began or ended after this clock. */
+export function hasGenerationAfter(fields: Fields, hlc: Hlc): boolean {
+  const generations = generationsIn(fields);
+  return Math.max(generations?.ended ?? 0, generations?.all[0]?.born ?? 0) > hlc;
+}
+
 function parse(fields: Fields): Generations {
   const ended = endedIn(fields);
   const plain = plainIn(fields, ended);

@@ -219,7 +219,7 @@ export class SessionDocument {
   #rebuild(entries: readonly StoredEntry[]): void {
     this.#entries = new Entries();
     for (const entry of entries) this.#entries.add(entry);
-    this.#root = this.#encoded = this.#recent = undefined;
+    this.#root = this.#encoded = this.#recent = this.#merged = undefined;
   }
 
   /** The next commit must be above this clock. */
