@@ -27,7 +27,7 @@ test.each([
     mesh.deploy(node);
     browseOnN3(mesh, 12);
   }
-  mesh.expect("n1", "s", "expired").heal();
+  mesh.expect("n1", "s", "expired").expect("n2", "s", "expired").heal();
   browseOnN3(mesh, 15).expectEverywhere("s", { cart: 1, address: 2 });
 });
 

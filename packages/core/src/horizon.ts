@@ -186,7 +186,11 @@ export class Horizon {
       peer.contacts = history.contacts.slice(0, this.#context.limits.membersMax + 1);
       peer.sharedMs = this.#history.contacts.sharedWith(peer.contacts);
     }
-    this.#history.vanished.learn(history.vanished);
+    const { vanished } = this.#history;
+    const hadNone = vanished.count === 0;
+    vanished.learn(history.vanished);
+    // The audits so far have left out the expired copies that are kept for these members.
+    if (hadNone && vanished.count > 0) this.#parts.audits.request(from, { thorough: true });
     if (step === "offered" && peer.theirOffer === "asked") peer.theirOffer = "made";
     if (step !== "ask") return;
     peer.isOfferOwed = true;

@@ -280,10 +280,12 @@ export class Round {
   }
 
   #sliceOf(partitions: readonly number[]): Slice {
-    const { membership, retention } = this.#parts;
+    const { membership, retention, sessions } = this.#parts;
     const openedAt = retention.now();
     // This node may take the only copy with it that a missing member's touch would revive (P7).
-    const isHandedOver = membership.roster.self.draining && retention.mayBeRevived;
+    const isLast = membership.roster.self.draining && retention.mayBeRevived;
+    // What is kept for a vanished member must stay on several nodes through deploys (P1).
+    const isHandedOver = isLast || (this.isThorough && sessions.history.vanished.count > 0);
     if (!isHandedOver) this.hasSkippedExpired = true;
     const expiredByMs = isHandedOver ? 0 : retention.expiredByMs(openedAt);
     return { partitions, openedAt, expiredByMs, unlisted: new Set() };
