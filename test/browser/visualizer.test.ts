@@ -91,6 +91,43 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.close();
   });
 
+  test("a user carries on at another server after a crash, and no headline outlives the nodes", async () => {
+    const page = await open();
+    await page.getByText("n2 copies the change").waitFor();
+    await page.getByRole("button", { name: "Crash the server" }).click();
+    await page.getByText("Ada's request to n3; the one before went to n2").waitFor();
+    await page.getByText(/confirms after \d+ ms/).waitFor();
+    expect(await page.locator("main").innerText()).not.toMatch(/\d of n\d|incarnation|M\d/);
+    await page.getByLabel("Details").check();
+    await page.getByText(/1 of n3/).waitFor();
+    for (const node of ["n1", "n3", "n4"]) {
+      await page.getByRole("button", { name: `${node}, ` }).click();
+      await page.getByRole("button", { name: "Kill" }).click();
+    }
+    await page.getByText("All nodes are down").waitFor();
+    await page.getByText("no node runs").waitFor();
+    await page.close();
+  });
+
+  test("the headline says so when one side's value lost, and the heal keeps the focus", async () => {
+    const page = await open();
+    await page.getByText("coffee").first().waitFor();
+    await page.getByRole("button", { name: "Cut here" }).click();
+    await page.getByText("cut off from each other").waitFor();
+    for (const [node, city] of [
+      ["n1", "Rome"],
+      ["n2", "Oslo"],
+    ] as const) {
+      await page.getByLabel(`city on ${node}`).fill(city);
+      await page.keyboard.press("Enter");
+    }
+    await page.getByText("The copies differ").waitFor();
+    await page.getByRole("button", { name: "Heal" }).press("Enter");
+    await page.getByText(/one change gave way.*the later write wins/).waitFor();
+    expect(await page.evaluate("document.activeElement.tagName")).not.toBe("BODY");
+    await page.close();
+  });
+
   test("the mesh stands still when the user prefers reduced motion", async () => {
     const page = await open();
     await page.getByRole("button", { name: "Cut here" }).waitFor();

@@ -12,6 +12,7 @@ import { type Chapter, chapterOf } from "./views/invitation.js";
 import { Matrix } from "./views/matrix.js";
 import { Members } from "./views/members.js";
 import { MeshPanel } from "./views/mesh-panel.js";
+import { RequestPath } from "./views/request-path.js";
 import { Session } from "./views/session.js";
 import { SessionSearch } from "./views/session-search.js";
 import { listenToKeys } from "./views/shortcuts.js";
@@ -20,6 +21,9 @@ import { Timeline } from "./views/timeline.js";
 import { TopBar } from "./views/top-bar.js";
 import { Transport } from "./views/transport.js";
 import { Violation, violationOf } from "./views/violation.js";
+
+/** As in the style sheets. */
+const PHONE_WIDTH_MAX = 860;
 
 interface Properties {
   readonly stage: Stage;
@@ -52,7 +56,9 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   const there = columns.filter((node) => picture.nodes.has(node));
   faced.current = facing(picture, faced.current, stage.source.ownNode);
   const likely = violation ? around(violation, picture) : faced.current;
-  const untilChosen = story ? [...picture.nodes.keys()].slice(0, 4) : likely;
+  // A phone has room for two columns: one for each side of a cut.
+  const untilChosen =
+    story && window.innerWidth > PHONE_WIDTH_MAX ? [...picture.nodes.keys()].slice(0, 4) : likely;
   const nodes = there.length > 0 ? there : untilChosen;
   chapter.current = chapterOf(picture, session, chapter.current);
   const running = nodes.filter((node) => picture.nodes.get(node)?.state !== "down");
@@ -67,8 +73,9 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   return (
     <>
       <TopBar stage={stage} theatre={theatre} />
-      <Headline stage={stage} chapter={chapter.current} nodes={running} />
-      <main>
+      <Headline stage={stage} chapter={chapter.current} session={session} nodes={running} />
+      <main data-kind={stage.source.kind} data-story={story?.id}>
+        {stage.source.kind === "simulated" && <RequestPath stage={stage} session={session} />}
         {stage.live && (
           <Members health={stage.live.health}>
             <SessionSearch stage={stage} open={open} />

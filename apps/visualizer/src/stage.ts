@@ -120,6 +120,19 @@ export class Stage {
     return this.#deeds.findLast(done)?.deed as Extract<Deed, { do: Name }> | undefined;
   }
 
+  /** How far a node's clock is ahead at the shown moment. */
+  clockAheadMs(node: string): Millis {
+    const set = this.#deeds.flatMap(({ atMs, deed }) =>
+      deed.do === "clock" && deed.node === node && atMs <= this.picture.nowMs ? deed.aheadMs : [],
+    );
+    return set.at(-1) ?? 0;
+  }
+
+  /** Whether a clock is set wrong at some time in this run. */
+  get hasWrongClock(): boolean {
+    return this.#deeds.some(({ deed }) => deed.do === "clock");
+  }
+
   /** Events before this moment, oldest first. */
   trail(count: number, isWanted: (fact: Fact) => boolean): readonly Fact[] {
     return this.#history.trail(count, isWanted);

@@ -1,44 +1,51 @@
 /** What needs an operator's attention, and what to do about it. */
-import { cutsText, type Health, type Member } from "./health.js";
+import { cutsText, type Health, type Member, type Problem } from "./health.js";
 
-/** One problem. */
-export interface Alarm {
-  /** Its paragraph in the monitoring guide. */
-  readonly anchor: string;
-  readonly text: string;
-  readonly remedy: string;
+/** One node cannot tell these apart. The page does, from the views of all nodes. */
+const LOST_PEERS: readonly string[] = ["node-down", "link-cut"];
+
+/** All alarms of a cluster, each once however many nodes report it. */
+export function alarmsOf(health: Health): Problem[] {
+  const alarms = new Map<string, Problem>();
+  for (const alarm of [...health.members.flatMap(alarmsOfNode), ...lostPeers(health)]) {
+    // Both sides of a refusal report it, in different words.
+    const key = `${alarm.id} ${alarm.node} ${alarm.id === "node-refused" ? "" : alarm.remedy}`;
+    if (!alarms.has(key)) alarms.set(key, alarm);
+  }
+  return [...alarms.values()];
 }
 
-/** All alarms of a cluster. */
-export function alarmsOf(health: Health): Alarm[] {
+function lostPeers(health: Health): Problem[] {
   const down = health.members.filter(({ state }) => state === "down");
   const alarms = down.map(({ name }) => ({
-    anchor: "node-down",
+    id: "node-down",
+    node: name,
     text: `${name} answers neither this page nor another node.`,
-    remedy: "Start it, or check its machine and network.",
+    remedy: `Start it, or check its machine and network. If it is gone for good, run \`session-mesh forget ${name}\`.`,
   }));
   if (health.cuts.length > 0) {
     alarms.push({
-      anchor: "node-down",
+      id: health.sides.length > 1 ? "node-down" : "link-cut",
+      node: "",
       text: `These nodes run but have no link: ${cutsText(health)}.`,
       remedy: "Check the network and the firewall between them. Do not restart them.",
     });
   }
-  return [...alarms, ...health.members.flatMap(alarmsOfNode)];
+  return alarms;
 }
 
-/** What a node reports, except missing peers: only the views of all nodes tell a cut from a crash. */
-export function alarmsOfNode({ name, state, status }: Member): Alarm[] {
+/** What a node reports, except lost peers. */
+export function alarmsOfNode({ name, state, status }: Member): Problem[] {
   if (!status) return [];
   if (status.report) {
-    return status.report.problems
-      .filter(({ id }) => id !== "node-down" && !(id === "node-not-ready" && state === "draining"))
-      .map(({ id, text, remedy }) => ({ anchor: id, text, remedy }));
+    return status.report.problems.filter(
+      ({ id }) => !LOST_PEERS.includes(id) && !(id === "node-not-ready" && state === "draining"),
+    );
   }
   // Older nodes and those watched over WebRTC send no report.
-  const alarms: Alarm[] = [];
-  const add = (anchor: string, text: string, remedy: string): void =>
-    void alarms.push({ anchor, text: `${name} ${text}.`, remedy });
+  const alarms: Problem[] = [];
+  const add = (id: string, text: string, remedy: string): void =>
+    void alarms.push({ id, node: name, text: `${name} ${text}.`, remedy });
   if (status.storage.isFailing)
     add("storage-failing", "cannot write to its disk", "Make room or replace the disk.");
   if (!status.isClockSafe) add("clock-off", "has a wrong clock", "Set it with NTP.");

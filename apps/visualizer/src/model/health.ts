@@ -12,16 +12,23 @@ export interface NodeStatus extends ReplicaStatus {
   readonly report?: Report | undefined;
 }
 
+/** An entry of a node's list of problems. */
+export interface Problem {
+  readonly id: string;
+  /** The node at fault. */
+  readonly node: string;
+  readonly text: string;
+  readonly remedy: string;
+}
+
 /** The part of `/status` that the page shows. */
 export interface Report {
   readonly uptimeMs: Millis;
   readonly memoryBytes: number;
+  readonly sessions: number;
   readonly limits: readonly { readonly name: string; readonly share: number }[];
-  readonly problems: readonly {
-    readonly id: string;
-    readonly text: string;
-    readonly remedy: string;
-  }[];
+  readonly problems: readonly Problem[];
+  readonly vanished?: readonly { readonly node: string }[];
   readonly members: readonly { readonly state: string; readonly lagMs?: Millis }[];
 }
 
@@ -49,7 +56,7 @@ export interface Sighting {
 /** One row of the member table. */
 export interface Member {
   readonly name: string;
-  readonly state: "running" | "draining" | "left" | "down";
+  readonly state: "running" | "draining" | "refused" | "left" | "down";
   /** Undefined if the node does not answer the page. */
   readonly status: NodeStatus | undefined;
   readonly failure: Sighting["failure"];
@@ -66,6 +73,8 @@ export interface Health {
   readonly cuts: readonly (readonly [string, string])[];
   /** When the last of those links closed, if known. */
   readonly cutAtMs: Millis | undefined;
+  /** The problems of the nodes that answer. */
+  readonly problems: readonly Problem[];
   /** The endpoints that do not answer. */
   readonly failed: readonly Sighting[];
 }
@@ -84,21 +93,38 @@ export function healthOf(sightings: readonly Sighting[]): Health {
     for (const [name, { state }] of sighting.peers) if (state !== "gone") names.add(name);
   }
   const failed = sightings.filter(({ failure }) => failure);
+  const problems = [...answering.values()].flatMap(({ status }) => status?.report?.problems ?? []);
+  const blamed = (wanted: string): string[] =>
+    problems.filter(({ id }) => id === wanted).map(({ node }) => node);
+  // A node that vanished long ago is no member any more, but still a problem.
+  const vanished = [...answering.values()].flatMap(({ status }) => status?.report?.vanished ?? []);
+  for (const { node } of vanished) names.add(node);
   const members = [...names]
     .toSorted(byName.compare)
-    .map((name) => memberOf(name, answering, failed));
+    .map((name) => memberOf(name, answering, failed))
+    .map((each): Member =>
+      blamed("node-refused").includes(each.name) && !hasPeer(each)
+        ? { ...each, state: "refused", goneAtMs: undefined }
+        : each,
+    )
+    .filter(
+      ({ name, state }) =>
+        state !== "down" ||
+        vanished.some(({ node }) => node === name) ||
+        !isGivenUp(name, answering),
+    );
   const running = members.filter(({ state }) => state === "running").map(({ name }) => name);
   const viewsOf = ([a, b]: readonly [string, string]) => [
     ...(answering.has(a) ? [answering.get(a)?.peers.get(b)] : []),
     ...(answering.has(b) ? [answering.get(b)?.peers.get(a)] : []),
   ];
   const pairs = running.flatMap((a, index) => running.slice(index + 1).map((b) => [a, b] as const));
-  const cuts = pairs.filter((pair) => !viewsOf(pair).every(isLinked));
+  const cuts = pairs.filter((pair) => isCut(viewsOf(pair)));
   const sides = sidesOf(running, (a, b) => {
     const views = viewsOf([a, b]);
     return views.length > 0 && views.every(isLinked);
   });
-  return { members, sides, cuts, cutAtMs: lastUnlinked(cuts.flatMap(viewsOf)), failed };
+  return { members, sides, cuts, cutAtMs: lastUnlinked(cuts.flatMap(viewsOf)), problems, failed };
 }
 
 /** `a, b | c`. */
@@ -131,6 +157,29 @@ function memberOf(
   const hasLeft = last?.isLeaving || views.some(({ state }) => state === "left");
   const goneAtMs = lastUnlinked(views) ?? last?.failure?.atMs;
   return { ...silent, state: hasLeft ? "left" : "down", goneAtMs };
+}
+
+/** A node that refuses a stranger names itself too, but keeps running with its peers. */
+function hasPeer({ status }: Member): boolean {
+  return status?.members.some(({ isLinked: linked }) => linked) === true;
+}
+
+/** Whether the nodes that answer have stopped counting it, as after `session-mesh forget`. */
+function isGivenUp(name: string, answering: ReadonlyMap<string, Sighting>): boolean {
+  const views = [...answering.values()].map(({ peers }) => peers.get(name));
+  return (
+    views.some((view) => view?.state === "gone") &&
+    views.every((view) => !view || view.state === "gone")
+  );
+}
+
+/**
+ * Where only one of two nodes answers the page, the other may just have died. The link counts as
+ * cut only once the first has heard that the other is alive.
+ */
+function isCut(views: readonly (PeerView | undefined)[]): boolean {
+  if (views.length === 1) return views[0]?.state === "alive" && !isLinked(views[0]);
+  return !views.every(isLinked);
 }
 
 function isLinked(view: PeerView | undefined): boolean {

@@ -67,11 +67,14 @@ function statesOf(health: Health): Map<string, State> {
   if (health.sides.length > 0) states.set("network", networkState(health));
   for (const member of health.members) {
     states.set(`node ${member.name}`, memberState(member));
-    for (const { anchor, text } of alarmsOfNode(member)) {
-      // Every start and every drain passes through this, and they have their own lines.
-      if (anchor === "node-not-ready") continue;
-      const endText = `${member.name}: the alarm ${anchor} is over`;
-      states.set(`${anchor} ${member.name}`, { key: member.name, kind: "fault", text, endText });
+    for (const { id, node, text } of alarmsOfNode(member)) {
+      // Starts, drains and refused nodes have their own lines.
+      const isRefused = health.members.some(
+        (each) => each.name === node && each.state === "refused",
+      );
+      if (id === "node-not-ready" || (id === "node-refused" && isRefused)) continue;
+      const endText = `${member.name}: the alarm ${id} is over`;
+      states.set(`${id} ${member.name}`, { key: member.name, kind: "fault", text, endText });
     }
   }
   return states;
@@ -98,6 +101,8 @@ function memberState({ name, state: key, status, goneAtMs: sinceMs }: Member): S
       };
     case "draining":
       return { key, kind: "deploy", text: `${name} drains` };
+    case "refused":
+      return { key, kind: "fault", text: `${name} runs, but is refused` };
     case "left":
       return { key, kind: "deploy", text: `${name} has shut down`, sinceMs };
     case "down":

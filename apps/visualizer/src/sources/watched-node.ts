@@ -44,6 +44,7 @@ export class WatchedNode {
   #peers = new Map<string, PeerView>();
   #failure: Sighting["failure"];
   #isRefreshing = false;
+  #peerEventCount = 0;
   #writerWithoutReport: number | undefined;
   #isDouble = false;
   #isUp = false;
@@ -109,9 +110,12 @@ export class WatchedNode {
     const asking = { token, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) };
     try {
       const report = await this.#report(asking);
+      const peerEventCount = this.#peerEventCount;
       const answer = await ask(new URL("members", this.admin), asking);
       const fresh = (await answer.json()) as NodeStatus;
-      if (this.status === before) this.#take({ ...before, ...fresh, report });
+      // An answer that an event has overtaken would bring a closed link back.
+      const isCurrent = this.status === before && peerEventCount === this.#peerEventCount;
+      if (isCurrent) this.#take({ ...before, ...fresh, report });
     } catch (error) {
       if (this.status === before) this.#fail(error);
     } finally {
@@ -204,6 +208,7 @@ export class WatchedNode {
       const unlinkedAtMs = linkCount > 0 ? undefined : (view.unlinkedAtMs ?? Date.now());
       this.#peers.set(event.peer, { ...view, linkCount, unlinkedAtMs });
     } else if (event.type !== "drain-started") return;
+    this.#peerEventCount += 1;
     this.#listener.changed();
   }
 }

@@ -1,32 +1,44 @@
 /** Stories of servers that come, go and err. */
 import type { Deed } from "../sources/source.js";
-import type { Story } from "./story.js";
+import type { Step, Story } from "./story.js";
 
 const deploy = (node: string): Deed => ({ do: "deploy", node });
+
+const adaVisits = (atMs: number, node: string, item: string): Step => ({
+  atMs,
+  deed: { do: "push", node, session: "ada", list: "cart", item },
+});
 
 /** Every server is replaced while users go on (P7). */
 export const DEPLOY: Story = {
   id: "deploy",
   title: "A rolling deploy",
   nodes: 4,
+  session: "ada",
   steps: [
+    { atMs: 2_500, deed: { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } },
     {
       atMs: 2_500,
       deed: { do: "users", count: 24 },
-      says: "Two dozen people shop. Each request lands on any server.",
+      says: "Ada and two dozen others shop. Each request lands on any server.",
     },
+    adaVisits(5_000, "n1", "tea"),
     {
       atMs: 9_000,
       deed: deploy("n1"),
-      says: "A new version is out. n1 takes no more requests, hands its sessions over, and exits.",
+      says: "A new version is out. n1 hands its sessions over and exits. Ada carries on at n2.",
     },
+    adaVisits(9_800, "n2", "figs"),
     {
       atMs: 15_000,
       deed: deploy("n2"),
-      says: "The new n1 started empty and received every session. n2 is next.",
+      says: "n2 is next. The new n1 started empty, has received every session, and serves Ada.",
     },
+    adaVisits(15_800, "n1", "rice"),
     { atMs: 21_000, deed: deploy("n3"), says: "Then n3. The users keep shopping." },
-    { atMs: 27_000, deed: deploy("n4"), says: "And n4." },
+    adaVisits(21_800, "n4", "honey"),
+    { atMs: 27_000, deed: deploy("n4"), says: "And n4. Ada carries on at the new n3." },
+    adaVisits(27_800, "n3", "plums"),
     {
       atMs: 33_000,
       deed: { do: "users", count: 0 },
@@ -68,6 +80,11 @@ export const DEATH: Story = {
       says: "“Thank you for your order.” Then n1 crashes and loses its memory.",
     },
     { atMs: 19_000, says: "n2 has the order and passes it on to the others." },
+    {
+      atMs: 23_500,
+      deed: { do: "write", node: "n3", session: "radia", patch: { page: "/orders" } },
+      says: "Her next request goes to n3. She is still logged in, and sees her order.",
+    },
     {
       atMs: 28_000,
       deed: { do: "heal" },

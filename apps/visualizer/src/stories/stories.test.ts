@@ -78,7 +78,7 @@ test("an order outlives the server that took it (P1)", () => {
   const [before, ordered] = [[], ["lamp"]].map((orders) => ({ user: "radia", orders }));
   expect(answered).toEqual([ordered, ordered, before, before]);
   expect(dead).toEqual(["unreachable", ordered, before, before]);
-  expect(end).toEqual([ordered, ordered, ordered, ordered]);
+  expect(end).toEqual(Array(4).fill({ ...ordered, page: "/orders" }));
   const last = facts.findLast(
     (fact) => fact.type === "event" && fact.event.type === "acks-settled",
   );
@@ -104,6 +104,8 @@ test("a rolling deploy replaces every server, and every drain is confirmed (P7)"
   );
   expect(drained).toHaveLength(4);
   for (const drain of drained) expect(drain).toMatchObject({ confirmed: true, soleHeldCount: 0 });
+  const cart = ["tea", "figs", "rice", "honey", "plums"];
+  expect(simulation.look("ada")[0]?.value).toEqual({ user: "ada", cart });
   const committed = facts.flatMap((fact) =>
     fact.type === "event" && fact.event.type === "session-created" ? [fact.event.session] : [],
   );

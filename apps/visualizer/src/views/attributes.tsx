@@ -19,7 +19,7 @@ interface Properties {
 }
 
 const STATUS: Readonly<Record<CopyLook["status"], string>> = {
-  found: "there",
+  found: "active",
   absent: "not here",
   expired: "expired",
   destroyed: "logged out",
@@ -38,7 +38,7 @@ export function Attributes({ columns, sideWrites, write }: Properties): preact.J
     <tbody>
       {!isPlain && (
         <tr>
-          <th scope="row">is</th>
+          <th scope="row">state</th>
           {columns.map(({ node, status }) => (
             <td key={node}>{STATUS[status]}</td>
           ))}

@@ -1,10 +1,13 @@
 /** The headline (a story's caption or a suggestion), the heal button, and the list of stories. */
+import { useRef } from "preact/hooks";
 import { BUILD, isOfAnotherBuild } from "../build.js";
 import type { Health } from "../model/health.js";
+import type { SessionPicture } from "../model/picture.js";
 import type { Stage } from "../stage.js";
 import { STORIES } from "../stories/stories.js";
 import { speakingAt, type Story } from "../stories/story.js";
 import type { Theatre } from "../theatre.js";
+import { guidance } from "./guidance.js";
 import { type Chapter, isCutLink } from "./invitation.js";
 import { useNextStep } from "./next-step.js";
 import { liveSentence } from "./live-sentence.js";
@@ -13,12 +16,14 @@ import { violationOf } from "./violation.js";
 interface Properties {
   readonly stage: Stage;
   readonly chapter: Chapter;
+  readonly session: SessionPicture | undefined;
   /** The nodes whose copies stand side by side. */
   readonly nodes: readonly string[];
 }
 
 /** Stays in sight on a phone, where what it asks for is further down. */
-export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Element {
+export function Headline({ stage, chapter, session, nodes }: Properties): preact.JSX.Element {
+  const element = useRef<HTMLParagraphElement>(null);
   const { picture, story, source } = stage;
   useNextStep(chapter, !story && !stage.isPast && source.kind === "simulated");
   const isEmpty = picture.nodes.size === 0;
@@ -28,12 +33,12 @@ export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Elem
     : isEmpty
       ? "One moment …"
       : source.deeds.has("write")
-        ? (wordsForTab(stage, chapter) ?? wordsFor(chapter, nodes))
+        ? (wordsForTab(stage, chapter) ?? guidance(picture, { chapter, session, nodes }))
         : stateOf(stage);
   const sentence = stage.live ? presentOrPast(stage, stage.live.health) : told;
   return (
     <div class="headline" data-tells={story !== undefined}>
-      <p class="sentence" aria-live="polite">
+      <p ref={element} class="sentence" tabIndex={-1} aria-live="polite">
         {sentence}
       </p>
       {source.deeds.has("heal") && (
@@ -44,7 +49,11 @@ export function Headline({ stage, chapter, nodes }: Properties): preact.JSX.Elem
           data-hidden={!isCut}
           disabled={!isCut}
           aria-keyshortcuts="h"
-          onClick={() => stage.act({ do: "heal" })}
+          onClick={() => {
+            stage.act({ do: "heal" });
+            // The button is about to disappear, and the focus would be lost with it.
+            element.current?.focus({ preventScroll: true });
+          }}
         >
           Heal
         </button>
@@ -115,26 +124,6 @@ function wordsForTab({ source, picture }: Stage, chapter: Chapter): string | und
     : undefined;
 }
 
-function wordsFor(chapter: Chapter, nodes: readonly string[]): string {
-  const [first = "one node", second = "another"] = nodes;
-  switch (chapter) {
-    case "whole":
-      return `Cut ${first} off from the others: click its links, or draw a line through them.`;
-    case "leaky":
-      return "They are still connected through other nodes. Cut those links too.";
-    case "parted":
-      return `${first} and ${second} are cut off from each other. Change the session on both.`;
-    case "one-sided":
-      return "One side has changed. Change the session on the other side too.";
-    case "diverged":
-      return "The copies differ: each side keeps working alone. Now heal the network.";
-    case "healing":
-      return "The nodes have reconnected and exchange their changes.";
-    case "one":
-      return "The copies are equal again: every node has the changes of both sides.";
-  }
-}
-
 /** The headline for a cluster that the visitor cannot control. */
 function stateOf(stage: Stage): string {
   const { nodes, divergedCount } = stage.picture;
@@ -142,11 +131,12 @@ function stateOf(stage: Stage): string {
     return "This run breaks a promise. Step through it to see why.";
   }
   const down = [...nodes.values()].filter(({ state }) => state === "down").map(({ name }) => name);
+  if (down.length === nodes.size) return "All nodes are down.";
   const running = down.length === 0 ? `All ${nodes.size} nodes run` : `Down: ${down.join(", ")}`;
   if (stage.picture.links.some(isCutLink)) {
     return `${running}. The network is cut. Sessions that differ: ${divergedCount}.`;
   }
   return divergedCount === 0
-    ? `${running}. Every session is the same everywhere.`
+    ? `${running}. Every session is the same ${down.length === 0 ? "everywhere" : "on the others"}.`
     : `${running}. Sessions on their way to all nodes: ${divergedCount}.`;
 }

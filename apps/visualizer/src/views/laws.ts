@@ -16,3 +16,6 @@ export const LAWS: Readonly<Record<Law, string>> = {
   M12: "Two types under one name: the type written last wins.",
   M13: "Got a new id on both sides: the old id ends, each new session lives.",
 };
+
+/** Merge rules that have no winner. */
+export const BOTH_STAY: ReadonlySet<Law> = new Set(["M1", "M5", "M7", "M8", "M10", "M11"]);

@@ -1,6 +1,6 @@
 /** The headline of a live cluster. */
 import type { Millis } from "@session-mesh/core";
-import { alarmsOfNode } from "../model/alarms.js";
+import { alarmsOf } from "../model/alarms.js";
 import { cutsText, type Health, type Member, sidesText } from "../model/health.js";
 import type { Picture } from "../model/picture.js";
 import { secondsOf } from "./time.js";
@@ -21,15 +21,16 @@ export function liveSentence(health: Health, picture: Pick<Picture, "sessions" |
   if (sides.length > 1) parts.push(`Parted${since || " (start unknown)"}: ${sidesText(health)}.`);
   else if (cuts.length > 0) parts.push(`No direct link${since}: ${cutsText(health)}.`);
   list("Down:", inState("down"));
+  list("Running, but refused:", inState("refused"));
   list("Draining:", inState("draining"));
   const left = inState("left").filter(({ goneAtMs = 0 }) => picture.nowMs - goneAtMs < DEPLOY_MS);
   list("Shut down for a deploy or a scale-down:", left);
   const versions = new Set(members.flatMap(({ status }) => status?.version ?? []));
   if (versions.size > 1) parts.push(`A deploy is under way: ${[...versions].join(" and ")} run.`);
-  list(
-    "Alarms on",
-    members.filter((member) => alarmsOfNode(member).length > 0),
-  );
+  const alarms = alarmsOf(health).filter(({ id }) => id !== "node-down" && id !== "link-cut");
+  const blamed = new Set(alarms.map(({ node }) => node));
+  for (const { name } of inState("refused")) blamed.delete(name);
+  if (blamed.size > 0) parts.push(`Alarms on ${[...blamed].join(", ")}.`);
   const running = inState("running");
   if (parts.length === 0) {
     parts.push(running.length === 1 ? "One node runs, alone." : `All ${running.length} nodes run.`);
@@ -52,7 +53,7 @@ function silenceText({ members, failed }: Health): string {
   return `No node answers at ${first.admin} (${first.failure?.text}). Check the address, and that the node runs.`;
 }
 
-function sessionsText({ members, sides }: Health, sessions: Picture["sessions"]): string {
+function sessionsText({ members, sides, problems }: Health, sessions: Picture["sessions"]): string {
   const statuses = members.flatMap(({ status }) => status ?? []);
   if (statuses.length < 2) return "";
   let count = 0;
@@ -64,12 +65,15 @@ function sessionsText({ members, sides }: Health, sessions: Picture["sessions"])
   const knowsAll = statuses.every(
     ({ held, sessions: { hot, cold } }) => held && hot + cold <= sessions.size,
   );
+  const isParted = sides.length > 1 || members.some(({ state }) => state === "refused");
   if (count > 0) {
-    if (sides.length < 2) return `Sessions on their way: ${count}.`;
+    if (!isParted) return `Sessions on their way: ${count}.`;
     return `${knowsAll ? "" : "At least "}${count} ${count === 1 ? "session differs" : "sessions differ"}.`;
   }
   if (!knowsAll && new Set(statuses.map(({ fingerprint }) => fingerprint)).size > 1) return "";
-  if (sides.length > 1) return "No session differs yet.";
-  const allAnswer = members.every(({ state, status }) => status || state === "left");
+  if (isParted) return "No session differs yet.";
+  const hasStranger = problems.some(({ id }) => id === "node-refused" || id === "seed-unreachable");
+  const allAnswer =
+    !hasStranger && members.every(({ state, status }) => status || state === "left");
   return `Every session is the same ${allAnswer ? "everywhere" : "on the nodes that answer"}.`;
 }

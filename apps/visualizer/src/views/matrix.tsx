@@ -2,7 +2,7 @@
  * Sessions × nodes: a cell's colour is what the node holds, so a row of one colour has converged.
  */
 import { useMemo, useRef, useState } from "preact/hooks";
-import type { SessionPicture } from "../model/picture.js";
+import type { Picture, SessionPicture } from "../model/picture.js";
 import type { Stage } from "../stage.js";
 import { Canvas, type Paper } from "./canvas.js";
 import { MatrixDrawing } from "./matrix-drawing.js";
@@ -21,7 +21,6 @@ export function Matrix({ stage, session, open }: Properties): preact.JSX.Element
   const [pointed, point] = useState<string>();
   const shown = useRef<{ rows: SessionPicture[]; layout: MatrixLayout } | null>(null);
   const drawing = useMemo(() => new MatrixDrawing(), [asTable]);
-  const { sessions, divergedCount } = stage.picture;
   const rowUnder = ({ offsetX, offsetY }: MouseEvent): string | undefined => {
     if (!shown.current) return undefined;
     const { rows, layout } = shown.current;
@@ -40,7 +39,7 @@ export function Matrix({ stage, session, open }: Properties): preact.JSX.Element
       <header>
         <h2 id="matrix-title">Sessions</h2>
         <p class="quiet" aria-live="polite">
-          {pointed ? stage.nameOf(pointed) : summaryOf(sessions.size, divergedCount)}
+          {pointed ? stage.nameOf(pointed) : summaryOf(stage.picture)}
         </p>
         <label class="switch">
           <input
@@ -74,7 +73,10 @@ export function Matrix({ stage, session, open }: Properties): preact.JSX.Element
   );
 }
 
-function summaryOf(count: number, diverged: number): string {
-  const all = count === 1 ? "1 session" : `${count} sessions`;
-  return diverged === 0 ? `${all}, all converged` : `${all}, ${diverged} diverged`;
+function summaryOf({ sessions, nodes, divergedCount }: Picture): string {
+  const running = [...nodes.values()].filter(({ state }) => state !== "down");
+  if (running.length === 0) return "no node runs";
+  const all = sessions.size === 1 ? "1 session" : `${sessions.size} sessions`;
+  if (divergedCount > 0) return `${all}, ${divergedCount} diverged`;
+  return `${all}, equal on ${running.length === nodes.size ? "all" : "the running"} nodes`;
 }

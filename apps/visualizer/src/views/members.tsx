@@ -30,11 +30,11 @@ export function Members(properties: {
         <p class="quiet">Oldest undelivered write: {oldestText(health)}</p>
       </header>
       <ul class="alarms" aria-label="Alarms">
-        {alarmsOf(health).map(({ anchor, text, remedy }, index) => (
+        {alarmsOf(health).map(({ id, text, remedy }, index) => (
           <li key={index}>
-            <strong>{text}</strong> {remedy}{" "}
-            <a href={`monitoring.html#${anchor}`} target="_blank" rel="noreferrer">
-              Guide: {anchor}
+            <strong>{withCode(text)}</strong> {withCode(remedy)}{" "}
+            <a href={`monitoring.html#${id}`} target="_blank" rel="noreferrer">
+              Guide: {id}
             </a>
           </li>
         ))}
@@ -67,6 +67,13 @@ export function Members(properties: {
   );
 }
 
+/** Messages put settings and commands in backticks. */
+function withCode(text: string): preact.ComponentChildren {
+  return text
+    .split("`")
+    .map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
+}
+
 function cellsOf(member: Member): (string | undefined)[] {
   const { status } = member;
   const report = status?.report;
@@ -76,14 +83,18 @@ function cellsOf(member: Member): (string | undefined)[] {
     stateText(member),
     status?.version,
     report && durationText(report.uptimeMs),
-    status && String(status.sessions.hot + status.sessions.cold),
+    status && String(report?.sessions ?? status.sessions.hot + status.sessions.cold),
     report && `${Math.round(report.memoryBytes / 2 ** 20)} MiB`,
-    // The node reports how far the cluster is ahead of it.
-    status &&
-      `${status.clockOffsetMs >= 1 ? "−" : "+"}${durationText(Math.abs(status.clockOffsetMs))}`,
+    status && clockText(status.clockOffsetMs),
     lagMs === undefined ? undefined : durationText(lagMs),
     limits && (limits.join(", ") || "none"),
   ];
+}
+
+/** A node reports how far the cluster is ahead of it. */
+function clockText(offsetMs: Millis): string {
+  const size = durationText(Math.abs(offsetMs));
+  return offsetMs === 0 ? size : `${size} ${offsetMs < 0 ? "ahead" : "behind"}`;
 }
 
 function stateText({ state, status, goneAtMs }: Member): string {
@@ -97,11 +108,14 @@ function lagOf({ status }: Member): Millis | undefined {
   return peers && Math.max(0, ...peers.map(({ lagMs = 0 }) => lagMs));
 }
 
-function oldestText({ members }: Health): string {
+function oldestText({ members, cuts }: Health): string {
   const lags = members
     .filter(({ state }) => state === "running" || state === "draining")
     .map(lagOf);
-  const isKnown = lags.length > 0 && !lags.includes(undefined);
+  // A node stops measuring the lag of a peer that it has given up.
+  const isWhole =
+    cuts.length === 0 && members.every(({ state }) => state !== "down" && state !== "refused");
+  const isKnown = isWhole && lags.length > 0 && !lags.includes(undefined);
   const oldestMs = Math.max(0, ...lags.map((lagMs) => lagMs ?? 0));
   if (oldestMs === 0) return isKnown ? "none" : "unknown";
   return `${isKnown ? "" : "at least "}${durationText(oldestMs)}`;

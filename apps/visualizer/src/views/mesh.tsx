@@ -11,6 +11,7 @@ import { colouredSides, nodeColours } from "./colours.js";
 import { isCutLink } from "./invitation.js";
 import { MeshDrawing } from "./mesh-drawing.js";
 import { lineAround, linkAt, linksAcross, type Point, ringOf, type Size } from "./mesh-layout.js";
+import { NodeClock } from "./node-clock.js";
 import { NodeMenu } from "./node-menu.js";
 import { shortName } from "./short-name.js";
 
@@ -141,6 +142,7 @@ function NodeButton(properties: {
       {!isLong && <span class="node-name">{node.name}</span>}
       <span class="node-label">
         {isLong && <span class="node-host">{shortName(node.name, stage.picture.nodes)}</span>}
+        {stage.hasWrongClock && <NodeClock stage={stage} node={node.name} />}
         {said !== "running" && <span class="node-state">{said}</span>}
       </span>
     </button>

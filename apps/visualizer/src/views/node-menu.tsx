@@ -54,8 +54,8 @@ export function NodeMenu({ stage, node, isLeft, close }: Properties): preact.JSX
       <header>
         <strong>{node.name}</strong>
         <span class="quiet">
-          {node.version && `version ${node.version}, `}
-          {`incarnation ${node.incarnation}`}
+          {node.version && `version ${node.version} `}
+          <span class="detail">incarnation {node.incarnation}</span>
         </span>
         <button type="button" class="plain" aria-label="Close" onClick={close}>
           ×

@@ -1,7 +1,7 @@
 /** A session's history: each write with its node and clock, and each merge with its rule. */
-import { hlcToMillis, type Law, type Stamp } from "@session-mesh/core";
+import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { MergePicture, Picture, SessionPicture } from "../model/picture.js";
-import { LAWS } from "./laws.js";
+import { BOTH_STAY, LAWS } from "./laws.js";
 import { shortName } from "./short-name.js";
 import { clockText, secondsOf } from "./time.js";
 import { writersOf } from "./writers.js";
@@ -9,15 +9,14 @@ import { writersOf } from "./writers.js";
 /** The latest of each kind; the rest is on the timeline. */
 const SHOWN_MAX = 4;
 
-/** Merge rules that have no winner. */
-const BOTH_STAY: ReadonlySet<Law> = new Set(["M1", "M5", "M7", "M8", "M10", "M11"]);
-
 export function SessionHistory({
   session,
   nodes,
+  showsClocks,
 }: {
   readonly session: SessionPicture;
   readonly nodes: Picture["nodes"];
+  readonly showsClocks: boolean;
 }): preact.JSX.Element {
   const writers = writersOf(session, nodes);
   const short = (name: string): string => shortName(name, nodes);
@@ -36,7 +35,7 @@ export function SessionHistory({
                 <span>
                   <b>{short(write.node)}</b>{" "}
                   {write.operations === 1 ? "1 change" : `${write.operations} changes`}
-                  <span class="quiet clock">
+                  <span class={showsClocks ? "quiet clock" : "quiet clock detail"}>
                     <span class="hidden">clock</span> {clockText(hlcToMillis(write.stamp.hlc))}
                   </span>
                 </span>
@@ -61,7 +60,8 @@ export function SessionHistory({
                   {BOTH_STAY.has(merge.law) && " met"}
                   <span class="quiet"> on {nodes.map(short).join(", ")}</span>
                   <span class="quiet law">
-                    {merge.law} {LAWS[merge.law]}
+                    <span class="detail">{merge.law} </span>
+                    {LAWS[merge.law]}
                   </span>
                 </span>
               </li>

@@ -40,7 +40,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
       <header>
         <h2 id="session-title">{name}</h2>
         <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
-          {session && (session.isDiverged ? "diverged" : "same everywhere")}
+          {session && verdictOn(session, stage.picture)}
         </p>
         <Columns stage={stage} nodes={nodes} colours={colours} show={show} />
       </header>
@@ -84,9 +84,22 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
         </table>
       </div>
       <SideWritesList writes={sideWrites} />
-      {session && <SessionHistory session={session} nodes={stage.picture.nodes} />}
+      {session && (
+        <SessionHistory
+          session={session}
+          nodes={stage.picture.nodes}
+          showsClocks={stage.hasWrongClock}
+        />
+      )}
     </section>
   );
+}
+
+function verdictOn({ isDiverged, copies }: SessionPicture, { nodes }: Picture): string {
+  if (isDiverged) return "diverged";
+  const running = [...nodes.values()].filter(({ state }) => state !== "down");
+  if (running.every(({ name }) => copies.get(name) === undefined)) return "on no running node";
+  return running.length === nodes.size ? "same everywhere" : "same on the running nodes";
 }
 
 /** Which nodes stand side by side; each has the colour of its copy, shown or not. */
@@ -129,9 +142,9 @@ function Fingerprints(properties: {
   const isHeld = ({ status }: CopyLook): boolean =>
     status === "found" || status === "hidden" || status === "unseen";
   return (
-    <tbody>
+    <tbody class="detail">
       <tr data-differs={session.isDiverged}>
-        <th scope="row">holds</th>
+        <th scope="row">hash</th>
         {columns.map((copy) => (
           <td key={copy.node} class="fingerprint">
             {(isHeld(copy) && session.copies.get(copy.node)) || "nothing"}
@@ -155,7 +168,7 @@ function Keeping(properties: {
   if (columns.every(({ revisions }) => revisions === undefined)) return null;
   return (
     <tbody class="keeping">
-      <tr>
+      <tr class="detail">
         <th scope="row">writes</th>
         {columns.map(({ node, revisions = [] }) => (
           <td key={node}>{revisionsText(revisions, writers)}</td>

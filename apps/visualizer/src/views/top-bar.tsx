@@ -5,7 +5,7 @@ import type { Theatre } from "../theatre.js";
 import { setTheme } from "./theme.js";
 
 const KINDS = {
-  simulated: "A simulated cluster, in this page",
+  simulated: "App servers share their users' sessions, so a deploy or a crash logs no user out.",
   replay: "A recorded run",
   live: "A live cluster",
   room: "A room: each tab is a node",
@@ -38,11 +38,19 @@ export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
   return (
     <header class="top">
       <h1>session-mesh</h1>
-      <p class="quiet" role="status">
+      <p class={stage.source.kind === "simulated" ? "pitch" : "quiet"} role="status">
         {said || KINDS[stage.source.kind]}
       </p>
-      <label class="plain button">
-        Open<span class="wide"> a recording</span>
+      <label class="switch" title="Shows clocks, fingerprints and the numbers of merge rules">
+        <input
+          type="checkbox"
+          defaultChecked={document.documentElement.hasAttribute("data-details")}
+          onChange={() => document.documentElement.toggleAttribute("data-details")}
+        />
+        Details
+      </label>
+      <label class="plain button wide">
+        Open a recording
         <input
           type="file"
           class="hidden"

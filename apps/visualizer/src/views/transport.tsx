@@ -12,6 +12,7 @@ const PACES = [
 
 export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Element {
   const { picture, isPlaying } = stage;
+  const hasViolation = picture.marks.some(({ kind }) => kind === "violation");
   return (
     <nav class="transport" aria-label="Time">
       <button type="button" aria-label="Step back" onClick={() => stage.step(-1)}>
@@ -48,16 +49,17 @@ export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Elem
       </span>
       <button
         type="button"
-        aria-label="Next divergence"
+        aria-label="Next difference"
         aria-keyshortcuts="n"
         onClick={() => stage.jump("divergence")}
       >
-        divergence
+        difference
       </button>
       <button
         type="button"
         aria-label="Next violation"
-        disabled={!picture.marks.some(({ kind }) => kind === "violation")}
+        class={hasViolation ? undefined : "detail"}
+        disabled={!hasViolation}
         aria-keyshortcuts="v"
         onClick={() => stage.jump("violation")}
       >

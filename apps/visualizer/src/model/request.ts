@@ -1,0 +1,52 @@
+/** What happened to the latest request of a session, as the nodes' events tell it. */
+import type { Millis } from "@session-mesh/core";
+import type { Fact } from "./fact.js";
+import type { SessionPicture } from "./picture.js";
+
+/** Every request is answered within this time of its write. */
+export const SETTLED_MS: Millis = 1_000;
+
+/** One request that changed a session. */
+export interface Request {
+  readonly atMs: Millis;
+  readonly server: string;
+  /** The server of the request before, if that was another. */
+  readonly formerServer: string | undefined;
+  /** The first other server that received the change. */
+  readonly copiedTo: string | undefined;
+  /** Undefined while the response waits. */
+  readonly answer: { readonly waitedMs: Millis; readonly isConfirmed: boolean } | undefined;
+}
+
+type Trail = (count: number, isWanted: (fact: Fact) => boolean) => readonly Fact[];
+
+/** A write reaches at most this many other nodes, and is answered once. */
+const FACTS_MAX = 32;
+
+/** `trail` returns the latest wanted facts, oldest first. */
+export function requestOf({ id, writes }: SessionPicture, trail: Trail): Request | undefined {
+  const [write, former] = [writes.at(-1), writes.at(-2)];
+  if (!write) return undefined;
+  const { atMs, node: server } = write;
+  const events = trail(FACTS_MAX, (fact) => {
+    if (fact.type !== "event" || fact.atMs < atMs || fact.atMs > atMs + SETTLED_MS) return false;
+    const { event } = fact;
+    if (event.type === "session-integrated") return event.session === id;
+    // The event names no session, but its wait began with this write.
+    return (
+      event.type === "acks-settled" &&
+      fact.node === server &&
+      Math.abs(fact.atMs - event.waitedMs - atMs) < 1
+    );
+  }).flatMap((fact) => (fact.type === "event" ? fact : []));
+  const [answer] = events.flatMap(({ event }) =>
+    event.type === "acks-settled" ? { waitedMs: event.waitedMs, isConfirmed: event.got > 0 } : [],
+  );
+  return {
+    atMs,
+    server,
+    formerServer: former?.node === server ? undefined : former?.node,
+    copiedTo: events.find(({ node }) => node !== server)?.node,
+    answer,
+  };
+}
