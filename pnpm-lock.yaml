@@ -138,6 +138,9 @@ catalogs:
     httpxy:
       specifier: 0.5.6
       version: 0.5.6
+    ioredis:
+      specifier: 5.11.1
+      version: 5.11.1
     ioredis-5:
       specifier: npm:ioredis@5.11.1
       version: 5.11.1
@@ -385,6 +388,9 @@ importers:
       fflate:
         specifier: 'catalog:'
         version: 0.8.4
+      ioredis:
+        specifier: 'catalog:'
+        version: 5.11.1(supports-color@7.2.0)
       jsonc-parser:
         specifier: 'catalog:'
         version: 3.3.1

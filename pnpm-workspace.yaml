@@ -50,6 +50,7 @@ catalog:
   h3: 2.1.2
   hono: 4.13.28
   httpxy: 0.5.6
+  ioredis: 5.11.1
   ioredis-5: npm:ioredis@5.11.1
   ioredis-6: npm:ioredis@6.0.0
   js-yaml: 4.3.3

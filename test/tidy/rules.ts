@@ -57,6 +57,7 @@ const CORE_LAYERS = [
   "local-sessions",
   "future-stamps",
   "pull-batches",
+  "backup",
   "reads",
   "lifecycle",
   "catch-up",

@@ -22,6 +22,7 @@ import { CONFIG_FILE } from "./setup/layout.js";
 import { SetupError } from "./setup/setup-error.js";
 import { setupVerbs } from "./setup/verbs.js";
 import { tomcatJarVerb } from "./tomcat-jar.js";
+import { transferVerbs } from "./transfer/verbs.js";
 
 /** `EX_CONFIG` of sysexits.h. */
 const WRONG_CONFIGURATION = 78;
@@ -39,6 +40,7 @@ const program = new Command("session-mesh").description(
 program.version(VERSION, "-v, --version", "prints the version");
 for (const verb of setupVerbs()) program.addCommand(verb);
 program.exitOverride().addCommand(serveVerb()).addCommand(tomcatJarVerb(log).exitOverride());
+for (const verb of transferVerbs(log)) program.addCommand(verb.exitOverride());
 for (const [name, { summary }] of VERBS) program.command(name).description(summary);
 const given = process.argv.slice(2);
 const args = given[0] === "help" ? [...given.slice(1), "--help"] : given;

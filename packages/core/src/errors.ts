@@ -237,6 +237,21 @@ export const ERRORS = {
     problem: "The files in {place} are damaged, or were not written by session-mesh.",
     remedy: "Choose an empty directory.",
   },
+  SM_BACKUP_DAMAGED: {
+    code: "storage",
+    problem: "The backup cannot be read ({reason}).",
+    remedy: "Name a whole file that `session-mesh backup` wrote.",
+  },
+  SM_BACKUP_TOO_NEW: {
+    code: "storage",
+    problem: "The backup has format {format}, and this version reads up to {known}.",
+    remedy: "Restore it with the version that wrote it.",
+  },
+  SM_BACKUP_NOT_FILLED: {
+    code: "storage",
+    problem: "The node is still loading sessions, so a backup would lack some.",
+    remedy: "Wait until it is ready, or ask another node.",
+  },
   SM_STORAGE_TOO_NEW: {
     code: "storage",
     problem: "A later version wrote the storage in {place} (format {format}, not {known}).",
@@ -353,6 +368,10 @@ export const ERRORS = {
   SM_STORE_ID: {
     problem: "A session id must be a string of 1 to {length} characters.",
     remedy: "Correct `genid`.",
+  },
+  SM_OLD_STORE: {
+    problem: "The store in `migration` failed ({reason}).",
+    remedy: "Keep it running until the migration is over.",
   },
   SM_STORE_ID_DESTROYED: {
     problem: "The session was not saved: its id was destroyed before.",
@@ -664,6 +683,35 @@ export const ERRORS = {
   SM_CLI_FORGET_RUNNING: {
     problem: "{name} is running.",
     remedy: "Stop it first; a node that shuts down in order needs no `forget`.",
+  },
+  SM_CLI_FILE_REQUIRED: {
+    problem: "This verb needs one file.",
+    remedy: "Follow this example: `{example}`.",
+  },
+  SM_CLI_BACKUP_WRITE: {
+    problem: "Cannot write the backup {file} ({reason}).",
+    remedy: "Check the folder, its free space, and that the node still runs.",
+  },
+  SM_TRANSFER_ADDRESS: {
+    problem:
+      "The address is not HOST:PORT, a URL without password and database, or a socket's path.",
+    remedy: "All databases are copied; give the password with `--password-file` or REDISCLI_AUTH.",
+  },
+  SM_TRANSFER_PASSWORD_FILE: {
+    problem: "Cannot read the password file ({reason}).",
+    remedy: "Check its path and its mode.",
+  },
+  SM_TRANSFER_NO_SIDECAR: {
+    problem: "No sidecar answers at {place}.",
+    remedy: "Name its configuration with `--config`, or its address with `--sidecar`.",
+  },
+  SM_TRANSFER_NOT_EMPTY: {
+    problem: "{place} already holds {count} keys, so nothing was copied.",
+    remedy: "Empty it, or pass `--force` to replace the keys of the same name.",
+  },
+  SM_TRANSFER_FAILED: {
+    problem: "The copy failed ({reason}).",
+    remedy: "Check the address and the password, and run it again with `--force`.",
   },
   SM_CLI_WHICH_NODE: {
     problem: "Cannot tell which node on this machine you mean.",

@@ -5,6 +5,7 @@
  * local calls go in; sends, timers, settled tickets and events come out through a {@link Runtime}.
  * `session-mesh` runs it on real sockets, `@session-mesh/sim` under virtual time.
  */
+export type { RestoreVerdict } from "./backup.js";
 export {
   CALLERS_MS,
   DEADLINE_NAMES,

@@ -9,6 +9,7 @@
  * must do, and this file passes that on.
  */
 import { CatchUp } from "./catch-up.js";
+import { Backups, type RestoreVerdict } from "./backup.js";
 import type { ReplicaConfig } from "./config.js";
 import {
   type AckOutcome,
@@ -112,6 +113,7 @@ export class Replica {
   readonly #local: LocalSessions;
   readonly #pullBatches: PullBatches;
   readonly #futureStamps: FutureStamps;
+  readonly #backups: Backups;
   readonly #pulls: Pulls;
   readonly #freshness: Freshness;
   readonly #sharing: Sharing;
@@ -164,6 +166,7 @@ export class Replica {
     this.#futureStamps = new FutureStamps(context, membership, sessions, this.#local);
     this.#pullBatches = new PullBatches(context, membership, sessions);
     this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
+    this.#backups = new Backups(context, sessions, this.#pusher, storage);
     this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
     this.#sharing = new Sharing(context, membership, this.#pusher);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
@@ -691,6 +694,17 @@ export class Replica {
     this.fire({ kind: "tick" });
     this.#scheduleAudit();
     this.#scheduleCollect();
+  }
+
+  /** The sessions and tombstones of one partition, as stored records. */
+  backUp(partition: number): StoredRecord[] {
+    return this.#backups.recordsOf(partition);
+  }
+
+  /** Merges one record of a backup into the running node, and pushes the result. */
+  restoreBackup(record: StoredRecord): RestoreVerdict {
+    const hasRoom = (): boolean => !this.#local.room.refusal("session", record.session);
+    return this.#backups.restore(record, hasRoom);
   }
 
   /** The last batch is on disk. */

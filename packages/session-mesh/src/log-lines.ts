@@ -90,6 +90,10 @@ export const LOG_LINES = {
     problem: "Refused {count} writes or waits at the limit {name}.",
     remedy: "Raise `limits.{name}`, or find the client that causes them.",
   },
+  SM_MIGRATION_FAILING: {
+    problem: "Cannot write to the second store of a migration ({reason}), so the two differ.",
+    remedy: "Repair it, and wait one idle time before the next step or a rollback.",
+  },
   SM_STALE_READS: {
     problem: "{node} has recently marked {count} responses as stale.",
     remedy:

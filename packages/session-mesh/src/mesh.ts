@@ -26,6 +26,7 @@ import { rawIdHasher, RawIds, rawIdKeys } from "./session-ids.js";
 import { judgeReadiness, type Readiness, type Verdict } from "./readiness.js";
 import { SessionRecords } from "./session-records.js";
 import { Sessions } from "./sessions.js";
+import { Backups } from "./storage/backups.js";
 import { StoredSessions } from "./storage/stored-sessions.js";
 import { SystemRuntime } from "./system-runtime.js";
 import type { Clock } from "./timers.js";
@@ -96,6 +97,8 @@ export class Mesh {
   readonly inspector: Inspector;
   /** What needs an operator: `problems.list()`. */
   readonly problems: ProblemWatch;
+  /** For `session-mesh backup` and `restore`. */
+  readonly backups: Backups;
   readonly #parts: MeshParts;
   readonly #events = new EventEmitter<{ event: [Event] }>();
   readonly #beginning: Event[] = [];
@@ -152,6 +155,7 @@ export class Mesh {
       failureChanged: () => this.problems.review(),
     });
     this.problems = this.#watchProblems();
+    this.backups = new Backups(this.#runtime, { cluster: config.cluster, idKey });
     const own = { runtime: this.#runtime, idKey, limits: config.limits, emit: this.#emitNow };
     this.#users = options.userPath && new Users({ ...own, path: options.userPath });
     this.records = new SessionRecords({ ...own, ids });

@@ -18,7 +18,7 @@ const BODY_BYTES = RANDOM_BYTES + 4;
 const PROOF_BYTES = 8;
 
 /** The length of an id as text. */
-const ID_LENGTH = ((BODY_BYTES + PROOF_BYTES) * 4) / 3;
+export const ID_LENGTH: number = ((BODY_BYTES + PROOF_BYTES) * 4) / 3;
 
 const MILLIS_PER_SECOND = 1_000;
 
@@ -72,6 +72,9 @@ export class RawIds {
 function proofOf(body: Uint8Array, key: Uint8Array): Buffer {
   return createHmac("sha256", key).update(body).digest().subarray(0, PROOF_BYTES);
 }
+
+/** What `MeshStore` puts before its ids by default. */
+export const STORE_PREFIX = "sess:";
 
 /** Longest raw id that is looked up; a longer one was not made here. */
 export const RAW_ID_LENGTH_MAX = 128;

@@ -198,6 +198,11 @@ export class Sessions {
     return this.#runtime.run((replica) => replica.refusalOfReplacement());
   }
 
+  /** @internal Whether this node holds a copy of a session, or the record of its logout. */
+  knows(id: string): boolean {
+    return isRawId(id) && get(this.#context, this.nameOf(id), "envelope").status !== "absent";
+  }
+
   /** Whether this cluster made an id. */
   isOwnId(id: string): boolean {
     return this.#context.ids.isOwn(id);

@@ -80,7 +80,10 @@ const VERIFIED_MAX = 16_384;
 
 /** A session id whose signature was verified. */
 export interface VerifiedId {
+  /** The id under which the session is stored. */
   readonly id: string;
+  /** The id in the cookie, if that is another. */
+  readonly inCookie?: string;
   /** Signed with a secret that is not the first any more: to be issued anew before it is retired. */
   readonly isStale: boolean;
 }

@@ -121,6 +121,9 @@ const RESERVED: ReadonlySet<string> = new Set([
   "counter",
 ]);
 
+/** What `MeshStore` keeps in its sessions for itself. */
+const OF_STORE: ReadonlySet<string> = new Set(["\0store", "\0mirrored"]);
+
 type Adapter = Omit<SessionAdapter<never>, "answerTo">;
 
 /** The session of one request. Its own enumerable properties are the attributes. */
@@ -187,10 +190,12 @@ export class Session {
     for (const candidate of candidates) {
       const { context } = this.#adapter.mesh.sessions;
       const { reading, mustAsk } = open(context, candidate.id, this.#seenOf(candidate));
-      if (reading.status !== "found" && candidates.length > 1) continue;
+      const hasOtherPlace = () => candidates.length > 1 || this.#adapter.storePlaceOf(candidate);
+      if (reading.status !== "found" && hasOtherPlace()) continue;
       return mustAsk ? this.#fetch([candidate]) : this.#adopt(candidate, reading);
     }
-    return this.#fetch(candidates);
+    const ofStore = candidates.flatMap((candidate) => this.#adapter.storePlaceOf(candidate) ?? []);
+    return this.#fetch([...candidates, ...ofStore]);
   }
 
   /** What the version cookies say about a session. */
@@ -355,7 +360,7 @@ export class Session {
       const cookies = this.#sessionCookies(isPublished);
       if (!isPublished) return { send: true, setCookies: cookies };
       if (cookies.length > 0 && this.#canDeferCookies()) return { send: true, setCookies: [] };
-      const hasCookie = this.id === this.#incoming?.id || cookies.length > 0;
+      const hasCookie = this.#hasIncomingId || cookies.length > 0;
       const isLive = this.#status === "stored" && !this.#baseline.isDestroyed;
       return isLive && hasCookie ? this.#withTokens(cookies) : { send: true, setCookies: cookies };
     } catch (error) {
@@ -388,7 +393,7 @@ export class Session {
     if (this.#status === "new" || this.#status === "retired" || this.#baseline.isDestroyed)
       return false;
     const incoming = this.#incoming;
-    if (this.id !== incoming?.id || incoming.isStale || this.#adapter.settings.rolling) return true;
+    if (!this.#hasIncomingId || incoming?.isStale || this.#adapter.settings.rolling) return true;
     return (
       this.#hasWritten && (this.#cookie.expires !== null || !this.#cookie.has(this.#cookieRead))
     );
@@ -396,7 +401,7 @@ export class Session {
 
   /** A response for shared caches stays cacheable if its request changed nothing. */
   #canDeferCookies(): boolean {
-    if (this.#hasWritten || this.#endedCookie || this.id !== this.#incoming?.id) return false;
+    if (this.#hasWritten || this.#endedCookie || !this.#hasIncomingId) return false;
     return isForSharedCaches(this.#host.fields());
   }
 
@@ -449,7 +454,7 @@ export class Session {
     try {
       const unsaved = session.#unsaved();
       if (unsaved) {
-        session.#adapter.mesh.note("changed-after-headers", session.id);
+        session.#adapter.mesh.note("changed-after-headers", session.#baseline.id);
         session.#requireCookie();
         session
           .#track(session.#commitAndRebase(unsaved))
@@ -501,7 +506,7 @@ export class Session {
   static needsCookie(loaded: Session): boolean {
     const session = loaded.#latest();
     if (session.#status !== "stored" || session.#baseline.isDestroyed) return false;
-    if (session.id !== session.#incoming?.id) return Object.keys(session).length > 0;
+    if (!session.#hasIncomingId) return Object.keys(session).length > 0;
     return !session.#cookie.has(session.#cookieRead);
   }
 
@@ -509,7 +514,11 @@ export class Session {
 
   /** The raw id. It is the user's key: don't log it. */
   get id(): string {
-    return this.#baseline.id;
+    return (this.#hasIncomingId && this.#incoming?.inCookie) || this.#baseline.id;
+  }
+
+  get #hasIncomingId(): boolean {
+    return this.#baseline.id === this.#incoming?.id;
   }
 
   /** The cookie's attributes; `cookie.maxAge` is the session's idle time too. */
@@ -663,7 +672,7 @@ export class Session {
   #end(regenerated: boolean, isKept = false): Promise<AckResult> {
     if (this.#ended) return this.#ended;
     const ids = new Set<string>();
-    if (!this.#baseline.birth) ids.add(this.id);
+    if (!this.#baseline.birth) ids.add(this.#baseline.id);
     if (this.#incoming && !this.#isIncomingDestroyed) ids.add(this.#incoming.id);
     this.#isIncomingDestroyed = true;
     if (this.#status !== "retired" && this.#host.cookies.sessions.length > 0) {
@@ -765,7 +774,8 @@ function setAttributes(session: Session, value: SessionValue): SessionValue | un
   }
   let hidden: SessionValue | undefined;
   for (const name of Object.keys(value)) {
-    if (!(name in session)) (session as unknown as SessionValue)[name] = value[name];
+    if (OF_STORE.has(name)) (hidden ??= {})[name] = value[name];
+    else if (!(name in session)) (session as unknown as SessionValue)[name] = value[name];
     else if (RESERVED.has(name)) (hidden ??= {})[name] = value[name];
     else setOwn(session, name, value[name]);
   }

@@ -9,6 +9,7 @@ import { errorText, meshError, RETRY_AFTER } from "../mesh-error.js";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
 import { requireOptions } from "../required.js";
+import { STORE_PREFIX } from "../session-ids.js";
 import {
   type CookieAttributes,
   DEFAULT_COOKIE,
@@ -16,7 +17,7 @@ import {
   SessionCookie,
   whyRejected,
 } from "./session-cookie.js";
-import { SignedIds } from "./cookie-headers.js";
+import { SignedIds, type VerifiedId } from "./cookie-headers.js";
 import { TokenSlots } from "./version-tokens.js";
 
 /** A response that replaces the handler's. */
@@ -64,6 +65,8 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   readonly rolling?: boolean;
   /** Stores sessions that nothing was put into, and sets their cookie. @default false */
   readonly saveUninitialized?: boolean;
+  /** The `prefix` of the `MeshStore` whose sessions this app takes over. @default "sess:" */
+  readonly storePrefix?: string;
   /** Believes `X-Forwarded-Proto`. Under Express leave it out and set `trust proxy`. @default false */
   readonly proxy?: boolean;
   /**
@@ -97,6 +100,7 @@ const OPTIONS: readonly (keyof SessionOptions)[] = [
   "onDegraded",
   "rolling",
   "saveUninitialized",
+  "storePrefix",
   "proxy",
   "onFailure",
 ];
@@ -118,6 +122,8 @@ function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSe
   requireOptions(options, OPTIONS, "meshSession");
   const { name = "sm.sid", idLength = 48, acks, onDegraded = "serve", onFailure } = options;
   const { rolling = false, saveUninitialized = false, proxy = false } = options;
+  const { storePrefix = STORE_PREFIX } = options;
+  check(typeof storePrefix === "string", "storePrefix", "must be a text");
   const secrets = typeof options.secret === "string" ? [options.secret] : (options.secret ?? []);
   const isSecret = (secret: unknown): boolean => typeof secret === "string" && secret !== "";
   check(
@@ -151,7 +157,7 @@ function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSe
   requireOptions(options.cookie ?? {}, Object.keys(ATTRIBUTES), "`cookie`");
   const cookie = { ...DEFAULT_COOKIE, ...definedOnly(options.cookie ?? {}) };
   checkCookie(cookie);
-  const flags = { onDegraded, rolling, saveUninitialized, proxy } as const;
+  const flags = { onDegraded, rolling, saveUninitialized, proxy, storePrefix } as const;
   return { name, idLength, secrets, cookie, acks, ...flags };
 }
 
@@ -296,6 +302,18 @@ export class SessionAdapter<Incoming> {
     if (isSecure || !this.settings.proxy) return isSecure;
     const [first = ""] = String(forwardedProto ?? "").split(",");
     return first.trim().toLowerCase() === "https";
+  }
+
+  /**
+   * Where `MeshStore` may have put the session of a cookie. An id that this cluster made is looked
+   * for there only if this node has it.
+   */
+  storePlaceOf(cookie: VerifiedId): VerifiedId | undefined {
+    const { sessions } = this.mesh;
+    if (sessions.knows(cookie.id)) return undefined;
+    const id = this.settings.storePrefix + cookie.id;
+    const isPossible = sessions.knows(id) || !sessions.isOwnId(cookie.id);
+    return isPossible ? { ...cookie, id, inCookie: cookie.id } : undefined;
   }
 
   /** A new session's id. */

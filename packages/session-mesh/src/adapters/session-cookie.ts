@@ -235,7 +235,8 @@ export function cookieFromStored(stored: unknown, defaults: CookieAttributes): S
   const attributes: Record<string, unknown> = { ...defaults };
   if (typeof stored === "object" && stored !== null) {
     for (const name of Object.keys(DEFAULT_COOKIE) as (keyof CookieAttributes)[]) {
-      const value = Object.hasOwn(stored, name) ? (stored as StoredCookie)[name] : undefined;
+      const key = name === "maxAge" && isOfStore(stored) ? "originalMaxAge" : name;
+      const value = Object.hasOwn(stored, key) ? (stored as StoredCookie)[key] : undefined;
       if (value !== undefined && IS_VALID[name](value)) attributes[name] = value;
     }
   }
@@ -250,6 +251,11 @@ export function storedFromCookie(
 ): StoredCookie | undefined {
   if (stored === undefined && cookie.has(defaults)) return undefined;
   const attributes = cookie.attributes();
+  if (isOfStore(stored)) {
+    if (cookie.has(cookieFromStored(stored, defaults).attributes())) return stored;
+    const { maxAge: originalMaxAge, secure, ...rest } = attributes;
+    return { ...stored, ...rest, ...(secure !== "auto" && { secure }), originalMaxAge };
+  }
   const result: Record<string, unknown> = {
     ...(typeof stored === "object" && stored !== null ? stored : {}),
   };
@@ -258,6 +264,11 @@ export function storedFromCookie(
     else result[name] = attributes[name] ?? null;
   }
   return Object.keys(result).length === 0 ? undefined : result;
+}
+
+/** `MeshStore` stores every attribute, as express-session names it. */
+function isOfStore(stored: unknown): stored is StoredCookie {
+  return typeof stored === "object" && stored !== null && "originalMaxAge" in stored;
 }
 
 // RFC 6265, 4.1.1, as the package `cookie` has it.

@@ -1,5 +1,6 @@
 /** What a node does for its control socket: the admin's reads, and the verbs that change it. */
 import type { IncomingMessage, RequestListener } from "node:http";
+import { pipeline } from "node:stream";
 import { errorMessage, type SessionId } from "@session-mesh/core";
 import type { Mesh } from "../mesh.js";
 import { queryOf, type SessionQuery } from "../observe/session-query.js";
@@ -13,11 +14,16 @@ export interface Logout {
   readonly unconfirmed: readonly string[];
 }
 
-/** Answers with JSON, and with status 400 and `error` for a failure. */
+/** Answers with JSON or a backup, and with status 400 and `error` for a failure. */
 export function controlHandler(mesh: Mesh): RequestListener {
   return (request, response) => {
     void route(mesh, request)
-      .then((body) => response.end(JSON.stringify(body)))
+      .then((body) => {
+        // A stream that fails ends without its last chunk, which the command notices.
+        if (Symbol.asyncIterator in body)
+          pipeline(body as AsyncIterable<Buffer>, response, () => {});
+        else response.end(JSON.stringify(body));
+      })
       .catch(({ message }: Error) =>
         response.writeHead(400).end(JSON.stringify({ error: message })),
       );
@@ -38,6 +44,10 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
       return inspector.lookup(queryOf(request), inspector.isRevealing);
     case "POST /logout":
       return logOut(mesh, queryOf(request));
+    case "GET /backup":
+      return mesh.backups.write();
+    case "POST /restore":
+      return mesh.backups.restore(request).finally(() => request.resume());
     case "POST /forget":
       return forget(mesh, new URLSearchParams(query).get("name") ?? "");
     case "POST /drain": {

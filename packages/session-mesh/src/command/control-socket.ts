@@ -72,7 +72,7 @@ export class ControlSocket {
       if (Buffer.byteLength(path) > PATH_BYTES_MAX) return;
       mkdirSync(controlFolder(), { recursive: true, mode: 0o700 });
       sweepOnce(controlSockets());
-      const server = createServer(handler).on("error", () => {});
+      const server = createServer({ requestTimeout: 0 }, handler).on("error", () => {});
       server.maxConnections = CONNECTIONS_MAX;
       server.on("connection", (socket) => socket.unref());
       // Without `exclusive`, a worker's socket would belong to the primary process.

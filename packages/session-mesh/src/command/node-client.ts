@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import http, { type IncomingMessage, type RequestOptions } from "node:http";
 import https from "node:https";
+import { pipeline, type Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { NodeReport } from "../observe/node-report.js";
 import { controlFolder, reachableSockets, processOf } from "./control-socket.js";
@@ -13,35 +14,59 @@ const LOCAL_ANSWER_MS = 3_000;
 /** A control socket, or the URL of an admin endpoint. */
 export type Target = { readonly socketPath: string } | { readonly url: string };
 
+interface Asking extends RequestOptions {
+  readonly body?: Readable;
+}
+
 /** Sends one request and returns its JSON. */
 export async function ask<Answer>(
   target: Target,
   path: string,
-  { timeout = ANSWER_MS, ...options }: RequestOptions = {},
+  asking: Asking = {},
 ): Promise<Answer> {
+  const body = await jsonOf(await download(target, path, asking));
+  if (typeof body === "object" && body && (!("url" in target) || body.node)) return body;
+  throw unreachableError("SM_CLI_NOT_ADMIN", { node: nameOf(target) });
+}
+
+/** Sends one request and returns its response, if that has status 200. */
+export async function download(
+  target: Target,
+  path: string,
+  { timeout = ANSWER_MS, body, ...options }: Asking,
+): Promise<IncomingMessage> {
   const isRemote = "url" in target;
   const url = `${isRemote ? target.url : "http://localhost"}${path}`;
   const token = process.env["SESSION_MESH_ADMIN_TOKEN"];
-  const node = isRemote ? target.url : "The node";
+  const node = nameOf(target);
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const all = { ...options, ...target, agent: false, signal: AbortSignal.timeout(timeout) };
     const request = (url.startsWith("https:") ? https : http).request(url, all, resolve);
     request.on("error", reject);
     if (isRemote && token) request.setHeader("authorization", `Bearer ${token}`);
-    request.end();
+    if (body) pipeline(body, request, () => {});
+    else request.end();
   }).catch(({ code }: NodeJS.ErrnoException) => {
     throw unreachableError("SM_CLI_NO_ANSWER", { node, reason: String(code) });
   });
   const { statusCode } = response;
-  const body = await text(response)
+  if (statusCode === 200) return response;
+  const { error } = (await jsonOf(response)) ?? {};
+  body?.destroy();
+  if (statusCode === 401) throw unreachableError("SM_CLI_TOKEN", { node });
+  if (statusCode === 404 || !error) throw unreachableError("SM_CLI_NOT_ADMIN", { node });
+  // The node's own message has an id.
+  throw new CommandError(statusCode === 400 ? EXIT.usage : EXIT.unreachable, String(error));
+}
+
+function nameOf(target: Target): string {
+  return "url" in target ? target.url : "The node";
+}
+
+function jsonOf(response: IncomingMessage) {
+  return text(response)
     .then(JSON.parse)
     .catch(() => undefined);
-  if (statusCode === 200 && typeof body === "object" && body && (!isRemote || body.node))
-    return body;
-  if (statusCode === 401) throw unreachableError("SM_CLI_TOKEN", { node });
-  if (statusCode === 404 || !body?.error) throw unreachableError("SM_CLI_NOT_ADMIN", { node });
-  // The node's own message has an id.
-  throw new CommandError(statusCode === 400 ? EXIT.usage : EXIT.unreachable, String(body.error));
 }
 
 /** Without a name, any local node will do if all are in one cluster, unless `isExact` is set. */

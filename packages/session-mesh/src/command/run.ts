@@ -4,6 +4,7 @@ import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import type { MeshOptions } from "../options.js";
+import { backUp, restore } from "./backup.js";
 import { doctor } from "./doctor.js";
 import { drain } from "./drain.js";
 import { forget } from "./forget.js";
@@ -19,6 +20,7 @@ const DRAIN_SECONDS = 25;
 const ARGUMENTS = {
   address: ["ADDRESS", "an admin endpoint, with SESSION_MESH_ADMIN_TOKEN; default: a local node"],
   name: ["NODE", "the name of a node, or the address of a seed"],
+  file: ["FILE", "the backup"],
   stdin: ["--stdin", "asks for the cookie or id; not needed after a pipe"],
   user: ["--user U", "all sessions of this user"],
   node: ["--node NAME", "one of several nodes on this machine"],
@@ -67,6 +69,18 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
       example: "session-mesh forget app-3",
       exits: "0 forgotten",
     },
+    backup: {
+      summary: "writes the sessions and logouts of a running node to a file",
+      takes: ["file", "node", "json"],
+      example: "session-mesh backup sessions.backup",
+      exits: "0 written",
+    },
+    restore: {
+      summary: "merges a backup into the running cluster",
+      takes: ["file", "node", "json"],
+      example: "session-mesh restore sessions.backup",
+      exits: "0 merged, 1 merged in part, 2 not confirmed by all",
+    },
     doctor: {
       summary: "checks a configuration, and the network to its seeds",
       takes: ["config", "wait", "json"],
@@ -111,7 +125,7 @@ export async function runCommand(
 }
 
 type Given = {
-  [Name in "address" | "name" | "user" | "node" | "config" | "wait"]?: string | undefined;
+  [Name in "address" | "name" | "file" | "user" | "node" | "config" | "wait"]?: string | undefined;
 } & {
   stdin?: boolean;
 };
@@ -132,6 +146,10 @@ function parse({ takes, example }: Verb, args: string[]): Given {
   }
   const { values, positionals } = parsed;
   const [address] = positionals;
+  if (takes.includes("file")) {
+    if (positionals.length !== 1) throw usageError("SM_CLI_FILE_REQUIRED", { example });
+    return { ...values, file: positionals[0] };
+  }
   if (takes.includes("name")) {
     if (positionals.length !== 1) throw usageError("SM_CLI_FORGET_NAME", {});
     return { ...values, name: positionals[0] };
@@ -152,6 +170,8 @@ async function run(name: string, given: Given, readJson: ReadConfig): Promise<Ou
   const target = async (): Promise<Target> => (url ? { url } : localNode(node, name === "drain"));
   if (name === "status") return (url ?? node) ? status(await target()) : localStatus();
   if (name === "drain") return drain(await target(), millisOf(given.wait) ?? DRAIN_SECONDS * 1_000);
+  if (given.file !== undefined)
+    return (name === "backup" ? backUp : restore)(await target(), given.file);
   if (name === "forget") return forget(await target(), given.name ?? "");
   if (name === "doctor") {
     if (!config) throw usageError("SM_CLI_CONFIG_REQUIRED", {});

@@ -17,6 +17,7 @@ import type { Millis, SessionId } from "@session-mesh/core";
 import session, { type Session, type SessionData } from "express-session";
 import type { Mesh } from "../mesh.js";
 import { requireMesh } from "../require-mesh.js";
+import { ID_LENGTH, STORE_PREFIX } from "../session-ids.js";
 import {
   open,
   type OpenResult,
@@ -25,6 +26,7 @@ import {
   withHandle,
 } from "../sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
+import { Migration } from "./migration.js";
 import { ReusableKeys } from "./reusable-keys.js";
 import { type RefusedRequest, refuseResponse } from "./refuse-response.js";
 import {
@@ -43,9 +45,14 @@ import {
   type StoreSettings,
   storeSettings,
 } from "./store-options.js";
-import { COOKIE, hasLapsed, isOfStore, toSessionData } from "./stored-session.js";
+import { COOKIE, hasLapsed, isOfStore, MIRRORED, toSessionData } from "./stored-session.js";
 
-export { MeshStoreError, type MeshStoreErrorCode, type MeshStoreOptions } from "./store-options.js";
+export {
+  MeshStoreError,
+  type MeshStoreErrorCode,
+  type MeshStoreOptions,
+  type MigrationOptions,
+} from "./store-options.js";
 
 /** How many sessions are looked at before other work has its turn. */
 const NAMES_A_TURN = 500;
@@ -62,6 +69,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   readonly #settings: StoreSettings;
   readonly #writer: SessionWriter;
   readonly #keys: ReusableKeys;
+  readonly #migration: Migration | undefined;
   /** By session object, by the mark of what it is a copy of, or by Koa's context. */
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
@@ -77,6 +85,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     mesh.inspector.prefixes.add(this.#settings.prefix);
     this.#writer = new SessionWriter(mesh.sessions, this.#settings);
     this.#keys = new ReusableKeys(mesh.sessions, this.#settings, () => mesh.nowMs());
+    const { migration } = this.#settings;
+    this.#migration = migration && new Migration(mesh, this.#settings, migration, this.#keys);
   }
 
   /**
@@ -91,7 +101,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     callback?: Answer<T | null>,
     koa?: KoaCall,
   ): Promise<T | null> | undefined {
-    return answer(() => this.#get(sid, koa?.ctx), callback);
+    const inMesh = () => this.#get(sid, koa?.ctx);
+    return answer(() => this.#migration?.get(sid, inMesh) ?? inMesh(), callback);
   }
 
   /**
@@ -110,14 +121,16 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     koa?: KoaCall,
   ): Promise<void> | undefined {
     const maxAge = typeof last === "number" && last > 0 ? last : null;
-    return answer(() => {
+    const inMesh = (): void | Promise<void> => {
       try {
         return this.#set(sid, session, maxAge, koa?.ctx);
       } catch (error) {
         if (isFull(error)) refuseResponse((session as { req?: RefusedRequest }).req);
         throw error;
       }
-    }, last);
+    };
+    this.#generated.stored(sid);
+    return answer(() => this.#migration?.set(sid, session, inMesh) ?? inMesh(), last);
   }
 
   /** Puts a session's expiry off, a write only now and then; keeps a changed cookie, no attributes. */
@@ -128,7 +141,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     session: SessionData,
     callback?: Answer<void>,
   ): Promise<void> | undefined {
-    return answer(() => this.#touch(sid, session), callback);
+    const inMesh = () => this.#touch(sid, session);
+    return answer(() => this.#migration?.touch(sid, session, inMesh) ?? inMesh(), callback);
   }
 
   /** Ends sessions on every node, for good (P3), and answers when all unsuspected peers know. */
@@ -168,7 +182,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ids(callback: (error: unknown, ids?: string[]) => void): void;
   ids(callback?: Answer<string[]>): Promise<string[]> | undefined {
     const isAlive = (sid: string): boolean => {
-      const rawId = rawIdOf(sid, this.#settings);
+      const rawId = this.#rawIdOf(sid);
       const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
       return opened?.status === "found" && !hasLapsed(opened.session.value);
     };
@@ -255,8 +269,17 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     );
   }
 
-  #getSession(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
+  /** While an app moves to `meshSession` or back, that stores some of its sessions without a prefix. */
+  #rawIdOf(sid: string): string | undefined {
     const rawId = rawIdOf(sid, this.#settings);
+    const isShared = this.#settings.prefix === STORE_PREFIX;
+    if (rawId === undefined || !isShared || sid.length !== ID_LENGTH) return rawId;
+    const sessions = this.#sessions;
+    return !sessions.knows(rawId) && sessions.knows(sid) && sessions.isOwnId(sid) ? sid : rawId;
+  }
+
+  #getSession(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
+    const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) return null;
     if (this.#settings.freshReads && this.#sessions.hasPeers) {
       return this.#sessions.refresh(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
@@ -271,6 +294,11 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     if (opened.status === "unknown" && this.#keys.includes(sid)) return null;
     const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
     if (hasLapsed(handle.value)) return null;
+    if (!this.#migration && MIRRORED in handle.value) {
+      // From now on the old store falls behind, and a later migration must not believe it.
+      delete handle.value[MIRRORED];
+      handle.write({ acks: 0 });
+    }
     // koa-session would count a mark in `session.length`, so its context identifies the read.
     const data = ctx ? {} : new MarkedData(new ReadMark(this, sid, handle));
     if (ctx) {
@@ -291,10 +319,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     if (this.#keys.includes(sid) && !ctx && !this.#isSession(sid, data)) {
       return this.#keys.set(sid, data, maxAge);
     }
-    const rawId = rawIdOf(sid, this.#settings);
+    const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) throw badIdError(this.#settings);
     this.#seen.add(sid);
-    this.#generated.stored(sid);
     const owner = ctx && !markOf(data) ? ctx : data;
     const source = this.#sourceOf(sid, owner);
     if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));
@@ -319,7 +346,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
 
   /** Whether a stored session makes way for its successor. Throws if that has no room. */
   #admitSuccessorOf(sid: string): boolean {
-    const rawId = rawIdOf(sid, this.#settings);
+    const rawId = this.#rawIdOf(sid);
     const status = rawId === undefined ? "absent" : this.#sessions.open(rawId).status;
     if (status !== "found" && status !== "unknown") return false;
     const limit = this.#sessions.refusalOfReplacement();
@@ -328,7 +355,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   #touch(sid: string, data: SessionData): void | Promise<void> {
-    const rawId = rawIdOf(sid, this.#settings);
+    const rawId = this.#rawIdOf(sid);
     const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
     if (opened?.status !== "found")
       return this.#keys.includes(sid) ? this.#keys.touch(sid) : undefined;
@@ -350,15 +377,15 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   async #destroy(sids: readonly string[]): Promise<void> {
-    const endings = sids
-      .flatMap((sid) => this.#generated.endedWith(sid))
-      .map((sid) => {
-        this.#seen.delete(sid);
-        const rawId = rawIdOf(sid, this.#settings);
-        return rawId === undefined ? undefined : this.#sessions.destroy(rawId);
-      });
+    const ended = sids.flatMap((sid) => this.#generated.endedWith(sid));
+    const endings = ended.map((sid) => {
+      this.#seen.delete(sid);
+      const rawId = this.#rawIdOf(sid);
+      return rawId === undefined ? undefined : this.#sessions.destroy(rawId);
+    });
     const keys = sids.filter((sid) => this.#keys.includes(sid));
     await Promise.all([...endings, ...keys.map((key) => this.#keys.destroy(key))]);
+    await this.#migration?.destroy(ended);
   }
 
   /** Calls `visit` with the name of every live session of this store that this node holds. */

@@ -2,7 +2,8 @@
 import type { Millis } from "@session-mesh/core";
 import { errorText, meshError, RETRY_AFTER } from "../mesh-error.js";
 import { requireOptions } from "../required.js";
-import { RAW_ID_LENGTH_MAX } from "../session-ids.js";
+import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../session-ids.js";
+import type { OtherStore } from "./old-store.js";
 
 /** The options of a MeshStore; all may be left out. */
 export interface MeshStoreOptions {
@@ -29,6 +30,22 @@ export interface MeshStoreOptions {
    * `destroy`, and a missing one is never answered with an empty session. @default /\|/
    */
   readonly reusableKeys?: RegExp | ((key: string) => boolean) | false;
+  /** Moves sessions from another store to the mesh, or back, without logging users out. */
+  readonly migration?: MigrationOptions | undefined;
+}
+
+/** One step of a migration. In both, writes and logouts go to both stores. */
+export type MigrationOptions =
+  /** The old store answers every read. */
+  | { readonly store: OtherStore; readonly decides: "old" }
+  /** The mesh answers, and until `adoptUntil` takes the sessions that it lacks from the old store. */
+  | { readonly store: OtherStore; readonly decides: "mesh"; readonly adoptUntil: Date | string };
+
+/** A checked step. */
+export interface MigrationSettings {
+  readonly store: OtherStore;
+  readonly decides: "old" | "mesh";
+  readonly adoptUntilMs: Millis;
 }
 
 /** Checked options, with their defaults. */
@@ -39,6 +56,7 @@ export interface StoreSettings {
   readonly ttlMs: Millis;
   readonly prefix: string;
   readonly isReusable: (key: string) => boolean;
+  readonly migration: MigrationSettings | undefined;
 }
 
 /** Why a session was not stored. */
@@ -60,14 +78,19 @@ export class MeshStoreError extends Error {
 }
 
 const PREFIX_LENGTH_MAX = 64;
-const PREFIX = "sess:";
 const SECONDS_A_DAY = 86_400;
-const KNOWN = ["counters", "freshReads", "acks", "ttl", "prefix", "reusableKeys"];
+const KNOWN = ["counters", "freshReads", "acks", "ttl", "prefix", "reusableKeys", "migration"];
 
 /** Checks and completes. Throws a {@link MeshError} that names the option and the remedy. */
 export function storeSettings(options: MeshStoreOptions): StoreSettings {
   requireOptions(options, KNOWN, "MeshStore");
-  const { counters = [], freshReads = false, acks, ttl = SECONDS_A_DAY, prefix = PREFIX } = options;
+  const {
+    counters = [],
+    freshReads = false,
+    acks,
+    ttl = SECONDS_A_DAY,
+    prefix = STORE_PREFIX,
+  } = options;
   check(
     Array.isArray(counters) && counters.every(isPath),
     "counters",
@@ -97,7 +120,28 @@ export function storeSettings(options: MeshStoreOptions): StoreSettings {
     ttlMs: ttl * 1_000,
     prefix,
     isReusable: reusableTest(options),
+    migration: options.migration && migrationSettings(options.migration),
   };
+}
+
+function migrationSettings(options: MigrationOptions): MigrationSettings {
+  requireOptions(options, ["store", "decides", "adoptUntil"], "`migration`");
+  const { store, decides } = options;
+  const isStore = [store?.get, store?.set, store?.destroy].every(
+    (call) => typeof call === "function",
+  );
+  check(isStore, "migration.store", "must be the express-session store that the app has used");
+  check(decides === "old" || decides === "mesh", "migration.decides", 'must be "old" or "mesh"');
+  if (decides === "old") return { store, decides, adoptUntilMs: 0 };
+  const { adoptUntil } = options;
+  const isDate = adoptUntil instanceof Date || /^\d{4}-\d\d-\d\d/.test(String(adoptUntil));
+  const adoptUntilMs = isDate ? new Date(adoptUntil).getTime() : Number.NaN;
+  check(
+    !Number.isNaN(adoptUntilMs),
+    "migration.adoptUntil",
+    'must be a date, such as "2030-01-31"',
+  );
+  return { store, decides, adoptUntilMs };
 }
 
 function reusableTest({ reusableKeys = /\|/ }: MeshStoreOptions): (key: string) => boolean {

@@ -17,6 +17,9 @@ const INTERNAL = "\0";
 /** Holds the prefix of the store. */
 const MARK = `${INTERNAL}store`;
 
+/** Set while the store of a migration has the session too: when the two last agreed, or 0. */
+export const MIRRORED = "\0mirrored";
+
 /** Where the cookie is stored; null for a session that has none. */
 export const COOKIE = "cookie";
 
@@ -38,7 +41,7 @@ export function toSessionData(
   data: Record<string, unknown> = {},
 ): Record<string, unknown> {
   for (const name of Object.keys(value)) {
-    if (name !== MARK && name !== COOKIE) put(data, name, value[name]);
+    if (name !== MARK && name !== MIRRORED && name !== COOKIE) put(data, name, value[name]);
   }
   // Null is the cookie of a session that was stored without one.
   if (value[COOKIE] !== null)
@@ -149,11 +152,16 @@ export function hasLapsed(value: StoredValue): boolean {
   return cookie?.expires !== undefined && (lifetimeMs(cookie) ?? 1) <= 0;
 }
 
+/** The date in a cookie, if it has one. */
+export function expiryOf(cookie: unknown): Millis | undefined {
+  return timeOf((cookie as { expires?: unknown } | null)?.expires);
+}
+
 /** Whether the cookie had expired when it was handed over: its session is over. */
 export function isPast(cookie: unknown, lifeMs: Millis | null): boolean {
   if (lifeMs !== null && lifeMs <= 0) return true;
   if (typeof (cookie as { toJSON?: unknown } | null)?.toJSON === "function") return false;
-  const expiresAtMs = timeOf((cookie as { expires?: unknown } | null)?.expires);
+  const expiresAtMs = expiryOf(cookie);
   return expiresAtMs !== undefined && expiresAtMs <= Date.now();
 }
 

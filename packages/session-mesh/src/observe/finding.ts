@@ -25,6 +25,7 @@ export const PROBLEM_IDS = [
   "link-cut",
   "seed-unreachable",
   "limit-reached",
+  "migration-failing",
   "peer-behind",
   "unreadable-sessions",
   "frames-rejected",

@@ -1,0 +1,130 @@
+/** Copies strings, hashes and sets with their lifetimes between two servers of the Redis protocol. */
+import type { ChainableCommander, Redis } from "ioredis";
+
+/** How many keys a SCAN is asked for, and how many are in memory at once. */
+const BATCH_KEYS = 200;
+
+/** Reasons for skipped keys beyond this many count as one. */
+const REASONS_MAX = 20;
+
+/** The databases of a sidecar, and of a Redis with default settings. */
+const DATABASE_COUNT = 16;
+
+/** What a copy has done so far. */
+export class Tally {
+  copied = 0;
+  /** Keys that expired between the scan and their turn. */
+  expired = 0;
+  /** Keys without a lifetime, among the copied ones. */
+  endless = 0;
+  /** Keys that the target refused, among the skipped ones. */
+  refused = 0;
+  /** By reason. Whole names are never shown, because they can be session ids. */
+  readonly skipped: Map<string, { count: number; prefix: string }> = new Map();
+
+  skip(reason: string, key: Buffer, count = 1): void {
+    const isListed = this.skipped.has(reason) || this.skipped.size < REASONS_MAX;
+    const name = isListed ? reason : "for other reasons";
+    const prefix = /^[\w.-]{1,32}:/.exec(key.toString("latin1"))?.[0] ?? "";
+    const known = this.skipped.get(name) ?? { count: 0, prefix };
+    this.skipped.set(name, { ...known, count: known.count + count });
+  }
+}
+
+/** The number of keys in each database that has any. */
+export async function countKeys(server: Redis): Promise<Map<number, number>> {
+  const listed = [...(await server.info("keyspace")).matchAll(/^db(\d+):/gm)];
+  const first = Array.from({ length: DATABASE_COUNT }, (_, database) => database);
+  const counts = new Map<number, number>();
+  for (const database of new Set([...first, ...listed.map(([, number]) => Number(number))])) {
+    if (!(await select(server, database))) continue;
+    const count = await server.dbsize();
+    if (count > 0) counts.set(database, count);
+  }
+  return counts;
+}
+
+/** Copies these databases, and yields after each batch. A key of the same name is replaced. */
+export async function* copyKeys(
+  { from, to }: { readonly from: Redis; readonly to: Redis },
+  counts: ReadonlyMap<number, number>,
+  tally: Tally,
+): AsyncGenerator<void> {
+  for (const [database, count] of counts) {
+    await from.select(database);
+    if (!(await select(to, database))) {
+      tally.skip(`in database ${database}, which the target does not have`, Buffer.alloc(0), count);
+      continue;
+    }
+    let cursor = "0";
+    do {
+      const [next, keys] = await from.scanBuffer(cursor, "COUNT", BATCH_KEYS);
+      cursor = String(next);
+      for (let start = 0; start < keys.length; start += BATCH_KEYS) {
+        const batch = keys.slice(start, start + BATCH_KEYS);
+        await Promise.all(batch.map((key) => copyKey(from, to, key, tally)));
+        yield;
+      }
+    } while (cursor !== "0");
+  }
+}
+
+/** False if the server has no such database. */
+function select(server: Redis, database: number): Promise<boolean> {
+  return server.select(database).then(
+    () => true,
+    (error: Error) => (error.name === "ReplyError" ? false : Promise.reject(error)),
+  );
+}
+
+async function copyKey(from: Redis, to: Redis, key: Buffer, tally: Tally): Promise<void> {
+  const [type, leftMs] = await Promise.all([from.type(key), from.pttl(key)]);
+  const askedAtMs = performance.now();
+  const read = READS[type];
+  if (!read && type !== "none") return tally.skip(`of type ${type}`, key);
+  const value = read && ((await from.callBuffer(read, key)) as Buffer | Buffer[] | null);
+  const lifeMs = leftMs === -1 ? undefined : Math.ceil(leftMs - (performance.now() - askedAtMs));
+  if (!value || (Array.isArray(value) && value.length === 0) || (lifeMs ?? 1) <= 0) {
+    tally.expired += 1;
+    return;
+  }
+  const refusal = await write(to, key, { type, value, lifeMs }).catch((error: Error) => {
+    if (error.name !== "ReplyError") throw error;
+    return error;
+  });
+  if (refusal) {
+    tally.refused += 1;
+    return tally.skip(`that were refused (${refusal.message})`, key);
+  }
+  tally.copied += 1;
+  if (lifeMs === undefined) tally.endless += 1;
+}
+
+/** The command that reads a whole value of each type that a sidecar has. */
+const READS: Readonly<Record<string, string>> = { string: "GET", hash: "HGETALL", set: "SMEMBERS" };
+
+interface Value {
+  readonly type: string;
+  /** Of a hash, fields and values in turn. */
+  readonly value: Buffer | Buffer[];
+  readonly lifeMs: number | undefined;
+}
+
+/** Returns the error of a command within the transaction, if one failed. */
+async function write(
+  to: Redis,
+  key: Buffer,
+  { type, value, lifeMs }: Value,
+): Promise<Error | void> {
+  if (!Array.isArray(value)) {
+    return void (await to.call("SET", [
+      key,
+      value,
+      ...(lifeMs === undefined ? [] : ["PX", lifeMs]),
+    ]));
+  }
+  const transaction: ChainableCommander = to.multi().del(key);
+  transaction.call(type === "hash" ? "HSET" : "SADD", [key, ...value]);
+  if (lifeMs !== undefined) transaction.pexpire(key, lifeMs);
+  return (await transaction.exec())?.find(([error]) => error)?.[0] ?? undefined;
+}

@@ -1,0 +1,147 @@
+/** Connects to a Redis server and to this machine's sidecar, and copies the keys of one to the other. */
+import { readFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { Redis, type RedisOptions } from "ioredis";
+import { errorMessage } from "session-mesh/records";
+import { configError } from "../config/config-error.js";
+import { loadConfig } from "../config/load.js";
+import { copyKeys, countKeys, Tally } from "./copy-keys.js";
+
+const PROGRESS_MS = 1_000;
+
+/** Long enough for a sidecar to count a million keys. */
+const COMMAND_MS = 120_000;
+
+/** The arguments of `import` and `export`. */
+export interface TransferOptions {
+  readonly config?: string;
+  readonly sidecar?: string;
+  readonly passwordFile?: string;
+  readonly force?: boolean;
+}
+
+type Log = (line: string) => void;
+
+/** Returns the exit code. Throws a ConfigError for wrong arguments. */
+export async function transfer(
+  verb: "import" | "export",
+  address: string,
+  options: TransferOptions,
+  log: Log,
+): Promise<number> {
+  const redis = client({ ...placeOf(address), password: redisPassword(options) });
+  const sidecar = client(sidecarOf(options));
+  try {
+    await Promise.all([connect(redis), connect(sidecar)]);
+    await sidecar.call("MESH.INFO").catch(() => {
+      throw configError("SM_TRANSFER_NO_SIDECAR", { place: nameOf(sidecar) });
+    });
+    const [from, to] = verb === "import" ? [redis, sidecar] : [sidecar, redis];
+    const held = options.force ? 0 : total(await countKeys(to));
+    if (held === 0) return await copy(from, to, log);
+    log(
+      `session-mesh: ${errorMessage("SM_TRANSFER_NOT_EMPTY", { place: nameOf(to), count: held })}`,
+    );
+    return 1;
+  } catch (error) {
+    if ((error as Error).name === "ConfigError") throw error;
+    log(
+      `session-mesh: ${errorMessage("SM_TRANSFER_FAILED", { reason: plain((error as Error).message) })}`,
+    );
+    return 1;
+  } finally {
+    for (const each of [redis, sidecar]) if (each.status !== "end") each.disconnect();
+  }
+}
+
+async function copy(from: Redis, to: Redis, log: Log): Promise<number> {
+  const startedAtMs = performance.now();
+  const counts = await countKeys(from);
+  const tally = new Tally();
+  let shownAtMs = startedAtMs;
+  log(`Copying ${total(counts)} keys from ${nameOf(from)} to ${nameOf(to)}.`);
+  for await (const _ of copyKeys({ from, to }, counts, tally)) {
+    if (performance.now() - shownAtMs < PROGRESS_MS) continue;
+    shownAtMs = performance.now();
+    log(`${tally.copied} of ${total(counts)} keys copied`);
+  }
+  const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
+  const lines = [`Copied ${tally.copied} keys in ${seconds} s.`];
+  if (tally.endless > 0)
+    lines.push(
+      `${tally.endless} have no lifetime. A sidecar keeps such keys for \`keys.lifetimeMs\`.`,
+    );
+  if (tally.expired > 0) lines.push(`Skipped ${tally.expired} that expired meanwhile.`);
+  for (const [reason, { count, prefix }] of tally.skipped) {
+    lines.push(`Skipped ${count} ${plain(reason)}${prefix && `, such as ${prefix}…`}.`);
+  }
+  process.stdout.write(`${lines.join("\n")}\n`);
+  return tally.refused > 0 ? 1 : 0;
+}
+
+function client(options: RedisOptions): Redis {
+  const once = { lazyConnect: true, retryStrategy: null, enableReadyCheck: false };
+  return new Redis({ ...options, ...once, commandTimeout: COMMAND_MS });
+}
+
+/** ioredis rejects only with "Connection is closed", and emits the reason. */
+async function connect(server: Redis): Promise<void> {
+  let reason: Error | undefined;
+  server.on("error", (error: Error) => (reason ??= error));
+  try {
+    await server.connect();
+    await server.ping();
+  } catch (error) {
+    throw new Error(`${nameOf(server)}: ${(reason ?? (error as Error)).message}`, { cause: error });
+  }
+}
+
+/** `HOST`, `HOST:PORT`, a `redis://` or `rediss://` URL, or the path of a socket. */
+function placeOf(address: string): RedisOptions {
+  if (address.startsWith("/")) return { path: address };
+  const url = URL.parse(address.includes("://") ? address : `redis://${address}`);
+  const isRedis = url?.protocol === "redis:" || url?.protocol === "rediss:";
+  if (!url || !isRedis || url.password !== "" || url.search !== "" || url.pathname.length > 1) {
+    throw configError("SM_TRANSFER_ADDRESS", {});
+  }
+  const host = url.hostname.replace(/^\[|\]$/g, "");
+  return {
+    host,
+    port: Number(url.port || 6379),
+    ...(url.username !== "" && { username: decodeURIComponent(url.username) }),
+    ...(url.protocol === "rediss:" && { tls: isIP(host) ? {} : { servername: host } }),
+  };
+}
+
+function redisPassword({ passwordFile }: TransferOptions): string {
+  if (passwordFile === undefined) return process.env["REDISCLI_AUTH"] ?? "";
+  try {
+    return readFileSync(passwordFile, "utf8").replace(/^\uFEFF|[\r\n]+$/g, "");
+  } catch (error) {
+    throw configError("SM_TRANSFER_PASSWORD_FILE", { reason: (error as Error).message });
+  }
+}
+
+function sidecarOf({ config: file, sidecar }: TransferOptions): RedisOptions {
+  const { redis } = loadConfig({ file, environment: process.env, flags: {} }).config;
+  const { password = "" } = redis;
+  if (sidecar !== undefined) return { ...placeOf(sidecar), password };
+  const [address] = redis.listen;
+  if (!address) throw configError("SM_TRANSFER_NO_SIDECAR", { place: "`redis.listen`" });
+  if ("path" in address) return { path: address.path, password };
+  const isEverywhere = address.host === "0.0.0.0" || address.host === "::";
+  return { host: isEverywhere ? "127.0.0.1" : address.host, port: address.port, password };
+}
+
+function nameOf({ options }: Redis): string {
+  return options.path ?? `${options.host}:${options.port}`;
+}
+
+function total(counts: ReadonlyMap<number, number>): number {
+  return [...counts.values()].reduce((sum, count) => sum + count, 0);
+}
+
+/** A server's words must not steer the terminal. */
+function plain(text: string): string {
+  return text.replace(/[\p{Cc}\p{Cf}]+/gu, " ");
+}

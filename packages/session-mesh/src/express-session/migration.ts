@@ -1,0 +1,261 @@
+/**
+ * Moves an app between another store and the mesh, in steps that can run side by side.
+ *
+ *   old store only ⇄ decides: "old" ⇄ decides: "mesh" ⇄ mesh only
+ *
+ * Both middle steps write to both stores. A server of the first step writes only to the old store,
+ * so a copy in the mesh may have been changed or logged out behind its back. Each copy therefore
+ * says when a server that lets the mesh decide last knew it to be current. A copy that is not newer
+ * than the latest start of a server with `decides: "old"` is read from the old store once more.
+ */
+import { atomic, type Millis } from "@session-mesh/core";
+import type { SessionData } from "express-session";
+import type { Mesh } from "../mesh.js";
+import { finding } from "../observe/finding.js";
+import type { LoadResult, SessionHandle } from "../sessions.js";
+import { OldStore } from "./old-store.js";
+import type { ReusableKeys } from "./reusable-keys.js";
+import { fullError, type MigrationSettings, rawIdOf, type StoreSettings } from "./store-options.js";
+import {
+  attributesOf,
+  cookieFieldsOf,
+  expiryOf,
+  lifetimeMs,
+  MIRRORED,
+  storedCookie,
+  toSessionData,
+  toStoredValue,
+} from "./stored-session.js";
+
+/** The key that holds the latest start of a server with `decides: "old"`. */
+const OLD_DECIDED = "\0old store decided";
+
+/** That key is read again after this long. */
+const REREAD_MS: Millis = 1_000;
+
+/** A failed copy is a problem of the node for this long. */
+const FAILURE_SHOWN_MS: Millis = 60_000;
+
+/** In the old store's cookie: the session's absolute end, after which it must not be adopted again. */
+const ENDS_AT = "meshEndsAtMs";
+
+/** What `MeshStore` would do without a migration. */
+type InMesh<T> = () => T | Promise<T>;
+
+/** Wraps each call of a `MeshStore`. */
+export class Migration {
+  readonly #mesh: Mesh;
+  readonly #settings: StoreSettings;
+  readonly #keys: ReusableKeys;
+  readonly #old: OldStore;
+  readonly #isOldDeciding: boolean;
+  readonly #adoptUntilMs: Millis;
+  #announced: Promise<void> | undefined;
+  #oldDecided: { readonly atMs: Promise<Millis>; readonly readAtMs: Millis } | undefined;
+  #failure: { readonly reason: string; readonly atMs: Millis } | undefined;
+
+  constructor(
+    mesh: Mesh,
+    settings: StoreSettings,
+    migration: MigrationSettings,
+    keys: ReusableKeys,
+  ) {
+    this.#mesh = mesh;
+    this.#settings = settings;
+    this.#keys = keys;
+    this.#old = new OldStore(migration.store);
+    this.#isOldDeciding = migration.decides === "old";
+    this.#adoptUntilMs = migration.adoptUntilMs;
+    mesh.problems.addSource(() => {
+      const { reason = "", atMs = Number.NEGATIVE_INFINITY } = this.#failure ?? {};
+      if (mesh.nowMs() - atMs > FAILURE_SHOWN_MS) return [];
+      return [
+        finding({ id: "migration-failing", node: mesh.node }, "SM_MIGRATION_FAILING", { reason }),
+      ];
+    });
+  }
+
+  async get<T>(sid: string, inMesh: InMesh<T | null>): Promise<T | null> {
+    if (this.#isOldDeciding) {
+      await this.#announce();
+      // A server without `migration`, or an operator, ends sessions only in the mesh.
+      await this.#endInOldStoreIfEnded(sid);
+      return withoutEnd(await this.#old.get(sid)) as T | null;
+    }
+    if (this.#mesh.nowMs() >= this.#adoptUntilMs) return inMesh();
+    if (this.#keys.includes(sid))
+      return (await inMesh()) ?? ((await this.#old.get(sid)) as T | null);
+    await this.#adopt(sid);
+    return inMesh();
+  }
+
+  async set(sid: string, data: SessionData, inMesh: InMesh<void>): Promise<void> {
+    if (this.#keys.includes(sid))
+      return void (await Promise.all([inMesh(), this.#old.set(sid, data)]));
+    if (!this.#isOldDeciding) {
+      await inMesh();
+      return this.#reportFailure(this.#mirror(sid));
+    }
+    // A request that was running when its user logged out must not bring the session back.
+    if (this.#open(sid).status === "destroyed") return;
+    await this.#old.set(sid, data);
+    await this.#reportFailure(this.#copyToMesh(sid, data));
+  }
+
+  async touch(sid: string, data: SessionData, inMesh: InMesh<void>): Promise<void> {
+    if (this.#isOldDeciding) {
+      const here = this.#open(sid);
+      if (here.status === "found") here.session.touch();
+      return this.#old.touch(sid, data);
+    }
+    await inMesh();
+    const here = this.#open(sid);
+    // On the way out, the old store does not have the session yet.
+    const isMissing = here.status === "found" && !(MIRRORED in here.session.value);
+    if (here.status === "found") restoreIdleTime(here.session);
+    await this.#reportFailure(isMissing ? this.#mirror(sid) : this.#old.touch(sid, data));
+  }
+
+  /** Call it once the mesh has ended these sessions, so that a concurrent write finds that out. */
+  async destroy(sids: readonly string[]): Promise<void> {
+    await Promise.all(sids.map((sid) => this.#old.destroy(sid)));
+  }
+
+  /** Makes the mesh agree with the old store, unless it is known to be current. */
+  async #adopt(sid: string): Promise<void> {
+    const rawId = rawIdOf(sid, this.#settings);
+    if (rawId === undefined) return;
+    const oldDecidedAtMs = await this.#oldDecidedAtMs();
+    if (isCurrent(await this.#mesh.sessions.load(rawId), oldDecidedAtMs)) return;
+    const data = await this.#old.get(sid);
+    // Another request may have adopted it meanwhile, or ended it.
+    const here = this.#open(sid);
+    if (isCurrent(here, oldDecidedAtMs)) return;
+    const nowMs = this.#mesh.nowMs();
+    const endsAtMs = (data?.cookie as { [ENDS_AT]?: Millis } | undefined)?.[ENDS_AT] ?? Infinity;
+    if (!data || endsAtMs <= nowMs) {
+      if (here.status === "found") await here.session.destroy();
+      return;
+    }
+    const leftMs = (expiryOf(data.cookie) ?? 0) - Date.now();
+    const mirroredAtMs = Math.max(nowMs, oldDecidedAtMs + 1);
+    await this.#write(rawId, here, data, { mirroredAtMs, idleMs: leftMs > 0 ? leftMs : undefined });
+  }
+
+  async #copyToMesh(sid: string, data: SessionData): Promise<void> {
+    const rawId = rawIdOf(sid, this.#settings);
+    if (rawId === undefined) return;
+    await this.#announce();
+    const loaded = await this.#mesh.sessions.load(rawId);
+    if (loaded.status !== "destroyed") await this.#write(rawId, loaded, data, { mirroredAtMs: 0 });
+    await this.#endInOldStoreIfEnded(sid);
+  }
+
+  /** Replaces the mesh's copy. Two servers that do so at once leave the same session as one. */
+  async #write(
+    rawId: string,
+    opened: LoadResult,
+    data: SessionData,
+    { mirroredAtMs, idleMs }: { mirroredAtMs: Millis; idleMs?: Millis | undefined },
+  ): Promise<void> {
+    const { prefix, ttlMs } = this.#settings;
+    const handle =
+      opened.status === "found" ? opened.session : this.#mesh.sessions.createUnder(rawId);
+    const cookie = cookieFieldsOf(withoutEnd(data)?.cookie) ?? null;
+    const attributes = attributesOf(data).map(
+      ([name, value]) => [name, withWholeLists(value)] as const,
+    );
+    handle.value = { ...toStoredValue(attributes, cookie, prefix), [MIRRORED]: mirroredAtMs };
+    const lifeMs = Math.max(1, Math.round(idleMs ?? lifetimeMs(cookie ?? undefined) ?? ttlMs));
+    const written = handle.write({ touch: true, acks: "all", idleMs: lifeMs });
+    if (written.status === "full") throw fullError(written.limit);
+    await written.acknowledged;
+  }
+
+  /** Gives the old store the merged session. */
+  async #mirror(sid: string): Promise<void> {
+    const here = this.#open(sid);
+    if (here.status !== "found") return this.#endInOldStoreIfEnded(sid);
+    const { session } = here;
+    restoreIdleTime(session);
+    const nowMs = this.#mesh.nowMs();
+    const data = toSessionData(session.value, session.expiresAtMs - nowMs);
+    data["cookie"] = { ...(data["cookie"] as object), [ENDS_AT]: session.absoluteExpiresAtMs };
+    await this.#old.set(sid, data as unknown as SessionData);
+    if (!(MIRRORED in session.value)) {
+      session.value[MIRRORED] = Math.max(nowMs, (await this.#oldDecidedAtMs()) + 1);
+      session.write({ acks: 0 });
+    }
+    await this.#endInOldStoreIfEnded(sid);
+  }
+
+  /** A logout on another server may have reached the old store just before this server's write. */
+  async #endInOldStoreIfEnded(sid: string): Promise<void> {
+    if (this.#open(sid).status === "destroyed") await this.#old.destroy(sid);
+  }
+
+  #open(sid: string): LoadResult {
+    const rawId = rawIdOf(sid, this.#settings);
+    return rawId === undefined ? { status: "absent" } : this.#mesh.sessions.open(rawId);
+  }
+
+  /** Tells the cluster, once, that the old store decides from now on. */
+  #announce(): Promise<void> {
+    const data = { atMs: this.#mesh.nowMs() } as unknown as SessionData;
+    const { absoluteMs } = this.#mesh.limits;
+    return (this.#announced ??= this.#keys
+      .set(OLD_DECIDED, data, absoluteMs)
+      .catch((error: unknown) => {
+        this.#announced = undefined;
+        this.#noteFailure(error);
+      }));
+  }
+
+  #oldDecidedAtMs(): Promise<Millis> {
+    const readAtMs = performance.now();
+    if (!this.#oldDecided || readAtMs - this.#oldDecided.readAtMs > REREAD_MS) {
+      const atMs = this.#keys.get(OLD_DECIDED).then((value) => Number(value?.["atMs"] ?? 0));
+      this.#oldDecided = { atMs, readAtMs };
+    }
+    return this.#oldDecided.atMs;
+  }
+
+  /** The store that decides has the write, so the request succeeds. The operator is told. */
+  #reportFailure(copying: Promise<void>): Promise<void> {
+    return copying.catch((error: unknown) => this.#noteFailure(error));
+  }
+
+  #noteFailure(error: unknown): void {
+    const { cause, message } = error as Error;
+    const reason = cause === undefined ? message : String((cause as Error).message ?? cause);
+    this.#failure = { reason, atMs: this.#mesh.nowMs() };
+  }
+}
+
+/** Whether the old store can know nothing of a session that the mesh does not. */
+function isCurrent(opened: LoadResult, oldDecidedAtMs: Millis): boolean {
+  if (opened.status !== "found") return opened.status === "destroyed";
+  const mirroredAtMs = opened.session.value[MIRRORED];
+  return typeof mirroredAtMs !== "number" || mirroredAtMs > oldDecidedAtMs;
+}
+
+/** An adopted session has only its remaining time until its user's next request. */
+function restoreIdleTime(session: SessionHandle): void {
+  const idleMs = storedCookie(session.value)?.["originalMaxAge"];
+  if (typeof idleMs !== "number" || session.idleMs >= Math.round(idleMs)) return;
+  session.write({ touch: true, acks: 0, idleMs: Math.round(idleMs) });
+}
+
+function withoutEnd(data: SessionData | null): SessionData | null {
+  if (!data?.cookie || !(ENDS_AT in data.cookie)) return data;
+  const { [ENDS_AT]: _, ...cookie } = data.cookie;
+  return { ...data, cookie };
+}
+
+/** Lists that two servers create at once would merge into one that has each element twice (M5). */
+function withWholeLists(value: unknown): unknown {
+  if (Array.isArray(value)) return atomic(value);
+  if (value === null || Object.getPrototypeOf(value ?? 0) !== Object.prototype) return value;
+  const fields = Object.entries(value as object);
+  return Object.fromEntries(fields.map(([name, part]) => [name, withWholeLists(part)]));
+}

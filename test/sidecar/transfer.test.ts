@@ -1,0 +1,93 @@
+/** `session-mesh import` and `export` against a real Redis. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Redis } from "ioredis-5";
+import { describe, expect, test } from "vitest";
+import { startRedis } from "../bench/redis.js";
+import { missing } from "../interop/debian.js";
+import { runNode, tempFolder, whenOver } from "../kit/index.js";
+import { BUILT, startSidecars } from "../kit/sidecars.js";
+
+const BYTES = Buffer.from([0, 255, 13, 10, 200]);
+const skipped = missing("redis-server");
+
+function connect(place: string, password = ""): Redis {
+  const client = new Redis(place, { password });
+  whenOver(() => client.disconnect());
+  return client;
+}
+
+async function contentOf(server: Redis): Promise<unknown> {
+  const minutesLeft = async (key: string) => Math.ceil((await server.ttl(key)) / 600);
+  await server.select(3);
+  const elsewhere = await server.get("elsewhere");
+  await server.select(0);
+  return {
+    elsewhere,
+    count: (await server.keys("sess:*")).length,
+    bytes: await server.getBuffer(BYTES),
+    hash: await server.hgetallBuffer("hash"),
+    set: (await server.smembers("set")).sort(),
+    lifetimes: [await minutesLeft("sess:7"), await minutesLeft("hash"), await server.ttl("set")],
+  };
+}
+
+describe.skipIf(skipped)(`import and export${skipped}`, () => {
+  test(
+    "move keys with their lifetimes, and report what they skip",
+    { timeout: 120_000 },
+    async () => {
+      const server = (await startRedis())!;
+      whenOver(() => server.stop());
+      const redis = connect(server.url);
+      await Promise.all(
+        Array.from({ length: 500 }, (_, n) => redis.set(`sess:${n}`, `user ${n}`, "EX", 1_800)),
+      );
+      await redis
+        .pipeline()
+        .set(BYTES, BYTES)
+        .hset("hash", "a", BYTES)
+        .expire("hash", 600)
+        .sadd("set", "x", "y")
+        .rpush("queue:secret", "job")
+        .select(3)
+        .set("elsewhere", "here")
+        .exec();
+      const before = await contentOf(redis);
+      await redis.config("SET", "requirepass", "of redis");
+      const passwordFile = join(tempFolder(), "password");
+      writeFileSync(passwordFile, "\uFEFFof redis\r\n");
+
+      const [first, second] = await startSidecars(
+        2,
+        { redis: { listen: "127.0.0.1:0", password: "of the sidecar" } },
+        BUILT,
+      );
+      whenOver(() => Promise.all([first!.stop(), second!.stop()]));
+      const placeOf = (sidecar: typeof first) =>
+        `127.0.0.1:${(sidecar!.address as { port: number }).port}`;
+      const run = async (...args: string[]): Promise<string> => {
+        const env = { ...process.env, SESSION_MESH_REDIS_PASSWORD: "of the sidecar" };
+        const program = runNode([...BUILT, ...args, "--sidecar", placeOf(first)], { env });
+        return `${await program.exited} ${program.output}`;
+      };
+      const withPassword = [server.url, "--password-file", passwordFile];
+
+      expect(await run("import", server.url)).toMatch(/^1 .*NOAUTH.*SM_TRANSFER_FAILED/);
+      expect(await run("import", "redis://:secret@127.0.0.1:1")).toMatch(
+        /^78 .*SM_TRANSFER_ADDRESS/,
+      );
+      const imported = await run("import", ...withPassword);
+      expect(imported).toMatch(/^0 Copied 504 keys[^]*Skipped 1 of type list, such as queue:…/);
+      expect(imported).not.toContain("secret");
+      expect(await contentOf(connect(placeOf(second), "of the sidecar"))).toEqual(before);
+      expect(await run("import", ...withPassword)).toMatch(/^1 .*holds 504 keys.*--force/);
+      expect(await run("import", ...withPassword, "--force")).toMatch(/^0 Copied 504 keys/);
+
+      expect(await run("export", ...withPassword)).toMatch(/^1 .*SM_TRANSFER_NOT_EMPTY/);
+      await redis.flushall();
+      expect(await run("export", ...withPassword)).toMatch(/^0 Copied 504 keys/);
+      expect(await contentOf(redis)).toEqual(before);
+    },
+  );
+});
