@@ -16,6 +16,7 @@ import { sizesBench } from "./sizes.bench.js";
 import { storageBench } from "./storage.bench.js";
 import { storeBench } from "./store.bench.js";
 import { tomcatBench } from "./tomcat.bench.js";
+import { transferBench } from "./transfer.bench.js";
 import { visualizerBench } from "./visualizer.bench.js";
 import { webRtcBench } from "./webrtc.bench.js";
 
@@ -36,6 +37,7 @@ const benches: Record<
   sidecar: (_, isBrief) => sidecarBench(isBrief),
   "first-keys": firstKeysBench,
   tomcat: (_, isBrief) => tomcatBench(isBrief),
+  transfer: transferBench,
   visualizer: visualizerBench,
   webrtc: webRtcBench,
 };
@@ -74,7 +76,9 @@ function readOptions(): { only: readonly string[]; brief: boolean; report: strin
 }
 
 const { only, brief, report } = readOptions();
-const isRedisWanted = ["store", "memory", "first-keys"].some((name) => only.includes(name));
+const isRedisWanted = ["store", "memory", "first-keys", "transfer"].some((name) =>
+  only.includes(name),
+);
 const redis = isRedisWanted ? await startRedis() : undefined;
 if (isRedisWanted && !redis)
   console.warn("redis-server is not installed: what compares with connect-redis is left out");

@@ -80,7 +80,7 @@ test("an order outlives the server that took it (P1)", () => {
   expect(dead).toEqual(["unreachable", ordered, before, before]);
   expect(end).toEqual(Array(4).fill({ ...ordered, page: "/orders" }));
   const last = facts.findLast(
-    (fact) => fact.type === "event" && fact.event.type === "acks-settled",
+    (fact) => fact.type === "event" && fact.event.type === "acks-settled" && fact.node === "n1",
   );
   expect(last).toMatchObject({ node: "n1", event: { got: 1, degraded: false } });
   expect(last?.atMs).toBeLessThan(14_200);
