@@ -92,7 +92,9 @@ async function connect(server: Redis): Promise<void> {
     await server.connect();
     await server.ping();
   } catch (error) {
-    throw new Error(`${nameOf(server)}: ${(reason ?? (error as Error)).message}`, { cause: error });
+    const failure = reason ?? (error as Error);
+    failure.message = `${nameOf(server)}: ${failure.message}`;
+    throw failure;
   }
 }
 

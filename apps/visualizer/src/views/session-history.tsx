@@ -1,6 +1,7 @@
 /** A session's history: each write with its node and clock, and each merge with its rule. */
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
-import type { MergePicture, Picture, SessionPicture } from "../model/picture.js";
+import type { MergePicture, SessionPicture } from "../model/picture.js";
+import type { Stage } from "../stage.js";
 import { BOTH_STAY, LAWS } from "./laws.js";
 import { shortName } from "./short-name.js";
 import { clockText, secondsOf } from "./time.js";
@@ -9,15 +10,12 @@ import { writersOf } from "./writers.js";
 /** The latest of each kind; the rest is on the timeline. */
 const SHOWN_MAX = 4;
 
-export function SessionHistory({
-  session,
-  nodes,
-  showsClocks,
-}: {
+export function SessionHistory(properties: {
+  readonly stage: Stage;
   readonly session: SessionPicture;
-  readonly nodes: Picture["nodes"];
-  readonly showsClocks: boolean;
 }): preact.JSX.Element {
+  const { stage, session } = properties;
+  const { nodes } = stage.picture;
   const writers = writersOf(session, nodes);
   const short = (name: string): string => shortName(name, nodes);
   const writerOf = ({ writer }: Stamp): string => short(writers.get(writer) ?? "a former node");
@@ -35,7 +33,7 @@ export function SessionHistory({
                 <span>
                   <b>{short(write.node)}</b>{" "}
                   {write.operations === 1 ? "1 change" : `${write.operations} changes`}
-                  <span class={showsClocks ? "quiet clock" : "quiet clock detail"}>
+                  <span class={stage.hasWrongClock ? "quiet clock" : "quiet clock detail"}>
                     <span class="hidden">clock</span> {clockText(hlcToMillis(write.stamp.hlc))}
                   </span>
                 </span>

@@ -84,13 +84,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
         </table>
       </div>
       <SideWritesList writes={sideWrites} />
-      {session && (
-        <SessionHistory
-          session={session}
-          nodes={stage.picture.nodes}
-          showsClocks={stage.hasWrongClock}
-        />
-      )}
+      {session && <SessionHistory stage={stage} session={session} />}
     </section>
   );
 }
