@@ -16,10 +16,13 @@ export type Wish =
       readonly canary: string | undefined;
       readonly override: Override<SwarmOptions> | undefined;
       readonly shrinkSeconds: number;
+      /** Leave out the runs of core. */
+      readonly isApps: boolean;
     }
   | {
       readonly kind: "seed";
       readonly seed: number;
+      readonly isApps: boolean;
       readonly record: string | undefined;
       readonly canary: string | undefined;
       readonly override: Override<SwarmOptions> | undefined;
@@ -64,6 +67,7 @@ export const USAGE = `npm run sim -- [what]
   --membership N,N    measures membership alone, in clusters of so many nodes
   --year              plays a year of a shop, with --days (365) --seed S (1), and checks that it levels off
 
+  --apps              only the runs with apps on the library and the sidecar; with --seed shows one
   --nodes N           clusters of N nodes, in place of what a seed draws
   --override JSON     other parts in place of what a seed draws, such as '{"workload":{"users":1}}'
   --record FILE       with --seed or --scenario: what happens, as lines of JSON
@@ -115,19 +119,22 @@ export function wishOf(words: readonly string[]): Wish {
       seeds: integer("seeds", seeds ?? "300"),
     };
   }
+  const isApps = values.apps === true;
   const override = overrideOf(values.override, values.nodes);
   if (scenario !== undefined) {
     refuse(values, "scenario", ["record"]);
     return { kind: "scenario", name: scenario, record };
   }
   if (seed !== undefined) {
-    refuse(values, "seed", ["record", "canary", "override", "nodes"]);
-    return { kind: "seed", seed: integer("seed", seed), record, canary, override };
+    refuse(values, "seed", ["record", "canary", "override", "nodes", "apps"]);
+    if (isApps) refuse(values, "apps", ["seed", "canary", "override", "nodes"]);
+    return { kind: "seed", seed: integer("seed", seed), isApps, record, canary, override };
   }
   if (record !== undefined) throw new UsageError("--record needs --seed S or --scenario NAME");
   if (canary === "all") return { kind: "canaries" };
   return {
     kind: "seeds",
+    isApps,
     report,
     canary,
     override,
@@ -155,14 +162,13 @@ const OPTIONS = {
   record: { type: "string" },
   year: { type: "boolean" },
   days: { type: "string" },
+  apps: { type: "boolean" },
   help: { type: "boolean" },
 } as const;
 
-type Values = { -readonly [K in keyof typeof OPTIONS]?: string } & { help?: string };
+type Values = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
 
-function parsed(
-  words: readonly string[],
-): Omit<Values, "help" | "year"> & { help?: boolean; year?: boolean } {
+function parsed(words: readonly string[]): Values {
   try {
     return parseArgs({ args: [...words], options: OPTIONS, strict: true }).values;
   } catch (error) {

@@ -29,7 +29,13 @@ export interface BundleOptions {
   readonly isForBrowser?: boolean;
 }
 
+/** The entry of the runs with apps. */
+export const APPS_ENTRY = "test/simulation/apps/entry.ts";
+
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+
+/** CommonJS packages in the bundle require Node's own modules. */
+const REQUIRE = `const require = process.getBuiltinModule("module").createRequire(import.meta.url);`;
 
 /** Bundles core, sim and the scenarios from their sources. */
 export async function bundleSimulation(options: BundleOptions = {}): Promise<Bundle> {
@@ -49,7 +55,7 @@ export async function bundleSimulation(options: BundleOptions = {}): Promise<Bun
     plugins: [patches?.plugin, options.plugin].filter((plugin) => plugin !== undefined),
     ...(isForBrowser
       ? { platform: "browser", format: "iife", globalName: "simulation" }
-      : { platform: "node", format: "esm" }),
+      : { platform: "node", format: "esm", banner: { js: REQUIRE } }),
   });
   // A defect in a file that nothing loads would prove nothing.
   const missed = patches?.missed() ?? [];

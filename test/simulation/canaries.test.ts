@@ -2,11 +2,9 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { bundleSimulation } from "./bundle.js";
-import { catchCanary, catchRow } from "./canaries/catch.js";
+import { catchCanary, catchRow, type HealthyPools, startHealthyPools } from "./canaries/catch.js";
 import { CANARIES } from "./canaries/list.js";
 import { type Canary, patched } from "./canaries/patch.js";
-import { Pool } from "./pool.js";
 
 const TIMEOUT_MS = 600_000;
 
@@ -18,14 +16,10 @@ const rowOf = (name: string): string =>
   GUIDE.find((line) => line.startsWith(`| \`${name}\` |`)) ?? "";
 
 describe("canaries", () => {
-  let healthy: Pool;
+  let healthy: HealthyPools;
   beforeAll(async () => {
-    const bundle = await bundleSimulation();
-    healthy = new Pool(bundle, { threads: 1 });
-    return async () => {
-      await healthy[Symbol.asyncDispose]();
-      bundle[Symbol.dispose]();
-    };
+    healthy = await startHealthyPools();
+    return () => healthy[Symbol.asyncDispose]();
   }, TIMEOUT_MS);
 
   const lines: string[] = [];

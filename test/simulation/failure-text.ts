@@ -1,5 +1,5 @@
 /** The report of a failed seed: the promise, time, node, session and a command to repeat it. */
-import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
+import type { Override, SeedResult, SwarmOptions } from "@session-mesh/sim";
 import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
 import { suiteAddress } from "../../apps/visualizer/src/sources/suite-address.js";
 import { meaningOf } from "./meaning.js";
@@ -8,12 +8,13 @@ import { meaningOf } from "./meaning.js";
 export interface RunTerms {
   readonly override?: Override<SwarmOptions> | undefined;
   readonly canary?: string | undefined;
+  readonly isApps?: boolean;
 }
 
 /** The command that runs a seed again. */
-export function replayCommand(seed: number, { override, canary }: RunTerms): string {
+export function replayCommand(seed: number, { override, canary, isApps }: RunTerms): string {
   return [
-    `npm run sim -- --seed ${seed}`,
+    `npm run sim -- --seed ${seed}${isApps ? " --apps" : ""}`,
     ...(canary === undefined ? [] : [`--canary ${canary}`]),
     ...(override && Object.keys(override).length > 0
       ? [`--override '${JSON.stringify(override)}'`]
@@ -25,14 +26,14 @@ export function replayCommand(seed: number, { override, canary }: RunTerms): str
 const WATCHED_MS = 3_000;
 
 /** How to see a failing run: by its address or, where a defect was built in, from a recording. */
-function watchText({ seed, failure }: Report, { override, canary }: RunTerms): string {
+function watchText({ seed, failure }: SeedResult, { override, canary }: RunTerms): string {
   if (canary !== undefined) return "add --record FILE, and open the file in npm run visualizer";
   const atMs = (failure?.atMs ?? 0) - WATCHED_MS;
   return `npm run visualizer, then open /${suiteAddress({ seed, override, atMs })}`;
 }
 
 /** The last words of a failing run. */
-export function failureText(report: Report, terms: RunTerms): string {
+export function failureText(report: SeedResult, terms: RunTerms): string {
   const { seed, failure } = report;
   if (!failure) return "";
   const { node, session } = failureSite(failure);
@@ -43,11 +44,9 @@ export function failureText(report: Report, terms: RunTerms): string {
     `  node     ${node ?? "- (the whole cluster)"}`,
     `  session  ${session ?? "- (none in particular)"}`,
     `  replay   ${replayCommand(seed, terms)}`,
-    `  watch    ${watchText(report, terms)}`,
+    ...(terms.isApps ? [] : [`  watch    ${watchText(report, terms)}`]),
     ...(terms.canary === undefined
-      ? [
-          `  pin it   echo '${seed}  ${failure.checker}: what it broke' >> test/simulation/seeds.txt`,
-        ]
+      ? [`  label    product fault, known limit or checker's error: see docs/SIMULATOR.md`]
       : []),
   ].join("\n");
 }

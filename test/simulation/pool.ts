@@ -114,6 +114,6 @@ export class Pool implements AsyncDisposable {
 function broken(seed: number, detail: string): Report {
   const failure = { checker: RUNS, detail, atMs: 0 };
   const nothing = { virtualMs: 0, convergenceMs: undefined, hash: "", happenings: 0, nodes: 0 };
-  const counts = { faults: {}, network: {}, workload: {}, ledger: {}, events: {} };
+  const counts = { faults: {}, network: {}, workload: {}, ledger: {}, checks: {}, events: {} };
   return { seed, failure, ...nothing, ...counts } as unknown as Report;
 }

@@ -1,11 +1,9 @@
 /** Runs all canaries, and prints the table for docs/SIMULATOR.md. */
 import { availableParallelism } from "node:os";
 import { UsageError } from "./arguments.js";
-import { bundleSimulation } from "./bundle.js";
-import { catchCanary, catchRow } from "./canaries/catch.js";
+import { catchCanary, catchRow, startHealthyPools } from "./canaries/catch.js";
 import { CANARIES } from "./canaries/list.js";
 import type { Canary } from "./canaries/patch.js";
-import { Pool } from "./pool.js";
 
 /** The canary of this name; throws a `UsageError` that lists them. */
 export function canaryNamed(name: string): Canary {
@@ -15,10 +13,13 @@ export function canaryNamed(name: string): Canary {
   throw new UsageError(`there is no canary "${name}"; there are\n${names.join("\n")}`);
 }
 
+export function isInApps(name: string | undefined): boolean {
+  return name !== undefined && canaryNamed(name).isInApps === true;
+}
+
 /** Hunts each; says whether all were caught. */
 export async function huntAll(): Promise<boolean> {
-  using bundle = await bundleSimulation();
-  await using healthy = new Pool(bundle, { threads: 1 });
+  await using healthy = await startHealthyPools();
   let isAllCaught = true;
   for (const canary of CANARIES) {
     try {

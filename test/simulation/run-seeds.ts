@@ -1,10 +1,13 @@
 /** Runs many seeds, and prints progress, failures and a smaller run for each failure. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import type { Wish } from "./arguments.js";
 import { bundleSimulation, type Simulation } from "./bundle.js";
+import type { Canary } from "./canaries/patch.js";
+import { isExpectedFailure } from "./expected-failures.js";
 import { failureText, replayCommand } from "./failure-text.js";
 import { Pool, type Task } from "./pool.js";
+import { appsText, tallyApps } from "./run-apps.js";
 import { canaryNamed } from "./run-canaries.js";
 import { shrink } from "./shrink.js";
 import { storyOf } from "./story.js";
@@ -22,6 +25,22 @@ const FAILURES_MAX = 5;
 export async function runSeeds(asked: SeedsWish): Promise<boolean> {
   const canary = asked.canary === undefined ? undefined : canaryNamed(asked.canary);
   const wish = { ...asked, override: asked.override ?? canary?.override };
+  const hasCore = !asked.isApps && !canary?.isInApps;
+  // An override or a canary is written for one kind of run.
+  const hasApps = !hasCore || (!wish.override && !canary);
+  if (hasCore && hasApps && wish.minutes !== undefined) wish.minutes /= 2;
+  const isCoreSound = !hasCore || (await runCore(wish, canary));
+  if (!hasApps) return isCoreSound;
+  const tally = await tallyApps(tasksOf(wish, performance.now()), wish.canary);
+  console.info(appsText(tally, wish));
+  if (wish.report !== undefined) {
+    const core: object = hasCore ? JSON.parse(readFileSync(wish.report, "utf8")) : {};
+    writeFileSync(wish.report, `${JSON.stringify({ ...core, apps: tally }, null, 2)}\n`);
+  }
+  return isCoreSound && tally.failures.length === 0;
+}
+
+async function runCore(wish: SeedsWish, canary: Canary | undefined): Promise<boolean> {
   using bundle = await bundleSimulation({ canary });
   const simulation = (await import(bundle.url)) as Simulation;
   await using pool = new Pool(bundle);
@@ -29,6 +48,7 @@ export async function runSeeds(asked: SeedsWish): Promise<boolean> {
   const tally = new Tally(simulation.SOMETIMES);
   let saidAtMs = startedAtMs;
   await pool.runAll(tasksOf(wish, startedAtMs), (report) => {
+    if (isExpectedFailure(report, "core")) return true;
     tally.add(report);
     if (report.failure) console.info(failureText(report, wish));
     if (performance.now() - saidAtMs > PROGRESS_MS) {

@@ -5,9 +5,9 @@ import { parentPort, workerData } from "node:worker_threads";
 
 const { runSeed } = await import(workerData.url);
 
-parentPort.on("message", ({ seed, override }) => {
+parentPort.on("message", async ({ seed, override }) => {
   try {
-    parentPort.postMessage({ report: runSeed(seed, { override }) });
+    parentPort.postMessage({ report: await runSeed(seed, { override }) });
   } catch (error) {
     parentPort.postMessage({ error: error?.stack ?? String(error) });
   }

@@ -4,7 +4,8 @@
  */
 import { UsageError, USAGE, type Wish, wishOf } from "./arguments.js";
 import { compareBuilds } from "./comparison/compare.js";
-import { huntAll } from "./run-canaries.js";
+import { replayApps } from "./run-apps.js";
+import { huntAll, isInApps } from "./run-canaries.js";
 import { measureMembership } from "./run-membership.js";
 import { huntMutants } from "./run-mutants.js";
 import { playScenario, replay } from "./run-one.js";
@@ -17,7 +18,7 @@ async function grant(wish: Wish): Promise<boolean> {
     case "seeds":
       return runSeeds(wish);
     case "seed":
-      return replay(wish);
+      return wish.isApps || isInApps(wish.canary) ? replayApps(wish) : replay(wish);
     case "scenario":
       return playScenario(wish);
     case "compare": {

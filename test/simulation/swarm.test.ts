@@ -2,6 +2,7 @@
 import { type Report, runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation } from "./bundle.js";
+import { isExpectedFailure } from "./expected-failures.js";
 import { failureText } from "./failure-text.js";
 import { neverHappened, SOMETIMES } from "./paths.js";
 import { Pool } from "./pool.js";
@@ -22,6 +23,7 @@ async function run(seeds: readonly number[]): Promise<{ tally: Tally; reports: R
   const reports: Report[] = [];
   const tasks = seeds.map((seed) => ({ seed }));
   await pool.runAll(tasks, (report) => {
+    if (isExpectedFailure(report, "core")) return true;
     tally.add(report);
     reports.push(report);
     return report.failure === undefined;

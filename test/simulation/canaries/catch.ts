@@ -1,6 +1,6 @@
 /** Runs the simulation with a canary, and reports which seed and checker caught it. */
 import type { Report } from "@session-mesh/sim";
-import { bundleSimulation } from "../bundle.js";
+import { APPS_ENTRY, bundleSimulation } from "../bundle.js";
 import { Pool } from "../pool.js";
 import type { Canary } from "./patch.js";
 
@@ -15,9 +15,26 @@ export interface Catch {
   readonly others: readonly string[];
 }
 
+export interface HealthyPools extends AsyncDisposable {
+  of(canary: Canary): Pool;
+}
+
+/** A thread for each kind of run. */
+export async function startHealthyPools(): Promise<HealthyPools> {
+  const bundles = [await bundleSimulation(), await bundleSimulation({ entry: APPS_ENTRY })];
+  const pools = bundles.map((bundle) => new Pool(bundle, { threads: 1 }));
+  return {
+    of: ({ isInApps }) => pools[isInApps ? 1 : 0] as Pool,
+    async [Symbol.asyncDispose]() {
+      for (const pool of pools) await pool[Symbol.asyncDispose]();
+      for (const bundle of bundles) bundle[Symbol.dispose]();
+    },
+  };
+}
+
 interface CatchOptions {
-  /** Threads that run the simulation without any defect. */
-  readonly healthy: Pool;
+  /** Threads that run the simulation without any defect, for core and for apps. */
+  readonly healthy: HealthyPools;
   readonly threads: number;
   /** Tried first, if it is among the seeds that the canary allows. */
   readonly likelySeed?: number;
@@ -32,7 +49,7 @@ export async function catchCanary(
   { healthy, threads, likelySeed }: CatchOptions,
 ): Promise<Catch> {
   const { override } = canary;
-  using bundle = await bundleSimulation({ canary });
+  using bundle = await bundleSimulation({ canary, ...(canary.isInApps && { entry: APPS_ENTRY }) });
   await using pool = new Pool(bundle, { threads });
   const caught: Report[] = [];
   const others: string[] = [];
@@ -49,7 +66,7 @@ export async function catchCanary(
   caught.sort((a, b) => a.seed - b.seed);
   const found = caught[0];
   const isSound =
-    found === undefined || !(await healthy.run({ seed: found.seed, override })).failure;
+    found === undefined || !(await healthy.of(canary).run({ seed: found.seed, override })).failure;
   if (!isSound) others.push(`without the defect too: ${textOf(found)}`);
   const first = isSound ? found : undefined;
   return { canary, seed: first?.seed, report: first, others };

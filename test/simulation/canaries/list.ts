@@ -1,6 +1,7 @@
 /**
  * The canaries: deliberate defects that the checkers must catch, or they prove nothing. Pure data.
  */
+import { APP_CANARIES } from "./apps.js";
 import { EXISTENCE_CANARIES } from "./existence.js";
 import type { Canary } from "./patch.js";
 import { PROTOCOL_CANARIES } from "./protocol.js";
@@ -11,4 +12,5 @@ export const CANARIES: readonly Canary[] = [
   ...PROTOCOL_CANARIES,
   ...EXISTENCE_CANARIES,
   ...SESSION_CANARIES,
+  ...APP_CANARIES,
 ];

@@ -30,6 +30,8 @@ export interface Canary extends Defect {
   readonly checkers: readonly string[];
   /** Within how many seeds, from 1 on, it must be caught. */
   readonly seedsMax: number;
+  /** It is looked for in the runs with apps, and `override` changes their draw. */
+  readonly isInApps?: boolean;
   /** What seeds draw in place of their own, where what is broken is seldom used. */
   readonly override?: Override<SwarmOptions>;
 }

@@ -39,7 +39,7 @@ export class Nemesis {
   readonly #simulator: Simulator;
   readonly #network: Network;
   readonly #cluster: Cluster;
-  readonly #ledger: Ledger;
+  readonly #ledger: Ledger | undefined;
   readonly #options: NemesisOptions;
   readonly #random: Prng;
   readonly #field: Field;
@@ -50,7 +50,7 @@ export class Nemesis {
 
   constructor(
     simulator: Simulator,
-    parts: { network: Network; cluster: Cluster; ledger: Ledger },
+    parts: { network: Network; cluster: Cluster; ledger?: Ledger },
     options: NemesisOptions,
   ) {
     this.#simulator = simulator;
@@ -131,7 +131,7 @@ export class Nemesis {
       spellMs: () => this.#spellMs(),
       isRunning: () => this.#isRunning,
       happened: (name) => this.#count(name),
-      spoiled: (disk) => this.#ledger.diskLost(disk),
+      spoiled: (disk) => this.#ledger?.diskLost(disk),
       newName: () => `m${(this.#newNames += 1)}`,
     };
   }

@@ -6,6 +6,9 @@ import type { NetworkCounts } from "../world/network.js";
 import type { Failure } from "../world/simulator.js";
 import type { WorkloadCounts } from "../users/workload-counts.js";
 
+/** What every kind of run reports. */
+export type SeedResult = Pick<Report, "seed" | "failure" | "hash" | "checks">;
+
 /** The report of one seed. */
 export interface Report {
   readonly seed: number;

@@ -173,7 +173,7 @@ export class NodeRun implements Endpoint, Runtime {
     this.#resumedAtMs = this.elapsedMs();
     const backlog = this.#backlog;
     this.#backlog = [];
-    for (const input of backlog) this.#take(input);
+    for (const input of backlog) this.whenRunning(input);
   }
 
   /** Everything it held in memory is gone. */
@@ -201,21 +201,21 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   linkOpened(link: LinkId, address: string | undefined): void {
-    this.#take(() => this.input((replica) => replica.linkOpened(link, { address })));
+    this.whenRunning(() => this.input((replica) => replica.linkOpened(link, { address })));
   }
 
   linkClosed(link: LinkId, reason: string): void {
-    this.#take(() => this.input((replica) => replica.linkClosed(link, reason)));
+    this.whenRunning(() => this.input((replica) => replica.linkClosed(link, reason)));
   }
 
   dialFailed(address: string, why: { detail: string; isNobodyThere?: boolean }): void {
     const failure = { code: "unreachable", ...why } as const;
-    this.#take(() => this.input((replica) => replica.dialFailed(address, failure)));
+    this.whenRunning(() => this.input((replica) => replica.dialFailed(address, failure)));
   }
 
   receive(link: LinkId, frame: Uint8Array): void {
     const heard = this.#port.dialect?.heard(frame) ?? frame;
-    this.#take(() => this.input((replica) => replica.receive(link, heard)));
+    this.whenRunning(() => this.input((replica) => replica.receive(link, heard)));
   }
 
   wallMs(): Millis {
@@ -242,7 +242,7 @@ export class NodeRun implements Endpoint, Runtime {
 
   schedule(timer: Timer, delayMs: Millis): void {
     this.#port.simulator.after(this.#port.clock.trueDelayMs(delayMs), () => {
-      this.#take(() => this.input((replica) => replica.fire(timer)));
+      this.whenRunning(() => this.input((replica) => replica.fire(timer)));
     });
   }
 
@@ -257,12 +257,12 @@ export class NodeRun implements Endpoint, Runtime {
         `${this.machine}: ${outcome.kind} ended ${Math.round(lateMs)} ms late`,
       );
     }
-    simulator.after(0, () => this.#take(() => wait.settled(outcome)));
+    simulator.after(0, () => this.whenRunning(() => wait.settled(outcome)));
   }
 
   persist(batch: StorageBatch): void {
     this.#port.disk?.write(batch, (problem) => {
-      this.#take(() =>
+      this.whenRunning(() =>
         this.input((replica) => {
           if (problem === undefined) replica.persisted();
           else replica.persistFailed(problem);
@@ -315,7 +315,8 @@ export class NodeRun implements Endpoint, Runtime {
     return !ambush.isSprung;
   }
 
-  #take(input: () => void): void {
+  /** Runs something now, or when a pause is over, or never if this run has ended. */
+  whenRunning(input: () => void): void {
     if (!this.#isAlive) return;
     if (this.#isPaused) this.#backlog.push(input);
     else input();

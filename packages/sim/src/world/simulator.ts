@@ -81,6 +81,14 @@ export class Simulator {
     if (untilMs > this.haltAtMs) throw new Halted();
   }
 
+  /** Runs the next event if it is due by `untilMs`. Otherwise moves to that time and returns false. */
+  step(untilMs: Millis): boolean {
+    const isDue = this.#queue.nextAtMs <= untilMs;
+    this.#nowMs = isDue ? this.#queue.nextAtMs : untilMs;
+    if (isDue) this.#queue.pop()?.();
+    return isDue;
+  }
+
   runFor(durationMs: Millis): void {
     this.runUntil(this.#nowMs + durationMs);
   }

@@ -1,0 +1,50 @@
+/** A Redis client without a socket: it runs commands on a keyspace and returns plain values. */
+import { type CommandContext, CommandTable } from "../../resp/command.js";
+import { dataCommands } from "../../resp/commands/table.js";
+import type { Reply } from "../../resp/reply.js";
+
+const table = new CommandTable(dataCommands);
+
+/** An error reply. */
+export class ErrorReply {
+  constructor(readonly text: string) {}
+}
+
+/** A client of one sidecar: every connection is one. */
+export type Client = (...args: readonly (string | Buffer | number)[]) => Promise<unknown>;
+
+export function clientOf(context: CommandContext): Client {
+  return async (...args) => {
+    const bytes = args.map((arg) => (Buffer.isBuffer(arg) ? arg : Buffer.from(String(arg))));
+    const found = table.lookUp(bytes);
+    if ("kind" in found) return plain(found);
+    const outcome = await found.run(bytes, context);
+    return plain(outcome.kind === "deferred" ? await outcome.reply : outcome);
+  };
+}
+
+/** A reply as a test wants to see it; bytes as latin1 text. */
+function plain(reply: Reply): unknown {
+  switch (reply.kind) {
+    case "error":
+      return new ErrorReply(reply.text);
+    case "name":
+    case "simple":
+    case "verbatim":
+      return reply.text;
+    case "null":
+    case "null-array":
+      return null;
+    case "bulk":
+      return typeof reply.value === "string"
+        ? reply.value
+        : Buffer.from(reply.value).toString("latin1");
+    case "array":
+    case "set":
+    case "push":
+    case "map":
+      return reply.items.map(plain);
+    default:
+      return reply.value;
+  }
+}

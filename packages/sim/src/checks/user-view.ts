@@ -1,0 +1,316 @@
+/**
+ * The checker that sees only what users see: requests, responses and the schedule of faults. It
+ * knows nothing of what a node holds or believes, so a wrong rule in core cannot agree with it.
+ *
+ * Each harm has a list of circumstances in which the contract allows it. There it is counted, and
+ * anywhere else it ends the run.
+ */
+import type { Millis } from "@session-mesh/core";
+import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
+import type { Course } from "../users/node-port.js";
+
+export interface AppRequest {
+  readonly action: "login" | "view" | "write" | "logout" | "revoke";
+  readonly machine: string;
+  readonly browser: number;
+  readonly user: string;
+  /** The session in its cookie; undefined for a login. */
+  readonly id: string | undefined;
+  /** What a login or a write adds to the session. */
+  readonly mark: string;
+}
+
+export interface AppResponse {
+  /** Undefined if the app was given a new session in place of the cookie's. */
+  readonly id: string | undefined;
+  /** What the session had when the request read it. */
+  readonly marks: readonly string[];
+  readonly isStale: boolean;
+  /** Whether the session was among those of its user, if the door has such a list. */
+  readonly isListed?: boolean;
+  /** What the app was told of its write or logout. */
+  readonly confirmed?: { readonly acks: number; readonly degraded: boolean } | undefined;
+}
+
+/** What the contract promises through a door. */
+export interface DoorTerms {
+  readonly marksStale: boolean;
+  readonly keepsId: boolean;
+}
+
+interface Terms extends DoorTerms {
+  readonly idleMs: Millis;
+  readonly goneAfterMs: Millis;
+  /** Acknowledged writes are on disk (P10). */
+  readonly isDurable: boolean;
+}
+
+/** A request, and what became of it. */
+interface Exchange extends AppRequest {
+  readonly server: Process;
+  readonly sentAtMs: Millis;
+  /** Infinite without a response. */
+  answeredAtMs: Millis;
+  response: AppResponse | undefined;
+}
+
+/** A session as its users know it. */
+interface History {
+  readonly login: Exchange;
+  readonly exchanges: Exchange[];
+  /** When its browser was first shown each mark. */
+  readonly seenAtMs: Map<string, Millis>;
+}
+
+/** A name, and whether that circumstance applies. */
+type Circumstances = Readonly<Record<string, () => boolean>>;
+
+/** How long a write that did not wait for all nodes may take to reach them. */
+const SPREAD_MS: Millis = 1_000;
+
+export class UserView {
+  /** What was checked, and how many sessions suffered each harm in each circumstance. */
+  readonly counts: Record<string, number> = {};
+  readonly #simulator: Course;
+  readonly #schedule: FaultSchedule;
+  readonly #terms: Terms;
+  readonly #sessions = new Map<string, History>();
+  /** A harm counts once for each session. */
+  readonly #harmed = new Set<string>();
+  readonly #revokes: Exchange[] = [];
+
+  constructor(simulator: Course, schedule: FaultSchedule, terms: Terms) {
+    this.#simulator = simulator;
+    this.#schedule = schedule;
+    this.#terms = terms;
+  }
+
+  /** A browser sent a request. Call the result when the response arrives. */
+  sent(request: AppRequest): (response: AppResponse) => void {
+    const exchange: Exchange = {
+      ...request,
+      server: this.#schedule.processOn(request.machine),
+      sentAtMs: this.#simulator.nowMs,
+      answeredAtMs: Infinity,
+      response: undefined,
+    };
+    const history = request.id === undefined ? undefined : this.#sessions.get(request.id);
+    history?.exchanges.push(exchange);
+    if (request.action === "revoke") this.#revokes.push(exchange);
+    return (response) => {
+      exchange.answeredAtMs = this.#simulator.nowMs;
+      exchange.response = response;
+      if (history) this.#check(history, exchange, response);
+      this.#remember(history, exchange, response);
+    };
+  }
+
+  #remember(known: History | undefined, exchange: Exchange, { id, marks }: AppResponse): void {
+    if (id === undefined) return;
+    const history = known ?? { login: exchange, exchanges: [exchange], seenAtMs: new Map() };
+    this.#sessions.set(id, history);
+    for (const mark of isWritten(exchange) ? [...marks, exchange.mark] : marks) {
+      if (!history.seenAtMs.has(mark)) history.seenAtMs.set(mark, exchange.answeredAtMs);
+    }
+  }
+
+  #check(history: History, read: Exchange, response: AppResponse): void {
+    this.#count("responses");
+    if (response.isStale) this.#count("stale responses");
+    const logouts = this.#logoutsOf(history);
+    const isShown = response.marks.includes(history.login.mark);
+    if (isShown) this.#checkExpiry(history, read);
+    if (response.isStale) this.#checkStaleMark(read);
+    if (logouts.length > 0) return this.#checkLogout(history, read, logouts);
+    if (isShown && response.isListed === false) {
+      this.#harm("a session is missing from its user's list", read, {});
+    }
+    if (this.#mayHaveExpired(history, read)) return;
+    if (response.id === undefined) this.#checkNewId(history, read);
+    if (this.#isCalm(read)) this.#checkWrites(history, read, response);
+    if (response.id !== undefined && !response.isStale) this.#checkOlder(history, read, response);
+  }
+
+  #checkWrites(history: History, read: Exchange, { marks }: AppResponse): void {
+    this.#count("reads compared with all writes");
+    for (const write of history.exchanges.filter(isWritten)) {
+      if (write.answeredAtMs + SPREAD_MS > read.sentAtMs || marks.includes(write.mark)) continue;
+      this.#harm(
+        "a write is lost",
+        read,
+        {
+          "all nodes that confirmed it may have crashed": () => this.#mayBeLost(write),
+          "beyond the fault model": () => this.#isBeyondModel(),
+        },
+        write,
+      );
+    }
+  }
+
+  #checkLogout({ login }: History, read: Exchange, logouts: readonly Exchange[]): void {
+    const logout = logouts.find(({ sentAtMs, answeredAtMs, response }) => {
+      const isConfirmed = response?.confirmed?.degraded === false;
+      return isConfirmed && sentAtMs > login.answeredAtMs && answeredAtMs < read.sentAtMs;
+    });
+    if (!logout) return;
+    this.#count("reads after a logout");
+    if (read.response?.marks.includes(login.mark) !== true) return;
+    const { marksStale } = this.#terms;
+    const of = [logout.machine, read.machine];
+    this.#harm(
+      "a session is read after its logout",
+      read,
+      {
+        "a cut": () => this.#isTroubled(read, { kinds: ["cut"], of }),
+        "marked as stale": () => read.response?.isStale === true,
+        "all nodes that confirmed it may have crashed": () => this.#mayBeLost(logout),
+        "an outage, through a door without the stale mark": () =>
+          !marksStale && this.#hasTwoOutages(read),
+        "beyond the fault model": () => this.#isBeyondModel(),
+      },
+      logout,
+    );
+  }
+
+  #checkOlder({ exchanges, seenAtMs }: History, read: Exchange, { marks }: AppResponse): void {
+    this.#count("unmarked reads compared with what the user has seen");
+    for (const [mark, atMs] of seenAtMs) {
+      if (atMs >= read.sentAtMs || marks.includes(mark)) continue;
+      const write = exchanges.find((each) => each.mark === mark) as Exchange;
+      return this.#harm(
+        "an unmarked read is older than its cookies",
+        read,
+        {
+          "all nodes that confirmed it may have crashed": () => this.#mayBeLost(write),
+          "a fault, through a door without the stale mark": () =>
+            !this.#terms.marksStale && !this.#isCalm(read),
+          "still being written, through a door without cookies": () =>
+            !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
+          "a holder that started during a fault": () => this.#isUnheardOf(write.server, read),
+          "beyond the fault model": () => this.#isBeyondModel(),
+        },
+        write,
+      );
+    }
+  }
+
+  #checkNewId({ login, exchanges }: History, read: Exchange): void {
+    const holders = exchanges
+      .filter((each) => isWritten(each) && each.answeredAtMs < read.sentAtMs)
+      .map(({ server }) => server)
+      .filter(({ endedAtMs }) => endedAtMs === Infinity);
+    const isReached = ({ machine }: Process): boolean =>
+      !this.#isTroubled(read, { of: [machine, read.machine] });
+    this.#harm("a live session gets a new id", read, {
+      "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
+      "no holder in reach, through a door that cannot keep ids": () =>
+        !this.#terms.keepsId && !this.#isCalm(read) && !holders.some(isReached),
+      "a holder that started during a fault": () =>
+        !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder, read)),
+      "beyond the fault model": () => this.#isBeyondModel(),
+    });
+  }
+
+  /** A node that never asks and always marks would pass the other checks. */
+  #checkStaleMark(read: Exchange): void {
+    if (!this.#isCalm(read)) return;
+    this.#harm("a healthy cluster marks a response as stale", read, {
+      "a write may have died with its node": () => this.#schedule.endedSince(0).length > 0,
+    });
+  }
+
+  #checkExpiry({ exchanges }: History, read: Exchange): void {
+    const lastUseMs = Math.max(...exchanges.filter((each) => each !== read).map(endOf));
+    if (read.sentAtMs - lastUseMs < this.#terms.idleMs * 1.05 + SPREAD_MS / 4) return;
+    this.#harm("a session is read after its idle time", read, {});
+  }
+
+  /** The logouts of a session, and those of its user that its login may have preceded. */
+  #logoutsOf({ login, exchanges }: History): Exchange[] {
+    const isLater = (revoke: Exchange): boolean =>
+      revoke.user === login.user && endOf(revoke) >= login.sentAtMs;
+    return [
+      ...exchanges.filter(({ action }) => action === "logout"),
+      ...this.#revokes.filter(isLater),
+    ];
+  }
+
+  /** Whether the writes that surely survived have left a gap of the idle time. */
+  #mayHaveExpired({ login, exchanges }: History, read: Exchange): boolean {
+    const { idleMs } = this.#terms;
+    if (read.answeredAtMs - login.sentAtMs < idleMs) return false;
+    let endsAtMs = login.sentAtMs + idleMs;
+    for (const write of exchanges) {
+      if (!isWritten(write) || write.answeredAtMs >= endsAtMs || this.#mayBeLost(write)) continue;
+      if (write.answeredAtMs < read.sentAtMs)
+        endsAtMs = Math.max(endsAtMs, write.sentAtMs + idleMs);
+    }
+    return read.answeredAtMs >= endsAtMs;
+  }
+
+  /** A change that k peers confirmed survives k crashes, and any number of orderly stops (P1, P7). */
+  #mayBeLost({ server, sentAtMs, answeredAtMs, response }: Exchange): boolean {
+    const { acks = 0, degraded = true } = response?.confirmed ?? {};
+    if (server.endedAtMs === Infinity || (this.#terms.isDurable && !degraded)) return false;
+    const ended = this.#schedule.endedSince(sentAtMs);
+    // A real server finishes its requests before it hands over. A simulated one does not wait.
+    const isLate = (server.drainedFromMs ?? Infinity) <= answeredAtMs;
+    return ended.length > acks && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver));
+  }
+
+  /** Whether one of the two started when it could not meet all others. */
+  #isUnheardOf(holder: Process, read: Exchange): boolean {
+    return [holder, read.server].some(({ machine, startedAtMs }) => {
+      if (startedAtMs === 0) return false;
+      const others = this.#schedule.machines.filter((each) => each !== machine);
+      return this.#schedule.hasFault(startedAtMs - SETTLED_MS, startedAtMs + SPREAD_MS, {
+        of: others,
+      });
+    });
+  }
+
+  /** Whether the reading node was away, and may have found no peer to ask on its return. */
+  #hasTwoOutages(read: Exchange): boolean {
+    const others = this.#schedule.machines.filter((each) => each !== read.machine);
+    if (this.#isTroubled(read, { kinds: ["pause"], of: [read.machine] })) return true;
+    return this.#isTroubled(read, { of: [read.machine] }) && this.#isTroubled(read, { of: others });
+  }
+
+  #isTroubled(read: Exchange, filter: Parameters<FaultSchedule["hasFault"]>[2]): boolean {
+    return this.#schedule.hasFault(read.sentAtMs - SETTLED_MS, read.answeredAtMs, filter);
+  }
+
+  #isCalm(read: Exchange): boolean {
+    return !this.#isTroubled(read, {});
+  }
+
+  #isBeyondModel(): boolean {
+    return this.#schedule.longestOutageMs(this.#simulator.nowMs) >= this.#terms.goneAfterMs;
+  }
+
+  #harm(harm: string, read: Exchange, allowed: Circumstances, cause?: Exchange): void {
+    const circumstance = Object.keys(allowed).find((name) => allowed[name]?.());
+    if (circumstance !== undefined) {
+      const name = `${harm}: ${circumstance}`;
+      if (!this.#harmed.has(`${name} ${read.id}`)) this.#count(name);
+      this.#harmed.add(`${name} ${read.id}`);
+      return;
+    }
+    const text = ({ action, mark, machine }: Exchange): string => `${action} ${mark} on ${machine}`;
+    const detail = `${text(read)} of ${read.id}${cause ? `, after ${text(cause)}` : ""}`;
+    this.#simulator.fail(harm, detail);
+  }
+
+  #count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+}
+
+function isWritten({ action, response }: Exchange): boolean {
+  return (action === "login" || action === "write") && response?.confirmed !== undefined;
+}
+
+/** The last moment at which a request may have done something. */
+function endOf({ answeredAtMs, server }: Exchange): Millis {
+  return Math.min(answeredAtMs, server.endedAtMs);
+}

@@ -1,0 +1,139 @@
+/** What was done to a cluster and when, as an operator would have noted it. It asks no node. */
+import type { Millis } from "@session-mesh/core";
+import type { Recorder } from "../trace/happening.js";
+
+/** After a fault is over, nodes have this long to reconnect and catch up (P8). */
+export const SETTLED_MS: Millis = 4_000;
+
+/** A time in which machines could not reach each other. `untilMs` is infinite while it lasts. */
+interface Spell {
+  readonly kind: "cut" | "pause" | "down";
+  readonly machines: readonly string[];
+  readonly fromMs: Millis;
+  untilMs: Millis;
+}
+
+/** One process on a machine. */
+export interface Process {
+  readonly machine: string;
+  readonly startedAtMs: Millis;
+  drainedFromMs: Millis | undefined;
+  endedAtMs: Millis;
+  /** It was told to stop while all others ran and could be reached, so it handed over (P7). */
+  hasHandedOver: boolean;
+}
+
+/** Which spells to look for. By default, all kinds on all machines. */
+interface Filter {
+  readonly kinds?: readonly Spell["kind"][];
+  /** At least one of these machines is affected. */
+  readonly of?: readonly string[];
+}
+
+export class FaultSchedule {
+  readonly #spells: Spell[] = [];
+  readonly #processes: Process[] = [];
+
+  record(happening: Parameters<Recorder>[0]): void {
+    const { atMs } = happening;
+    switch (happening.type) {
+      case "path-cut":
+        return this.#begin("cut", [happening.from, happening.to], atMs);
+      case "path-mended": {
+        const { from, to } = happening;
+        return this.#end("cut", from === undefined || to === undefined ? [] : [from, to], atMs);
+      }
+      case "links-reset": {
+        const machines = [happening.a, happening.b];
+        return void this.#spells.push({ kind: "cut", machines, fromMs: atMs, untilMs: atMs });
+      }
+      case "node-paused":
+        return this.#begin("pause", [happening.node], atMs);
+      case "node-resumed":
+        return this.#end("pause", [happening.node], atMs);
+      case "node-started":
+        return this.#started(happening.node, atMs);
+      case "node-draining":
+        this.processOn(happening.node).drainedFromMs = atMs;
+        return;
+      case "node-crashed":
+      case "node-ended":
+        return this.#ended(happening.node, atMs, happening.type === "node-ended");
+      default:
+    }
+  }
+
+  get machines(): string[] {
+    return [...new Set(this.#processes.map(({ machine }) => machine))];
+  }
+
+  /** The latest process on a machine. */
+  processOn(machine: string): Process {
+    return this.#processes.findLast((each) => each.machine === machine) as Process;
+  }
+
+  endedSince(sinceMs: Millis): Process[] {
+    return this.#processes.filter(({ endedAtMs }) => endedAtMs >= sinceMs && endedAtMs < Infinity);
+  }
+
+  /** Whether such a fault lasted at any moment from `fromMs` to `untilMs`. */
+  hasFault(fromMs: Millis, untilMs: Millis, { kinds, of }: Filter = {}): boolean {
+    return this.#spells.some(
+      (spell) =>
+        spell.untilMs >= fromMs &&
+        spell.fromMs <= untilMs &&
+        (kinds?.includes(spell.kind) ?? true) &&
+        (of?.some((machine) => spell.machines.includes(machine)) ?? true),
+    );
+  }
+
+  /** The longest time so far in which faults followed each other without time to reconnect. */
+  longestOutageMs(nowMs: Millis): Millis {
+    let [fromMs, untilMs, longestMs] = [0, Number.NEGATIVE_INFINITY, 0];
+    for (const spell of this.#spells) {
+      if (spell.fromMs > untilMs + SETTLED_MS) fromMs = spell.fromMs;
+      untilMs = Math.max(untilMs, Math.min(spell.untilMs, nowMs));
+      longestMs = Math.max(longestMs, untilMs - fromMs);
+    }
+    return longestMs;
+  }
+
+  #started(machine: string, atMs: Millis): void {
+    // The first start counts as the end of an outage.
+    if (!this.#processes.some((each) => each.machine === machine)) {
+      this.#begin("down", [machine], atMs);
+    }
+    this.#end("down", [machine], atMs);
+    this.#processes.push({
+      machine,
+      startedAtMs: atMs,
+      drainedFromMs: undefined,
+      endedAtMs: Infinity,
+      hasHandedOver: false,
+    });
+  }
+
+  #ended(machine: string, atMs: Millis, isOrderly: boolean): void {
+    const ended = this.processOn(machine);
+    const { drainedFromMs = Number.NEGATIVE_INFINITY } = ended;
+    const isAlone = this.#processes.every(
+      (each) => each.drainedFromMs !== undefined || each.endedAtMs < Infinity,
+    );
+    ended.hasHandedOver = isOrderly && !isAlone && !this.hasFault(drainedFromMs - SETTLED_MS, atMs);
+    ended.endedAtMs = atMs;
+    this.#end("pause", [machine], atMs);
+    this.#begin("down", [machine], atMs);
+  }
+
+  #begin(kind: Spell["kind"], machines: readonly string[], fromMs: Millis): void {
+    this.#spells.push({ kind, machines, fromMs, untilMs: Infinity });
+  }
+
+  /** Ends the spells of these machines, or of all if none is named. */
+  #end(kind: Spell["kind"], machines: readonly string[], atMs: Millis): void {
+    for (const spell of this.#spells) {
+      const isMeant = machines.every((machine, at) => spell.machines[at] === machine);
+      if (spell.kind === kind && spell.untilMs === Infinity && isMeant) spell.untilMs = atMs;
+    }
+  }
+}

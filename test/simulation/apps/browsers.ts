@@ -1,0 +1,176 @@
+/** Users with browsers. They log in, move between servers, and use old cookies after a logout. */
+import type { Millis, Prng } from "@session-mesh/core";
+import type { AppRequest, Cluster, NodeRun, Simulator, UserView } from "@session-mesh/sim";
+import type { App, SentRequest, SentResponse } from "./doors.js";
+import type { VirtualProcesses } from "./virtual-process.js";
+
+export interface BrowserOptions {
+  readonly browsers: number;
+  /** The mean pause between two clicks. */
+  readonly pauseMs: Millis;
+  readonly thinkMs: Millis;
+  /** How likely a click sends six requests at once, which uses up the names of version cookies. */
+  readonly burstRate: number;
+  readonly logoutRate: number;
+  readonly revokeRate: number;
+  /** How likely a user stays away for longer than the idle time. */
+  readonly absenceRate: number;
+  readonly idleMs: Millis;
+}
+
+interface Login {
+  readonly id: string;
+  readonly cookie: string | undefined;
+}
+
+interface Browser {
+  readonly number: number;
+  readonly user: string;
+  readonly jar: Map<string, { value: string; untilMs: Millis }>;
+  /** Oldest first. */
+  readonly logins: Login[];
+  isLoggedIn: boolean;
+}
+
+interface Parts {
+  readonly simulator: Simulator;
+  readonly cluster: Cluster;
+  readonly processes: VirtualProcesses;
+  readonly view: UserView;
+  appOn(run: NodeRun): App;
+  /** A promise rejected, which the event loop would not pass on. */
+  failed(error: unknown): void;
+}
+
+const BURST_REQUESTS = 6;
+const OLD_COOKIE_RATE = 0.25;
+
+/** A response takes up to this long, so responses overtake each other. */
+const RETURN_MS_MAX: Millis = 8;
+
+export class Browsers {
+  /** Requests that brought the cookie of a full jar. */
+  fullJarCount = 0;
+  readonly #parts: Parts;
+  readonly #options: BrowserOptions;
+  readonly #random: Prng;
+  readonly #browsers: Browser[] = [];
+  #markCount = 0;
+  #isRunning = true;
+
+  constructor(parts: Parts, options: BrowserOptions) {
+    this.#parts = parts;
+    this.#options = options;
+    this.#random = parts.simulator.fork();
+    for (let number = 0; number < options.browsers; number++) {
+      const user = `user ${number % 2}`;
+      const browser = { number, user, jar: new Map(), logins: [], isLoggedIn: false };
+      this.#browsers.push(browser);
+      this.#clickLater(browser);
+    }
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+  }
+
+  /** Sends every cookie that a user ever had to every server. */
+  visitAll(): void {
+    const { simulator, cluster } = this.#parts;
+    for (const browser of this.#browsers) {
+      for (const login of browser.logins) {
+        for (const run of cluster.runs()) {
+          simulator.after(0, () => this.#send(browser, run, "view", login));
+        }
+      }
+    }
+  }
+
+  #clickLater(browser: Browser): void {
+    const { pauseMs, absenceRate, idleMs } = this.#options;
+    const awayMs = this.#random.chance(absenceRate) ? idleMs * 1.3 : 0;
+    this.#parts.simulator.after(awayMs + this.#random.range(1, 2 * pauseMs), () => {
+      if (!this.#isRunning) return;
+      this.#click(browser);
+      this.#clickLater(browser);
+    });
+  }
+
+  #click(browser: Browser): void {
+    const { logoutRate, revokeRate, burstRate } = this.#options;
+    const random = this.#random;
+    const run = this.#pickServer();
+    const login = browser.logins.at(-1);
+    if (!run) return;
+    if (login && random.chance(OLD_COOKIE_RATE)) {
+      this.#send(browser, run, "view", random.pick(browser.logins.slice(-3)));
+    } else if (!browser.isLoggedIn) {
+      this.#send(browser, run, "login", undefined);
+    } else if (random.chance(logoutRate)) {
+      browser.isLoggedIn = false;
+      this.#send(browser, run, "logout", login);
+    } else if (random.chance(revokeRate)) {
+      this.#send(browser, run, "revoke", login);
+    } else if (random.chance(burstRate)) {
+      for (let i = 0; i < BURST_REQUESTS; i++) this.#send(browser, run, "write", login);
+    } else {
+      this.#send(browser, run, random.pick(["view", "write"]), login);
+    }
+  }
+
+  #pickServer(): NodeRun | undefined {
+    const serving = this.#parts.cluster.runs().filter((run) => run.isServing);
+    return serving.length === 0 ? undefined : this.#random.pick(serving);
+  }
+
+  #send(browser: Browser, run: NodeRun, action: AppRequest["action"], login?: Login): void {
+    const { simulator, processes, view, appOn, failed } = this.#parts;
+    const live = [...browser.jar].filter(([, { untilMs }]) => untilMs > simulator.nowMs);
+    if (live.some(([name]) => name.endsWith("-more"))) this.fullJarCount += 1;
+    const thinkMs = this.#random.range(0, this.#options.thinkMs + 1);
+    const returnMs = this.#random.range(0, RETURN_MS_MAX + 1);
+    const request: SentRequest = {
+      action,
+      machine: run.machine,
+      browser: browser.number,
+      user: browser.user,
+      id: login?.id,
+      mark: `m${++this.#markCount}`,
+      cookie: login?.cookie,
+      tokens: new Map(live.map(([name, { value }]) => [name, value])),
+      think: () => new Promise((resolve) => processes.after(run, thinkMs, resolve)),
+    };
+    const answered = view.sent(request);
+    const what = `${action} ${request.mark} of browser ${browser.number} ${login?.id ?? ""}`;
+    simulator.note(run.machine, `gets ${what} with ${[...request.tokens.keys()].join()}`);
+    const receive = (response: SentResponse): void => {
+      simulator.note(run.machine, `answers ${what}: ${JSON.stringify(response)}`);
+      answered(response);
+      this.#receive(browser, request, response);
+    };
+    processes.after(run, 0, () => {
+      appOn(run)(request).then(
+        (response) => simulator.after(returnMs, () => receive(response)),
+        failed,
+      );
+    });
+  }
+
+  #receive(browser: Browser, request: SentRequest, response: SentResponse): void {
+    const { simulator } = this.#parts;
+    const { id, cookie, tokens = [] } = response;
+    for (const { name, value, lifeMs } of tokens) {
+      browser.jar.set(name, { value, untilMs: simulator.nowMs + lifeMs });
+    }
+    if (request.action === "login" && id !== undefined && cookie !== undefined) {
+      browser.logins.push({ id, cookie });
+      browser.isLoggedIn = true;
+    }
+    const login = browser.logins.at(-1);
+    if (id === undefined && request.id === login?.id) browser.isLoggedIn = false;
+    // A redirect is followed at once, and can reach another server before the write does.
+    const isRedirected = request.action !== "view" && this.#isRunning && this.#random.chance(0.3);
+    const next = isRedirected ? this.#pickServer() : undefined;
+    if (next && login) this.#send(browser, next, "view", login);
+  }
+}

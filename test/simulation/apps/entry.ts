@@ -1,0 +1,191 @@
+/**
+ * The second run of each seed: apps on the library and the sidecar as they ship, on simulated nodes.
+ * {@link UserView} judges it from outside.
+ */
+import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
+import {
+  Cluster,
+  type ClusterOptions,
+  type Failure,
+  FaultSchedule,
+  Nemesis,
+  type NemesisOptions,
+  Network,
+  type NetworkOptions,
+  type NodeRun,
+  type Override,
+  overridden,
+  type SeedResult,
+  SETTLED_MS,
+  SimulationFailure,
+  Simulator,
+  UserView,
+} from "@session-mesh/sim";
+import { type BrowserOptions, Browsers } from "./browsers.js";
+import { type App, DOORS } from "./doors.js";
+import { Server } from "./server.js";
+import { VirtualProcesses } from "./virtual-process.js";
+
+export interface AppsOptions extends ClusterOptions {
+  readonly door: keyof typeof DOORS;
+  readonly nodes: number;
+  readonly acks: number | "all";
+  readonly network: NetworkOptions;
+  readonly nemesis: NemesisOptions;
+  readonly users: BrowserOptions;
+}
+
+interface AppsRunOptions {
+  readonly override?: Override<AppsOptions> | undefined;
+  readonly log?: ((line: string) => void) | undefined;
+}
+
+/** The faults that an observer without access to the nodes can put into a schedule. */
+const CUTS = ["halves", "isolation", "hole", "one-way", "reset"];
+const OUTAGES = ["crash", "power-loss", "deploy", "pause"];
+
+/** Users are alone at first, when nothing can be excused. */
+const CALM_MS: Millis = SETTLED_MS + 2_000;
+const FAULTS_MS: Millis = 8_000;
+const DAY_MS: Millis = 86_400_000;
+
+/** The longest drain, so that every deploy is over afterwards. */
+const DEPLOY_MS_MAX: Millis = 30_000;
+
+export function drawAppsOptions(seed: number): AppsOptions {
+  const random = createPrng(seed * 4_096 + 4_086);
+  const doors = ["adapter", "tomcat", "adapter", "store", "tomcat", "redis"] as const;
+  const door = doors[seed % doors.length] as AppsOptions["door"];
+  const nodes = random.pick([2, 3, 3, 4]);
+  const faults = random.pick([CUTS, OUTAGES, [...CUTS, ...OUTAGES]]);
+  const idleMs = random.chance(0.25) ? 3_000 : DAY_MS;
+  const latencyMs = random.pick([0.5, 5, 20]);
+  const durability = random.pick(["memory", "disk"] as const);
+  return {
+    door,
+    nodes,
+    acks: random.pick([0, 1, 1]),
+    limits: {
+      auditIntervalMs: 2_000,
+      // Some runs leave the fault model.
+      goneAfterMs: random.chance(0.15) ? 2_000 : DEFAULT_LIMITS.goneAfterMs,
+    },
+    keepsNodeIds: random.chance(0.5),
+    seedsMax: nodes,
+    isReadinessIgnored: random.chance(0.7),
+    ...(random.chance(0.5) && { disks: { durability, latencyMs: 2, jitterMs: 2, failureRate: 0 } }),
+    network: { latencyMs, jitterMs: latencyMs, bytesPerMs: 100_000, dialFailureRate: 0 },
+    nemesis: {
+      weights: Object.fromEntries(faults.map((name) => [name, random.range(0, 3)])),
+      pauseMs: random.pick([800, 2_500]),
+      spellMsMax: random.pick([2_000, 8_000]),
+      pauseMsMax: 8_000,
+      jumpMsMax: 0,
+      areClocksWild: false,
+      isSealed: true,
+      nodesMax: nodes,
+    },
+    users: {
+      browsers: 3,
+      pauseMs: random.pick([200, 400]),
+      thinkMs: random.pick([0, 20]),
+      burstRate: random.pick([0, 0.05]),
+      logoutRate: random.pick([0.02, 0.15]),
+      revokeRate: DOORS[door].hasUsers ? random.pick([0, 0.05]) : 0,
+      absenceRate: idleMs < DAY_MS ? 0.04 : 0,
+      idleMs,
+    },
+  };
+}
+
+/** Runs one seed to its end or its first broken promise. */
+export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise<SeedResult> {
+  const options = overridden(drawAppsOptions(seed), given.override);
+  given.log?.(`seed ${seed} draws ${JSON.stringify(options)}`);
+  const simulator = new Simulator(seed, given.log);
+  using processes = new VirtualProcesses(simulator);
+  const run = new AppsRun(simulator, processes, options);
+  let failure: Failure | undefined;
+  try {
+    await run.play();
+  } catch (error) {
+    const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    const escaped = { checker: "no exception escapes", detail, atMs: simulator.nowMs };
+    failure = error instanceof SimulationFailure ? error.failure : escaped;
+  }
+  return { seed, failure, hash: simulator.trace.hash, checks: run.counts };
+}
+
+class AppsRun {
+  readonly #processes: VirtualProcesses;
+  readonly #options: AppsOptions;
+  readonly #cluster: Cluster;
+  readonly #nemesis: Nemesis;
+  readonly #view: UserView;
+  readonly #browsers: Browsers;
+  readonly #servers = new Map<NodeRun, { server: Server; app: App }>();
+  #rejection: { readonly error: unknown } | undefined;
+
+  constructor(simulator: Simulator, processes: VirtualProcesses, options: AppsOptions) {
+    const network = new Network(simulator, options.network);
+    const cluster = new Cluster(simulator, network, options);
+    const schedule = new FaultSchedule();
+    simulator.recorder = (happening) => schedule.record(happening);
+    this.#processes = processes;
+    this.#options = options;
+    this.#cluster = cluster;
+    this.#nemesis = new Nemesis(simulator, { network, cluster }, options.nemesis);
+    this.#view = new UserView(simulator, schedule, {
+      ...DOORS[options.door],
+      idleMs: options.users.idleMs,
+      goneAfterMs: cluster.limits.goneAfterMs,
+      isDurable: cluster.durability === "disk",
+    });
+    const appOn = (run: NodeRun): App => this.#serverOn(run).app;
+    const failed = (error: unknown): void => void (this.#rejection ??= { error });
+    const parts = { simulator, cluster, processes, view: this.#view, appOn, failed };
+    this.#browsers = new Browsers(parts, options.users);
+    cluster.onEvent((run, event) => this.#servers.get(run)?.server.hear(event));
+  }
+
+  get counts(): Record<string, number> {
+    return { ...this.#view.counts, "requests with a full jar": this.#browsers.fullJarCount };
+  }
+
+  async play(): Promise<void> {
+    const cluster = this.#cluster;
+    for (let i = 1; i <= this.#options.nodes; i++) cluster.add(`n${i}`);
+    for (const name of cluster.names) cluster.start(name);
+    await this.#runFor(CALM_MS);
+    this.#nemesis.start();
+    await this.#runFor(FAULTS_MS);
+    this.#nemesis.heal();
+    await this.#runFor(1_000);
+    this.#browsers.stop();
+    const isDeploying = (name: string): boolean => cluster.runOn(name)?.isDraining !== false;
+    for (let ms = 0; ms < DEPLOY_MS_MAX && cluster.names.some(isDeploying); ms += 1_000) {
+      await this.#runFor(1_000);
+    }
+    await this.#runFor(SETTLED_MS);
+    this.#browsers.visitAll();
+    await this.#runFor(1_000);
+  }
+
+  #runFor(durationMs: Millis): Promise<void> {
+    return this.#processes.runFor(durationMs, () => {
+      if (this.#rejection) throw this.#rejection.error;
+      for (const run of this.#cluster.runs()) this.#serverOn(run).server.deliverEvents();
+    });
+  }
+
+  #serverOn(run: NodeRun): { server: Server; app: App } {
+    let started = this.#servers.get(run);
+    if (!started) {
+      const { door, acks, users } = this.#options;
+      const server = new Server(run, this.#processes, acks);
+      started = { server, app: DOORS[door].start(server.mesh, { idleMs: users.idleMs, acks }) };
+      this.#servers.set(run, started);
+    }
+    return started;
+  }
+}

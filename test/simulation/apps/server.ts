@@ -1,0 +1,125 @@
+/** The library's sessions, records and users on a simulated node, connected as `Mesh` does it. */
+import type { EventBody, Outcome, Replica, Ticket } from "@session-mesh/core";
+import type { NodeRun } from "@session-mesh/sim";
+import type { Mesh } from "../../../packages/session-mesh/src/mesh.js";
+import { rawIdHasher, RawIds, rawIdKeys } from "../../../packages/session-mesh/src/session-ids.js";
+import { SessionRecords } from "../../../packages/session-mesh/src/session-records.js";
+import { Sessions } from "../../../packages/session-mesh/src/sessions.js";
+import {
+  type RuntimeOutputs,
+  SystemRuntime,
+  type Waiting,
+} from "../../../packages/session-mesh/src/system-runtime.js";
+import { Users } from "../../../packages/session-mesh/src/users.js";
+import type { VirtualProcesses } from "./virtual-process.js";
+
+const ID_KEY = new Uint8Array(32).fill(7);
+const RAW_ID_KEYS = rawIdKeys(ID_KEY, []);
+
+const ignore = (): void => {};
+
+/** Passes the library's calls to the replica of a simulated node, which has its own outputs. */
+class SimulatedRuntime extends SystemRuntime {
+  readonly #run: NodeRun;
+  readonly #processes: VirtualProcesses;
+  readonly #afterInput: () => void;
+
+  constructor(run: NodeRun, processes: VirtualProcesses, afterInput: () => void) {
+    super({} as RuntimeOutputs, run.random, {
+      wallMs: () => run.wallMs(),
+      elapsedMs: () => run.elapsedMs(),
+      after: (delayMs, action) => {
+        let isCancelled = false;
+        processes.after(run, delayMs, () => isCancelled || action());
+        return () => (isCancelled = true);
+      },
+    });
+    this.#run = run;
+    this.#processes = processes;
+    this.#afterInput = afterInput;
+  }
+
+  override run<T>(input: (replica: Replica) => T): T {
+    const result = this.#run.input(input);
+    this.#afterInput();
+    return result;
+  }
+
+  override feed(input: (replica: Replica) => void): void {
+    this.run(input);
+  }
+
+  override request<T extends Outcome>(
+    waiting: Waiting<T>,
+    input: (replica: Replica, ticket: Ticket) => void,
+  ): void {
+    const ticket = this.#run.ticket((outcome) => {
+      this.#processes.enter(this.#run);
+      waiting.resolve(outcome as T);
+    });
+    this.run((replica) => input(replica, ticket));
+  }
+}
+
+/** One process of an app server or a sidecar. */
+export class Server {
+  /** Has the members of a mesh that sessions use. */
+  readonly mesh: Mesh;
+  readonly #run: NodeRun;
+  readonly #processes: VirtualProcesses;
+  readonly #records: SessionRecords;
+  readonly #users: Users;
+  readonly #events: EventBody[] = [];
+  #isDelivering = false;
+
+  constructor(run: NodeRun, processes: VirtualProcesses, acks: number | "all") {
+    processes.enter(run);
+    const { limits, durability } = run.config;
+    const runtime = new SimulatedRuntime(run, processes, () => this.deliverEvents());
+    const ids = new RawIds(RAW_ID_KEYS);
+    const own = { runtime, idKey: ID_KEY, limits, emit: ignore };
+    this.#run = run;
+    this.#processes = processes;
+    this.#users = new Users({ ...own, path: ["user"] });
+    this.#records = new SessionRecords({ ...own, ids });
+    const sessions = new Sessions({
+      ...own,
+      ids,
+      users: this.#users,
+      nameOf: rawIdHasher(ID_KEY),
+      acks,
+      isStorageAwaited: durability === "disk",
+    });
+    const mesh = {
+      node: run.node,
+      limits,
+      sessions,
+      records: this.#records,
+      inspector: { prefixes: new Set<string>() },
+      nowMs: () => run.wallMs(),
+      health: () => run.replica.health(),
+      note: ignore,
+      noteCookieSecrets: ignore,
+      warn: ignore,
+      on: ignore,
+    };
+    this.mesh = mesh as unknown as Mesh;
+    this.#users.restored();
+  }
+
+  /** The replica emitted an event. Listeners get it after the input, as with `SystemRuntime`. */
+  hear(event: EventBody): void {
+    this.#events.push(event);
+  }
+
+  deliverEvents(): void {
+    if (this.#isDelivering || this.#events.length === 0 || !this.#run.isAlive) return;
+    this.#isDelivering = true;
+    this.#processes.enter(this.#run);
+    for (let event = this.#events.shift(); event; event = this.#events.shift()) {
+      this.#records.changes.observe(event);
+      this.#users.observe(event);
+    }
+    this.#isDelivering = false;
+  }
+}

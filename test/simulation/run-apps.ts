@@ -1,0 +1,58 @@
+/** Runs the apps of many seeds or of one, and prints failures and the harms that were allowed. */
+import type { SeedResult } from "@session-mesh/sim";
+import type { Wish } from "./arguments.js";
+import { APPS_ENTRY, bundleSimulation } from "./bundle.js";
+import { isExpectedFailure } from "./expected-failures.js";
+import { failureText } from "./failure-text.js";
+import { Pool, type Task } from "./pool.js";
+import { canaryNamed } from "./run-canaries.js";
+
+/** After this many failures no more seeds are started. */
+const FAILURES_MAX = 5;
+
+export interface AppsTally {
+  seeds: number;
+  readonly failures: SeedResult[];
+  /** What was checked, and each harm by the circumstance that allowed it. */
+  readonly counts: Record<string, number>;
+}
+
+export async function tallyApps(tasks: Iterable<Task>, canaryName?: string): Promise<AppsTally> {
+  const canary = canaryName === undefined ? undefined : canaryNamed(canaryName);
+  using bundle = await bundleSimulation({ canary, entry: APPS_ENTRY });
+  await using pool = new Pool(bundle);
+  const tally: AppsTally = { seeds: 0, failures: [], counts: {} };
+  await pool.runAll(tasks, (result) => {
+    tally.seeds += 1;
+    if (result.failure && !isExpectedFailure(result, "apps")) tally.failures.push(result);
+    for (const [name, count] of Object.entries(result.checks)) {
+      tally.counts[name] = (tally.counts[name] ?? 0) + count;
+    }
+    return tally.failures.length < (canary ? 1 : FAILURES_MAX);
+  });
+  return tally;
+}
+
+export function appsText(
+  { seeds, failures, counts }: AppsTally,
+  wish: Wish & { kind: "seeds" },
+): string {
+  const rows = Object.entries(counts).sort(([a], [b]) => a.localeCompare(b));
+  return [
+    ...failures.map((result) => failureText(result, { ...wish, isApps: true })),
+    `apps of ${seeds} seeds from ${wish.from} on: ${failures.length} failed`,
+    ...rows.map(([name, count]) => `  ${String(count).padStart(7)}  ${name}`),
+  ].join("\n");
+}
+
+/** Shows the trace of one seed. Returns whether it kept its promises. */
+export async function replayApps(wish: Wish & { kind: "seed" }): Promise<boolean> {
+  const canary = wish.canary === undefined ? undefined : canaryNamed(wish.canary);
+  const override = wish.override ?? canary?.override;
+  using bundle = await bundleSimulation({ canary, entry: APPS_ENTRY });
+  const { runSeed } = (await import(bundle.url)) as typeof import("./apps/entry.js");
+  const lines: string[] = [];
+  const result = await runSeed(wish.seed, { override, log: (line) => lines.push(line) });
+  console.info([...lines, failureText(result, { ...wish, override, isApps: true })].join("\n"));
+  return result.failure === undefined;
+}
