@@ -84,6 +84,9 @@ function summaryOf(report: SuiteReport, from: number): string {
     `  ${virtualSeconds} virtual seconds in ${wallSeconds} s, ${seedsPerCoreMinute} seeds a core-minute`,
     `  ${faultCount} faults, ${requests} requests, ${messages} frames, ${events} happenings`,
     `  equal after the heal within ${inSeconds(p50)} (median), ${inSeconds(p99)} (99 %), ${inSeconds(max)} (most)`,
+    ...Object.entries(report.checks)
+      .filter(([name]) => name.startsWith("excused "))
+      .map(([name, count]) => `  ${String(count).padStart(7)}  ${name}`),
   ].join("\n");
 }
 

@@ -1,7 +1,8 @@
 /** The swarm: random clusters that suffer, heal, and must have kept every promise. */
-import { type Report, runSeed } from "@session-mesh/sim";
+import { EXCUSES, type Report, runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation } from "./bundle.js";
+import { CANARIES } from "./canaries/list.js";
 import { isExpectedFailure } from "./expected-failures.js";
 import { failureText } from "./failure-text.js";
 import { neverHappened, SOMETIMES } from "./paths.js";
@@ -61,19 +62,18 @@ test(
     }
     const degraded = meanShare(reports, ({ ledger }) => [ledger.degraded, ledger.acknowledged]);
     expect(degraded).toBeLessThan(1 / 2);
-    // P5: reads that lacked something and were excused.
-    const excused = meanShare(reports, ({ checks }) => {
-      const {
-        whole = 0,
-        markedStale = 0,
-        lost = 0,
-        ranOut = 0,
-        newcomer = 0,
-        sharedName = 0,
-      } = checks;
-      const count = markedStale + lost + ranOut + newcomer + sharedName;
-      return [count, count + whole];
-    });
-    expect(excused).toBeLessThan(1 / 6);
+    const sumOf = (kind: string): number =>
+      Object.keys(EXCUSES)
+        .filter((excuse) => excuse.startsWith(kind))
+        .reduce((sum, excuse) => sum + (totals[`check.excused ${excuse}`] ?? 0), 0);
+    expect(sumOf("older read")).toBeLessThan((totals["check.whole"] ?? 0) / 20);
+    expect(sumOf("acknowledged")).toBeLessThan((totals["check.acks"] ?? 0) / 20);
+    expect(sumOf("absent")).toBeLessThan((totals["event.pull-finished outcome=absent"] ?? 0) / 5);
+    expect(sumOf("readiness")).toBeLessThan(totals["check.readiness"] ?? 0);
   },
 );
+
+test("every excuse has a canary", () => {
+  const names = CANARIES.map(({ name }) => name);
+  expect(Object.values(EXCUSES).filter((canary) => !names.includes(canary))).toEqual([]);
+});

@@ -17,6 +17,8 @@ export interface SuiteReport {
   readonly faults: Readonly<Record<string, number>>;
   /** How often each thing of paths.ts happened. */
   readonly paths: Readonly<Record<string, number>>;
+  /** How much the checkers looked at, and how often each excuse was used. */
+  readonly checks: Readonly<Record<string, number>>;
   readonly convergenceVirtualMs: {
     readonly p50: number;
     readonly p99: number;
@@ -75,6 +77,7 @@ export class Tally {
   report({ wallMs, cpuMs }: Took): SuiteReport {
     const totals = this.#totals;
     const faults = Object.entries(totals).filter(([name]) => name.startsWith("fault."));
+    const checks = Object.entries(totals).filter(([name]) => name.startsWith("check."));
     const paths = Object.entries(this.#sometimes).map(([what, proof]) => [
       what,
       totals[proof] ?? 0,
@@ -90,6 +93,7 @@ export class Tally {
       events: this.#happenings,
       faults: Object.fromEntries(faults.map(([name, count]) => [name.slice(6), count])),
       paths: Object.fromEntries(paths) as Record<string, number>,
+      checks: Object.fromEntries(checks.map(([name, count]) => [name.slice(6), count])),
       convergenceVirtualMs: percentiles(this.#convergencesMs),
       messages: totals["network.frames"] ?? 0,
       bytes: totals["network.bytes"] ?? 0,

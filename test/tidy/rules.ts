@@ -63,6 +63,8 @@ const CORE_LAYERS = [
   "catch-up",
   "open",
   "replica",
+  "version-cookies",
+  "revocations",
   "index",
 ];
 

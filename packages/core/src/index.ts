@@ -90,6 +90,17 @@ export type { Unshared, WantedRevisions } from "./reads.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
 export type { WantedAcks } from "./replication.js";
 export {
+  fieldsOfLogin,
+  isMarked,
+  isUserName,
+  Revocations,
+  type Revoked,
+  type RevokedSessions,
+  type UserIndex,
+  type UserLogin,
+  type UserName,
+} from "./revocations.js";
+export {
   advance,
   baseAfter,
   declareCounter,
@@ -122,5 +133,17 @@ export {
   type Snapshot,
   type View,
 } from "./session/view.js";
+export {
+  CookieSlots,
+  type IssuedTokens,
+  isTokenName,
+  type Shown,
+  TOKEN_COOKIES_MAX,
+  TOKEN_LIFE_MS,
+  type TokenCodec,
+  type TokenCookie,
+  VersionCookies,
+  type VersionToken,
+} from "./version-cookies.js";
 export { decodeFrame, encodeMessage, sealRecord } from "./wire.js";
 export { GROWN_DEADLINE_MS_MAX } from "./deadlines.js";

@@ -328,7 +328,8 @@ export class LocalSessions {
     const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
     let { fields } = writes;
     if (isNewLife || isNewAuthor) {
-      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs };
+      const newAuthor = isNewAuthor ? author : undefined;
+      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs, newAuthor };
       const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }

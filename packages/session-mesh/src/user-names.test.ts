@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { deriveNamingKeys } from "./naming-keys.js";
 import { rawIdHasher } from "./session-ids.js";
 import { nodeCrypto } from "./transports/node-crypto.js";
-import { isUserName, UserNames } from "./users.js";
+import { isUserName } from "@session-mesh/core";
+import { UserNames } from "./users.js";
 
 const { idKey } = deriveNamingKeys("default", undefined, nodeCrypto);
 

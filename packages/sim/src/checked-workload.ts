@@ -60,7 +60,7 @@ export class CheckedWorkload {
     const lifetimes = this.#lifetimes;
     this.#durability = new DurabilityChecker(simulator, { cluster, ledger, lifetimes });
     this.#laws = new MergeChecker(simulator, this.#history);
-    this.#tokens = new ReadYourWritesChecker(simulator);
+    this.#tokens = new ReadYourWritesChecker(simulator, cluster, ledger.excuses);
     this.#acks = new AckChecker(
       simulator,
       { cluster, ledger },
@@ -81,7 +81,7 @@ export class CheckedWorkload {
       tokens: this.#tokens,
       acks: this.#acks,
       bounds: this.#bounds,
-      existence: new ExistenceChecker(simulator, { cluster, lifetimes }),
+      existence: new ExistenceChecker(simulator, { cluster, network, ledger, lifetimes }),
     };
     const shared = { simulator, cluster, ledger, history: this.#history, lifetimes, counts };
     const parts = { ...shared, ...checks, accounts: this.#accounts };
@@ -170,6 +170,7 @@ export class CheckedWorkload {
       acks: this.#acks.count,
       repairs: this.#traffic.repairs,
       ...this.#tokens.counts,
+      ...this.ledger.excuses.counts,
     };
   }
 }

@@ -38,6 +38,7 @@ export { sessionIdOf } from "./users/session-id.js";
 export type { WorkloadOptions } from "./users/workload-draw.js";
 export { type Failure, SimulationFailure, Simulator } from "./world/simulator.js";
 export { type AppRequest, type AppResponse, type DoorTerms, UserView } from "./checks/user-view.js";
+export { EXCUSES } from "./checks/excuses.js";
 export { FaultSchedule, SETTLED_MS } from "./model/fault-schedule.js";
 export { FAULTS, Nemesis, type NemesisOptions } from "./faults/nemesis.js";
 export { CODES, NEXT_MESSAGE, nextVersion, type NextVersionOptions } from "./next/next-version.js";

@@ -137,7 +137,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     { ...CUTS, door: "adapter", users: { ...CUTS.users, revokeRate: 0.1 } },
     {
-      file: `${LIBRARY}/users.ts`,
+      file: `${CORE}/revocations.ts`,
       find: "return cutoffMs !== undefined && sinceMs <= cutoffMs;",
       replace: "return false;",
     },

@@ -66,6 +66,35 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "forgotten-leaver",
+    says: "a member that left never counts as a holder, although it may be back behind a cut",
+    checkers: ["no user with a live session is given another id"],
+    seedsMax: 200,
+    override: {
+      nodes: 2,
+      faultsMs: 30_000,
+      isReadinessIgnored: true,
+      limits: { goneAfterMs: 600_000 },
+      nemesis: { weights: { deploy: 4, halves: 1 }, pauseMs: 2_500, spellMsMax: 30_000 },
+      workload: {
+        users: 3,
+        tabs: 1,
+        pauseMs: 600,
+        datedIdRate: 1,
+        roamRate: 1,
+        logoutRate: 0.2,
+        burstRate: 0,
+      },
+    },
+    edits: [
+      {
+        file: `${CORE}/reads.ts`,
+        find: `  if (isNewer && copy === undefined) return "unknown";\n`,
+        replace: "",
+      },
+    ],
+  },
+  {
     name: "shown-past",
     says: "a session that stands in for another shows what had expired",
     checkers: [

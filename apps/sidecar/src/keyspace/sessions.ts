@@ -262,7 +262,9 @@ export class Sessions {
     if (issued?.isWhole) return issued.cookies;
     const { degraded } = await this.#records.awaitAcks({ seq: shown.unshared.seq, acks: "all" });
     if (!issued) return [];
-    return degraded ? [...issued.cookies, tokens.more] : issued.cookies;
+    // A peer that was lost during the wait is no longer waited for, and may lack the write.
+    const { isCut } = this.#records.unshared(session, shown.revisions);
+    return degraded || isCut ? [...issued.cookies, tokens.more] : issued.cookies;
   }
 
   #tokens(cookies: ReadonlyMap<string, string>): VersionTokens {

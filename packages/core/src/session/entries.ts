@@ -552,6 +552,12 @@ function longValueLength(leaf: Leaf): number {
   return length >= LONG_VALUE_MIN ? length : 0;
 }
 
+/** The writer id whose totals of a counter an entry holds; undefined for other entries. */
+export function counterWriterOf(entry: StoredEntry): WriterId | undefined {
+  const last = pathOf(entry)?.steps.at(-1);
+  return last?.kind === "cell" ? last.writer : undefined;
+}
+
 /** The path of an untrusted entry, or undefined if this version does not understand the entry. */
 function pathOf({ raw, writer }: StoredEntry): Path | undefined {
   if (!Array.isArray(raw)) return undefined;

@@ -539,6 +539,9 @@ export function outlived(
 const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
 
+/** The writer id that a process took to begin a life, or 0 if it kept its own. */
+const LIFE_AUTHOR = "life-by.";
+
 /** The start of a stand-in. */
 export interface Beginning {
   /** The clock of its first commit. */
@@ -546,11 +549,13 @@ export interface Beginning {
   /** The cluster's time. The clock of a commit can be far ahead of it. */
   readonly nowMs: Millis;
   readonly idleMs: Millis;
+  /** The writer id that its process takes for this life, if it needs a new one. */
+  readonly newAuthor?: WriterId | undefined;
 }
 
 /** The fields that begin a stand-in, over an expired copy or over nothing. */
 export function beginningOf(
-  { since, nowMs, idleMs }: Beginning,
+  { since, nowMs, idleMs, newAuthor }: Beginning,
   expired: Envelope | undefined,
 ): Fields {
   const fields = new Map<string, UnknownField>();
@@ -559,6 +564,7 @@ export function beginningOf(
   // The envelope's end is rounded up, so it can still be ahead when the shell sees the session end.
   const fromMs = Math.max(nowMs, expired ? endedAtMs + 1 : 0);
   fields.set(LIFE_END + since, maxField(nowMs + idleMs));
+  fields.set(LIFE_AUTHOR + since, maxField(newAuthor ?? 0));
   return fields.set(LIFE_START + since, maxField(fromMs));
 }
 
@@ -626,9 +632,30 @@ export function counterWriterIn(
 
 /** Whether the stamp's writer could count under this id, in a life that had begun by its clock. */
 export function isCounterWriter(counter: WriterId, { writer, hlc }: Stamp): boolean {
-  if (counter === writer) return true;
-  const life = counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
-  return life <= hlc;
+  return counter === writer || lifeOf(counter, writer) <= hlc;
+}
+
+/** The inverse of `writerIn`. */
+function lifeOf(counter: WriterId, writer: WriterId): number {
+  return counter > writer ? counter - writer : Number.MAX_SAFE_INTEGER - writer + counter;
+}
+
+/**
+ * Whether the totals that `writer` keeps under the id `counter` began in a life from `since` on. A
+ * node with a slow clock can still add to those of a hidden life, which include its old increments.
+ */
+export function isCountedSince(
+  since: Hlc,
+  fields: Fields,
+  counter: WriterId,
+  writer: WriterId,
+): boolean {
+  if (counter !== writer) return lifeOf(counter, writer) >= since;
+  return livesIn(fields).some((life) => {
+    const isStandIn = life.since >= since && fields.get(LIFE_START + life.since)?.value !== 0;
+    // Version 0.5 does not name the author, so it may be any writer.
+    return isStandIn && (fields.get(LIFE_AUTHOR + life.since)?.value ?? writer) === writer;
+  });
 }
 
 /** Whether a life began after this clock. */

@@ -41,7 +41,7 @@ import {
 import { type DeletedNames, forgottenUpTo } from "./deleted-names.js";
 import type { Operation } from "./diff.js";
 import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js";
-import { Entries, type Merge } from "./entries.js";
+import { counterWriterOf, Entries, type Merge } from "./entries.js";
 import {
   createEnvelope,
   dominates,
@@ -54,6 +54,7 @@ import {
   NO_STAMP,
   overlay,
   replaced,
+  isCountedSince,
   shownSince,
   sizeOfFields,
   versionOf,
@@ -124,7 +125,7 @@ export class SessionDocument {
   /** The results of `root`, `encode` and `rootSince`, until the next change. */
   #root: View | undefined;
   #encoded: Uint8Array | undefined;
-  #recent: { readonly since: Hlc; readonly root: View | undefined } | undefined;
+  #recent: { readonly fields: Envelope["unknown"]; readonly root: View | undefined } | undefined;
 
   /** Only while several generations have content. */
   #merged: MergedGenerations | undefined;
@@ -237,12 +238,17 @@ export class SessionDocument {
     return readSnapshot(this.root);
   }
 
-  /** What the session would show if nothing had been written before `since`. */
-  rootSince(since: Hlc): View | undefined {
-    if (this.#recent?.since !== since) {
+  /** What the session shows of the lives from `since` on, which `fields` describe. */
+  rootSince(since: Hlc, fields: Envelope["unknown"]): View | undefined {
+    if (this.#recent?.fields !== fields) {
       const recent = new Entries();
-      for (const entry of this.#loaded.list()) if (rawClock(entry.raw) >= since) recent.add(entry);
-      this.#recent = { since, root: recent.view() };
+      for (const entry of this.#loaded.list()) {
+        if (rawClock(entry.raw) < since) continue;
+        const counter = counterWriterOf(entry);
+        if (counter === undefined || isCountedSince(since, fields, counter, entry.writer))
+          recent.add(entry);
+      }
+      this.#recent = { fields, root: recent.view() };
     }
     return this.#recent.root;
   }
@@ -480,7 +486,7 @@ export class Session extends SessionDocument {
     const since = shownSince(this);
     const generations = generationsIn(this.unknown);
     if (generations) return this.open().rootOf(generations.shown, since ?? HLC_ZERO);
-    return since === undefined ? this.open().root : this.open().rootSince(since);
+    return since === undefined ? this.open().root : this.open().rootSince(since, this.unknown);
   }
 
   protected override get ended(): Hlc | undefined {

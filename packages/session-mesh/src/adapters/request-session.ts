@@ -422,7 +422,8 @@ export class Session {
     if (issued.isWhole) return verdict;
     return awaitAcks(context, unshared.seq, { acks: "all" })
       .then(({ degraded }) => {
-        if (degraded) add(this.#tokens.more);
+        // A peer that was lost during the wait is no longer waited for, and may lack the write.
+        if (degraded || unsharedOf(this.#baseline).isCut) add(this.#tokens.more);
         return verdict;
       })
       .catch((error: unknown) => this.#refuse(error));

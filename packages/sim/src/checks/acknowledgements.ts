@@ -11,6 +11,7 @@ import {
 } from "@session-mesh/core";
 import type { Ledger, SessionRecord } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import { meshMs, ROUNDING_MS } from "./expiry.js";
 
 /** A change that a request waited for. A node that acknowledges it must keep it. */
 export interface AwaitedChange {
@@ -154,12 +155,18 @@ export class AckChecker {
     const { session } = record;
     // The name may belong to another session by now.
     if (this.#ledger.record(session) !== record) return true;
-    // A destroyed, expired or dropped session is acknowledged although no node holds it.
-    if (record.times.isCollected || record.times.isShort) return true;
     const held = acker.replica.describe(session);
-    if (!held) return wrote === undefined || record.isDestroyTried;
-    if (wrote !== undefined && beyond(wrote, held.revisions).length === 0) return true;
-    return this.#isTakenForFormer(record, held.createdAtMs);
+    if (!held && (wrote === undefined || record.isDestroyTried)) return true;
+    if (held && wrote !== undefined && beyond(wrote, held.revisions).length === 0) return true;
+    // An expired or dropped session is acknowledged although no node holds it.
+    const { isCollected, createdAtMsMin, absoluteMs } = record.times;
+    const isOver =
+      Math.max(acker.wallMs(), meshMs(acker)) >= createdAtMsMin + absoluteMs - ROUNDING_MS;
+    const isReplaced = held !== undefined && this.#isTakenForFormer(record, held.createdAtMs);
+    return this.#ledger.excuses.use(
+      "acknowledged: the session may have ended",
+      isCollected || isOver || isReplaced,
+    );
   }
 
   /** Whether `acker` holds the next session of the name, which began after the idle time of this one. */

@@ -7,6 +7,7 @@ import {
   type EventBody,
   type MemberStatus,
   type Millis,
+  type NodeId,
   type SessionId,
 } from "@session-mesh/core";
 import type { Ledger } from "../model/ledger.js";
@@ -124,22 +125,27 @@ function staying(run: NodePort): MemberStatus[] {
 }
 
 /** How often a node that has just started is looked at. */
-const LOOK_MS: Millis = 100;
+const LOOK_MS: Millis = 20;
+
+/** After `joinGraceMs` without progress a node is ready anyway. Its clock may run fast. */
+const GRACE_MS_MIN: Millis = 9_800;
 
 interface Start {
   readonly atMs: Millis;
   readonly troubles: number;
   /** The other nodes, if all were ready then and had found one another. */
   readonly ready: readonly NodePort[];
+  /** The nodes that were ready then, whatever the network did. */
+  readonly serving: readonly NodePort[];
+  /** Those that it has been linked to without a doubt, up to the last look before it was ready. */
+  linked: readonly NodePort[];
+  /** The nodes that it has lost or suspected. */
+  readonly doubted: Set<NodeId>;
 }
 
 /**
- * That a node is ready when it holds what the others held (P9): a deploy goes on to the next node then,
- * and what that one alone held would be lost.
- *
- * Expected of what was acknowledged before the node started, where all other nodes were ready by then and
- * linked with one another, and while nothing befell the network since. A node that reaches no peer is
- * ready alone, and one whose seed has just started itself hears of no others yet.
+ * Checks that a node is ready only when it holds what was acknowledged before it started (P9). It
+ * must have this from every ready peer that it was linked to, and on a calm network from all of them.
  */
 export class ReadinessChecker {
   readonly #simulator: Course;
@@ -148,6 +154,7 @@ export class ReadinessChecker {
   readonly #ledger: Ledger;
   readonly #lifetimes: Lifetimes;
   readonly #ready = new Set<NodePort>();
+  readonly #starts = new Map<NodePort, Start>();
   #count = 0;
 
   constructor(
@@ -159,15 +166,28 @@ export class ReadinessChecker {
     this.#network = parts.network;
     this.#ledger = parts.ledger;
     this.#lifetimes = parts.lifetimes;
-    parts.cluster.onEvent((run, { type }) => {
-      if (type !== "started") return;
+    parts.cluster.onEvent((run, event) => {
+      const doubted = this.#starts.get(run)?.doubted;
+      if (event.type === "link-closed") doubted?.add(event.peer);
+      if (event.type === "member-changed" && event.to !== "alive") doubted?.add(event.member);
+      if (event.type !== "started") return;
       const others = this.#cluster.runs().filter((each) => each !== run);
       const isSettled = others.every((each) => {
         return this.#ready.has(each) && others.every((other) => hasMet(other, each));
       });
       const isReachable = canFind(run, others) && !this.#network.paths.isAnyCut;
       const ready = isSettled && isReachable ? others : [];
-      this.#look(run, { atMs: simulator.nowMs, troubles: this.#troubles, ready });
+      const serving = others.filter((each) => this.#ready.has(each));
+      const start = {
+        atMs: simulator.nowMs,
+        troubles: this.#troubles,
+        ready,
+        serving,
+        linked: [],
+        doubted: new Set<NodeId>(),
+      };
+      this.#starts.set(run, start);
+      this.#look(run, start);
     });
   }
 
@@ -185,17 +205,26 @@ export class ReadinessChecker {
   #look(run: NodePort, start: Start): void {
     this.#simulator.after(LOOK_MS, () => {
       if (!run.isAlive) return;
-      if (run.isPaused || !run.replica.status().filling.isFilled) return this.#look(run, start);
+      if (!run.replica.status().filling.isFilled) {
+        start.linked = start.serving.filter((peer) => hasMet(run, peer));
+        return this.#look(run, start);
+      }
+      if (run.isPaused) return this.#look(run, start);
       this.#ready.add(run);
       const isCalm = this.#troubles === start.troubles && !this.#network.paths.isAnyCut;
-      if (isCalm) for (const peer of start.ready) this.#check(run, peer, start.atMs);
+      const isInTime = this.#simulator.nowMs - start.atMs < GRACE_MS_MIN;
+      const linked = start.linked.filter(({ node }) => isInTime && !start.doubted.has(node));
+      const peers = new Set([...linked, ...(isCalm ? start.ready : [])]);
+      const isAlone = start.serving.length > 0 && peers.size === 0;
+      if (this.#ledger.excuses.use("readiness: no ready peer could be reached", isAlone)) return;
+      if (peers.size > 0) this.#count += 1;
+      for (const peer of peers) this.#check(run, peer, start.atMs);
     });
   }
 
   #check(run: NodePort, peer: NodePort, startedAtMs: Millis): void {
     const isShared = [run, peer].some((each) => this.#cluster.isNameShared(each));
     if (!peer.isAlive || peer.isPaused || isShared) return;
-    this.#count += 1;
     for (const record of this.#ledger.records()) {
       if (record.isDestroyTried || record.times.isCollected) continue;
       const owed = record.writes.filter(({ holders, acknowledgedAtMs }) => {

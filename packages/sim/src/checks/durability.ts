@@ -22,7 +22,7 @@ import {
   type Write,
 } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
-import { hasGivenUpAnyone, mayAgeMislead, RememberedMembers } from "./existence.js";
+import { givenUpBy, mayAgeMislead, RememberedMembers } from "./existence.js";
 import { type Lifetimes, ROUNDING_MS } from "./expiry.js";
 
 /** The checkers of one run. */
@@ -111,15 +111,20 @@ export class DurabilityChecker {
    */
   #saidAbsent(run: NodePort, { session, tookMs }: EventBody & { type: "pull-finished" }): void {
     const record = this.#ledger.record(session);
-    if (!record || record.isDestroyTried || mayAgeMislead(record, run, this.#cluster)) return;
+    if (!record || record.isDestroyTried) return;
     const status = run.replica.status();
     const { members } = status;
     const forgotten = this.#remembered.forgotten(run, status);
     const isStored = (write: Write): boolean =>
       [...this.#ledger.disksOf(write)].some((disk) => forgotten.has(disk));
     const stored = forgotten.size > 0 ? record.writes.filter(isStored) : [];
-    if (stored.length > 0 && !this.#lifetimes.mayBeOver(run, record, stored)) {
-      const detail = "is on the disk of one whom it knew before";
+    const isExcused = (): boolean =>
+      this.#ledger.excuses.use(
+        "absent: the id is old enough to prove it, and a holder was given up",
+        mayAgeMislead(record, run, this.#cluster),
+      );
+    if (stored.length > 0 && !this.#lifetimes.mayBeOver(run, record, stored) && !isExcused()) {
+      const detail = "is on the disk of a member that it knew before";
       this.#fail("P9", run, `said that ${session} is absent, and it ${detail}`);
     }
     const isAsked = (holder: NodePort): boolean =>
@@ -136,7 +141,7 @@ export class DurabilityChecker {
     });
     const runs = [run, ...owed.flatMap(({ holders }) => [...holders].filter(isAsked))];
     const mayBeOver = runs.some((each) => this.#lifetimes.mayBeOver(each, record, owed));
-    if (owed.length > 0 && !mayBeOver) {
+    if (owed.length > 0 && !mayBeOver && !isExcused()) {
       this.#fail("P9", run, `said that ${session} is absent, and others hold it`);
     }
   }
@@ -249,12 +254,30 @@ export class DurabilityChecker {
     record.times.isCollected = true;
     record.collectedAtMs.set(run, this.#simulator.nowMs);
     // It is over on every node. A late stand-in with this id has a lifetime of its own.
-    if (reason === "absolute") for (const { holders } of held) holders.clear();
-    // What expired here may live on with a member that was given up, or on the disk of one that left.
-    const hasLeaver = run.replica.status().members.some(({ state }) => state === "left");
-    // A full node does not wait for the other members (P14).
-    if (reason === "room" || hasLeaver || hasGivenUpAnyone(run, this.#cluster))
+    if (reason === "absolute") {
+      for (const { holders } of held) holders.clear();
+    } else if (held.length > 0 && this.#mayLiveOn(run, record)) {
       for (const { holders } of held) holders.delete(run);
+    }
+  }
+
+  /** Whether a session that `run` has dropped has a copy that `run` could not compare with. */
+  #mayLiveOn(run: NodePort, { session, writes }: SessionRecord): boolean {
+    const { excuses } = this.#ledger;
+    const givenUp = givenUpBy(run, this.#cluster);
+    const isHeld = givenUp.some(
+      (other) => other.isPaused || other.replica.describe(session) !== undefined,
+    );
+    if (excuses.use("dropped: a node that was given up holds the session", isHeld)) return true;
+    const disksInUse = new Set(this.#cluster.runs().map(({ disk }) => disk));
+    const isStored = writes.some((write) =>
+      [...this.#ledger.disksOf(write)].some((disk) => !disksInUse.has(disk)),
+    );
+    const hasLeaver = run.replica.status().members.some(({ state }) => state === "left");
+    return excuses.use(
+      "dropped: the write is on the disk of a node that left",
+      hasLeaver && isStored,
+    );
   }
 
   #committed(run: NodePort, session: SessionId, hlc: Hlc): void {

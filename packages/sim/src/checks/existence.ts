@@ -15,7 +15,9 @@ import {
 import type { FilledValue } from "../model/expected-values.js";
 import type { Ledger, SessionRecord, Write } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
-import { type Lifetimes, ROUNDING_MS } from "./expiry.js";
+import type { Network } from "../world/network.js";
+import type { Excuses } from "./excuses.js";
+import { type Lifetimes, meshMs, ROUNDING_MS } from "./expiry.js";
 
 /** A request whose session its node did not find. */
 export interface Missed {
@@ -39,11 +41,23 @@ interface Opinion {
 
 type Found = Extract<ReadResult, { status: "found" }>;
 
+interface ExistenceParts {
+  readonly cluster: ClusterPort;
+  readonly network: Network | undefined;
+  readonly ledger: Ledger;
+  readonly lifetimes: Lifetimes;
+}
+
+/** A cut that has lasted this long has made a dial time out. */
+const NOTICED_MS: Millis = 4_000;
+
 /** Checks what users meet. */
 export class ExistenceChecker {
   readonly #simulator: Course;
   readonly #cluster: ClusterPort;
   readonly #lifetimes: Lifetimes;
+  readonly #network: Network | undefined;
+  readonly #excuses: Excuses;
   /** Since when each node has been linked to each other one without a break. */
   readonly #linkedSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
   /** What each node thinks of each other one, now and at its last verdict on each session. */
@@ -53,7 +67,9 @@ export class ExistenceChecker {
   readonly #answeredAtMs = new Map<NodePort, Map<SessionId, Millis | undefined>>();
   readonly #startedAtMs = new Map<NodePort, Millis>();
 
-  constructor(simulator: Course, parts: { cluster: ClusterPort; lifetimes: Lifetimes }) {
+  constructor(simulator: Course, parts: ExistenceParts) {
+    this.#network = parts.network;
+    this.#excuses = parts.ledger.excuses;
     this.#simulator = simulator;
     this.#cluster = parts.cluster;
     this.#lifetimes = parts.lifetimes;
@@ -91,14 +107,47 @@ export class ExistenceChecker {
     if (!holder) return;
     const detail = `${record.session} lives on ${holder.machine}`;
     if (missed.isAbsent) {
-      if (mayAgeMislead(record, run, this.#cluster)) return;
-      const opinion = this.#opinionsAtVerdict.get(run)?.get(record.session)?.get(holder.node);
-      if (!opinion && this.#isNews(run, holder, missed.askedAtMs)) return;
-      if (this.#isGivenUp(run, opinion)) return;
+      if (
+        !this.#isBackBehindCut(run, holder, record) &&
+        this.#isExcused(run, holder, record, missed)
+      )
+        return;
       this.#fail("no user with a live session is given another id", run, detail);
     }
     if (!this.#hasAnswered(run, holder, record.session)) return;
     this.#lose(run, `${detail}, which has answered, and was not found`);
+  }
+
+  #isExcused(
+    run: NodePort,
+    holder: NodePort,
+    record: SessionRecord,
+    { askedAtMs }: Missed,
+  ): boolean {
+    const excuses = this.#excuses;
+    const opinion = this.#opinionsAtVerdict.get(run)?.get(record.session)?.get(holder.node);
+    const isNews = !opinion && this.#isNews(run, holder, askedAtMs);
+    return (
+      excuses.use("absent: no reachable peer had heard of the holder", isNews) ||
+      excuses.use("absent: the holder had left", opinion?.state === "left") ||
+      excuses.use("absent: the holder was silent for goneAfterMs", this.#isGivenUp(run, opinion)) ||
+      excuses.use(
+        "absent: the id is old enough to prove it, and a holder was given up",
+        mayAgeMislead(record, run, this.#cluster),
+      )
+    );
+  }
+
+  /** The case in which a member that left still counts: it may have made this id behind a cut. */
+  #isBackBehindCut(run: NodePort, holder: NodePort, { session, bornAtMs }: SessionRecord): boolean {
+    if (bornAtMs === undefined || run.replica.describe(session)) return false;
+    if ((this.#network?.cutForMs(run.machine, holder.machine) ?? 0) < NOTICED_MS) return false;
+    const there = run.replica
+      .status()
+      .members.filter(({ address }) => address === holder.config.address);
+    return there.some(({ state, stateForMs = 0 }) => {
+      return state === "left" && stateForMs >= NOTICED_MS && bornAtMs > meshMs(run) - stateForMs;
+    });
   }
 
   /** A request was shown a session. */
@@ -144,9 +193,9 @@ export class ExistenceChecker {
     return held.length > 0 && !holder.isPaused && !mayBeOver(holder) && !mayBeOver(run);
   }
 
-  /** Whether `run` rightly does not count a member as missing: it left, or was silent for long. */
+  /** Whether `run` rightly does not count a member as missing, because it was silent for long. */
   #isGivenUp(run: NodePort, opinion: Opinion | undefined): boolean {
-    if (opinion && opinion.state !== "gone") return opinion.state === "left";
+    if (opinion && opinion.state !== "gone") return false;
     const doubtedAtMs = opinion?.doubtedAtMs ?? this.#startedAtMs.get(run) ?? 0;
     const waitedMs = (this.#simulator.nowMs - doubtedAtMs) * CLOCK_RATE_MAX;
     return waitedMs >= run.config.limits.goneAfterMs;
@@ -268,10 +317,10 @@ export class RememberedMembers {
   }
 }
 
-/** Whether some node lives that `run` does not count among the members any more, or never did. */
-export function hasGivenUpAnyone(run: NodePort, cluster: ClusterPort): boolean {
+/** The running nodes that `run` no longer counts among the members, or never did. */
+export function givenUpBy(run: NodePort, cluster: ClusterPort): NodePort[] {
   const { members } = run.replica.status();
-  return cluster.runs().some(({ node }) => {
+  return cluster.runs().filter(({ node }) => {
     const known = members.find((member) => member.node === node);
     return !known || known.state === "left" || known.state === "gone";
   });
@@ -286,5 +335,8 @@ export function mayAgeMislead(
   run: NodePort,
   cluster: ClusterPort,
 ): boolean {
-  return bornAtMs !== undefined && (standIns.length > 0 || hasGivenUpAnyone(run, cluster));
+  if (bornAtMs === undefined) return false;
+  // The age is judged by the node's own clock, or by the slowest one that it knows.
+  const isOld = run.wallMs() > bornAtMs + run.config.limits.clockMarginMs;
+  return isOld && (standIns.length > 0 || givenUpBy(run, cluster).length > 0);
 }

@@ -56,9 +56,6 @@ export class MergeChecker {
     }
     this.#checkFields(run, session, revisions);
     this.#checkBirth(run, session, found);
-    const since = sinceOn(run, session);
-    if (since !== undefined && history.hasCountedAcross(revisions, since))
-      history.isModelled = false;
     if (!history.isModelled) return undefined;
     const view = this.view(run, session, revisions);
     this.#modelCount += 1;

@@ -1,13 +1,11 @@
 /**
  * Checks P5: on any node, users read what they wrote and never less than they read before, and their
  * writes follow both.
- *
- * A stale read is excused only where the promise says so; each excuse is counted, and none may
- * become the rule.
  */
-import { beyond, type SessionId, type VersionVector } from "@session-mesh/core";
+import { beyond, type Millis, type SessionId, type VersionVector } from "@session-mesh/core";
 import { type Jar, pairsOf } from "../users/jar.js";
-import type { Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { Excuses } from "./excuses.js";
 
 /** The outcomes of reads by users with earlier changes to wait for. */
 export interface TokenCounts {
@@ -15,14 +13,6 @@ export interface TokenCounts {
   whole: number;
   /** Something was missing, and the response was marked. */
   markedStale: number;
-  /** No reachable node had it, and an earlier response was marked for that. */
-  lost: number;
-  /** The token had run out before. */
-  ranOut: number;
-  /** It was shared with all members then, and this one was none, or is another process now. */
-  newcomer: number;
-  /** Two processes had the same name, so its holder could not be identified. */
-  sharedName: number;
   /** How many requests waited for what their user had seen. */
   waits: number;
 }
@@ -35,6 +25,10 @@ export interface Visited {
   readonly held: VersionVector;
   /** What the request brought along. */
   readonly brought: VersionVector;
+  /** What its user had seen when it was sent. */
+  readonly seen: VersionVector;
+  readonly hasSeenMore: boolean;
+  readonly askedAtMs: Millis;
   readonly isMarked: boolean;
   readonly isNameShared: boolean;
   /** What the node found to be lost. */
@@ -46,21 +40,21 @@ export class ReadYourWritesChecker {
   readonly counts: TokenCounts = {
     whole: 0,
     markedStale: 0,
-    lost: 0,
-    ranOut: 0,
-    newcomer: 0,
-    sharedName: 0,
     waits: 0,
   };
   readonly #simulator: Course;
+  readonly #cluster: ClusterPort;
+  readonly #excuses: Excuses;
 
-  constructor(simulator: Course) {
+  constructor(simulator: Course, cluster: ClusterPort, excuses: Excuses) {
     this.#simulator = simulator;
+    this.#cluster = cluster;
+    this.#excuses = excuses;
   }
 
   /** A user is shown a session. */
   read(jar: Jar, visited: Visited): void {
-    const missing = beyond(jar.seen, visited.held);
+    const missing = beyond(visited.seen, visited.held);
     if (missing.length === 0) this.counts.whole += 1;
     else if (visited.isMarked) this.counts.markedStale += 1;
     else for (const [writer, rev] of pairsOf(missing)) this.#excuse(jar, visited, [writer, rev]);
@@ -81,17 +75,34 @@ export class ReadYourWritesChecker {
   }
 
   #excuse(jar: Jar, visited: Visited, [writer, rev]: ReturnType<typeof pairsOf>[number]): void {
-    const { run, brought, lost, isNameShared } = visited;
+    const { run, brought, lost, isNameShared, hasSeenMore, askedAtMs } = visited;
+    const excuses = this.#excuses;
     const dot: VersionVector = [writer, rev];
-    const isLost = beyond(dot, lost).length === 0 || beyond(dot, jar.lost).length === 0;
-    const isBrought = beyond(dot, brought).length === 0;
-    if (isLost) this.counts.lost += 1;
-    else if (isNameShared) this.counts.sharedName += 1;
-    else if (isBrought) this.#fail(jar, visited, `${writer}:${rev}, which was asked for`);
-    else if (jar.isSaidToHold(run, writer, rev)) {
+    const has = (vector: VersionVector): boolean => beyond(dot, vector).length === 0;
+    // A full jar names no revisions, so its user is not told when one of them is lost.
+    const isLost = has(lost) || has(jar.lost) || (hasSeenMore && !this.#isOnMember(visited, dot));
+    if (excuses.use("older read: no member has the write", isLost)) return;
+    if (excuses.use("older read: two processes had one name", isNameShared)) return;
+    if (has(brought)) this.#fail(jar, visited, `${writer}:${rev}, which was asked for`);
+    if (jar.isSaidToHold(run, writer, rev)) {
       this.#fail(jar, visited, `${writer}:${rev}, which it was said to hold`);
-    } else if (jar.isShared(writer, rev)) this.counts.newcomer += 1;
-    else this.counts.ranOut += 1;
+    }
+    const isNewcomer = jar.isShared(writer, rev);
+    if (excuses.use("older read: the node was no member when the write was shared", isNewcomer))
+      return;
+    if (excuses.use("older read: a cookie has run out", jar.expiresAtMs <= askedAtMs)) return;
+    this.#fail(jar, visited, `${writer}:${rev}, for which no cookie was set`);
+  }
+
+  /** Whether a process that the reading node counts as a member holds a revision. */
+  #isOnMember({ run, session }: Visited, dot: VersionVector): boolean {
+    const { members } = run.replica.status();
+    return this.#cluster.runs().some((other) => {
+      const known = members.find(({ writer }) => writer === other.config.writer);
+      if (!known || known.state === "left" || known.state === "gone" || other.isPaused)
+        return false;
+      return beyond(dot, other.replica.describe(session)?.revisions ?? []).length === 0;
+    });
   }
 
   #fail(jar: Jar, { run, session, held }: Visited, what: string): never {

@@ -166,23 +166,11 @@ class SessionHistory {
       const had = countOf(copy.have, writer);
       news.push(...(this.#commits.get(writer) ?? []).slice(had, revisions[i + 1]));
     }
-    for (const { facts, hlc, writer } of news) copy.model.add(facts, { hlc, writer });
+    for (const { facts, hlc, writer, since: life = 0 } of news) {
+      copy.model.add(facts, { hlc, writer, life });
+    }
     copy.have = revisions;
     return since > 0 ? copy.model.viewSince(since) : copy.model.view();
-  }
-
-  /**
-   * Whether a node added to a counter of an earlier life after the clock `since`. It sends its total,
-   * so the stand-in also shows that node's earlier increments (P9).
-   */
-  hasCountedAcross(revisions: VersionVector, since: Hlc): boolean {
-    const isAcross = (commit: Known): boolean =>
-      commit.hlc >= since &&
-      (commit.since ?? 0) < since &&
-      commit.facts.some(({ t }) => t === "increment");
-    return this.#lastOf(revisions).some(({ writer, rev }) =>
-      this.#commits.get(writer)?.slice(0, rev).some(isAcross),
-    );
   }
 
   #lastOf(revisions: VersionVector): Known[] {

@@ -13,6 +13,7 @@ import {
   type SessionId,
   type VersionVector,
 } from "@session-mesh/core";
+import { Excuses } from "../checks/excuses.js";
 import type { NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
@@ -32,6 +33,8 @@ const EMPTY_PUSH_BYTES_MAX = 40;
 
 /** The ledger. */
 export class Ledger {
+  /** What the checkers that read this ledger have let pass. */
+  readonly excuses: Excuses = new Excuses();
   readonly #records = new Map<SessionId, SessionRecord>();
   /** By origin, then by acker: how far it has said that it holds the origin's changes. */
   readonly #said = new Map<NodePort, Map<NodePort, number>>();

@@ -9,6 +9,8 @@
 export interface FactStamp {
   readonly hlc: number;
   readonly writer: number;
+  /** The clock from which its node showed the session. An increment belongs to that life. */
+  readonly life?: number;
 }
 
 /** A part of a path: an attribute, `.name`, or a list element, `#uid`. */
@@ -183,7 +185,7 @@ function counterOf(
   let total = start ?? 0;
   const ids: string[] = [];
   for (const [id, { by, stamp }] of place.increments) {
-    if (place.forgotten.has(id) || stamp.hlc < since) continue;
+    if (place.forgotten.has(id) || (stamp.life ?? stamp.hlc) < since) continue;
     ids.push(id);
     total += by;
     offer(stamp);

@@ -1,14 +1,16 @@
 /**
- * Logging out everywhere (P13), with the calls of core that the shell makes for it: whose a session is
- * and since when stands in a field of its envelope, a user's cutoff in the field of a session of its
- * own, as a maximum; and each node destroys what it holds of a user since before a cutoff, whichever
- * of the two comes first.
- *
- * The shell's own index (session-mesh's users.ts) is not under test here: it needs `node:crypto`. What
- * is under test is that core keeps, joins, spreads and repairs such fields, and lets a cutoff be written
- * at every limit.
+ * Users with several sessions who log out everywhere (P13). Each node runs core's `Revocations`, as
+ * the library does. This file keeps what really happened, and compares.
  */
-import type { Millis, SessionId, ShellFields } from "@session-mesh/core";
+import {
+  fieldsOfLogin,
+  type Millis,
+  Revocations,
+  type RevokedSessions,
+  type SessionId,
+  type ShellFields,
+  type UserName,
+} from "@session-mesh/core";
 import type { Ledger } from "../model/ledger.js";
 import type { ClusterPort, Course, NodePort } from "./node-port.js";
 import { sessionIdOf } from "./session-id.js";
@@ -30,14 +32,13 @@ interface Login {
 
 /** What one process knows. */
 interface Index {
-  readonly logins: Map<SessionId, Login>;
-  readonly cutoffs: Map<AccountName, Millis>;
-  /** Sessions of which something was heard since it was last looked. */
+  readonly revocations: Revocations;
+  readonly replica: RevokedSessions;
+  /** Sessions that changed. A replica must not be entered from its own event, so they wait here. */
   readonly news: SessionId[];
 }
 
-/** A cutoff is kept for longer than any session of the simulation lives. */
-const CUTOFF_LIFE_MS: Millis = 90 * 86_400_000;
+const nameOf = (account: AccountName): UserName => sessionIdOf(account) as string as UserName;
 
 /** The accounts of one run. */
 export class Accounts {
@@ -60,7 +61,7 @@ export class Accounts {
       if (event.type === "session-committed" || event.type === "session-integrated") {
         this.#heard(run, event.session);
       } else if (event.type === "session-destroyed" || event.type === "session-collected") {
-        this.#indexOf(run).logins.delete(event.session);
+        this.#indexOf(run).revocations.index.forget(event.session);
       }
     });
   }
@@ -71,32 +72,22 @@ export class Accounts {
     account: AccountName,
     session: SessionId,
   ): { fields: ShellFields; isCutOff: boolean } {
-    const cutoffMs = this.#indexOf(run).cutoffs.get(account) ?? -1;
-    const sinceMs = Math.max(run.wallMs(), cutoffMs + 1);
+    const login = this.#indexOf(run).revocations.loginNow(nameOf(account));
+    const { sinceMs } = login;
     this.#logins.set(session, { account, sinceMs });
     const isCutOff = sinceMs <= (this.#cutoffs.get(account) ?? -1);
-    return { fields: new Map([["user", { join: "last", value: [account, sinceMs] }]]), isCutOff };
+    return { fields: fieldsOfLogin(login), isCutOff };
   }
 
   /** Ends everything that the user began until now. */
   revoke(run: NodePort, account: AccountName): void {
-    const index = this.#indexOf(run);
-    const atMs = Math.max(run.wallMs(), index.cutoffs.get(account) ?? 0);
-    this.#raise(account, atMs);
-    index.cutoffs.set(account, atMs);
-    this.#endAll(run, index, { account, atMs: Number.POSITIVE_INFINITY });
-    const fields: ShellFields = new Map([
-      ["cutoff-of", { join: "last", value: account }],
-      ["cutoff", { join: "max", value: atMs }],
-    ]);
-    const birth = { idleMs: CUTOFF_LIFE_MS, absoluteMs: CUTOFF_LIFE_MS };
-    const change = { operations: [], fields, birth, isVital: true };
-    const holder = sessionIdOf(`the cutoff of ${account}`);
-    const result = run.input((replica) => replica.commit(holder, change));
-    if (result.status !== "committed") {
-      this.#fail(run, `a cutoff of ${account} was not taken: ${result.status}`);
+    const { revocations, replica: sessions } = this.#indexOf(run);
+    // A revoke also ends the local sessions that a faster clock has dated after the cutoff.
+    for (const [session, login] of this.#logins) {
+      if (login.account === account && run.replica.describe(session)) this.#mayEnd(session);
     }
-    const { seq } = result;
+    const { cutoffMs: atMs, seq } = revocations.revoke(sessions, nameOf(account));
+    this.#raise(account, atMs);
     const ticket = run.ticket(() => {
       this.#acked.push({ account, atMs, holders: this.#ledger.holders({ origin: run, seq }) });
     });
@@ -105,11 +96,10 @@ export class Accounts {
 
   /** A node shows a session. */
   read(run: NodePort, session: SessionId): void {
-    const { logins, cutoffs } = this.#indexOf(run);
-    const login = logins.get(session);
-    // What was written on a node that could not know the session says nothing of its user.
-    if (!login) return;
-    const cutoffMs = cutoffs.get(login.account) ?? -1;
+    const login = this.#logins.get(session);
+    // A stand-in has no user until it meets its original.
+    if (!login || !run.replica.describe(session)?.fields.has("user")) return;
+    const cutoffMs = this.#indexOf(run).revocations.index.cutoffOf(nameOf(login.account)) ?? -1;
     if (login.sinceMs > cutoffMs) return;
     this.#fail(run, `${session} of ${login.account} is readable after its cutoff`);
   }
@@ -119,7 +109,7 @@ export class Accounts {
     const index = this.#indexOf(run);
     while (index.news.length > 0 && run.isAlive) {
       // This throws if a real process was paused meanwhile. The news must then stay.
-      this.#note(run, index, index.news[0] as SessionId);
+      index.revocations.changed(index.replica, index.news[0] as SessionId);
       index.news.shift();
     }
   }
@@ -127,10 +117,10 @@ export class Accounts {
   /** After heal and quiet: every node knows the latest cutoff that is owed, and shows nothing before it. */
   everything(run: NodePort): void {
     this.settle(run);
-    const { cutoffs } = this.#indexOf(run);
+    const { index } = this.#indexOf(run).revocations;
     for (const { account, atMs, holders } of this.#acked) {
       const isOwed = [...holders].some((holder) => holder.isAlive);
-      if (isOwed && (cutoffs.get(account) ?? -1) < atMs) {
+      if (isOwed && (index.cutoffOf(nameOf(account)) ?? -1) < atMs) {
         this.#fail(run, `the cutoff ${atMs} of ${account} is not known`);
       }
     }
@@ -146,49 +136,21 @@ export class Accounts {
     if (index.news.length === 1) this.#simulator.after(0, () => this.settle(run));
   }
 
-  #note(run: NodePort, index: Index, session: SessionId): void {
-    const fields = run.input((replica) => replica.describe(session))?.fields;
-    if (!fields || fields.size === 0) return;
-    const user = fields.get("user")?.value;
-    if (Array.isArray(user)) {
-      const [account, sinceMs] = user as [AccountName, Millis];
-      index.logins.set(session, { account, sinceMs });
-      if (sinceMs <= (index.cutoffs.get(account) ?? -1)) {
-        run.input((replica) => replica.destroy(session));
-      }
-    }
-    const atMs = fields.get("cutoff")?.value;
-    if (typeof atMs === "number") this.#cut(run, index, { fields, atMs });
-  }
-
-  #cut(run: NodePort, index: Index, { fields, atMs }: { fields: ShellFields; atMs: Millis }): void {
-    const account = fields.get("cutoff-of")?.value as AccountName;
-    if (atMs <= (index.cutoffs.get(account) ?? -1)) return;
-    index.cutoffs.set(account, atMs);
-    this.#endAll(run, index, { account, atMs });
-  }
-
-  #endAll(run: NodePort, index: Index, cutoff: { account: AccountName; atMs: Millis }): void {
-    for (const [session, { account, sinceMs }] of [...index.logins]) {
-      if (account !== cutoff.account || sinceMs > cutoff.atMs) continue;
-      const record = this.#ledger.record(session);
-      if (record) record.isDestroyTried = true;
-      run.input((replica) => replica.destroy(session));
-    }
+  #mayEnd(session: SessionId): void {
+    const record = this.#ledger.record(session);
+    if (record) record.isDestroyTried = true;
   }
 
   /** Everything that began until then may be destroyed from now on, wherever it is. */
   #raise(account: AccountName, atMs: Millis): void {
     this.#cutoffs.set(account, Math.max(atMs, this.#cutoffs.get(account) ?? -1));
     for (const [session, login] of this.#logins) {
-      const record = this.#ledger.record(session);
-      if (login.account === account && login.sinceMs <= atMs && record)
-        record.isDestroyTried = true;
+      if (login.account === account && login.sinceMs <= atMs) this.#mayEnd(session);
     }
   }
 
   #indexOf(run: NodePort): Index {
-    const index = this.#indexes.get(run) ?? { logins: new Map(), cutoffs: new Map(), news: [] };
+    const index = this.#indexes.get(run) ?? createIndex(run);
     this.#indexes.set(run, index);
     return index;
   }
@@ -196,4 +158,27 @@ export class Accounts {
   #fail(run: NodePort, detail: string): never {
     return this.#simulator.fail("P13", `on ${run.machine}: ${detail}`);
   }
+}
+
+function createIndex(run: NodePort): Index {
+  const revocations = new Revocations({
+    limits: run.config.limits,
+    wallMs: () => run.wallMs(),
+    cutoffIdOf: (user, day, salt = "") => sessionIdOf(`cutoff ${user} ${day} ${salt}`),
+  });
+  const replica: RevokedSessions = {
+    get seq() {
+      return run.replica.status().seq;
+    },
+    // A real process can send a description, but not the reference that `get` returns.
+    get(session) {
+      const described = run.input((each) => each.describe(session));
+      if (!described) return { status: "absent" };
+      const { lifetime, fields, createdAtMs, expiresAtMs } = described;
+      return { status: "held", lifetime, fields, createdAtMs, expiresAtMs };
+    },
+    commit: (session, change) => run.input((each) => each.commit(session, change)),
+    destroy: (session) => run.input((each) => each.destroy(session)),
+  };
+  return { revocations, replica, news: [] };
 }

@@ -1,37 +1,41 @@
 /**
- * What one user takes from node to node: the revisions that responses put into tokens, as the
- * cookies of the shell do, and beside them, for the checker alone, all that the user has seen.
+ * A browser's version cookies, which core's `VersionCookies` fills. Beside them, for the checker
+ * alone, is everything that the user has seen.
  */
 import {
-  beyond,
   joinVectors,
   type Millis,
-  type Unshared,
+  TOKEN_COOKIES_MAX,
+  type TokenCodec,
+  type TokenCookie,
   type VersionVector,
   type WriterId,
 } from "@session-mesh/core";
 import type { SessionRecord } from "../model/ledger.js";
 import type { NodePort } from "./node-port.js";
 
-/** How long a token lives; while a member that lacks it cannot be reached, `goneAfterMs`. */
-export const TOKEN_LIFE_MS: Millis = 60_000;
+/** The library's tokens have room for this many writers with small counts. */
+const WRITERS_MAX = 3;
 
-interface Token {
-  readonly rev: number;
-  readonly untilMs: Millis;
-}
+/** Unsigned tokens. The runs with apps use the library's signed ones. */
+export const PLAIN_TOKENS: TokenCodec = {
+  encode: (revisions, id) =>
+    revisions.length > 2 * WRITERS_MAX ? undefined : [id, ...revisions].join(" "),
+  decode: (value) => ({ value, revisions: value.split(" ").slice(1).map(Number) }),
+  isSignedFor: ({ value }, id) => value.startsWith(`${id} `),
+};
 
 /** A response on its way to the user. */
 export interface Response {
-  /** All that it shows of the session, what it wrote included. */
+  /** All that it shows of the session, including its own write. */
   readonly revisions: VersionVector;
-  /** What it wrote: the node's own revision. */
   readonly wrote: VersionVector;
-  readonly unshared: Unshared;
+  /** The revisions for which it has no cookie, because all `members` are said to hold them. */
+  readonly shared: VersionVector;
+  readonly members: readonly NodePort[];
   /** Changes that the user has seen and that are lost for good. */
   readonly lost: VersionVector;
-  /** The processes that its node counts among the members, itself included. */
-  readonly members: readonly NodePort[];
+  readonly cookies: readonly TokenCookie[];
   readonly lifeMs: Millis;
 }
 
@@ -41,67 +45,58 @@ export class Jar {
   wrote: VersionVector = [];
   seen: VersionVector = [];
   lost: VersionVector = [];
+  /** When the first cookie runs out. */
+  expiresAtMs: Millis = Infinity;
   readonly #tokensMax: number;
   #record: SessionRecord | undefined;
-  readonly #tokens = new Map<WriterId, Token>();
+  readonly #cookies = new Map<string, { readonly value: string; readonly untilMs: Millis }>();
   /** The members reported to hold a revision that needed no token. */
   readonly #shared = new Map<
     WriterId,
     { rev: number; members: readonly NodePort[]; atMs: Millis }
   >();
 
-  /** `tokensMax`: how many tokens the jar holds at most. */
+  /** Cookies of earlier sessions leave room for `tokensMax` more. */
   constructor(tokensMax: number) {
     this.#tokensMax = tokensMax;
   }
 
-  /** Forgets what it has where the session's name belongs to another one by now. */
-  openFor(record: SessionRecord | undefined): void {
-    if (this.#record && this.#record !== record) {
+  /** Forgets everything if the session's name belongs to another session by now, and says so. */
+  openFor(record: SessionRecord | undefined): boolean {
+    const isOther = this.#record !== undefined && this.#record !== record;
+    if (isOther) {
       this.wrote = this.seen = this.lost = [];
-      this.#tokens.clear();
+      this.#cookies.clear();
       this.#shared.clear();
     }
     this.#record = record;
-  }
-
-  /** Whether the tokens of a response fit beside those in the jar. */
-  fits({ revisions }: Unshared): boolean {
-    const more = revisions.filter(
-      (writer, i) => i % 2 === 0 && !this.#tokens.has(writer as WriterId),
-    );
-    return this.#tokens.size + more.length <= this.#tokensMax;
+    return isOther;
   }
 
   /** A response arrived. */
   take(response: Response, nowMs: Millis): void {
-    const { revisions, unshared, lost, members, lifeMs } = response;
-    this.seen = joinVectors(this.seen, revisions);
+    const { members, lifeMs } = response;
+    this.seen = joinVectors(this.seen, response.revisions);
     this.wrote = joinVectors(this.wrote, response.wrote);
-    this.lost = joinVectors(this.lost, lost);
-    const shared = beyond(revisions, unshared.revisions);
-    for (const [writer, rev] of pairsOf(shared)) {
+    this.lost = joinVectors(this.lost, response.lost);
+    for (const [writer, rev] of pairsOf(response.shared)) {
       const known = this.#shared.get(writer);
       if (!known || known.rev <= rev) this.#shared.set(writer, { rev, members, atMs: nowMs });
-      if ((this.#tokens.get(writer)?.rev ?? 0) <= rev) this.#tokens.delete(writer);
     }
-    for (const [writer, rev] of pairsOf(unshared.revisions)) {
-      const before = this.#tokens.get(writer);
-      if (before && before.rev > rev) continue;
-      this.#tokens.set(writer, { rev, untilMs: nowMs + lifeMs });
-    }
-    for (const [writer, rev] of pairsOf(lost)) {
-      if ((this.#tokens.get(writer)?.rev ?? 0) <= rev) this.#tokens.delete(writer);
+    for (const { name, value } of response.cookies) {
+      this.#cookies.set(name, { value, untilMs: nowMs + lifeMs });
+      this.expiresAtMs = Math.min(this.expiresAtMs, nowMs + lifeMs);
     }
   }
 
-  /** What a request brings along. */
-  tokens(nowMs: Millis): VersionVector {
-    let tokens: VersionVector = [];
-    for (const [writer, { rev, untilMs }] of this.#tokens) {
-      if (untilMs > nowMs) tokens = joinVectors(tokens, [writer, rev]);
+  /** The cookies that a request brings, by name. */
+  cookies(nowMs: Millis): Map<string, string> {
+    const cookies = new Map<string, string>();
+    for (let i = this.#tokensMax; i < TOKEN_COOKIES_MAX; i++) cookies.set(`earlier-${i}`, "");
+    for (const [name, { value, untilMs }] of this.#cookies) {
+      if (untilMs > nowMs) cookies.set(name, value);
     }
-    return tokens;
+    return cookies;
   }
 
   /** Whether a node said that all members held this revision already. */

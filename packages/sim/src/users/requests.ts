@@ -1,14 +1,17 @@
 /**
- * What a request does, as the shell does it: open a session with the tokens that came along, ask the
- * peers for what is missing, commit, wait for acknowledgements, answer. Each step is checked, and what
- * is acknowledged is written down.
+ * The steps of a request: open the session with the user's cookies, commit, wait for acknowledgements
+ * and answer. Each step is checked, and what is acknowledged goes into the ledger.
  */
 import {
+  beyond,
+  CookieSlots,
   joinVectors,
   type Millis,
   type Opened,
   type ReadResult,
   type SessionId,
+  TOKEN_LIFE_MS,
+  VersionCookies,
   type VersionVector,
 } from "@session-mesh/core";
 import type { AckChecker } from "../checks/acknowledgements.js";
@@ -22,7 +25,7 @@ import type { Ledger, SessionRecord, Trace } from "../model/ledger.js";
 import type { ModelView } from "../model/merge-model.js";
 import type { Accounts } from "./accounts.js";
 import type { Made } from "./commits.js";
-import { type Jar, TOKEN_LIFE_MS } from "./jar.js";
+import { type Jar, pairsOf, PLAIN_TOKENS } from "./jar.js";
 import type { ClusterPort, Course, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
@@ -49,6 +52,8 @@ export interface Visit {
   readonly run: NodePort;
   readonly session: SessionId;
   readonly jar: Jar;
+  /** What the request brought. */
+  readonly cookies: VersionCookies;
   readonly found: Found;
   /** What the model showed then, where the session is modelled. */
   readonly view: ModelView | undefined;
@@ -56,7 +61,7 @@ export interface Visit {
 }
 
 /** What a response is made of. */
-export interface Shown extends Pick<Visit, "run" | "session" | "jar" | "lost"> {
+export interface Shown extends Pick<Visit, "run" | "session" | "jar" | "cookies" | "lost"> {
   readonly found: Pick<Found, "revisions">;
 }
 
@@ -64,8 +69,9 @@ export interface Shown extends Pick<Visit, "run" | "session" | "jar" | "lost"> {
 export type Miss = "destroyed" | "expired" | "absent" | "unknown";
 
 /** A request on its way. */
-interface Visiting extends Pick<Visit, "run" | "session" | "jar"> {
+interface Visiting extends Pick<Visit, "run" | "session" | "jar" | "cookies"> {
   readonly brought: VersionVector;
+  readonly seen: VersionVector;
   readonly askedAtMs: Millis;
 }
 
@@ -75,6 +81,7 @@ const NOTHING: VersionVector = [];
 export class Requests {
   readonly #parts: RequestParts;
   readonly #acks: number | "all";
+  readonly #slots = new Map<NodePort, CookieSlots>();
 
   constructor(parts: RequestParts, acks: number | "all") {
     this.#parts = parts;
@@ -87,9 +94,24 @@ export class Requests {
     accounts.settle(run);
     const record = ledger.record(session);
     jar.openFor(record);
-    const brought = jar.tokens(simulator.nowMs);
-    const visiting = { run, session, jar, brought, askedAtMs: simulator.nowMs };
-    const reader = { seen: brought, bornAtMs: record?.bornAtMs, depth: "envelope" } as const;
+    const cookies = this.cookiesFor(run, jar);
+    const brought = cookies.seenBeyond(session, NOTHING);
+    const { hasSeenMore } = cookies;
+    const visiting = {
+      run,
+      session,
+      jar,
+      cookies,
+      brought,
+      seen: jar.seen,
+      askedAtMs: simulator.nowMs,
+    };
+    const reader = {
+      seen: brought,
+      hasSeenMore,
+      bornAtMs: record?.bornAtMs,
+      depth: "envelope",
+    } as const;
     const here = run.input((replica) => replica.open(session, reader));
     if (!here.mustAsk) return done(this.#conclude(visiting, here));
     this.#read(run, session);
@@ -102,6 +124,15 @@ export class Requests {
     });
     run.input((replica) => replica.ask(ticket, session, reader));
     bounds.waits(run);
+  }
+
+  /** The version cookies of a request that reaches `run` now. */
+  cookiesFor(run: NodePort, jar: Jar): VersionCookies {
+    const slots =
+      this.#slots.get(run) ??
+      new CookieSlots("sid", { seed: run.config.writer % 2 ** 32, nowMs: () => run.elapsedMs() });
+    this.#slots.set(run, slots);
+    return new VersionCookies(jar.cookies(this.#parts.simulator.nowMs), PLAIN_TOKENS, slots);
   }
 
   /** Says that the session was used. */
@@ -151,22 +182,29 @@ export class Requests {
   }
 
   /** The response reaches its user, with its tokens. */
-  respond({ run, session, jar, found, lost }: Shown, wrote: VersionVector): void {
+  respond({ run, session, jar, cookies, found, lost }: Shown, wrote: VersionVector): void {
     // A user takes nothing along from a session that is reported as ended.
     if (!run.input((replica) => replica.describe(session))) return;
     const revisions = joinVectors(found.revisions, wrote);
     const unshared = run.input((replica) => replica.unshared(session, revisions));
-    const { nowMs } = this.#parts.simulator;
+    const { simulator, counts } = this.#parts;
     const lifeMs = unshared.isCut ? run.config.limits.goneAfterMs : TOKEN_LIFE_MS;
-    const response = { revisions, wrote, unshared, lost, lifeMs, members: this.#membersOf(run) };
-    if (jar.fits(unshared)) {
-      jar.take(response, nowMs);
-      return;
-    }
-    this.#parts.counts.tokensWaited += 1;
-    const { seq } = unshared;
-    const ticket = run.ticket(() => {
-      jar.take({ ...response, unshared: { ...unshared, revisions: NOTHING }, members: [] }, nowMs);
+    const issued = cookies.issue(session, { unshared, revisions, lost });
+    const shared = beyond(revisions, unshared.revisions);
+    const members = this.#membersOf(run);
+    const response = { revisions, wrote, shared, members, lost, lifeMs, cookies: issued.cookies };
+    if (issued.isWhole) return jar.take(response, simulator.nowMs);
+    counts.tokensWaited += 1;
+    const { seq, writer } = unshared;
+    const ticket = run.ticket((outcome) => {
+      if (outcome.kind !== "acks") return;
+      const { isCut } = run.input((replica) => replica.unshared(session, revisions));
+      const own = pairsOf(revisions).find(([author]) => author === writer) ?? NOTHING;
+      const waited =
+        outcome.degraded || isCut
+          ? { cookies: [...issued.cookies, cookies.more] }
+          : { shared: joinVectors(shared, own) };
+      jar.take({ ...response, ...waited }, simulator.nowMs);
     });
     run.input((replica) => replica.awaitAcks(ticket, { seq, acks: "all" }));
   }
@@ -214,7 +252,7 @@ export class Requests {
   }
 
   #visit(
-    { run, session, jar, brought }: Visiting,
+    { run, session, jar, cookies, brought, seen: seenBefore, askedAtMs }: Visiting,
     found: Found,
     { isMarked, lost }: { isMarked: boolean; lost: VersionVector },
   ): Visit {
@@ -222,12 +260,24 @@ export class Requests {
     const isNameShared = this.#parts.cluster.isNameShared(run);
     const record = this.#parts.ledger.record(session);
     if (record) this.#parts.existence.found(run, record, found);
-    jar.openFor(record);
-    const visited = { run, session, held, brought, isMarked, isNameShared, lost };
+    // The name may have passed to another session while the request waited.
+    const seen = jar.openFor(record) ? NOTHING : seenBefore;
+    const visited = {
+      run,
+      session,
+      held,
+      brought,
+      seen,
+      hasSeenMore: cookies.hasSeenMore,
+      askedAtMs,
+      isMarked,
+      isNameShared,
+      lost,
+    };
     this.#parts.tokens.read(jar, visited);
     this.#parts.accounts.read(run, session);
     const view = this.#parts.laws.read(run, session, found);
-    return { run, session, jar, found, view, lost };
+    return { run, session, jar, cookies, found, view, lost };
   }
 
   /** The processes that a node counts among the members, itself included. */

@@ -43,7 +43,7 @@ export interface WorkloadOptions {
   readonly companionRate: number;
   /** How likely a change writes fields of the envelope too, one of each join. */
   readonly fieldsRate: number;
-  /** A user with more tokens than this waits for the peers instead. */
+  /** How many version cookies fit into a jar beside those of earlier sessions. */
   readonly tokensMax: number;
   /** Whether all sessions are in one partition, so that a repair or fill handles many at once. */
   readonly areNeighbours: boolean;
@@ -72,7 +72,7 @@ export function drawWorkload(
   const cookies = createPrng(seed * 4_096 + 4_087);
   return {
     companionRate: companions.chance(0.3) ? 0.7 : 0,
-    tokensMax: companions.pick([2, 6, 6]),
+    tokensMax: companions.pick([0, 2, 8]),
     fieldsRate: companions.pick([0, 0.2]),
     areNeighbours: companions.chance(0.2),
     absenceRate: 0,

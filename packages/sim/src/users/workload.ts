@@ -140,7 +140,8 @@ export class Workload {
     const commit = { birth: { idleMs, absoluteMs, isStandIn: true } };
     const change = { snapshot, read, view: undefined, mutation, commit };
     // The user was shown nothing, and gets a token for the write.
-    const shown = { run, session, jar, found: { revisions: [] }, lost: [] };
+    const cookies = this.#parts.requests.cookiesFor(run, jar);
+    const shown = { run, session, jar, cookies, found: { revisions: [] }, lost: [] };
     this.#acts.make(run, record, change, (made) => {
       this.#parts.requests.respond(shown, made.wrote);
     });

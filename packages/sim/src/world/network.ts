@@ -64,6 +64,7 @@ export class Network {
   readonly #latest = new Map<Endpoint, { sentAtMs: Millis; end: LinkEnd }>();
   /** Processes that ended with their machines. */
   readonly #dark = new WeakSet<Endpoint>();
+  readonly #cutAtMs = new Map<string, Millis>();
   #links = 0;
 
   constructor(simulator: Simulator, options: NetworkOptions) {
@@ -187,6 +188,7 @@ export class Network {
   /** Cuts the path from one machine to another; what is sent waits. */
   cut(from: string, to: string): void {
     this.counts.cuts += 1;
+    if (!this.paths.isCut(from, to)) this.#cutAtMs.set(`${from}>${to}`, this.#simulator.nowMs);
     this.paths.cut(from, to);
     this.#simulator.tell({ type: "path-cut", from, to });
   }
@@ -208,6 +210,12 @@ export class Network {
       this.#pump(end);
       this.#pump(end.peer);
     }
+  }
+
+  /** For how long the path from one machine to another has been cut; 0 if it is not. */
+  cutForMs(from: string, to: string): Millis {
+    const cutAtMs = this.paths.isCut(from, to) ? this.#cutAtMs.get(`${from}>${to}`) : undefined;
+    return cutAtMs === undefined ? 0 : this.#simulator.nowMs - cutAtMs;
   }
 
   isCut(from: Endpoint, to: Endpoint): boolean {

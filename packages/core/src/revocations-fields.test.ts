@@ -1,5 +1,5 @@
 /** What envelopes say of users, as far as it is believed. */
-import type { SessionDescription } from "@session-mesh/core";
+import type { SessionDescription } from "./index.js";
 import { expect, test } from "vitest";
 import {
   cutoffIn,
@@ -8,7 +8,7 @@ import {
   isMarked,
   loginIn,
   type UserName,
-} from "./users.js";
+} from "./revocations.js";
 
 type Fields = SessionDescription["fields"];
 

@@ -1,8 +1,8 @@
 /** Whose sessions are held here, against a plain list of them. */
-import type { SessionId } from "@session-mesh/core";
+import type { SessionId } from "./index.js";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { UserIndex, type UserName } from "./users.js";
+import { UserIndex, type UserName } from "./revocations.js";
 
 const session = fc.constantFrom("s1", "s2", "s3", "s4") as fc.Arbitrary<SessionId>;
 const user = fc.constantFrom("ada", "bob") as fc.Arbitrary<UserName>;

@@ -1,0 +1,314 @@
+/**
+ * Log out everywhere (P13).
+ *
+ * The commit that sets a session's user also records the user and the login time in the envelope. A
+ * revoke writes a cutoff time into a session of its own. Both replicate like any other change, and
+ * each node destroys the sessions whose login is not after the cutoff.
+ *
+ *   user       [name, sinceMs], or null after the user was removed; the latest write wins
+ *   cutoff     a time; the maximum wins
+ *   cutoff-of  the user to which the cutoff applies
+ *
+ * The replica carries these fields without reading them. Malformed ones count as absent.
+ *
+ * Invariants:
+ * 1. Between two inputs of the replica, no marked session is at or before its user's cutoff.
+ * 2. A node that has seen a cutoff dates later logins after it, regardless of its clock.
+ * 3. A cutoff is kept as long as any session that it could end can live.
+ */
+import type { Limits } from "./config.js";
+import { assert } from "./errors.js";
+import type { EventBody } from "./events.js";
+import { isSessionId, type Millis, type SessionId } from "./ids.js";
+import type { CommitResult, LocalCommit, SessionDescription } from "./local-sessions.js";
+import type { ShellFields } from "./messages.js";
+
+/** A user's cutoffs of one day are one session, so that many revokes leave few sessions behind. */
+const HOLDER_PERIOD_MS: Millis = 86_400_000;
+
+/** What is read of a session. */
+type Held = Pick<SessionDescription, "lifetime" | "fields" | "createdAtMs" | "expiresAtMs">;
+
+/** The calls of a replica that revocations make. */
+export interface RevokedSessions {
+  readonly seq: number;
+  get(
+    session: SessionId,
+    depth: "envelope",
+  ): (Held & { readonly status: "held" }) | { readonly status: "absent" | "destroyed" };
+  commit(session: SessionId, change: LocalCommit): CommitResult;
+  destroy(session: SessionId): unknown;
+}
+
+export interface RevocationParts {
+  readonly limits: Limits;
+  wallMs(): Millis;
+  /** The session that holds a user's cutoffs of one day. Each `salt` gives another one. */
+  cutoffIdOf(user: UserName, day: number, salt?: string): SessionId;
+}
+
+/** A live session of a user, as this node knows it. */
+export interface UserLogin extends Login {
+  readonly session: SessionId;
+  readonly createdAtMs: Millis;
+  readonly expiresAtMs: Millis;
+}
+
+/** The local result of a revocation. */
+export interface Revoked {
+  /** The user's sessions from before this time are revoked. */
+  readonly cutoffMs: Millis;
+  /** How many sessions this node ended; other nodes may hold some that it did not know. */
+  readonly destroyedCount: number;
+  /** The number of the last change among this node's own. */
+  readonly seq: number;
+}
+
+/** Tracks logins and cutoffs, and ends the sessions that a cutoff covers. */
+export class Revocations {
+  readonly index: UserIndex = new UserIndex();
+  readonly #parts: RevocationParts;
+
+  constructor(parts: RevocationParts) {
+    this.#parts = parts;
+  }
+
+  /** A login at this moment (invariant 2). */
+  loginNow(user: UserName): Login {
+    const cutoffMs = this.index.cutoffOf(user) ?? -1;
+    return { user, sinceMs: Math.max(this.#parts.wallMs(), cutoffMs + 1) };
+  }
+
+  loginOf(replica: RevokedSessions, session: SessionId): Login | undefined {
+    const state = replica.get(session, "envelope");
+    return state.status === "held" ? loginIn(state.fields, this.#latestMs()) : undefined;
+  }
+
+  /** Call this after each change to a session (invariant 1). Returns the event of a new cutoff. */
+  changed(replica: RevokedSessions, session: SessionId): EventBody | undefined {
+    const state = replica.get(session, "envelope");
+    if (state.status !== "held") return undefined;
+    const login = loginIn(state.fields, this.#latestMs());
+    this.index.place(session, login);
+    if (login && this.index.isCutOff(login)) replica.destroy(session);
+    const cutoff = cutoffIn(state.fields, this.#latestMs());
+    if (!cutoff) return undefined;
+    this.index.hold(session, cutoff);
+    return this.index.raise(cutoff) ? this.#endAll(replica, cutoff) : undefined;
+  }
+
+  /** Ends all sessions that the user has started so far. */
+  revoke(replica: RevokedSessions, user: UserName): Revoked {
+    const cutoffMs = Math.max(this.#parts.wallMs(), this.index.cutoffOf(user) ?? 0);
+    const cutoff: Cutoff = { user, atMs: cutoffMs };
+    this.index.raise(cutoff);
+    // First, so that peers hear of all that is known here before they look for the rest.
+    const ended = this.index.sessionsOf(user);
+    for (const [session] of ended) replica.destroy(session);
+    const result = this.#commit(replica, cutoff);
+    assert(result.status === "committed", "a cutoff was not committed", result.status);
+    return { cutoffMs, destroyedCount: ended.length, seq: result.seq };
+  }
+
+  /** The user's live sessions that are held here, the latest login first. */
+  loginsOf(replica: RevokedSessions, user: UserName): UserLogin[] {
+    const logins = this.index.sessionsOf(user).flatMap(([session, login]): UserLogin[] => {
+      const state = replica.get(session, "envelope");
+      if (state.status !== "held" || state.lifetime !== "live") return [];
+      const { createdAtMs, expiresAtMs } = state;
+      return [{ session, ...login, createdAtMs, expiresAtMs }];
+    });
+    return logins.sort((a, b) => b.sinceMs - a.sinceMs);
+  }
+
+  #endAll(replica: RevokedSessions, { user, atMs: cutoffMs }: Cutoff): EventBody {
+    const logins = this.index.sessionsOf(user);
+    const over = logins.filter(([, login]) => this.index.isCutOff(login));
+    for (const [session] of over) replica.destroy(session);
+    return { type: "user-revoked", user, cutoffMs, destroyedCount: over.length };
+  }
+
+  #commit(replica: RevokedSessions, cutoff: Cutoff): CommitResult {
+    const period = Math.floor(cutoff.atMs / HOLDER_PERIOD_MS);
+    const { absoluteMs, clockMarginMs } = this.#parts.limits;
+    const endsAtMs = (period + 1) * HOLDER_PERIOD_MS + absoluteMs + 2 * clockMarginMs;
+    const lifeMs = endsAtMs - this.#parts.wallMs();
+    const change = {
+      operations: [],
+      fields: fieldsOfCutoff(cutoff),
+      birth: { idleMs: lifeMs, absoluteMs: lifeMs },
+      isVital: true,
+    };
+    const result = replica.commit(this.#parts.cutoffIdOf(cutoff.user, period), change);
+    if (result.status !== "gone") return result;
+    // The session that holds the cutoff was destroyed. The revoke must still work.
+    const salt = String(replica.seq);
+    return replica.commit(this.#parts.cutoffIdOf(cutoff.user, period, salt), change);
+  }
+
+  /** Later times cannot come from a member's clock. */
+  #latestMs(): Millis {
+    return this.#parts.wallMs() + this.#parts.limits.clockAheadMsMax;
+  }
+}
+
+/** Sessions by user, and cutoffs. In memory only: about 200 bytes for each session with a user. */
+export class UserIndex {
+  readonly #logins = new Map<SessionId, Login>();
+  /** Most users have one session, which needs no set. */
+  readonly #sessions = new Map<UserName, SessionId | Set<SessionId>>();
+  readonly #cutoffs = new Map<UserName, Millis>();
+  /** The sessions that hold cutoffs. */
+  readonly #holders = new Map<SessionId, Cutoff>();
+
+  /** How many users were logged out everywhere, as far as that still matters. */
+  get cutoffCount(): number {
+    return this.#cutoffs.size;
+  }
+
+  /** Whether a session stores a cutoff instead of application data. */
+  isHolder(session: SessionId): boolean {
+    return this.#holders.has(session);
+  }
+
+  /** The time of the user's latest revocation, if any. */
+  cutoffOf(user: UserName): Millis | undefined {
+    return this.#cutoffs.get(user);
+  }
+
+  /** Whether a login is at or before its user's cutoff. */
+  isCutOff({ user, sinceMs }: Login): boolean {
+    const cutoffMs = this.#cutoffs.get(user);
+    return cutoffMs !== undefined && sinceMs <= cutoffMs;
+  }
+
+  /** Notes a cutoff, and says whether it is above the one that was known. */
+  raise(cutoff: Cutoff): boolean {
+    const { user, atMs } = cutoff;
+    if (atMs <= (this.#cutoffs.get(user) ?? -1)) return false;
+    this.#cutoffs.set(user, atMs);
+    return true;
+  }
+
+  /** Notes which session holds a cutoff. */
+  hold(session: SessionId, cutoff: Cutoff): void {
+    this.#holders.set(session, cutoff);
+  }
+
+  /** Records the user of a session, or that it has none. */
+  place(session: SessionId, login: Login | undefined): void {
+    const known = this.#logins.get(session);
+    if (known?.user !== login?.user) {
+      if (known) this.#unlist(session, known.user);
+      if (login) this.#list(session, login.user);
+    }
+    if (login) this.#logins.set(session, login);
+    else if (known) this.#logins.delete(session);
+  }
+
+  /** A session is not held any more. */
+  forget(session: SessionId): void {
+    this.place(session, undefined);
+    const cutoff = this.#holders.get(session);
+    if (!cutoff) return;
+    this.#holders.delete(session);
+    // Whatever an earlier cutoff could end was over before this one's holder.
+    if (this.#cutoffs.get(cutoff.user) === cutoff.atMs) this.#cutoffs.delete(cutoff.user);
+  }
+
+  /** The sessions of a user, with their logins, the one placed first at the front. */
+  sessionsOf(user: UserName): [SessionId, Login][] {
+    const sessions = this.#sessions.get(user) ?? [];
+    const all = typeof sessions === "string" ? [sessions] : sessions;
+    return Array.from(all, (session): [SessionId, Login] => [
+      session,
+      this.#logins.get(session) ?? { user, sinceMs: 0 },
+    ]);
+  }
+
+  #list(session: SessionId, user: UserName): void {
+    const sessions = this.#sessions.get(user);
+    if (sessions === undefined) this.#sessions.set(user, session);
+    else if (typeof sessions !== "string") sessions.add(session);
+    else if (sessions !== session) this.#sessions.set(user, new Set([sessions, session]));
+  }
+
+  #unlist(session: SessionId, user: UserName): void {
+    const sessions = this.#sessions.get(user);
+    if (sessions === session) this.#sessions.delete(user);
+    if (typeof sessions !== "object") return;
+    sessions.delete(session);
+    if (sessions.size === 0) this.#sessions.delete(user);
+  }
+}
+
+type Fields = SessionDescription["fields"];
+
+const USER = "user";
+const CUTOFF = "cutoff";
+const CUTOFF_OF = "cutoff-of";
+
+/** The user of a session. */
+export interface Login {
+  readonly user: UserName;
+  /** When the session was given that user. */
+  readonly sinceMs: Millis;
+}
+
+/** Ends the logins of `user` up to `atMs`. */
+export interface Cutoff {
+  readonly user: UserName;
+  readonly atMs: Millis;
+}
+
+/** The fields that set or remove the user of a session. */
+export function fieldsOfLogin(login: Login | undefined): ShellFields {
+  const value = login ? [login.user, login.sinceMs] : null;
+  return new Map([[USER, { join: "last", value }]]);
+}
+
+/** The fields of a session that holds a cutoff. */
+export function fieldsOfCutoff({ user, atMs }: Cutoff): ShellFields {
+  return new Map([
+    [CUTOFF_OF, { join: "last", value: user }],
+    [CUTOFF, { join: "max", value: atMs }],
+  ] as const);
+}
+
+/** Whether a user was ever recorded for the session. */
+export function isMarked(fields: Fields): boolean {
+  return fields.has(USER);
+}
+
+/**
+ * The login of a session. One dated after `latestMs` counts as the oldest: every cutoff ends it.
+ */
+export function loginIn(fields: Fields, latestMs: Millis): Login | undefined {
+  const value = fields.get(USER)?.value;
+  if (!Array.isArray(value)) return undefined;
+  const [user, sinceMs] = value as unknown[];
+  if (!isUserName(user)) return undefined;
+  return { user, sinceMs: isTime(sinceMs) && sinceMs <= latestMs ? sinceMs : 0 };
+}
+
+/** The cutoff in a session; none if it is later than `latestMs`: no clock said that. */
+export function cutoffIn(fields: Fields, latestMs: Millis): Cutoff | undefined {
+  const atMs = fields.get(CUTOFF)?.value;
+  const user = fields.get(CUTOFF_OF)?.value;
+  if (!isTime(atMs) || atMs > latestMs || !isUserName(user)) return undefined;
+  return { user, atMs };
+}
+
+function isTime(value: unknown): value is Millis {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+declare const brand: unique symbol;
+
+/** The keyed hash of a user: 22 characters of base64url, 128 bits. */
+export type UserName = string & { readonly [brand]: "UserName" };
+
+/** Whether `value` has the form of a {@link UserName}. */
+export function isUserName(value: unknown): value is UserName {
+  return isSessionId(value);
+}

@@ -1,0 +1,34 @@
+/**
+ * Every condition under which a checker lets pass what would otherwise fail. Each use is counted in
+ * the report. Each excuse names a canary that the same check still catches.
+ */
+
+/** The canary of each excuse. */
+export const EXCUSES = {
+  "readiness: no ready peer could be reached": "early-ready",
+  "absent: the id is old enough to prove it, and a holder was given up": "expired-proof",
+  "absent: no reachable peer had heard of the holder": "hasty-verdict",
+  "absent: the holder had left": "forgotten-leaver",
+  "absent: the holder was silent for goneAfterMs": "expired-proof",
+  "dropped: a node that was given up holds the session": "hasty-collection",
+  "dropped: the write is on the disk of a node that left": "hasty-collection",
+  "acknowledged: the session may have ended": "early-ack",
+  "older read: no member has the write": "forgotten-readers",
+  "older read: two processes had one name": "forgotten-readers",
+  "older read: the node was no member when the write was shared": "forgotten-readers",
+  "older read: a cookie has run out": "forgotten-readers",
+} as const;
+
+export type Excuse = keyof typeof EXCUSES;
+
+/** Counts the excuses of one run. */
+export class Excuses {
+  readonly counts: Record<string, number> = {};
+
+  /** Returns `applies`, and counts the excuse if it does. */
+  use(excuse: Excuse, applies: boolean): boolean {
+    const name = `excused ${excuse}`;
+    if (applies) this.counts[name] = (this.counts[name] ?? 0) + 1;
+    return applies;
+  }
+}
