@@ -10,10 +10,9 @@ const TIMEOUT_MS = 600_000;
 
 const ROOT = new URL("../../", import.meta.url);
 
-const GUIDE = readFileSync(new URL("docs/SIMULATOR.md", ROOT), "utf8").split("\n");
-
-const rowOf = (name: string): string =>
-  GUIDE.find((line) => line.startsWith(`| \`${name}\` |`)) ?? "";
+const LIKELY_SEEDS = JSON.parse(
+  readFileSync(new URL("canaries/likely-seeds.json", import.meta.url), "utf8"),
+) as Record<string, number>;
 
 describe("canaries", () => {
   let healthy: HealthyPools;
@@ -27,22 +26,13 @@ describe("canaries", () => {
 
   for (const canary of CANARIES) {
     test(`${canary.name} is caught: ${canary.says}`, { timeout: TIMEOUT_MS }, async () => {
-      // The seed that the guide names usually still catches it, which saves the search.
-      const likelySeed = Number.parseInt(rowOf(canary.name).split("|").at(-2) ?? "", 10);
+      // The seed that caught it last usually still does, which saves the search.
+      const likelySeed = LIKELY_SEEDS[canary.name] ?? 1;
       const caught = await catchCanary(canary, { healthy, threads: 1, likelySeed });
       lines.push(catchRow(caught));
       expect(caught.seed, caught.others.join("\n")).toBeDefined();
     });
   }
-
-  test("all are in docs/SIMULATOR.md, with their checkers and the seeds they may take", () => {
-    for (const { name, says, checkers, seedsMax } of CANARIES) {
-      const row = rowOf(name);
-      expect(row, name).toContain(says);
-      expect(row, name).toContain(`| ${checkers.join(", ")} |`);
-      expect(row, name).toContain(`| ${seedsMax} |`);
-    }
-  });
 });
 
 test.each(CANARIES)("the patch of $name applies to the current source", (canary) => {

@@ -34,7 +34,7 @@ test("every fault is explained, and must happen", () => {
 });
 
 test("every checker is explained", () => {
-  const checkers = found(/fail\(\s*"([^"]+)"/g).filter((name) => name !== "expectation");
+  const checkers = found(/(?:fail|#harm)\(\s*"([^"]+)"/g).filter((name) => name !== "expectation");
   expect(checkers.length).toBeGreaterThan(10);
   expect(unnamed(checkers)).toEqual([]);
   expect(checkers.filter((checker) => meaningOf(checker) === undefined)).toEqual([]);

@@ -1,4 +1,4 @@
-/** Runs all canaries, and prints the table for docs/SIMULATOR.md. */
+/** Runs all canaries, and prints the seed that catches each. */
 import { availableParallelism } from "node:os";
 import { UsageError } from "./arguments.js";
 import { catchCanary, catchRow, startHealthyPools } from "./canaries/catch.js";

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Limits } from "./config.js";
 import { hlcFromMillis } from "./ids.js";
 import { type LocalCommit, type SessionState, toReadResult } from "./local-sessions.js";
+import type { StateItem } from "./messages.js";
 import { TestRuntime } from "./model/node.suite.js";
 import { diff } from "./session/diff.js";
 import { sessionId, START_MS, TableNode } from "./session/model/table.suite.js";
@@ -243,6 +244,22 @@ describe("a stand-in for a locally expired session", () => {
     it.write(() => {}, { ...count(1), ...standIn });
     it.write(() => {}, count(1));
     expect(shown(it)).toEqual({ n: 2 });
+  });
+
+  test("hides the expired increments when a node with a slower clock adds to them", () => {
+    const [slow, it] = [new TableNode(12), bench()];
+    const add = (by: number): void => {
+      const stamp = { hlc: hlcFromMillis(it.node.nowMs + 1), writer: slow.writer };
+      const change = { operations: count(by).operations ?? [], nowMs: START_MS, stamp };
+      slow.table.commit(slow.table.get(S)!, { ...change, idleMs: undefined, fields: undefined });
+      it.node.table.mergeState(slow.table.toItem(S) as StateItem, 0);
+    };
+    slow.write(S, (value) => (value["user"] = "ada"));
+    add(4);
+    it.node.nowMs += DEFAULT_LIMITS.idleMs * 2;
+    it.write(() => {}, { ...count(1), ...standIn });
+    add(2);
+    expect(shown(it)).toEqual({ n: 1 });
   });
 
   test("counts on from the whole sum when a touch shows that nothing had expired", () => {

@@ -9,10 +9,14 @@
  * A suspect is no longer waited for. After `suspicionMs` it is down, and after `goneAfterMs` it is
  * gone. A wrong verdict only costs repair, so suspicion is quick and giving up is slow.
  *
- * Invariant: a member's link is open, and its hello was seen on that link.
+ * Other machines ask two things about the members as a whole:
+ * - Who may hold a session? `expected`, and from it `isAnyoneMissing` and `isAlone`.
+ * - May a further link come up in a moment? `mayMeetMore`, and `callersLeftMs` for how long a
+ *   request should wait for that after a start.
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
 import type { Context } from "./context.js";
+import { assert } from "./errors.js";
 import type { RefusalCode } from "./events.js";
 import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
 import {
@@ -632,6 +636,7 @@ export class Membership {
     const forgotten = [];
     for (const member of this.roster.members()) {
       const { node } = member.fact;
+      this.#assertLink(member);
       if (isExpected(member.fact)) {
         this.#age(member, nowMs);
       } else if (nowMs - member.sinceMs >= goneAfterMs) {
@@ -647,6 +652,14 @@ export class Membership {
     if (safe !== this.#isClockSafe) this.#context.emit({ type: "clock-offset", offsetMs, safe });
     this.#isClockSafe = safe;
     return forgotten;
+  }
+
+  #assertLink({ fact, link: id }: Member): void {
+    if (id === undefined) return;
+    const link = this.#links.get(id);
+    assert(link !== undefined, "a member's link is closed", fact.node);
+    assert(link.peer === fact.node, "a member's link leads to another node", fact.node);
+    assert(link.hello !== undefined, "a member has not said hello on its link", fact.node);
   }
 
   #age(member: Member, nowMs: Millis): void {
@@ -668,6 +681,7 @@ export class Membership {
   }
 
   #suspect(member: Member, reason: string): void {
+    assert(member.fact.state === "alive", "only a live member can become a suspect", reason);
     this.roster.setState(member, "suspect", reason);
     this.#probe(member);
   }

@@ -11,6 +11,7 @@
 import { setNewest } from "./config.js";
 import type { Context, FreshnessOutcome, PullOutcome, Ticket } from "./context.js";
 import { deadlineMs, isFixed } from "./deadlines.js";
+import { assert } from "./errors.js";
 import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { PulledMessage, VersionVector } from "./messages.js";
@@ -301,6 +302,10 @@ export class Pulls {
     if (this.#bySession.get(session) === pull) this.#bySession.delete(session);
     const outcome = this.#judge(session, answered, options.bornAtMs);
     const { status, isCertain } = outcome;
+    assert(
+      !pull.isSearch || pull.waiters.length + lateWaiters.length === 0,
+      "a search has waiters",
+    );
     if (pull.isSearch) return { session, request, isComplete: waitingFor.size === 0, isCertain };
     const tookMs = this.#context.elapsedMs() - pull.startedAtMs;
     const asked = answered.size + waitingFor.size;
@@ -470,6 +475,7 @@ export class Freshness {
       });
       this.#end(waiter, wanted);
     } else {
+      assert(!this.#waiters.has(ticket), "a request waits twice");
       this.#waiters.set(ticket, waiter);
       const delayMs = waitMs ?? deadlineMs(this.#context, this.#membership, "tokenDeadlineMs");
       this.#context.schedule({ kind: "token-deadline", ticket }, delayMs);
@@ -555,11 +561,11 @@ export class Freshness {
   #answered(search: Search, { isCertain, isComplete }: SearchEnd): void {
     const { session } = search;
     search.isAnswered = true;
-    const { mayReconnect } = this.#membership.roster;
+    const { mayMeetMore } = this.#membership;
     for (const waiter of search.waiters) {
       const missing = this.#missing(session, waiter.wanted);
       const mayArrive =
-        !isComplete || (mayReconnect && !this.#unreached.wasWaitedFor(session, missing));
+        !isComplete || (mayMeetMore && !this.#unreached.wasWaitedFor(session, missing));
       if (!isCertain && mayArrive) continue;
       this.#unreached.add(session, missing, { isLost: isCertain });
       this.#end(waiter, missing);
@@ -568,6 +574,7 @@ export class Freshness {
 
   #end(waiter: Waiter, missing: VersionVector): void {
     const { search, session, ticket } = waiter;
+    assert(search?.waiters.has(waiter) !== false, "a wait ends twice");
     search?.waiters.delete(waiter);
     if (search?.waiters.size === 0) {
       const others = (this.#searches.get(session) ?? []).filter((each) => each !== search);

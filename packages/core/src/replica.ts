@@ -21,6 +21,7 @@ import {
   type Ticket,
   type Timer,
 } from "./context.js";
+import { assert } from "./errors.js";
 import type { MemberState } from "./events.js";
 import { FutureStamps } from "./future-stamps.js";
 import { type HistoryStatus, Horizon } from "./horizon.js";
@@ -427,6 +428,7 @@ export class Replica {
   /** A link to a peer is up. If it replaces another, questions on that one stay unanswered. */
   #peerUp({ peer, writer, formerWriter }: Greeted, hello: HelloMessage): void {
     this.#upgrade.peerUp(peer, hello);
+    assert(this.#membership.roster.isLinked(peer), "a peer is up without a link", peer);
     this.#horizon.peerUp(peer, writer);
     this.#futureStamps.repair();
     if (formerWriter !== writer) {
@@ -451,6 +453,7 @@ export class Replica {
   }
 
   #peerDown(peer: NodeId): void {
+    assert(!this.#membership.roster.isLinked(peer), "a peer is down with a link", peer);
     this.#horizon.peerDown(peer);
     this.#catchUp.peerDown(peer);
     this.#sharing.peerDown(peer);

@@ -175,6 +175,8 @@ export class Pusher {
       stream.inFlight.push({ toSeq: batch.toSeqInclusive, bytes });
       stream.inFlightBytes += bytes;
     }
+    assert(stream.sentSeq <= log.headSeq, "a change was sent before it was made", peer);
+    assertOrder(stream);
   }
 
   /** Returns whether the acknowledgement is new. */
@@ -184,6 +186,7 @@ export class Pusher {
     stream.isLate = false;
     stream.ackedSeq = seq;
     freeWindow(stream, seq);
+    assertOrder(stream);
     return true;
   }
 
@@ -447,6 +450,20 @@ function createStream(peer: NodeId, haveSeq: number): Stream {
   };
 }
 
+function assertOrder({
+  peer,
+  sentSeq,
+  mergedSeq,
+  ackedSeq,
+  inFlight,
+  inFlightBytes,
+}: Stream): void {
+  assert(sentSeq >= mergedSeq, "a peer has merged more than it was sent", peer);
+  assert(mergedSeq >= ackedSeq, "a peer has acknowledged more than it has merged", peer);
+  assert((inFlight.at(-1)?.toSeq ?? mergedSeq) === sentSeq, "a push is missing in flight", peer);
+  assert(inFlight.length > 0 || inFlightBytes === 0, "an empty window holds bytes", peer);
+}
+
 /** Returns whether `seq` moved the stream on. */
 function freeWindow(stream: Stream, seq: number): boolean {
   if (seq > stream.sentSeq || seq <= stream.mergedSeq) return false;
@@ -593,6 +610,7 @@ export class Follower {
       seq = unacked.shift()?.seq;
     }
     if (seq !== undefined) {
+      assert(seq <= following.receivedSeq, "a change is acknowledged before it arrived", peer);
       following.reportedSeq = seq;
       const sizeMax = this.#context.limits.membersMax * PROCESSES_PER_MEMBER_MAX;
       setNewest(this.#ackedSeqs, writer, seq, sizeMax);
@@ -723,6 +741,9 @@ export class Acks {
 
   #settle({ ticket, wanted, startedAtMs }: Waiter, outcome: AckOutcome): void {
     const { acks: got, degraded } = outcome;
+    const isShort = wanted.acks !== "all" && got < wanted.acks;
+    assert(degraded || !isShort, "too few acknowledgements count as enough");
+    assert(degraded || this.#storage.isStored(wanted.seq), "an unstored change counts as kept");
     const waitedMs = this.#context.elapsedMs() - startedAtMs;
     this.#context.settle(ticket, outcome);
     this.#context.emit({ type: "acks-settled", wanted: wanted.acks, got, degraded, waitedMs });
@@ -808,6 +829,8 @@ export class ChangeLog {
     while (this.bytesAfter(this.deltaFloorSeq) > changeLogBytesMax) {
       this.dropDeltas(this.deltaFloorSeq + 1);
     }
+    assert(this.floorSeq <= this.deltaFloorSeq, "a forgotten change has kept its delta");
+    assert(this.deltaFloorSeq <= this.headSeq, "a delta was dropped before its change was made");
     return this.headSeq;
   }
 

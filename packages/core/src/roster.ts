@@ -6,6 +6,7 @@
  */
 import { setNewest } from "./config.js";
 import type { Context } from "./context.js";
+import { assert } from "./errors.js";
 import type { MemberState } from "./events.js";
 import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
 import type { MemberFact, Message } from "./messages.js";
@@ -148,12 +149,6 @@ export class Roster {
       const wasLinked = Number.isFinite(member.greetedAtMs);
       return member.fact.state === "suspect" || (wasLinked && isUnlinked(member));
     });
-  }
-
-  /** Whether a member without a link is not down yet. */
-  get mayReconnect(): boolean {
-    const away = this.#where(({ link }) => link === undefined);
-    return away.some(({ fact }) => fact.state === "alive" || fact.state === "suspect");
   }
 
   hasWriter(writer: WriterId): boolean {
@@ -342,6 +337,8 @@ export class Roster {
       isFilled: false,
       isElder: false,
     };
+    assert(fact.node !== this.self.node, "this node is no member of its own roster");
+    assert(!this.#members.has(fact.node), "a member is added twice", fact.node);
     this.#members.set(fact.node, member);
     this.#reindex(member, undefined, fact);
     this.#takeAddress(fact, { isProven: false });
@@ -351,6 +348,8 @@ export class Roster {
 
   #set(member: Member, fact: MemberFact, reason: string): void {
     const before = member.fact;
+    assert(fact.node === before.node, "a member changes its name", before.node);
+    assert(fact.incarnation >= before.incarnation, "an incarnation goes back", fact.node);
     const nowMs = this.#context.elapsedMs();
     member.fact = fact;
     if (before.state !== fact.state) member.sinceMs = nowMs;
@@ -363,6 +362,8 @@ export class Roster {
   #setSelf(change: Partial<MemberFact>): void {
     const before = this.self;
     this.self = { ...before, ...change };
+    assert(this.self.incarnation >= before.incarnation, "this node's incarnation goes back");
+    assert(this.self.draining || !before.draining, "a process stops draining");
     this.#sums.replace(before, this.self);
   }
 
@@ -774,6 +775,7 @@ export class PeerClocks {
   /** How far the median of all clocks is ahead of this node's. */
   offsetMs(ownLeadMs: Millis): Millis {
     const sorted = this.#sortedMs;
+    assert(sorted.length === this.#leadMs.size, "the sorted clocks differ from the peers' clocks");
     const own = this.#countBelow(ownLeadMs);
     const lowMs = this.#leadAt(sorted.length >> 1, own, ownLeadMs) - ownLeadMs;
     const highMs = this.#leadAt((sorted.length + 1) >> 1, own, ownLeadMs) - ownLeadMs;

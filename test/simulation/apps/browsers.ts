@@ -44,6 +44,7 @@ interface Parts {
 
 const BURST_REQUESTS = 6;
 const OLD_COOKIE_RATE = 0.25;
+const RECENT_LOGINS = 3;
 
 /** A response takes up to this long, so responses overtake each other. */
 const RETURN_MS_MAX: Millis = 8;
@@ -72,6 +73,19 @@ export class Browsers {
 
   stop(): void {
     this.#isRunning = false;
+  }
+
+  /** Sends the latest cookies to a server in the moment in which it is back. */
+  greet(machine: string): void {
+    const { simulator, cluster } = this.#parts;
+    for (const browser of this.#browsers) {
+      for (const login of browser.logins.slice(-RECENT_LOGINS)) {
+        simulator.after(0, () => {
+          const run = cluster.runOn(machine);
+          if (run?.isServing) this.#send(browser, run, "view", login);
+        });
+      }
+    }
   }
 
   /** Sends every cookie that a user ever had to every server. */
@@ -103,7 +117,7 @@ export class Browsers {
     const login = browser.logins.at(-1);
     if (!run) return;
     if (login && random.chance(OLD_COOKIE_RATE)) {
-      this.#send(browser, run, "view", random.pick(browser.logins.slice(-3)));
+      this.#send(browser, run, "view", random.pick(browser.logins.slice(-RECENT_LOGINS)));
     } else if (!browser.isLoggedIn) {
       this.#send(browser, run, "login", undefined);
     } else if (random.chance(logoutRate)) {

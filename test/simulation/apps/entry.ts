@@ -130,7 +130,11 @@ class AppsRun {
     const network = new Network(simulator, options.network);
     const cluster = new Cluster(simulator, network, options);
     const schedule = new FaultSchedule();
-    simulator.recorder = (happening) => schedule.record(happening);
+    simulator.recorder = (happening) => {
+      schedule.record(happening);
+      const isBack = happening.type === "node-started" || happening.type === "node-resumed";
+      if (isBack) this.#browsers.greet(happening.node);
+    };
     this.#processes = processes;
     this.#options = options;
     this.#cluster = cluster;

@@ -48,8 +48,20 @@ const RESTARTS: Situation = {
   limits: { goneAfterMs: 600_000 },
   disks: { durability: "disk", latencyMs: 2, jitterMs: 2, failureRate: 0 },
   network: { latencyMs: 20, jitterMs: 5 },
-  nemesis: { weights: only({ crash: 1 }), pauseMs: 2_500, spellMsMax: 2_000 },
-  users: { ...LASTING, browsers: 8, pauseMs: 100, logoutRate: 0.15, burstRate: 0 },
+  nemesis: { weights: only({ crash: 1 }), pauseMs: 1_500, spellMsMax: 2_000 },
+  users: { ...LASTING, browsers: 3, pauseMs: 200, logoutRate: 0.3, burstRate: 0 },
+};
+
+/** Two nodes need no version cookies, and one comes back empty while the other is out of reach. */
+const EMPTY_BEHIND_CUT: Situation = {
+  ...CUTS,
+  door: "adapter",
+  nodes: 2,
+  acks: 1,
+  disks: null,
+  isReadinessIgnored: true,
+  nemesis: { weights: only({ crash: 1, pause: 1 }), pauseMs: 400, spellMsMax: 500 },
+  users: { ...LASTING, browsers: 6, pauseMs: 200, logoutRate: 0, revokeRate: 0, burstRate: 0 },
 };
 
 const SLOW_PEERS: Situation = { nodes: 3, acks: 0, network: { latencyMs: 20 }, users: LASTING };
@@ -69,7 +81,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "unmarked-stand-in",
     "a stand-in is not marked while a member is missing",
     OLDER,
-    { ...CUTS, door: "adapter" },
+    EMPTY_BEHIND_CUT,
     {
       file: `${CORE}/open.ts`,
       find: "copy.isStandIn && this.#membership.isAnyoneMissing;",

@@ -81,7 +81,7 @@ function isOf(checker: string, family: string): boolean {
   return checker === family || checker.startsWith(`${family} `);
 }
 
-/** A row of the table in docs/SIMULATOR.md. */
+/** A row of a Markdown table. */
 export function catchRow({ canary, seed, report, others }: Catch): string {
   const { name, says, checkers, seedsMax } = canary;
   const by = report?.failure?.checker;

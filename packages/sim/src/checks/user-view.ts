@@ -186,7 +186,7 @@ export class UserView {
             !this.#terms.marksStale && !this.#isCalm(read),
           "still being written, through a door without cookies": () =>
             !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
-          "a holder that started during a fault": () => this.#isUnheardOf(write.server, read),
+          "a holder that started during a fault": () => this.#isUnheardOf(write.server),
           "beyond the fault model": () => this.#isBeyondModel(),
         },
         write,
@@ -206,7 +206,7 @@ export class UserView {
       "no holder in reach, through a door that cannot keep ids": () =>
         !this.#terms.keepsId && !this.#isCalm(read) && !holders.some(isReached),
       "a holder that started during a fault": () =>
-        !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder, read)),
+        !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder)),
       "beyond the fault model": () => this.#isBeyondModel(),
     });
   }
@@ -258,15 +258,13 @@ export class UserView {
     return ended.length > acks && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver));
   }
 
-  /** Whether one of the two started when it could not meet all others. */
-  #isUnheardOf(holder: Process, read: Exchange): boolean {
-    return [holder, read.server].some(({ machine, startedAtMs }) => {
-      if (startedAtMs === 0) return false;
-      const others = this.#schedule.machines.filter((each) => each !== machine);
-      return this.#schedule.hasFault(startedAtMs - SETTLED_MS, startedAtMs + SPREAD_MS, {
-        of: others,
-      });
-    });
+  /** Whether a process started when it could not meet all others. */
+  #isUnheardOf({ machine, startedAtMs }: Process): boolean {
+    const of = this.#schedule.machines.filter((each) => each !== machine);
+    return (
+      startedAtMs > 0 &&
+      this.#schedule.hasFault(startedAtMs - SETTLED_MS, startedAtMs + SPREAD_MS, { of })
+    );
   }
 
   /** Whether the reading node was away, and may have found no peer to ask on its return. */
