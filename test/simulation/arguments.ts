@@ -1,6 +1,4 @@
-/**
- * The words after `npm run sim --`: read strictly, and refused with what to write instead.
- */
+/** Parses the arguments of `npm run sim`. */
 import { parseArgs } from "node:util";
 import type { Override, SwarmOptions } from "@session-mesh/sim";
 
@@ -46,7 +44,7 @@ export type Wish =
   | { readonly kind: "year"; readonly days: number; readonly seed: number }
   | { readonly kind: "help" };
 
-/** Someone wrote something that cannot be; the message says what to write. */
+/** Invalid arguments. The message shows the correct usage. */
 export class UsageError extends Error {}
 
 /** How to use the command. */
@@ -177,7 +175,7 @@ function parsed(words: readonly string[]): Values {
   }
 }
 
-/** Words that mean nothing beside `--name` are refused, lest they seem to work. */
+/** Refuses options that have no effect beside `--name`. */
 function refuse(values: object, name: string, allowed: readonly string[]): void {
   const strange = Object.keys(values).filter((each) => each !== name && !allowed.includes(each));
   if (strange.length === 0) return;

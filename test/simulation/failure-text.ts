@@ -32,7 +32,7 @@ function watchText({ seed, failure }: SeedResult, { override, canary }: RunTerms
   return `npm run visualizer, then open /${suiteAddress({ seed, override, atMs })}`;
 }
 
-/** The last words of a failing run. */
+/** The report of a failed run. */
 export function failureText(report: SeedResult, terms: RunTerms): string {
   const { seed, failure } = report;
   if (!failure) return "";

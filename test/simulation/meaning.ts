@@ -1,6 +1,4 @@
-/**
- * What a checker holds, in words: its row in docs/SIMULATOR.md, so that a failure says what was promised.
- */
+/** Reads each checker's description from docs/SIMULATOR.md, for failure reports. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 

@@ -15,10 +15,10 @@ import { type SuiteReport, Tally } from "./tally.js";
 
 type SeedsWish = Wish & { kind: "seeds" };
 
-/** How often to say how it goes. */
+/** How often to print the progress. */
 const PROGRESS_MS = 10_000;
 
-/** After this many failures no more seeds are begun: the first few say it. */
+/** After this many failures no more seeds are started. */
 const FAILURES_MAX = 5;
 
 /** Runs seeds; says whether every promise was kept and everything happened that must. */

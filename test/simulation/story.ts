@@ -1,6 +1,5 @@
 /**
- * What led to a failure, from the trace of its run: the lines of the session that it names, and the
- * faults and what befell the machines meanwhile.
+ * The lines of a trace that led to a failure: those of its session, its faults and its machines.
  */
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
@@ -11,7 +10,7 @@ const LINES_MAX = 24;
 
 const WIDTH_MAX = 160;
 
-/** Words of lines that say what befell a machine. */
+/** Matches the trace lines of faults and machines. */
 const BEFELL = /^ *[\d.]+ s {2}(?:- |\S+ +(?:starts|crashes|drains|drained|pauses|goes on)\b)/;
 
 /** The story of a failing seed; empty where it does not fail. */

@@ -1,6 +1,4 @@
-/**
- * What many runs come to: counts added up, convergence times, and the report as JSON.
- */
+/** Adds up the reports of many runs. */
 import type { Report } from "@session-mesh/sim";
 
 /** The report of many seeds, as `--report` writes it. */

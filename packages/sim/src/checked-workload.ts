@@ -1,6 +1,4 @@
-/**
- * The users of a run, and everything that watches over what they were promised, put together.
- */
+/** The users of a run, connected to all checkers. */
 import type { Prng } from "@session-mesh/core";
 import { AckChecker } from "./checks/acknowledgements.js";
 import { Bounds, Deadlines } from "./checks/bounds.js";
@@ -23,7 +21,7 @@ import type { WorkloadOptions } from "./users/workload-draw.js";
 import { Workload } from "./users/workload.js";
 import type { Network } from "./world/network.js";
 
-/** How likely all copies are looked at in any second, where a seed does so at all. */
+/** The chance of inspecting all copies in one second, in seeds that inspect them at all. */
 const INSPECTION_RATE = 0.1;
 
 /** Users and checkers. */
@@ -70,7 +68,7 @@ export class CheckedWorkload {
     this.#bounds = new Bounds(simulator, cluster);
     this.#deadlines = new Deadlines(simulator, cluster);
     this.#copies = new Copies(simulator, cluster);
-    // Elsewhere no two nodes can be looked at in one moment.
+    // Two real processes cannot be read at the same moment.
     this.#handovers = network && new HandoverChecker(simulator, cluster);
     this.#readiness =
       network && new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
@@ -97,7 +95,7 @@ export class CheckedWorkload {
     new ListAnswers(simulator).watch(network);
   }
 
-  /** What holds at every moment, looked at every second. */
+  /** Runs every second. */
   moment(): void {
     this.#bounds.moment();
     this.#deadlines.moment();
@@ -110,7 +108,7 @@ export class CheckedWorkload {
       const run = this.#cluster.runOn(name);
       return run !== undefined && !run.isDraining;
     });
-    // A deploy that goes on makes a difference of its own.
+    // A running deploy causes repair traffic of its own.
     if (isWhole) this.#traffic.healed(this.#copies.inspect());
   }
 
@@ -120,7 +118,7 @@ export class CheckedWorkload {
     this.everything();
   }
 
-  /** From now on nothing may travel but signs of life. */
+  /** From now on only heartbeats may be sent. */
   quiet(): void {
     this.#traffic.quiet(true);
   }
@@ -135,7 +133,7 @@ export class CheckedWorkload {
     this.#traffic.quiet(false);
   }
 
-  /** A while later, with everything at rest. */
+  /** The last checks, once the cluster is idle. */
   atRest(): void {
     this.everything();
     // A cutoff's session is none of the users': only equal fingerprints say that it is everywhere.
@@ -144,7 +142,7 @@ export class CheckedWorkload {
     this.#lifetimes.clocks();
   }
 
-  /** Everything that is promised, on every node. */
+  /** Checks every session on every node. */
   everything(): void {
     this.#durability.everything();
     this.#copies.inspect();
@@ -160,7 +158,7 @@ export class CheckedWorkload {
     return this.#durability.readCount;
   }
 
-  /** How much was looked at, and what was excused. */
+  /** How much was checked, and how often each excuse was used. */
   get checks(): Readonly<Record<string, number>> {
     return {
       modelled: this.#laws.modelCount,

@@ -1,9 +1,6 @@
 /**
- * Membership and dissemination alone, of clusters larger than seeds draw: how fast news of members
- * and writes reach all, what they cost, and what silence costs.
- *
- * Nothing fails here but what is measured. Bytes are those of frames: WebSocket, TLS and TCP add
- * theirs.
+ * Measures membership in large clusters: how fast news reaches all nodes, what it costs, and what
+ * an idle node sends. Bytes are those of frames, without WebSocket, TLS and TCP.
  */
 import {
   assert,

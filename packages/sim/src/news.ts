@@ -1,6 +1,6 @@
 /**
- * How one piece of news spreads through a cluster: when each node knew it, through how many nodes it
- * came, how often each was told it, and what was sent meanwhile.
+ * Measures how one piece of news spreads: when each node learned it, over how many hops, how often
+ * it was told, and what was sent meanwhile.
  */
 import type { Bytes, Millis } from "@session-mesh/core";
 import type { Network } from "./world/network.js";

@@ -1,6 +1,4 @@
-/**
- * The words that scenarios are written in: durations, what is expected, how to begin.
- */
+/** The types of a scenario: durations, expectations and options. */
 import {
   assert,
   type declareCounter,

@@ -1,8 +1,6 @@
 /**
- * What a seed draws: a cluster, its network and bounds, and which faults it suffers, each with a rate of
- * its own and half of them not at all.
- *
- * Most draws are short and cruel; a few are long, since some things take their time.
+ * Draws a seed's cluster, network, limits and faults. Each fault has its own rate, and about half
+ * are off. Most runs are short, and a few are long enough for slow timers.
  */
 import {
   createPrng,
@@ -209,7 +207,7 @@ function drawCluster(seed: number): SwarmOptions {
       areClocksWild: random.chance(0.5) && !isOverSoon && !isReadinessIgnored,
       isSealed: random.chance(0.5),
       nodesMax: nodes + 2,
-      // What its halves write meets again and again.
+      // Short, frequent cuts make concurrent writes meet often.
       ...(isCrowded && { weights: { halves: 3, isolation: 3 }, pauseMs: 300, spellMsMax: 2_000 }),
     },
     workload,
@@ -265,7 +263,7 @@ function drawWeights(random: Prng): Record<string, number> {
   return weights;
 }
 
-/** Tiny bounds now and then, so that their brim is reached. */
+/** Some seeds have tiny limits, so that they are reached. */
 function drawLimits(random: Prng, clockErrorMsMax: Millis): Partial<Limits> {
   return {
     ...(random.chance(0.9) && { auditIntervalMs: random.range(500, 4_000) }),
@@ -291,7 +289,7 @@ function drawChunks(random: Prng): Partial<Limits> {
   };
 }
 
-/** Members are doubted and given up within seconds, so that it happens in short runs too. */
+/** Short timers, so that members are suspected and given up in short runs too. */
 function drawQuickVerdicts(random: Prng): Partial<Limits> {
   return {
     heartbeatIntervalMs: 250,

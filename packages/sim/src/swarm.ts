@@ -1,9 +1,6 @@
 /**
- * The swarm: a whole cluster that a seed drew suffers faults, heals, and must have kept every
- * promise.
- *
- * Two phases: faults and users together, every read checked; then heal and quiet, after which all
- * nodes must be equal within {@link CONVERGENCE_MS_MAX} and have nothing left to deliver.
+ * One random run. First users and faults run together, and every read is checked. Then the cluster
+ * heals, and all nodes must be equal within {@link CONVERGENCE_MS_MAX}.
  */
 import { CALLERS_MS, type EventBody, type Millis, type ReplicaHealth } from "@session-mesh/core";
 import { CheckedWorkload } from "./checked-workload.js";
@@ -38,7 +35,7 @@ const QUIET_MS_MAX: Millis = 20_000;
 /** The longest drain, with the time that a machine is down: after it every deploy is over. */
 const DEPLOY_MS_MAX: Millis = 30_000;
 
-/** No run takes longer: what lives for longer ends in none. */
+/** No run is longer, so a session with a longer life never ends in one. */
 const RUN_MS_MAX: Millis = 600_000;
 
 /** How long links may still be replaced after convergence. */
@@ -94,7 +91,7 @@ export class SwarmRun {
     this.#watch();
   }
 
-  /** Goes on to its end; the promise that was broken where one was. */
+  /** Runs to the end. Returns the first broken promise, if any. */
   play(): Failure | undefined {
     try {
       this.#suffer();
@@ -112,7 +109,7 @@ export class SwarmRun {
     return undefined;
   }
 
-  /** Leaves the cluster to others. */
+  /** Stops users and faults, so that the caller can take the cluster over. */
   retire(): void {
     this.#isQuiet = false;
     this.#unknown.stop();
@@ -154,7 +151,7 @@ export class SwarmRun {
     this.#checked.workload.stop();
     this.#unknown.stop();
     this.#nemesis.heal();
-    // A deploy makes a difference of its own.
+    // A running deploy causes repair traffic of its own.
     if (!isHalfDeployed(this.cluster)) this.#checked.healed();
     this.#waitForDeploys();
     finishRollout(this.simulator, this.cluster);
@@ -167,7 +164,7 @@ export class SwarmRun {
     this.#unknown.check();
   }
 
-  /** Waits until all are equal, and says how long that took. */
+  /** Waits until all nodes are equal, and returns how long that took. */
   #untilEqual(boundMs: Millis, comparison: Comparison): Millis {
     const startedAtMs = this.simulator.nowMs;
     for (;;) {
@@ -227,7 +224,7 @@ export class SwarmRun {
     );
   }
 
-  /** Those to nodes that have just started take a while: these wait for members that may dial them. */
+  /** Waits for pending requests. Those on a new node wait for members that may dial it. */
   #finishRequests(): void {
     const isBusy = (run: NodeRun): boolean => {
       const { pullCount, tokenWaiterCount, ackWaiterCount } = run.replica.status();
@@ -288,7 +285,7 @@ export class SwarmRun {
     };
   }
 
-  /** What disks did, counted as the faults that it is. */
+  /** Disk failures, counted as faults. */
   #diskCounts(): Record<string, number> {
     const disks = this.cluster.names.flatMap((name) => this.cluster.diskOf(name) ?? []);
     const sum = (what: keyof DiskCounts): number =>

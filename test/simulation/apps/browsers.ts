@@ -21,6 +21,8 @@ export interface BrowserOptions {
 interface Login {
   readonly id: string;
   readonly cookie: string | undefined;
+  /** After that, its cookie comes without version cookies, like one that was copied. */
+  isLoggedOut: boolean;
 }
 
 interface Browser {
@@ -123,6 +125,10 @@ export class Browsers {
     } else if (random.chance(logoutRate)) {
       browser.isLoggedIn = false;
       this.#send(browser, run, "logout", login);
+      if (login) login.isLoggedOut = true;
+      // A jar that is always full would hide the faults of the other cookies.
+      const isAllOver = browser.logins.every(({ isLoggedOut }) => isLoggedOut);
+      if (isAllOver && browser.number > 0) browser.jar.clear();
     } else if (random.chance(revokeRate)) {
       this.#send(browser, run, "revoke", login);
     } else if (random.chance(burstRate)) {
@@ -139,7 +145,9 @@ export class Browsers {
 
   #send(browser: Browser, run: NodeRun, action: AppRequest["action"], login?: Login): void {
     const { simulator, processes, view, appOn, failed } = this.#parts;
-    const live = [...browser.jar].filter(([, { untilMs }]) => untilMs > simulator.nowMs);
+    const live = [...(login?.isLoggedOut ? [] : browser.jar)].filter(
+      ([, { untilMs }]) => untilMs > simulator.nowMs,
+    );
     if (live.some(([name]) => name.endsWith("-more"))) this.fullJarCount += 1;
     const thinkMs = this.#random.range(0, this.#options.thinkMs + 1);
     const returnMs = this.#random.range(0, RETURN_MS_MAX + 1);
@@ -177,7 +185,7 @@ export class Browsers {
       browser.jar.set(name, { value, untilMs: simulator.nowMs + lifeMs });
     }
     if (request.action === "login" && id !== undefined && cookie !== undefined) {
-      browser.logins.push({ id, cookie });
+      browser.logins.push({ id, cookie, isLoggedOut: false });
       browser.isLoggedIn = true;
     }
     const login = browser.logins.at(-1);

@@ -147,7 +147,11 @@ export const APP_CANARIES: readonly Canary[] = [
     "local-revoke",
     "a revoke ends only the sessions that its node holds",
     LOGGED_OUT,
-    { ...CUTS, door: "adapter", users: { ...CUTS.users, revokeRate: 0.1 } },
+    {
+      ...CUTS,
+      door: "adapter",
+      users: { ...LASTING, browsers: 4, pauseMs: 400, logoutRate: 0, revokeRate: 0.15 },
+    },
     {
       file: `${CORE}/revocations.ts`,
       find: "return cutoffMs !== undefined && sinceMs <= cutoffMs;",

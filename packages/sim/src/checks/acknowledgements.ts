@@ -35,7 +35,7 @@ export class AckChecker {
   readonly #trustedAtMs = new Map<NodePort, Map<NodeId, Millis>>();
   #count = 0;
 
-  /** `areMembersExact`: members are looked at in the moment in which a wait ends. */
+  /** `areMembersExact`: the members can be read at the moment when a wait ends. */
   constructor(
     simulator: Course,
     { cluster, ledger }: { cluster: ClusterPort; ledger: Ledger },
@@ -55,7 +55,7 @@ export class AckChecker {
     });
   }
 
-  /** How many acknowledgements were looked into. */
+  /** How many acknowledgements were checked. */
   get count(): number {
     return this.#count;
   }

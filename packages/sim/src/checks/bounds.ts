@@ -95,14 +95,14 @@ function isQueueLimit(limit: string): limit is "ackWaitersMax" | "pullsMax" | "t
   return limit === "ackWaitersMax" || limit === "pullsMax" || limit === "tokenWaitersMax";
 }
 
-/** Timers are looked at now and then. */
+/** Deadlines are checked only once a second. */
 const SLACK_MS: Millis = 1_000;
 
 /** Checks deadlines. */
 export class Deadlines {
   readonly #simulator: Course;
   readonly #cluster: ClusterPort;
-  /** Since when each node holds each other one for down, on its own monotonic clock. */
+  /** Since when each node has counted each member as down, on its monotonic clock. */
   readonly #downSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
 
   constructor(simulator: Course, cluster: ClusterPort) {

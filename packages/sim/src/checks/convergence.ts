@@ -13,7 +13,7 @@ import type {
 } from "@session-mesh/core";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 
-/** What is looked at of a replica. */
+/** The part of a replica that is compared. */
 export interface ComparedReplica {
   status(): Pick<ReplicaStatus, "members" | "seq" | "fingerprint">;
   read(session: SessionId): ReadResult;
@@ -99,7 +99,7 @@ export function canonical(value: JsonValue): string {
   return `{${entries.map(([key, inner]) => `${JSON.stringify(key)}:${canonical(inner)}`).join(",")}}`;
 }
 
-/** What must travel to make all copies equal. */
+/** How far the nodes' copies differ. */
 export interface Difference {
   /** Sessions and tombstones that are not the same everywhere. */
   readonly sessions: number;
@@ -125,7 +125,7 @@ export class Copies {
     this.#cluster = cluster;
   }
 
-  /** How many copies were looked at. */
+  /** How many copies were inspected. */
   get count(): number {
     return this.#count;
   }
@@ -177,8 +177,8 @@ export class Copies {
 }
 
 /**
- * Says what a node does that it should not; undefined where it may. Of machines that were taken away
- * without a word the others learn in their own time, so only what befalls `living` members counts.
+ * Describes an event that an idle, converged cluster must not emit; undefined for others. Nodes
+ * notice a removed machine at different times, so only events about `living` members count.
  */
 export function unexpectedActivity(
   event: EventBody,

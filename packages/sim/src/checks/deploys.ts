@@ -34,14 +34,14 @@ export class HandoverChecker {
     cluster.onEvent((run, event) => this.#onEvent(run, event));
   }
 
-  /** How many joins and drains were looked into. */
+  /** How many joins and drains were checked. */
   get count(): number {
     return this.#count;
   }
 
   #onEvent(run: NodePort, event: EventBody): void {
     if (event.type === "join-started") {
-      // One that broke off is gone on with: what it was given then is not asked for again.
+      // A join that broke off continues where it stopped, so its first start counts.
       if (!this.#joins.has(run)) this.#joins.set(run, this.#begun(run));
     } else if (event.type === "join-finished" && event.outcome === "complete") {
       const begun = this.#joins.get(run);
@@ -124,7 +124,7 @@ function staying(run: NodePort): MemberStatus[] {
   });
 }
 
-/** How often a node that has just started is looked at. */
+/** How often a starting node is polled. */
 const LOOK_MS: Millis = 20;
 
 /** After `joinGraceMs` without progress a node is ready anyway. Its clock may run fast. */
@@ -191,12 +191,12 @@ export class ReadinessChecker {
     });
   }
 
-  /** How many nodes were looked into when they became ready. */
+  /** How many nodes were checked when they became ready. */
   get count(): number {
     return this.#count;
   }
 
-  /** Everything that may keep nodes from one another. */
+  /** Counts everything that can keep nodes apart. */
   get #troubles(): number {
     const { cuts, resets, failedDials, overfullLinks, brokenFrames } = this.#network.counts;
     return cuts + resets + failedDials + overfullLinks + brokenFrames;

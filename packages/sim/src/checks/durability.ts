@@ -59,7 +59,7 @@ export class DurabilityChecker {
     this.#readCount += 1;
     const record = this.#ledger.record(session);
     if (!record) return;
-    // To a peer that told of the end itself nothing is sent, so only frames show what it has confirmed.
+    // Nothing is sent to a peer that reported the end itself, so only frames show what it confirmed.
     const { seesFrames } = this.#ledger;
     const isRegenerated = ({ holders }: Regeneration): boolean => seesFrames && holders.has(run);
     this.#checkRegenerations(run, { record, result, isOwed: isRegenerated });

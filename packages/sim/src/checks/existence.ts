@@ -51,7 +51,7 @@ interface ExistenceParts {
 /** A cut that has lasted this long has made a dial time out. */
 const NOTICED_MS: Millis = 4_000;
 
-/** Checks what users meet. */
+/** Checks what happens to a request whose session its node does not hold. */
 export class ExistenceChecker {
   readonly #simulator: Course;
   readonly #cluster: ClusterPort;
@@ -263,7 +263,7 @@ interface Memory {
 export class RememberedMembers {
   readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
-  /** By disk: where the members are whom it names. */
+  /** The members that each disk names, by address. */
   readonly #stored = new Map<object, Map<string, NodeId>>();
   /** The last run on each disk, and its address. */
   readonly #owners = new Map<object, { readonly run: NodePort; readonly address: string }>();

@@ -1,9 +1,9 @@
 /**
- * When sessions may and must expire (P4), by what each node takes for the time.
+ * Checks when sessions may and must expire (P4).
  *
- * A node's verdict is exact by its own idea of the time, and so is the mark of a touch by its author's;
- * both are known here to the millisecond, so no slack is needed. How far that idea may be off the true
- * time is another question, asked once a cluster is healed ({@link Lifetimes.clocks}).
+ * A node judges and stamps by its own idea of the cluster's time. The checker knows that time
+ * exactly, so it needs no slack. {@link Lifetimes.clocks} checks the time itself once the cluster
+ * has healed.
  */
 import { beyond, type Millis } from "@session-mesh/core";
 import type { Mark, SessionRecord, Times, Write } from "../model/ledger.js";
@@ -12,7 +12,7 @@ import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 /** Touches move in steps of the idle time over this. */
 const QUANTA_PER_IDLE = 20;
 
-/** A run takes less than this, by whatever clock. */
+/** A run is shorter than this on every clock. */
 const SHORT_LIFE_MS: Millis = 7 * 86_400_000;
 
 /** Times are whole milliseconds at several places, each of which may round. */
@@ -21,7 +21,9 @@ export const ROUNDING_MS: Millis = 2;
 /** How far a heartbeat's clock is behind when it arrives on a calm network. */
 const HEARTBEAT_AGE_MS_MAX: Millis = 1_500;
 
-/** The cluster's idea of the time on one node, made otherwise than in the replica: a mistake there shows. */
+/**
+ * The cluster's time on one node. It is computed differently from the replica's, to expose errors.
+ */
 export function meshMs(run: NodePort): Millis {
   return run.wallMs() + run.replica.status().clockOffsetMs;
 }

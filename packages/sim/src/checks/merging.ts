@@ -1,6 +1,6 @@
 /**
- * The merge laws M1–M12 at every read, against a model that knows nothing of Yjs: what a node shows is
- * what follows from exactly the commits that it holds, and what it holds is founded.
+ * Checks the merge rules M1–M12 at every read, against an independent model. A node must show what
+ * follows from the commits that it holds, and must hold every commit that those build on.
  */
 import {
   type Hlc,

@@ -1,6 +1,6 @@
 /**
- * P11 in the swarm: nodes of the next version write what this version does not know into the sessions
- * of users, and what was acknowledged of it must be on every node in the end.
+ * Checks P11. Nodes of the next version write data that this version does not know, and every node
+ * must have the acknowledged part of it in the end.
  */
 import { decodeFrame, type Millis, type Prng, type SessionId } from "@session-mesh/core";
 import { isHeld, type Ledger, type SessionRecord, type Write } from "../model/ledger.js";

@@ -246,7 +246,7 @@ export class ListAnswers {
     this.#simulator = simulator;
   }
 
-  /** Watches lists, and what is sent to whom they came from. */
+  /** Watches each list and its answer. */
   watch(network: Network): void {
     const { onReceive, onSend } = network;
     network.onReceive = (from, to, frame) => {

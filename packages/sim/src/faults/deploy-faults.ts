@@ -1,6 +1,6 @@
 /**
- * Nodes that are told to go: one, all at once, or one after the other, drained or not, to another
- * version and back; and machines that come and go as load does.
+ * Deploys of one node, of all at once or in turn, with or without a drain, to another version and
+ * back. Also adds and removes machines.
  */
 import { DIGEST_VERSION } from "@session-mesh/core";
 import type { Dialect } from "../world/dialect.js";

@@ -1,7 +1,4 @@
-/**
- * Faults of disks: slow, full, torn, empty, or those of yesterday. What a disk loses at a crash it
- * loses at every crash (disk.ts).
- */
+/** Faults of disks: slow, full, torn, empty, or restored from an old image. */
 import type { Disk } from "../world/disk.js";
 import { type Fault, type Field, pickRun, revive, type Struck } from "./fault.js";
 
@@ -22,7 +19,7 @@ function ofDisk(
   };
 }
 
-/** The machine stands still, and comes back to a disk that someone has laid hands on. */
+/** The machine stops, and restarts with a changed disk. */
 function crashAnd(
   field: Field,
   { machine, disk }: { machine: string; disk: Disk },
@@ -34,7 +31,7 @@ function crashAnd(
   return { undo: () => revive(field, machine) };
 }
 
-/** The disk is taken back to what it was a while ago: someone has restored a snapshot. */
+/** The disk is restored from an earlier snapshot. */
 function goBack(field: Field, machine: string, disk: Disk): Omit<Struck, "victims"> | undefined {
   if (disk.recordCount === 0) return undefined;
   const image = disk.image();

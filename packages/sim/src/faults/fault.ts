@@ -8,7 +8,7 @@ import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
 import type { Simulator } from "../world/simulator.js";
 
-/** What a fault can lay hands on. */
+/** What a fault can act on. */
 export interface Field {
   readonly simulator: Simulator;
   readonly network: Network;
@@ -21,7 +21,7 @@ export interface Field {
   isRunning(): boolean;
   /** A fault really happened, later than it struck. */
   happened(name: string): void;
-  /** Someone laid hands on a disk: nothing is owed for its sake any more. */
+  /** A fault changed a disk, so its data is no longer required to survive. */
   spoiled(disk: Disk): void;
   /** A name that no machine had before. */
   newName(): string;
@@ -50,14 +50,14 @@ export interface Struck {
   readonly undo?: () => void;
   /** How long it lasts; drawn where it does not say. */
   readonly lastsMs?: Millis;
-  /** It is counted when it says so itself ({@link Field.happened}), not already now. */
+  /** It is counted only when it calls {@link Field.happened}. */
   readonly isCountedLater?: boolean;
 }
 
 /** A fault. */
 export interface Fault {
   readonly name: string;
-  /** So much of the run is lost to it that it is never drawn often. */
+  /** It takes up much of a run, so it is drawn rarely. */
   readonly isRare?: boolean;
   /** Applies the fault, unless it has no target. */
   strike(field: Field): Struck | undefined;
@@ -69,7 +69,7 @@ export function pickRun({ cluster, random }: Field): NodeRun | undefined {
   return runs.length > 0 ? random.pick(runs) : undefined;
 }
 
-/** Starts a machine again that stands still. */
+/** Starts a machine that is down. */
 export function revive({ cluster }: Field, name: string): void {
   if (cluster.has(name) && !cluster.runOn(name)) cluster.start(name);
 }

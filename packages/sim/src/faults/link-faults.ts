@@ -1,8 +1,8 @@
 /**
- * Faults of single links: resets, ends that do not know of one another, and damaged frames.
+ * Faults of single links: resets, half-open links and damaged frames.
  *
- * With a seal a damaged frame reaches no replica: the shell that finds it ends the link. Without one
- * a frame that was broken off is the replica's to refuse.
+ * On a sealed link the transport finds the damage and closes the link. Otherwise the replica must
+ * reject the frame.
  */
 import type { Fault, Field, Struck } from "./fault.js";
 import type { LinkEnd, Parcel } from "../world/link-end.js";

@@ -83,7 +83,7 @@ export class Nemesis {
     }
   }
 
-  /** Strikes no more, and leaves everything as it is: nothing is undone but by others. */
+  /** Starts no further fault, and undoes none. */
   rest(): void {
     this.#isRunning = false;
     this.#undos.clear();

@@ -33,7 +33,7 @@ function crashWithin(field: Field, run: NodeRun): Omit<Struck, "victims"> {
   return { undo: () => run.spare(), isCountedLater: true };
 }
 
-/** A second process with the name of one that runs: someone copied a configuration. */
+/** A second process with the name of a running one, as after a copied configuration. */
 function twin(field: Field, run: NodeRun): Omit<Struck, "victims"> | undefined {
   const { cluster } = field;
   const isFull = cluster.names.length >= field.bounds.nodesMax;

@@ -1,7 +1,6 @@
 /**
- * The end of a deploy that changes how digests are computed: a cluster that stays half deployed
- * compares nothing across versions, so what a node that died left half spread is repaired only once
- * all compute alike again. That is what operators see to.
+ * Finishes a deploy that changes the digests, as an operator would. Nodes with different digests
+ * cannot compare, so a change that a crash left half delivered is repaired only afterwards.
  */
 import { DIGEST_VERSION, type Millis } from "@session-mesh/core";
 import type { Cluster } from "../world/cluster.js";

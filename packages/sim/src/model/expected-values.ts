@@ -1,7 +1,4 @@
-/**
- * Whether a session's plain data shows what is owed to its users, and nothing twice: the same for
- * replicas of the simulation and for real processes (test/processes).
- */
+/** Checks that a session's value has every acknowledged write, and none twice. */
 import type { JsonValue } from "@session-mesh/core";
 import type { Comparison } from "../trace/happening.js";
 import type { Trace } from "./ledger.js";

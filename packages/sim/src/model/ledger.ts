@@ -1,10 +1,8 @@
 /**
- * What was acknowledged to whom: every write whose acknowledgement reached its user, and which runs
- * of nodes were known to hold it then. A write is owed as long as one of them lives, for nothing in
- * memory survives a crash (P1), or a run lives that came back on a disk where it was durable (P10).
+ * The record of acknowledged writes, and of the processes that held each one. A write must survive
+ * while one of them runs (P1), or while a process runs on a disk that has it (P10).
  *
- * A node counts as holding a write once it sends an acknowledgement, whether or not the message
- * arrives.
+ * A node counts as a holder once it sends an acknowledgement, whether or not that arrives.
  */
 import {
   decodeFrame,
@@ -135,7 +133,7 @@ export class Ledger {
     for (const holder of holders) record.destroyHolders.add(holder);
   }
 
-  /** Nothing is owed to anyone any more. */
+  /** Forgets all sessions. */
   forget(): void {
     this.#records.clear();
   }
@@ -147,13 +145,13 @@ export class Ledger {
     for (const [holders, disks] of this.#disks) if (disks.has(disk)) holders.add(run);
   }
 
-  /** A disk is not any more what it was: nothing is owed that was only on it. */
+  /** A fault changed a disk. Writes that were only on it may be lost. */
   diskLost(disk: object): void {
     this.#lost.add(disk);
     for (const disks of this.#disks.values()) disks.delete(disk);
   }
 
-  /** Whether a disk was laid hands on at some time. */
+  /** Whether a fault has ever changed a disk. */
   wasLost(disk: object): boolean {
     return this.#lost.has(disk);
   }
@@ -213,7 +211,7 @@ export class Ledger {
     this.#skipped.set(origin, byAcker);
   }
 
-  /** An acker says so only when it is durable there; the origin's own share can be looked up. */
+  /** A peer acknowledges only what it has stored. The origin is asked. */
   #durableOn(holders: ReadonlySet<NodePort>, { origin, seq }: Settlement): Set<object> {
     const disks = new Set<object>();
     for (const run of holders) {
@@ -255,9 +253,9 @@ export interface Times {
   idleMsMin: Millis;
   idleMsMax: Millis;
   readonly absoluteMs: Millis;
-  /** It may be over while it is watched, whatever its users do. */
+  /** It can reach its absolute end within the run. */
   readonly isShort: boolean;
-  /** Someone dropped it, rightly. */
+  /** A node has dropped it after its expiry. */
   isCollected: boolean;
 }
 
@@ -307,7 +305,7 @@ export interface SessionRecord {
   readonly standIns: StandIn[];
   /** All increments that any node committed, acknowledged or not: no counter may exceed them. */
   incrementsTried: number;
-  /** Someone asked for its end; whatever was written may die with it. */
+  /** A logout was attempted, so its writes may be gone. */
   isDestroyTried: boolean;
   /** A user logged out of it, and was answered. */
   isLogoutAnswered: boolean;

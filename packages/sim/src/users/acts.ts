@@ -18,14 +18,14 @@ export interface ActParts extends RequestParts {
   readonly commits: Commits;
 }
 
-/** Nothing is meant beside what is done. */
+/** A change without counters, atomic values or moves. */
 export const NO_INTENTS: Change["mutation"]["intents"] = {
   counters: new Map(),
   atomics: new Set(),
   moved: new Set(),
 };
 
-/** What is done with opened sessions. */
+/** The actions of requests on opened sessions. */
 export class Acts {
   readonly #parts: ActParts;
   readonly #options: WorkloadOptions;
@@ -60,7 +60,7 @@ export class Acts {
     );
   }
 
-  /** Now and then a field of each join, of values that meet in any order. */
+  /** Sometimes writes an envelope field of each kind of join. */
   #fields(): Change["commit"] {
     if (!this.#random.chance(this.#options.fieldsRate)) return undefined;
     const value = (): number => this.#random.range(0, 1_000);
@@ -73,7 +73,7 @@ export class Acts {
     };
   }
 
-  /** Commits, and once that is acknowledged writes it down and goes on. */
+  /** Commits, waits for the acknowledgements, records them and calls `done`. */
   make(
     run: NodePort,
     record: SessionRecord,

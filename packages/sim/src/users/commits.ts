@@ -1,6 +1,6 @@
 /**
- * Commits as requests make them: what was read and changed becomes operations, and what comes of it is
- * written into the history, and checked: its clock, its limits, and that its author can read it back.
+ * Commits a request's change and records it in the history. Checks its clock, its limits, and that
+ * its author can read it back.
  */
 import {
   atomic,
@@ -126,7 +126,7 @@ export class Commits {
     return { seq: result.seq, wrote: [stamp.writer, result.rev], held, mark };
   }
 
-  /** Commits what no reader of this version sees, and no model: to a session that is there. */
+  /** Commits data of a newer version to an existing session. It is not modelled. */
   makeUnknown(run: NodePort, record: SessionRecord, commit: LocalCommit): Made | undefined {
     const { history, laws, lifetimes } = this.#parts;
     const { session } = record;
@@ -232,7 +232,7 @@ export class Commits {
     this.#parts.simulator.fail("P5 own commit", detail, { expected: left, seen: is });
   }
 
-  /** No session grows by a write of its own far beyond the limit. */
+  /** A local write must not grow a session far beyond the limit. */
   #checkGrowth(run: NodePort, session: SessionId, { snapshot, view }: Change): void {
     const grownTo = canonical(snapshot.value).length;
     const max = run.config.limits.sessionBytesMax * SIZE_FACTOR;

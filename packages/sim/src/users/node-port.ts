@@ -1,11 +1,9 @@
 /**
- * The narrow port through which users reach nodes and checkers look into them. What drives and
- * judges a run knows no more of the world than this, so that the world may be the simulated one,
- * under virtual time, or processes on a real network (test/processes).
+ * The interface through which users and checkers reach nodes. The simulator implements it, and so
+ * do real processes (test/processes).
  *
- * Everything that is done from one call of {@link Course.after}, or of a callback that waits for a
- * ticket or an event, is one step: it happens at one moment of the nodes that it reaches, and
- * nothing else happens to them meanwhile.
+ * A callback of {@link Course.after}, of a ticket or of an event is one step. Nothing else happens
+ * to the nodes that it reaches until it ends.
  */
 import type {
   EventBody,
@@ -20,7 +18,7 @@ import type {
 } from "@session-mesh/core";
 import type { Comparison } from "../trace/happening.js";
 
-/** Time, chance, and the end of a run. */
+/** The clock, randomness and failure of a run. */
 export interface Course {
   /** True time since the start of the run, which no node can see. */
   readonly nowMs: Millis;
@@ -60,7 +58,7 @@ export interface NodePort {
   readonly config: Pick<ReplicaConfig, "writer" | "limits" | "durability"> &
     Partial<Pick<ReplicaConfig, "address" | "seeds" | "zone">>;
   readonly replica: ReplicaPort;
-  /** What it stores on, if it does; told from other disks by being another object. */
+  /** Its disk, if it has one. Disks are compared by identity. */
   readonly disk: object | undefined;
   readonly isAlive: boolean;
   readonly isPaused: boolean;

@@ -1,6 +1,4 @@
-/**
- * Session ids of the simulation: of the form that the shell's keyed hash gives them.
- */
+/** Session ids for the simulation, in the form of the library's keyed hashes. */
 import { assert, createPrng, isSessionId, type Prng, type SessionId } from "@session-mesh/core";
 
 const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

@@ -1,6 +1,6 @@
 /**
- * What a seed draws of its users: how many there are, how they move about, and what they do with their
- * sessions, much of it not at all, since what never rests hides what another would show.
+ * Draws a seed's users: their number, how they move between nodes, and what they do. Each seed
+ * leaves many activities out, because a frequent one can hide the faults of another.
  */
 import { createPrng, type Limits, type Millis, type Prng } from "@session-mesh/core";
 import { type Activity, ACTIVITIES } from "./mutations.js";
@@ -148,7 +148,7 @@ export function drawCrowd(random: Prng): Partial<WorkloadOptions> {
   };
 }
 
-/** What users draw whose nodes' queues are at their brim: many changes at once, each waited for. */
+/** Users that overflow their nodes' queues with many awaited changes at once. */
 export const BRIMFUL: Partial<WorkloadOptions> = {
   pauseMs: 200,
   thinkMs: 0,

@@ -63,7 +63,7 @@ const DRAIN_DEADLINE_MS: Millis = 25_000;
 const COMMON_NAME = "mesh:7946";
 const LOOKUP_MS: Millis = 200;
 
-/** How a process that was told to stop has ended. */
+/** The result of an orderly stop. */
 export interface Farewell extends DrainOutcome {
   /** Everything that it held is on its disk. */
   readonly isStored: boolean;
@@ -293,7 +293,7 @@ export class Cluster {
     else this.drain(name, restart);
   }
 
-  /** Drains and ends, confirmed or not, and says so; a node drains once. */
+  /** Drains a node and ends it, confirmed or not. A node drains only once. */
   drain(name: string, ended?: () => void): void {
     const run = this.runOn(name);
     if (!run || run.isDraining) return;
@@ -315,7 +315,7 @@ export class Cluster {
     run.input((replica) => replica.drain(ticket, DRAIN_DEADLINE_MS));
   }
 
-  /** Has the disk take what it does not have yet, and says whether it has everything then. */
+  /** Flushes to the disk, and reports whether everything is stored. */
   #store(run: NodeRun, done: (isStored: boolean) => void): void {
     if (!run.disk) return done(false);
     const ticket = run.ticket((outcome) => {
@@ -324,7 +324,7 @@ export class Cluster {
     run.input((replica) => replica.store(ticket));
   }
 
-  /** Ends in order without a drain: it says farewell, and what it alone held is lost. */
+  /** Ends a node without a drain. It tells its peers, and what it alone held is lost. */
   exit(name: string, ended?: () => void): void {
     const run = this.runOn(name);
     if (!run) return;
@@ -347,7 +347,7 @@ export class Cluster {
     this.runOn(name)?.resume();
   }
 
-  /** A node looks up where others are, and leaves itself out. */
+  /** Gives a node the current addresses of the others. */
   #discover(run: NodeRun): void {
     if (!run.isAlive || !this.has(run.machine)) return;
     const seeds = this.#seedsOf(run.machine);

@@ -1,7 +1,4 @@
-/**
- * How a node of another version speaks: what it makes of the frames that its replica sends, and what
- * its replica hears. Of a version that was released the replica itself may run.
- */
+/** A node of another version: its replica, and how its frames are translated. */
 
 import type { diff, Replica, ReplicaConfig, Runtime } from "@session-mesh/core";
 

@@ -1,9 +1,6 @@
 /**
- * A machine's disk: takes time, fails when told to, and forgets at a power cut what it had not
- * finished.
- *
- * What it has said to be durable it keeps: a cut leaves a batch half applied, but each of its records
- * old or new. What no disk may do, it does only when asked: tear records, and go back to an old image.
+ * A simulated disk. It takes time, fails on request, and loses unfinished writes at a power cut.
+ * Each record is then old or new. Torn records and old images occur only as explicit faults.
  */
 import type { Millis, Prng, SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
 import type { Simulator } from "./simulator.js";

@@ -1,9 +1,4 @@
-/**
- * What will happen, ordered by (time, sequence): of two things at one moment, the one scheduled
- * first happens first, so that a run has exactly one order.
- *
- * A binary heap.
- */
+/** A binary heap of events, ordered by time and then by when they were scheduled. */
 import type { Millis } from "@session-mesh/core";
 
 interface Scheduled {

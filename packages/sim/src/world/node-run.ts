@@ -36,7 +36,7 @@ const READINESS_INTERVAL_MS: Millis = 200;
 /** Timers fire in time, and may be a fraction of a millisecond off. */
 const LATE_MS: Millis = 10;
 
-/** Where a run lives. */
+/** The surroundings of a run. */
 export interface NodeRunPort {
   readonly simulator: Simulator;
   readonly network: Network;
@@ -52,7 +52,7 @@ export interface NodeRunPort {
   happened(run: NodeRun, event: EventBody): void;
 }
 
-/** A crash that waits for so many frames to leave, and comes before the input that sends more ends. */
+/** A crash in the middle of an input, after a number of frames have been sent. */
 interface Ambush {
   framesLeft: number;
   isSprung: boolean;
@@ -183,7 +183,7 @@ export class NodeRun implements Endpoint, Runtime {
     this.#port.network.died(this, death);
   }
 
-  /** Lets so many frames leave; what the input sends that sends more is lost, and then it crashes. */
+  /** Crashes after this many more frames. The rest of that input's frames are lost. */
   crashAfter(frames: number, crash: () => void): void {
     this.#ambush = { framesLeft: frames, isSprung: false, crash };
   }
@@ -302,7 +302,7 @@ export class NodeRun implements Endpoint, Runtime {
     return limits[name] !== DEFAULT_LIMITS[name] || fixedDeadlines?.includes(name) === true;
   }
 
-  /** As the shell judges. */
+  /** The library's rule for readiness. */
   #judgeReadiness(): boolean {
     const { hasJoined, isClockSafe, stampsAheadMs, refusals, filling } = this.replica.status();
     if (!isClockSafe || stampsAheadMs > 0 || !filling.isFilled) return false;

@@ -1,7 +1,7 @@
 /** The tickets of one run, with their callbacks and deadlines. */
 import type { Millis, Outcome, Ticket } from "@session-mesh/core";
 
-/** Somebody waits. */
+/** A pending ticket. */
 export interface Wait {
   readonly settled: (outcome: Outcome) => void;
   /** On the node's monotonic clock. */
