@@ -130,8 +130,9 @@ export const ERRORS = {
   },
   SM_SERVER_REQUIRED: {
     code: "option",
-    problem: "drainOnSignal was called without the app's server.",
-    remedy: "Pass what `app.listen(3000)` or `http.createServer(app)` returned.",
+    problem: "The second argument of drainOnSignal is not a server.",
+    remedy:
+      "Pass what `app.listen(3000)` or `http.createServer(app)` returned, or nothing if the framework keeps its server to itself.",
   },
   SM_DRAIN_DEADLINE_TOO_SHORT: {
     code: "option",

@@ -8,15 +8,20 @@
  *                │          by itself instead of being reset under a request
  *                └─ without live peers: no delay, since no node could take over
  *
+ * Other listeners of the signal hear it when the server closes, and cannot end the process earlier.
+ *
  * Exit 0 means that every node that stays has confirmed all that was held here; where none stays, that
  * it is on this node's disk, or that there was nothing to hold. A second signal exits at once.
  */
+import cluster from "node:cluster";
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "./mesh.js";
 import { meshError } from "./mesh-error.js";
 import { requireMesh } from "./require-mesh.js";
 import { requireOptions } from "./required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";
+import { FrameworkServers } from "./shutdown/framework-servers.js";
+import { OtherListeners, ours } from "./shutdown/other-listeners.js";
 import { logLine } from "./log-lines.js";
 
 /** A server to drain that is not a single HTTP server, such as a Redis port. */
@@ -55,47 +60,75 @@ const DEADLINE_MS: Millis = 25_000;
 /** The share of the deadline that is reserved for the mesh if requests do not finish. */
 const MESH_SHARE = 0.2;
 
+/** How long a lone worker waits for the one that replaces it, and how often it looks. */
+const SUCCESSOR_DEADLINE_MS: Millis = 5_000;
+const POLL_MS: Millis = 25;
+
+/** How long other listeners of the signal may go on after the handover. */
+const LISTENERS_GRACE_MS: Millis = 2_000;
+
 type Settled = Required<DrainOnSignalOptions>;
 
 /**
- * Drains the node and exits on a signal. Call it once, with the app's server. Returns a function
- * that removes the signal handlers. Throws a MeshError for invalid options.
+ * Drains the node and exits on a signal. Call it once, with the app's server, or without one where
+ * the framework keeps it to itself. Returns a function that removes the signal handlers. Throws a
+ * MeshError for invalid options.
  */
+export function drainOnSignal(mesh: Mesh, options?: DrainOnSignalOptions): () => void;
 export function drainOnSignal(
   mesh: Mesh,
-  server: AnyServer | Door,
+  server: AnyServer | Door | undefined,
+  options?: DrainOnSignalOptions,
+): () => void;
+export function drainOnSignal(
+  mesh: Mesh,
+  server?: AnyServer | Door | DrainOnSignalOptions,
   options: DrainOnSignalOptions = {},
 ): () => void {
+  if (isOptions(server)) return drainOnSignal(mesh, undefined, server);
   requireMesh(mesh, "drainOnSignal");
   requireOptions(options, NAMES, "drainOnSignal");
   const settled = settle(options);
-  const closer = isDoor(server) ? server : closerOf(server);
+  const closer = closerOf(server);
+  const say = (line: string): void => settled.log(`[session-mesh] ${mesh.node}: ${line}`);
+  const exit = (code: number): void => {
+    others.close();
+    settled.exit(code);
+  };
   let isLeaving = false;
-  const onSignal = (signal: NodeJS.Signals): void => {
+  const onSignal = ours((signal: NodeJS.Signals): void => {
     if (isLeaving) {
-      settled.log(`[session-mesh] ${mesh.node}: ${logLine("SM_SHUTDOWN_CUT_SHORT", { signal })}`);
-      settled.exit(1);
-      return;
+      say(logLine("SM_SHUTDOWN_CUT_SHORT", { signal }));
+      return exit(1);
     }
     isLeaving = true;
-    leave(mesh, closer, settled).then(settled.exit, (error: unknown) => {
-      const line = logLine("SM_SHUTDOWN_FAILED", { reason: String(error) });
-      settled.log(`[session-mesh] ${mesh.node}: ${line}`);
-      settled.exit(1);
+    others.hold();
+    leave(mesh, { closer, others, say }, settled).then(exit, (error: unknown) => {
+      say(logLine("SM_SHUTDOWN_FAILED", { reason: String(error) }));
+      exit(1);
     });
-  };
-  for (const signal of settled.signals) process.on(signal, onSignal);
+  });
+  for (const signal of settled.signals) process.prependListener(signal, onSignal);
+  const others = new OtherListeners(settled.signals);
   return () => {
     for (const signal of settled.signals) process.off(signal, onSignal);
-    if (closer instanceof ServerCloser) closer.release();
+    others.close();
+    if (closer instanceof ServerCloser || closer instanceof FrameworkServers) closer.release();
   };
+}
+
+function isOptions(value: unknown): value is DrainOnSignalOptions {
+  const isPlain = typeof value === "object" && value?.constructor === Object;
+  return isPlain && !("close" in value);
 }
 
 function isDoor(server: AnyServer | Door | null | undefined): server is Door {
   return typeof (server as Partial<Door> | null | undefined)?.announce === "function";
 }
 
-function closerOf(server: AnyServer): ServerCloser {
+function closerOf(server: AnyServer | Door | undefined): Door {
+  if (server === undefined) return new FrameworkServers();
+  if (isDoor(server)) return server;
   requireServer(server);
   return new ServerCloser(server);
 }
@@ -110,20 +143,54 @@ function requireServer(server: Partial<AnyServer> | null | undefined): void {
   throw meshError("SM_SERVER_REQUIRED", {});
 }
 
-async function leave(mesh: Mesh, closer: Door, options: Settled): Promise<number> {
+interface Leaving {
+  readonly closer: Door;
+  readonly others: OtherListeners;
+  say(line: string): void;
+}
+
+async function leave(
+  mesh: Mesh,
+  { closer, others, say }: Leaving,
+  options: Settled,
+): Promise<number> {
   const endsAtMs = performance.now() + options.deadlineMs;
   const leftMs = (): Millis => Math.max(0, endsAtMs - performance.now());
+  const forRequestsMs = (): Millis => Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE);
   mesh.startLeaving();
+  if (cluster.isWorker)
+    await awaitSuccessor(mesh, (forRequestsMs() - options.readinessDelayMs) / 2);
   if (hasLivePeers(mesh)) {
     await sleep(options.readinessDelayMs / 2);
     closer.announce();
     await sleep(options.readinessDelayMs / 2);
+  } else {
+    // The other listeners are called after this one, and only then are they held.
+    await sleep(0);
   }
-  await closer.close(Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE));
-  const outcome = await mesh.close({ deadlineMs: leftMs() });
-  const { isSafe, line } = verdictOn(outcome);
-  if (line !== undefined) options.log(`[session-mesh] ${mesh.node}: ${line}`);
-  return isSafe ? 0 : 1;
+  const hooks = others.release((error) =>
+    say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
+  );
+  await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
+  const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }));
+  if (line !== undefined) say(line);
+  await others.finish(Math.min(LISTENERS_GRACE_MS, leftMs()));
+  return isSafe ? others.exitCode : 1;
+}
+
+/** `pm2 reload` signals a worker as soon as the next one listens, which may not have linked yet. */
+async function awaitSuccessor(mesh: Mesh, deadlineMs: Millis): Promise<void> {
+  const { hot, cold } = mesh.health().sessions;
+  if (hot + cold === 0) return;
+  const endsAtMs = performance.now() + Math.min(SUCCESSOR_DEADLINE_MS, deadlineMs);
+  while (mesh.isAlive && !hasLivePeers(mesh) && performance.now() < endsAtMs) await sleep(POLL_MS);
+}
+
+function within(deadlineMs: Millis, work: Promise<void>): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, deadlineMs);
+    void work.then(resolve).finally(() => clearTimeout(timer));
+  });
 }
 
 /** Whether nothing is lost, and what an operator must know; nothing where other nodes hold all. */

@@ -135,9 +135,18 @@ export const LOG_LINES = {
     problem: "Received {signal} again and stopped at once: sessions may be lost.",
     remedy: "Let the supervisor wait longer than `deadlineMs`.",
   },
+  SM_SIGNAL_LISTENER_FAILED: {
+    problem: "A shutdown hook of this app failed ({reason}).",
+    remedy: "Correct the app. The sessions are handed over all the same.",
+  },
   SM_SHUTDOWN_FAILED: {
     problem: "The shutdown failed ({reason}): sessions may be lost.",
     remedy: "Report this error.",
+  },
+  SM_STORAGE_AWAITED: {
+    problem:
+      "Another process uses the storage in {place}, so this worker waits for up to a minute.",
+    remedy: "This is normal during `pm2 reload`. Otherwise give each worker its own directory.",
   },
   SM_WORKER_ALONE: {
     problem:

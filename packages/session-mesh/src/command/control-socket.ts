@@ -5,6 +5,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
 import { basename, join, resolve } from "node:path";
 import { errorMessage } from "@session-mesh/core";
+import { ownServer } from "../shutdown/framework-servers.js";
 
 /** Systems cut longer socket paths short. */
 const PATH_BYTES_MAX = 103;
@@ -72,7 +73,7 @@ export class ControlSocket {
       if (Buffer.byteLength(path) > PATH_BYTES_MAX) return;
       mkdirSync(controlFolder(), { recursive: true, mode: 0o700 });
       sweepOnce(controlSockets());
-      const server = createServer({ requestTimeout: 0 }, handler).on("error", () => {});
+      const server = ownServer(createServer({ requestTimeout: 0 }, handler)).on("error", () => {});
       server.maxConnections = CONNECTIONS_MAX;
       server.on("connection", (socket) => socket.unref());
       // Without `exclusive`, a worker's socket would belong to the primary process.

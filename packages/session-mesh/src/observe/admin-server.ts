@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { ownServer } from "../shutdown/framework-servers.js";
 
 /** Where the admin listens on a port of its own. */
 export interface AdminPlace {
@@ -27,7 +28,7 @@ export function openServer(
     requestTimeout: REQUEST_DEADLINE_MS,
     connectionsCheckingInterval: REQUEST_DEADLINE_MS / 10,
   };
-  const server = createServer(deadlines, handler);
+  const server = ownServer(createServer(deadlines, handler));
   server.maxConnections = CONNECTIONS_MAX;
   return { server, url: listen(server, place) };
 }

@@ -2,6 +2,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { meshError, MeshError } from "../mesh-error.js";
+import { ownServer } from "../shutdown/framework-servers.js";
 import type { ListenTls } from "../tls-options.js";
 
 /** How long a stranger may take to send the headers of an upgrade to the mesh's own port. */
@@ -38,7 +39,7 @@ export async function openPort({ host, port, tls, app }: OwnPort): Promise<Serve
   const server = tls
     ? createTlsServer({ ...tls, ...deadlines, handshakeTimeout: HEADERS_DEADLINE_MS }, refuse)
     : createServer(deadlines, refuse);
-  await bind(server, host, port);
+  await bind(ownServer(server), host, port);
   return server;
 }
 

@@ -1,0 +1,107 @@
+/**
+ * The signal listeners of the framework and of the app. Next, SvelteKit and NestJS close their
+ * server as soon as they hear a signal, and most then end the process. So they hear it only after
+ * the readiness delay, and their end of the process waits for the handover.
+ */
+import type { Millis } from "@session-mesh/core";
+
+/** Marks our listeners for every copy of this package in the process. */
+const OURS = Symbol.for("session-mesh.signal-listener");
+
+/** Marks what stands in for another listener. */
+const GATE = Symbol.for("session-mesh.signal-gate");
+
+/** Programs that end because of a signal exit with this number plus the signal's. */
+const SIGNAL_EXIT_BASE = 128;
+
+type Listener = ((...args: unknown[]) => unknown) & { listener?: Listener };
+
+/** Marks a signal listener that is never held back. */
+export function ours<T extends object>(listener: T): T {
+  return Object.assign(listener, { [OURS]: true });
+}
+
+/** Stands between the process and the other listeners of signals that have one of ours. */
+export class OtherListeners {
+  /** The failure with which a listener wanted to exit, or 0. */
+  exitCode = 0;
+  readonly #signals: readonly string[];
+  readonly #process: NodeJS.EventEmitter = process;
+  #held: (() => unknown)[] | undefined;
+  /** Resolves when the released listeners want the process to end. */
+  #ended: Promise<void> | undefined;
+  #restore = (): void => {};
+
+  constructor(signals: readonly string[]) {
+    this.#signals = signals;
+    for (const signal of signals) this.#gate(signal);
+    this.#process.on("newListener", this.#onNewListener);
+  }
+
+  /** Holds the signal back. Call it from the first listener. */
+  hold(): void {
+    this.#held = [];
+  }
+
+  /** Lets them hear it. Resolves when the promises that they return have settled, or they exit. */
+  async release(onError: (error: unknown) => void): Promise<void> {
+    const held = this.#held?.splice(0) ?? [];
+    if (held.length === 0) return;
+    this.#ended = new Promise((resolve) => this.#deferExit(resolve));
+    const running = held.map(async (call) => call()).map((result) => result.catch(onError));
+    await Promise.race([Promise.all(running), this.#ended]);
+  }
+
+  /** Gives released listeners at most `graceMs` for work that they began and did not return. */
+  async finish(graceMs: Millis): Promise<void> {
+    if (!this.#ended) return;
+    const idle = new Promise((resolve) => {
+      process.once("beforeExit", resolve);
+      setTimeout(resolve, graceMs).unref();
+    });
+    await Promise.race([this.#ended, idle]);
+  }
+
+  /** Leaves signals and the end of the process to the others again. */
+  close(): void {
+    this.#held = undefined;
+    this.#process.off("newListener", this.#onNewListener);
+    this.#restore();
+  }
+
+  /** The event comes before the listener is added. */
+  readonly #onNewListener = (name: string): void => {
+    if (this.#signals.includes(name)) queueMicrotask(() => this.#gate(name));
+  };
+
+  #gate(signal: string): void {
+    for (const raw of this.#process.rawListeners(signal) as Listener[]) {
+      const listener = raw.listener ?? raw;
+      if (OURS in listener || GATE in raw) continue;
+      const gate = (...args: unknown[]): void => {
+        const call = (): unknown => raw.apply(process, args);
+        if (raw !== listener) this.#process.off(signal, gate);
+        if (this.#held) this.#held.push(call);
+        else call();
+      };
+      // By `listener`, as for `once`, the owner's `process.off` still finds it.
+      this.#process.off(signal, raw);
+      this.#process.on(signal, Object.assign(gate, { listener, [GATE]: true }));
+    }
+  }
+
+  /** Calls `onExit` in place of `process.exit`, and of a signal that the process sends to itself. */
+  #deferExit(onExit: () => void): void {
+    const { exit, kill } = process;
+    process.exit = ((code = 0) => {
+      if (Number(code) < SIGNAL_EXIT_BASE) this.exitCode ||= Number(code);
+      onExit();
+    }) as typeof exit;
+    process.kill = (pid, signal = "SIGTERM") => {
+      if (pid !== process.pid || !this.#signals.includes(String(signal))) return kill(pid, signal);
+      onExit();
+      return true;
+    };
+    this.#restore = () => void Object.assign(process, { exit, kill });
+  }
+}
