@@ -1,7 +1,7 @@
 /** Sessions on a developer's machine: kept over a restart without an option, and nowhere else. */
 import { appendFile, cp, mkdir, readdir, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { checkOptions } from "../../packages/session-mesh/src/options.js";
@@ -82,6 +82,31 @@ describe("an app", () => {
     await app.stop();
     await start([], { NODE_ENV: "development" });
     expect((await visit()).visits).toBe("3");
+  });
+
+  test.each([
+    ["closes its node", "await mesh.close();", "absent"],
+    ["exits", "process.exit(1);", "absent"],
+    [
+      "closes its node on a signal",
+      `process.on("SIGTERM", () => mesh.close()); process.kill(process.pid);`,
+      "found",
+    ],
+  ])("that %s finds its session again only after a signal", async (_, end, status) => {
+    const index = pathToFileURL(join(REPOSITORY, "packages/session-mesh/dist/index.js"));
+    const script = `const mesh = await (await import("${index}")).createMesh();
+      console.log((await mesh.sessions.load("id")).status);
+      await mesh.sessions.createUnder("id").commit();
+      ${end}`;
+    await writeFile(join(folder, "script.mjs"), script);
+    for (const expected of ["absent", status]) {
+      const run = runNode(["script.mjs"], {
+        cwd: folder,
+        env: { ...process.env, NODE_ENV: "development" },
+      });
+      await run.exited;
+      expect(run.output).toBe(`${expected}\n`);
+    }
   });
 
   test("writes no files outside development", async () => {

@@ -6,11 +6,12 @@
  */
 import { createHash } from "node:crypto";
 import { accessSync, constants, existsSync } from "node:fs";
-import { chmod, mkdir } from "node:fs/promises";
+import { chmod, mkdir, rm } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { isLoopbackAddress } from "../addresses.js";
 import type { CheckedOptions } from "../options.js";
-import { lockDirectory } from "./directory-lock.js";
+import { tryLock } from "./directory-lock.js";
+import { markOwnEnd, takeEndMark } from "./ended-by-itself.js";
 import { type FileContent, FileStorage, readFileContent } from "./file-storage.js";
 import { checkManifest, type StorageOwner } from "./manifest.js";
 import type { SessionStorage } from "./session-storage.js";
@@ -37,7 +38,7 @@ export async function openDevelopmentStorage(
     return undefined;
   }
   // The path of a socket must be short: from here it is, however deep the project lies.
-  const unlock = await lockDirectory(place).catch(() => undefined);
+  const unlock = await tryLock(place).catch(() => undefined);
   if (!unlock) {
     // With seeds, the other node is most likely one of them, and keeps these sessions too.
     if (seeds.length === 0) {
@@ -46,11 +47,17 @@ export async function openDevelopmentStorage(
     return undefined;
   }
   const path = join(folder, "sessions");
+  const mark = join(folder, "ended");
+  if (await takeEndMark(mark)) await rm(path, { force: true });
   const content = await readOwn(path, owner).catch(() => {
     log(`[session-mesh] ${logLine("SM_DEVELOPMENT_SESSIONS_UNREADABLE", { place })}`);
     return undefined;
   });
-  const opened = new FileStorage(path, content, unlock);
+  const end = markOwnEnd(mark);
+  const opened = new FileStorage(path, content, () => {
+    end();
+    return unlock();
+  });
   return { place, open: () => Promise.resolve(opened) };
 }
 

@@ -4,11 +4,13 @@
  *
  * Not for directories that machines share over a network; no store of ours may be there anyway.
  */
+import cluster from "node:cluster";
 import { createHash } from "node:crypto";
 import { stat, unlink } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { logLine } from "../log-lines.js";
 import { meshError, MeshError } from "../mesh-error.js";
 
 /** The longest path of a socket on the systems that have the shortest. */
@@ -17,11 +19,31 @@ const SOCKET_PATH_BYTES_MAX = 103;
 /** Two that find the same stale socket may both replace it: the later one stays. */
 const SETTLE_MS = 50;
 
-/** Takes the lock, or rejects with a MeshError. Resolves with what gives it back. */
+/** How long a worker waits for the one that it replaces: more than a shutdown may take. */
+const PREDECESSOR_DEADLINE_MS = 60_000;
+const RETRY_MS = 50;
+
+/**
+ * Takes the lock, or rejects with a MeshError. A worker waits for it, because `pm2 reload` starts the
+ * new worker before it stops the old one.
+ */
 export async function lockDirectory(directory: string): Promise<() => Promise<void>> {
+  const endsAtMs = performance.now() + (cluster.isWorker ? PREDECESSOR_DEADLINE_MS : 0);
+  for (let isFirst = true; ; isFirst = false) {
+    const unlock = await tryLock(directory);
+    if (unlock) return unlock;
+    if (performance.now() >= endsAtMs) throw meshError("SM_STORAGE_IN_USE", { place: directory });
+    if (isFirst)
+      console.warn(`[session-mesh] ${logLine("SM_STORAGE_AWAITED", { place: directory })}`);
+    await delay(RETRY_MS);
+  }
+}
+
+/** Takes the lock, and resolves with what gives it back. Undefined if another process has it. */
+export async function tryLock(directory: string): Promise<(() => Promise<void>) | undefined> {
   const path = socketPathIn(directory);
   const server = (await listen(path)) ?? (await replaceStale(path));
-  if (!server) throw meshError("SM_STORAGE_IN_USE", { place: directory });
+  if (!server) return undefined;
   server.unref();
   return () => new Promise((resolve) => server.close(() => resolve()));
 }
@@ -45,7 +67,8 @@ async function listen(path: string): Promise<Server | undefined> {
       if (error.code === "EADDRINUSE") resolve(undefined);
       else reject(unavailable(path, error));
     });
-    server.listen(path, () => resolve(server));
+    // Without `exclusive`, node:cluster hands the same socket to every worker.
+    server.listen({ path, exclusive: true }, () => resolve(server));
   });
 }
 
