@@ -4,8 +4,14 @@ import type { RawData, WebSocket } from "ws";
 import { soon } from "../timers.js";
 import { type Connection, type ConnectionListener, UNPROVEN_BYTES_MAX } from "./transport.js";
 
+/** Bun replaces ws by an imitation, which shows no stream and cannot pause. */
+export const IS_BUN: boolean = process.versions["bun"] !== undefined;
+
 /** The WebSocket close code of every close of ours; the reason says the rest. */
 const CLOSE_CODE = 4_000;
+
+/** How long a closing WebSocket may take to flush and say goodbye. */
+const CLOSE_DEADLINE_MS = 1_000;
 
 /** What a close frame can carry of a reason. */
 const REASON_BYTES_MAX = 123;
@@ -23,8 +29,8 @@ const BATCH_BYTES_MAX = 1_024;
 export interface OpenSocket {
   readonly socket: WebSocket;
   readonly remote: string;
-  /** The TCP or TLS stream beneath it. */
-  readonly stream: Duplex;
+  /** The TCP or TLS stream beneath it, if the runtime shows it. */
+  readonly stream: Duplex | undefined;
   /** The dialer may send only little before it is trusted. */
   readonly isAccepted: boolean;
 }
@@ -36,10 +42,11 @@ export function adoptSocket(
 ): void {
   const { socket, remote, stream, isAccepted } = open;
   const unproven = isAccepted ? stream : undefined;
-  const uncork = (): void => stream.uncork();
+  const uncork = (): void => stream?.uncork();
   let ownReason: string | undefined;
   let fault: string | undefined;
   let unprovenBytes = 0;
+  let isTrusted = !isAccepted;
 
   const cut = (reason: string): void => {
     fault ??= reason;
@@ -58,26 +65,28 @@ export function adoptSocket(
     },
     send(frame) {
       if (socket.readyState !== socket.OPEN) return;
-      if (stream.writableCorked === 0) {
+      if (stream?.writableCorked === 0) {
         stream.cork();
         process.nextTick(uncork);
       }
       orTerminate(socket, () => socket.send(frame, { binary: true }));
-      if (stream.writableLength > BATCH_BYTES_MAX) uncork();
+      if (stream && stream.writableLength > BATCH_BYTES_MAX) uncork();
     },
     trust() {
+      isTrusted = true;
       unproven?.off("data", countUnproven);
     },
     close(reason) {
       ownReason ??= reason;
-      orTerminate(socket, () => socket.close(CLOSE_CODE, fitReason(reason)));
+      closeSocket(socket, CLOSE_CODE, fitReason(reason));
     },
   });
 
   const countTurn = turnsOf(socket);
 
   socket.on("message", (data: RawData, isBinary: boolean) => {
-    countTurn((data as Buffer).length);
+    if (!IS_BUN) countTurn((data as Buffer).length);
+    else if (!isTrusted) countUnproven(data as Buffer);
     if (fault !== undefined || ownReason !== undefined) return;
     if (isBinary) listener.received(data as Buffer);
     else cut("a text frame");
@@ -93,6 +102,13 @@ export function adoptSocket(
       isPeerFault: fault !== undefined,
     });
   });
+}
+
+/** Closes within `CLOSE_DEADLINE_MS`. Before 8.19, ws waits 30 s for a silent peer. */
+export function closeSocket(socket: WebSocket, code: number, reason: string): void {
+  const timer = setTimeout(() => socket.terminate(), CLOSE_DEADLINE_MS).unref();
+  socket.once("close", () => clearTimeout(timer));
+  orTerminate(socket, () => socket.close(code, reason));
 }
 
 /** A call into ws that throws costs this connection, not the node. */

@@ -22,13 +22,10 @@ import { refuseUpgrade } from "./refuse-upgrade.js";
 import { Strangers } from "./strangers.js";
 import type { Connection, ConnectionListener, Dial, Transport } from "./transport.js";
 import { acceptUpgrades, isAloneAt, keepUpgrades, withoutOffer } from "./upgrade-offers.js";
-import { adoptSocket, orTerminate } from "./ws-connection.js";
+import { adoptSocket, closeSocket, IS_BUN } from "./ws-connection.js";
 
 /** How long the far end may take to answer a dial. */
 const DIAL_DEADLINE_MS = 3_000;
-
-/** How long a closing WebSocket may take to flush and say goodbye. */
-const CLOSE_DEADLINE_MS = 1_000;
 
 /** Where a WebSocket transport listens. */
 export type WebSocketPlace =
@@ -72,7 +69,6 @@ class WebSocketTransport implements Transport {
     this.#socketOptions = {
       maxPayload: settings.frameBytesMax,
       perMessageDeflate: false,
-      closeTimeout: CLOSE_DEADLINE_MS,
     };
     this.#door = new WebSocketServer({
       noServer: true,
@@ -135,9 +131,9 @@ class WebSocketTransport implements Transport {
     const onClose = (): void => dial.failed(problem, isNobodyThere);
     socket.on("error", onError);
     socket.on("close", onClose);
-    // ws emits "upgrade" just before "open".
-    let stream: Duplex;
-    socket.on("upgrade", (response) => (stream = response.socket));
+    // ws emits "upgrade" just before "open". Bun's does not.
+    let stream: Duplex | undefined;
+    if (!IS_BUN) socket.on("upgrade", (response) => (stream = response.socket));
     socket.on("open", () => {
       socket.off("error", onError);
       socket.off("close", onClose);
@@ -155,13 +151,14 @@ class WebSocketTransport implements Transport {
     const areClosed = open.map((socket) => new Promise((resolve) => socket.once("close", resolve)));
     for (const socket of open) {
       if (socket.readyState === socket.CONNECTING) socket.terminate();
-      else orTerminate(socket, () => socket.close(1_001, "closed"));
+      else closeSocket(socket, 1_001, "closed");
     }
     const server = this.#ownServer;
     const isFreed = new Promise((resolve) => (server ? server.close(resolve) : resolve(undefined)));
     await Promise.all(areClosed);
     server?.closeAllConnections();
-    await isFreed;
+    // Bun frees the port at once, and never says so if it has had an upgrade.
+    if (!IS_BUN) await isFreed;
   }
 
   readonly #isOurs = ({ url, headers }: IncomingMessage): boolean => {
