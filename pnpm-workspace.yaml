@@ -1,7 +1,8 @@
 packages:
   - packages/*
   - apps/*
-  - examples/*
+  # The other examples have large frameworks, and are installed one by one.
+  - examples/quickstart
   - test
 
 catalog:

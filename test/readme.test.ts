@@ -26,7 +26,7 @@ const PAGES = [
   ["docs/EXPRESS.md", "Without Express"],
   ["docs/FASTIFY.md", "Sessions in Fastify"],
   ["docs/KOA.md", "Sessions in Koa"],
-  ["docs/FETCH.md", "Sessions in Hono"],
+  ["docs/FETCH.md", "Sessions in Next"],
   ["docs/ADAPTER.md", "Sessions in any other"],
 ] as const;
 

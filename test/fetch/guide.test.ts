@@ -1,12 +1,12 @@
-/** The further examples of docs/FETCH.md, each in its framework, or called as that calls it. */
+/** The guides show the files of `examples/`; the code for React Router and h3 runs here. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createStaticHandler, redirect, RouterContextProvider } from "react-router";
 import type { Mesh } from "session-mesh";
-import type { CookieJar, RequestSession, WithSession } from "session-mesh/fetch";
+import type { WithSession } from "session-mesh/fetch";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT, sources } from "../tidy/sources.js";
 
 let folder = "";
 
@@ -14,19 +14,12 @@ beforeAll(() => {
   folder = mkdtempSync(join(ROOT, "test/fetch/guide-"));
   const guide = readFileSync(join(ROOT, "docs/FETCH.md"), "utf8");
   for (const [, path = "", code = ""] of guide.matchAll(/```js\n\/\/ (\S+)\n([\s\S]*?)```/g)) {
-    write(path, code);
+    write(path, code.replace(/port: 7946.*7947"\]/, "port: 0 }"));
   }
-  // Next itself hands out the cookies of the request that it serves.
-  write("node_modules/next/package.json", '{ "exports": { "./headers": "./headers.mjs" } }');
-  write(
-    "node_modules/next/headers.mjs",
-    "export const cookies = async () => globalThis.nextCookies;",
-  );
 });
 
 afterAll(async () => {
-  const { mesh } = globalThis as { mesh?: Promise<Mesh> };
-  await (await mesh)?.close({ drain: false });
+  await (await load<{ mesh: Mesh }>("session.js")).mesh.close({ drain: false });
   rmSync(folder, { recursive: true });
 });
 
@@ -44,43 +37,20 @@ function requestAfter(response?: Response, init: RequestInit = {}): Request {
   return new Request("http://app.example/", { ...init, headers: { cookie: cookie.join("; ") } });
 }
 
-test("the guide's Next route handler keeps a session", async () => {
-  const { POST } = await load<{ POST: (request: Request) => Promise<Response> }>(
-    "app/cart/route.js",
-  );
-  const first = await POST(requestAfter(undefined, { method: "POST", body: "apple" }));
-  expect(await first.json()).toEqual(["apple"]);
-  const second = await POST(requestAfter(first, { method: "POST", body: "pear" }));
-  expect(await second.json()).toEqual(["apple", "pear"]);
-});
-
-test("the guide's Next server action keeps a session", async () => {
-  const { login } = await load<{ login: (form: FormData) => Promise<void> }>("app/actions.js");
-  const { withSession } = await load<{ withSession: WithSession }>("session.js");
-  const values = new Map<string, string>();
-  const jar: CookieJar = {
-    get: (name) => values.get(name),
-    set: (name, value) => void values.set(name, value),
-  };
-  Object.assign(globalThis, { nextCookies: jar });
-  const form = new FormData();
-  form.set("user", "ada");
-  await login(form);
-  expect(await withSession(jar, (session) => ({ ...session }))).toEqual({ user: "ada" });
-});
-
-test("the guide's SvelteKit hook keeps a session", async () => {
-  type Event = { request: Request; locals: { session?: RequestSession } };
-  type Handle = (input: { event: Event; resolve: (event: Event) => Response }) => Promise<Response>;
-  const { handle } = await load<{ handle: Handle }>("src/hooks.server.js");
-  const resolve = ({ locals: { session } }: Event): Response => {
-    session?.counter("views").increment();
-    return Response.json({ ...session });
-  };
-  const first = await handle({ event: { request: requestAfter(), locals: {} }, resolve });
-  const second = await handle({ event: { request: requestAfter(first), locals: {} }, resolve });
-  expect(await second.json()).toEqual({ views: 2 });
-});
+test.each(["FETCH", "HONO", "FASTIFY", "NESTJS"])(
+  "the TypeScript of %s.md is that of the examples",
+  (page) => {
+    const examples = sources(".ts", ".tsx").filter(({ path }) => path.startsWith("examples/"));
+    const guide = readFileSync(join(ROOT, `docs/${page}.md`), "utf8");
+    const blocks = [...guide.matchAll(/```tsx?\n\/\/ (\S+)\n([\s\S]*?)```/g)];
+    const differing = blocks.filter(
+      ([, name, code]) =>
+        !examples.some(({ path, text }) => path.endsWith(`/${name}`) && text === code),
+    );
+    expect(blocks).not.toHaveLength(0);
+    expect(differing.map(([, name]) => name)).toEqual([]);
+  },
+);
 
 test("the guide's React Router middleware keeps a session", async () => {
   type Loaded = { context: RouterContextProvider };

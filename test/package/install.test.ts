@@ -3,15 +3,7 @@
  * empty folder outside this checkout. The main job runs there without a warning.
  */
 import { execFile } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -46,7 +38,6 @@ const WANTED = [
   "content-disposition@1.0.1",
 ];
 const MINUTES = 60_000;
-const NEXT_ENV = { ...process.env, NODE_ENV: "production", NEXT_TELEMETRY_DISABLED: "1" };
 
 let folder = "";
 let file = "";
@@ -94,7 +85,7 @@ async function serveTwice(
   const [one, two] = [await freePort(), await freePort()];
   const serve = async (mesh: number, seed: number): Promise<string> => {
     const web = await freePort();
-    const env = { ...NEXT_ENV, MESH_PORT: String(mesh), MESH_SEEDS: `127.0.0.1:${seed}` };
+    const env = { ...process.env, NODE_ENV: "production" };
     const app = new Program("node", argumentsFor({ web, mesh, seed }), { cwd, env });
     onTestFinished(async () => void (await app.stop()));
     const origin = `http://127.0.0.1:${web}`;
@@ -150,61 +141,6 @@ test.concurrent.for(ROUTES)(
     const browser = new Browser();
     await browser.get(one);
     context.expect((await browser.get(two)).text).toMatch(/^2 views/);
-  },
-);
-
-const NEXT_FILES = {
-  "next.config.js": 'export default { serverExternalPackages: ["session-mesh"] };',
-  "app/layout.js": "export default ({ children }) => <html><body>{children}</body></html>;",
-  "app/readyz/route.js": `import "../../session.js";
-    export const GET = async () =>
-      new Response("", { status: (await globalThis.mesh).readiness().ready ? 200 : 503 });`,
-  "app/page.js": `import { cookies } from "next/headers";
-    import { withSession } from "../session.js";
-    import { login } from "./actions.js";
-    export default async () =>
-      <form action={login}><b>{await withSession(await cookies(), ({ user }) => user)}</b></form>;`,
-};
-
-test(
-  "Next builds the guide's app, and two servers share its login and cart",
-  { timeout: 10 * MINUTES },
-  async (context) => {
-    const cwd = await installed("next", [
-      "npm",
-      "install",
-      file,
-      "next@16.5.3",
-      "react@19",
-      "react-dom@19",
-    ]);
-    const guide =
-      /^## Next$.*?^## /ms.exec(readFileSync(join(ROOT, "docs/FETCH.md"), "utf8"))?.[0] ?? "";
-    const files = [...guide.matchAll(/```js\n\/\/ (\S+)\n(.*?)```/gs)].map((match) =>
-      match.slice(1),
-    );
-    for (const [path = "", code = ""] of [...files, ...Object.entries(NEXT_FILES)]) {
-      mkdirSync(join(cwd, dirname(path)), { recursive: true });
-      writeFileSync(join(cwd, path), code);
-    }
-    const next = "node_modules/next/dist/bin/next";
-    await run("node", [next, "build"], { cwd, env: NEXT_ENV });
-    const [one = "", two = ""] = await serveTwice(context, cwd, ({ web }) => [
-      next,
-      "start",
-      "--hostname=127.0.0.1",
-      `--port=${web}`,
-    ]);
-
-    const browser = new Browser();
-    const form = new FormData();
-    form.set(/\$ACTION_ID_\w+/.exec((await browser.get(one)).text)?.[0] ?? "", "");
-    form.set("user", "ann");
-    await browser.get(one, { method: "POST", body: form });
-    expect((await browser.get(two)).text).toContain("<b>ann</b>");
-    await browser.get(`${two}/cart`, { method: "POST", body: "tea" });
-    const cart = await browser.get(`${one}/cart`, { method: "POST", body: "milk" });
-    expect(cart.text).toBe('["tea","milk"]');
   },
 );
 

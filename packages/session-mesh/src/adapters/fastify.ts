@@ -49,7 +49,7 @@ export const meshSession: FastifyPluginCallback<MeshSessionOptions> = (app, opti
   const adapter = new SessionAdapter(mesh, session, "set trustProxy");
   app.decorateRequest("session", null as never);
   app.addHook("onRequest", (request, reply, next) => {
-    if (!adapter.covers(request.originalUrl)) return next();
+    if (!adapter.covers(request.originalUrl ?? request.url)) return next();
     let loading: undefined | Promise<void>;
     try {
       loading = serveSession(adapter, {

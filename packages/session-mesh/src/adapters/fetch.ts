@@ -83,8 +83,15 @@ export interface OpenSession {
 
 type Handle = (session: RequestSession) => unknown;
 
-/** Gives handlers their sessions. Throws a MeshError when an option is wrong. */
-export function meshSession(mesh: Mesh, options: MeshSessionOptions): WithSession {
+/**
+ * Gives handlers their sessions. Throws a MeshError when an option is wrong. If `mesh` is a function,
+ * it is called and the options are checked at the first request, so that a build can load the module.
+ */
+export function meshSession(
+  mesh: Mesh | (() => Mesh | Promise<Mesh>),
+  options: MeshSessionOptions,
+): WithSession {
+  if (typeof mesh === "function") return lazily(async () => meshSession(await mesh(), options));
   const adapter = new SessionAdapter(mesh, options, "set proxy: true");
   const jars = new JarSessions(adapter);
   const withSession = async (source: unknown, handle: Handle): Promise<unknown> => {
@@ -95,6 +102,19 @@ export function meshSession(mesh: Mesh, options: MeshSessionOptions): WithSessio
   };
   return Object.assign(withSession, {
     open: (request: SessionRequest) => open(adapter, request),
+  }) as WithSession;
+}
+
+function lazily(start: () => Promise<WithSession>): WithSession {
+  let started: WithSession | undefined;
+  const get = async (): Promise<WithSession> => {
+    const made = started ?? (await start());
+    return (started ??= made);
+  };
+  const withSession = async (jar: CookieJar, handle: Handle): Promise<unknown> =>
+    (await get())(jar, handle);
+  return Object.assign(withSession, {
+    open: async (request: SessionRequest) => (await get()).open(request),
   }) as WithSession;
 }
 
@@ -127,7 +147,8 @@ async function serve(
 /** Whether all cookies of `response` are in `jar` now. SvelteKit closes its jar after `resolve`. */
 function moveCookies(response: Response, jar: CookieJar | undefined): boolean {
   const cookies = response.headers.getSetCookie();
-  if (!jar) return cookies.length === 0;
+  // Caches keep a permanent redirect, unless it has the Cache-Control of our own response.
+  if (!jar || [301, 308].includes(response.status)) return cookies.length === 0;
   try {
     for (const cookie of cookies) setIn(jar, cookie);
     return true;

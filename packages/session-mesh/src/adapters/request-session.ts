@@ -101,6 +101,9 @@ export type HeadVerdict =
  */
 type Status = "stored" | "new" | "unknown" | "retired";
 
+/** How long a busy peer is waited for where no cookie can make up for it. */
+const SHARE_DEADLINE_MS = 1_000;
+
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 const GONE: CommitOutcome = { status: "gone", acks: 0, degraded: false };
 const UNCHANGED: CommitOutcome = { ...GONE, status: "unchanged" };
@@ -432,7 +435,7 @@ export class Session {
   /** Waits for all peers. Only if one stays behind does the user get the cookie that says so. */
   async #withoutTokens(unshared: Unshared, setCookies: string[]): Promise<HeadVerdict> {
     try {
-      const { degraded } = await awaitAcks(this.#baseline.context, unshared.seq, { acks: "all" });
+      const { degraded } = await this.#share();
       if (degraded || unshared.isCut) {
         const life = {
           isSecure: this.#host.isSecure(),
@@ -500,7 +503,9 @@ export class Session {
 
   /** Waits for all reachable peers, where no version cookie can be set (P5). */
   #share(): Promise<AckResult> {
-    return awaitAcks(this.#baseline.context, unsharedOf(this.#baseline).seq, { acks: "all" });
+    const deadlineMs = Math.max(this.#adapter.mesh.limits.ackDeadlineMs, SHARE_DEADLINE_MS);
+    const { seq } = unsharedOf(this.#baseline);
+    return awaitAcks(this.#baseline.context, seq, { acks: "all", deadlineMs });
   }
 
   /** Whether a change is lost if the client keeps the session cookie that it has. */

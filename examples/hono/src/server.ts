@@ -1,0 +1,44 @@
+import { serve, upgradeWebSocket } from "@hono/node-server";
+import { Hono } from "hono";
+import { createMesh, drainOnSignal } from "session-mesh";
+import { meshSession } from "session-mesh/hono";
+import { WebSocketServer } from "ws";
+
+declare module "session-mesh/hono" {
+  interface SessionData {
+    user: string;
+    views: number;
+  }
+}
+
+const mesh = await createMesh({
+  listen: { host: process.env.MESH_HOST, port: process.env.MESH_PORT ?? 7946 },
+  seeds: process.env.MESH_SEEDS?.split(","),
+  secret: process.env.MESH_SECRET,
+});
+
+const app = new Hono();
+app.get("/readyz", (c) => c.json(mesh.readiness(), mesh.readiness().ready ? 200 : 503));
+app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET ?? "" }));
+
+app.get("/", (c) => {
+  const { session } = c.var;
+  session.counter("views").increment();
+  return c.text(`Hello, ${session.user ?? "stranger"}: ${session.views} views`);
+});
+app.post("/login", async (c) => {
+  const { user } = await c.req.parseBody();
+  await c.var.session.regenerate();
+  c.var.session.user = String(user);
+  return c.redirect("/", 303);
+});
+app.get(
+  "/socket",
+  upgradeWebSocket((c) => ({
+    onOpen: (_, socket) => socket.send(`Hello, ${c.var.session.user ?? "stranger"}`),
+  })),
+);
+
+const websocket = { server: new WebSocketServer({ noServer: true }) };
+const port = Number(process.env.PORT ?? 3000);
+drainOnSignal(mesh, serve({ fetch: app.fetch, port, websocket }));

@@ -1,0 +1,1 @@
+<p>This page is rendered by the build, which starts no node.</p>
