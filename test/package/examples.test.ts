@@ -28,7 +28,7 @@ const scratch = scratchDirectory();
 const folderOf = (name: string): string => join(scratch.path, name);
 
 // The tests mostly wait for the readiness delay.
-vi.setConfig({ maxConcurrency: 7, testTimeout: 6 * MINUTES, hookTimeout: 15 * MINUTES });
+vi.setConfig({ maxConcurrency: 4, testTimeout: 10 * MINUTES, hookTimeout: 15 * MINUTES });
 
 afterAll(() => scratch.remove());
 
@@ -118,8 +118,11 @@ async function startInstances(
       env,
     });
     await apps[i].until("it is ready", () => isReady(origins[i]!), 2 * MINUTES);
+    // On a very busy machine, a node gives up on its seeds and is ready alone for a while.
+    const isAlone = (): boolean => /runs alone(?!.*No longer alone)/s.test(apps[i]!.output);
+    if (apps.length > 1) await apps[i].until("it has joined", () => !isAlone(), 2 * MINUTES);
   };
-  await Promise.all([0, 1, 2].map(start));
+  for (const i of [0, 1, 2]) await start(i);
   const restartAll = async (): Promise<void> => {
     for (const i of [0, 1, 2]) {
       const app = apps[i]!;

@@ -12,6 +12,7 @@ import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } f
 import { deriveNamingKeys } from "./naming-keys.js";
 import { falseSecrets } from "./settings/false-secrets.js";
 import { seedsNamingSelf } from "./settings/own-name.js";
+import { awaitSiblings } from "./shutdown/worker-handover.js";
 import { openDevelopmentStorage } from "./storage/development-storage.js";
 import { type Clock, systemClock } from "./timers.js";
 import { createCredentials } from "./transports/handshake.js";
@@ -28,6 +29,7 @@ const HOST_NAME_LENGTH_MAX = 48;
 
 /**
  * Starts a node. Resolves when it listens; joining goes on behind, see {@link Mesh.readiness}.
+ * A worker of PM2 or node:cluster first joins the other workers.
  * Rejects with a MeshError that names the remedy; nothing is open then.
  */
 export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
@@ -47,6 +49,7 @@ export async function createMeshOn(clock: Clock, options: MeshOptions): Promise<
     await mesh.start();
     // A network in memory belongs to a test, which no operator looks for.
     if (!checked.transport?.isLoopback) control.open(controlHandler(mesh));
+    if (worker?.hasSiblings) await awaitSiblings(mesh);
     return mesh;
   } catch (error) {
     worker?.server.close();

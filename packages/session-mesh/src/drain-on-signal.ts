@@ -13,7 +13,6 @@
  * Exit 0 means that every node that stays has confirmed all that was held here; where none stays, that
  * it is on this node's disk, or that there was nothing to hold. A second signal exits at once.
  */
-import cluster from "node:cluster";
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "./mesh.js";
 import { meshError } from "./mesh-error.js";
@@ -22,6 +21,7 @@ import { requireOptions } from "./required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";
 import { FrameworkServers } from "./shutdown/framework-servers.js";
 import { OtherListeners, ours } from "./shutdown/other-listeners.js";
+import { awaitSuccessor } from "./shutdown/worker-handover.js";
 import { logLine } from "./log-lines.js";
 
 /** A server to drain that is not a single HTTP server, such as a Redis port. */
@@ -59,10 +59,6 @@ const DEADLINE_MS: Millis = 25_000;
 
 /** The share of the deadline that is reserved for the mesh if requests do not finish. */
 const MESH_SHARE = 0.2;
-
-/** How long a lone worker waits for the one that replaces it, and how often it looks. */
-const SUCCESSOR_DEADLINE_MS: Millis = 5_000;
-const POLL_MS: Millis = 25;
 
 /** How long other listeners of the signal may go on after the handover. */
 const LISTENERS_GRACE_MS: Millis = 2_000;
@@ -158,15 +154,11 @@ async function leave(
   const leftMs = (): Millis => Math.max(0, endsAtMs - performance.now());
   const forRequestsMs = (): Millis => Math.max(0, leftMs() - options.deadlineMs * MESH_SHARE);
   mesh.startLeaving();
-  if (cluster.isWorker)
-    await awaitSuccessor(mesh, (forRequestsMs() - options.readinessDelayMs) / 2);
+  await awaitSuccessor(mesh, () => hasLivePeers(mesh), forRequestsMs() - options.readinessDelayMs);
   if (hasLivePeers(mesh)) {
     await sleep(options.readinessDelayMs / 2);
     closer.announce();
     await sleep(options.readinessDelayMs / 2);
-  } else {
-    // The other listeners are called after this one, and only then are they held.
-    await sleep(0);
   }
   const hooks = others.release((error) =>
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
@@ -176,14 +168,6 @@ async function leave(
   if (line !== undefined) say(line);
   await others.finish(Math.min(LISTENERS_GRACE_MS, leftMs()));
   return isSafe ? others.exitCode : 1;
-}
-
-/** `pm2 reload` signals a worker as soon as the next one listens, which may not have linked yet. */
-async function awaitSuccessor(mesh: Mesh, deadlineMs: Millis): Promise<void> {
-  const { hot, cold } = mesh.health().sessions;
-  if (hot + cold === 0) return;
-  const endsAtMs = performance.now() + Math.min(SUCCESSOR_DEADLINE_MS, deadlineMs);
-  while (mesh.isAlive && !hasLivePeers(mesh) && performance.now() < endsAtMs) await sleep(POLL_MS);
 }
 
 function within(deadlineMs: Millis, work: Promise<void>): Promise<void> {

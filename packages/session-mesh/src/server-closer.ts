@@ -92,8 +92,9 @@ export class ServerCloser {
     if (this.#isAnnounced) endConnectionWith(response);
   };
 
-  /** Upgraded sockets included. */
-  #connectionCount(): Promise<number> {
+  /** Upgraded sockets included. Bun does not count connections, so there it counts responses. */
+  #connectionCount(): Promise<number> | number {
+    if (typeof this.#server.getConnections !== "function") return this.#active.size;
     return new Promise((resolve) => {
       this.#server.getConnections((_error, count) => resolve(count ?? 0));
     });

@@ -31,6 +31,7 @@ type OwnPlace = Extract<CheckedOptions["listen"], { readonly port: number }>;
 /** The port that a worker took. */
 export interface WorkerPort {
   readonly server: Server;
+  readonly hasSiblings: boolean;
   /** The options, with this worker's port, address, name and seeds. */
   readonly options: CheckedOptions;
 }
@@ -55,7 +56,8 @@ export async function takeWorkerPort(options: CheckedOptions): Promise<WorkerPor
   if (stranger !== undefined) {
     log(`[session-mesh] ${logLine("SM_WORKER_PORT_MOVED", { taken: stranger, port })}`);
   }
-  return { server, options: placedAt(port, options, held("sibling")) };
+  const siblings = held("sibling");
+  return { server, hasSiblings: siblings.length > 0, options: placedAt(port, options, siblings) };
 }
 
 /** Whether PM2 or node:cluster started this process. PM2 sets `pm_id` in both of its modes. */
