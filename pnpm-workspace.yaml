@@ -43,6 +43,7 @@ catalog:
   csrf-sync: 4.2.1
   esbuild: 0.28.2
   express: 5.3.0
+  express-openid-connect: 3.4.0
   express-session: 1.19.0
   express4: npm:express@4.22.3
   fast-check: 4.10.2

@@ -94,6 +94,27 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
     tests: ["packages/session-mesh/src/adapters/hold-response.test.ts"],
   },
   {
+    name: "cookies are added to headers that the app uses again",
+    file: "packages/session-mesh/src/adapters/fetch-response.ts",
+    find: "new Headers(response.headers)",
+    replace: "response.headers",
+    tests: ["test/fetch/own-cookies.test.ts"],
+  },
+  {
+    name: "a server action sets a version cookie although all nodes have its write",
+    file: "packages/session-mesh/src/adapters/cookie-jar.ts",
+    find: "avoidsTokens = true",
+    replace: "avoidsTokens = false",
+    tests: ["test/fetch/jar.test.ts"],
+  },
+  {
+    name: "MeshStore treats every key as a session",
+    file: "packages/session-mesh/src/express-session/reusable-keys.ts",
+    find: "this.#settings.isReusable(key)",
+    replace: "false",
+    tests: ["test/express-session/openid-logout.test.ts"],
+  },
+  {
     name: "a thrown redirect loses its session cookie",
     file: "packages/session-mesh/src/adapters/fetch.ts",
     find: "if (isResponse(thrown))",
