@@ -6,7 +6,8 @@ import { kitCopies } from "./tidy/kit-copies.js";
 import * as rules from "./tidy/rules.js";
 import { ROOT, sources } from "./tidy/sources.js";
 
-const code = sources(".ts", ".tsx");
+// The examples follow the conventions of their frameworks.
+const code = sources(".ts", ".tsx").filter(({ path }) => !path.startsWith("examples/"));
 
 /** Files that something other than an import starts: package exports and binaries. */
 const ENTRIES = new Set([

@@ -1,0 +1,31 @@
+// An app without a server to pass in, and with shutdown hooks of its own. Arguments: a seed, a hook.
+import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createMesh, drainOnSignal } from "session-mesh";
+
+const HOOKS = {
+  "only closes its server": () => server.close(),
+  "exits at once": () => process.exit(143),
+  "sends the signal again": (signal) => process.off(signal, hook).kill(process.pid, signal),
+  "exits with a failure": () => setTimeout(() => process.exit(3), 300),
+  throws() {
+    throw new Error("the hook's own");
+  },
+};
+
+function hook(signal) {
+  console.log("hook, port open:", server.listening);
+  HOOKS[process.argv[3]](signal);
+}
+
+const mesh = await createMesh({ seeds: [process.argv[2]], log() {} });
+const server = createServer((_, res) => res.end()).listen(0, "127.0.0.1");
+process.on("SIGTERM", hook);
+drainOnSignal(mesh, { readinessDelayMs: 200 });
+process.once("SIGTERM", () => console.log("later hook"));
+process.on("SIGTERM", console.error);
+process.on("exit", () => console.log("drained:", mesh.status().isDraining));
+await mesh.sessions.create().commit({ acks: 0 });
+while (!mesh.readiness().ready || !mesh.sessions.hasPeers) await sleep(20);
+process.off("SIGTERM", console.error);
+console.log("ready");
