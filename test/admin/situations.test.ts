@@ -168,12 +168,15 @@ async function untilHealthy(): Promise<void> {
 
 async function expectOnPage(pattern: RegExp): Promise<void> {
   // Without Chromium, its helper has said that the page is left out.
-  const page = await chromium?.newPage();
+  const page = await chromium?.newPage({ viewport: { width: 1_440, height: 900 } });
   if (!page) return;
   whenOver(() => page.close());
   await page.goto(`${cluster.admin("a")}/visualizer/#live`);
   const text = async () => (await page.locator(".sentence, .alarms li").allInnerTexts()).join("\n");
   await expect.poll(text, SOON).toMatch(pattern);
+  const lowestNode = `Math.max(...[...document.querySelectorAll(".node")].map((node) => node.getBoundingClientRect().bottom))`;
+  const timeBar = await page.getByRole("navigation", { name: "Time" }).boundingBox();
+  expect(await page.evaluate(lowestNode)).toBeLessThan(timeBar!.y);
   await page.close();
 }
 

@@ -102,7 +102,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.getByText(/1 of n3/).waitFor();
     for (const node of ["n1", "n3", "n4"]) {
       await page.getByRole("button", { name: `${node}, ` }).click();
-      await page.getByRole("button", { name: "Kill" }).click();
+      await page.getByRole("button", { name: "Kill", exact: true }).click();
     }
     await page.getByText("All nodes are down").waitFor();
     await page.getByText("no node runs").waitFor();
