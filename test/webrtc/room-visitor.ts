@@ -7,10 +7,10 @@ import wrtc from "@roamhq/wrtc";
 import { lendTransport, type Port } from "session-mesh/browser";
 import { createWebRtcTransport } from "session-mesh/webrtc";
 import { WebSocket } from "ws";
-import { hallAtNode } from "../../apps/visualizer/src/room/halls.js";
+import { hallAtNode } from "../../apps/visualizer/src/room/channels.js";
 import { meetIn } from "../../apps/visualizer/src/room/meeting.js";
 import { passOf, type Room } from "../../apps/visualizer/src/room/pass.js";
-import { RoomDesk } from "../../apps/visualizer/src/room/room-desk.js";
+import { RoomDesk } from "../../apps/visualizer/src/room/room-host.js";
 import { whenOver } from "../kit/cleanup.js";
 
 const FRAME_BYTES_MAX = 1_048_576 + 16;

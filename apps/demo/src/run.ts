@@ -6,7 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { Auditor } from "./auditor.js";
 import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
 import { Cluster } from "./cluster.js";
-import { ControlRoom } from "./control/control-room.js";
+import { ControlRoom } from "./control/control-server.js";
 import type { DemoOptions } from "./options.js";
 import { isEnoughApart, type Verdict, verdicts } from "./outcome/promises.js";
 import { type Report, reportOf } from "./outcome/report.js";

@@ -5,10 +5,10 @@ import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { failureSite } from "./model/failure-site.js";
 import type { SessionPicture } from "./model/picture.js";
 import { firstHeld } from "./model/session-scene.js";
-import type { Stage } from "./stage.js";
-import type { Theatre } from "./theatre.js";
+import type { Stage } from "./player.js";
+import type { Theatre } from "./launcher.js";
 import { Headline, Stories } from "./views/headline.js";
-import { type Chapter, chapterOf } from "./views/invitation.js";
+import { type Chapter, chapterOf } from "./views/chapter.js";
 import { Matrix } from "./views/matrix.js";
 import { Members } from "./views/members.js";
 import { MeshPanel } from "./views/mesh-panel.js";
@@ -19,7 +19,7 @@ import { listenToKeys } from "./views/shortcuts.js";
 import { around, facing } from "./views/side-by-side.js";
 import { Timeline } from "./views/timeline.js";
 import { TopBar } from "./views/top-bar.js";
-import { Transport } from "./views/transport.js";
+import { Transport } from "./views/time-bar.js";
 import { Violation, violationOf } from "./views/violation.js";
 
 /** As in the style sheets. */

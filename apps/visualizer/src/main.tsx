@@ -13,7 +13,7 @@ import "./style/mesh.css";
 import "./style/session.css";
 import "./style/timeline.css";
 import "./style/violation.css";
-import { Theatre } from "./theatre.js";
+import { Theatre } from "./launcher.js";
 import { followTheme } from "./views/theme.js";
 
 const root = document.getElementById("app") as HTMLElement;

@@ -17,7 +17,7 @@ import type { Reaper } from "./reaper.js";
 import { MANAGER_TITLES, type ManagerName } from "./session-managers.js";
 import { Site } from "./site.js";
 import { playStoryline } from "./storyline.js";
-import { Streets } from "./streets.js";
+import { Streets } from "./routes.js";
 
 /** The result of a run. */
 export interface Outcome extends Compared {

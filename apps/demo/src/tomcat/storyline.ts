@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Tally } from "../outcome/tally.js";
-import type { Streets } from "./streets.js";
+import type { Streets } from "./routes.js";
 import type { Place, Site } from "./site.js";
 
 /** The dependencies of the storyline. */

@@ -14,7 +14,7 @@ import { browserCrypto, createCredentials, Links, type Transport } from "session
 import type { CopyLook, Deed } from "../sources/source.js";
 import type { NodeStatus } from "../model/health.js";
 import type { Pass } from "./pass.js";
-import type { Decision } from "./paths.js";
+import type { Decision } from "./cuts.js";
 
 export type Word =
   | { readonly say: "status"; readonly status: NodeStatus; readonly decision: Decision }

@@ -1,6 +1,6 @@
 /** The worker's shell: what the page asks goes to the desk of its room. */
-import { RoomDesk } from "./room-desk.js";
-import type { Answer, Ask } from "./talk.js";
+import { RoomDesk } from "./room-host.js";
+import type { Answer, Ask } from "./messages.js";
 
 let desk: RoomDesk | undefined;
 let isStarted: Promise<void> | undefined;

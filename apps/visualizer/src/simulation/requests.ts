@@ -4,7 +4,7 @@
  */
 import { diff, type JsonValue, type SessionId } from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
-import type { Witness } from "./witness.js";
+import type { Witness } from "./promise-checker.js";
 
 /** Changes the plain data of a session in place. */
 export type Change = (value: Record<string, JsonValue>) => void;

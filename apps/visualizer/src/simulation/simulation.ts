@@ -14,10 +14,10 @@ import type { Batch, CopyLook, Deed } from "../sources/source.js";
 import { lookAt } from "./copies.js";
 import type { DatedDeed, Plan } from "./plan.js";
 import { Requests } from "./requests.js";
-import { Roamers } from "./roamers.js";
+import { Roamers } from "./simulated-users.js";
 import { SessionNames } from "./session-names.js";
-import { Witness } from "./witness.js";
-import { cutBetween, mendBetween, part } from "./wires.js";
+import { Witness } from "./promise-checker.js";
+import { cutBetween, mendBetween, part } from "./cuts.js";
 import { NODES_MAX, slow, worldOf } from "./world.js";
 
 /** A deployed node is away for so long. */

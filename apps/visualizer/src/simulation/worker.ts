@@ -1,6 +1,6 @@
 /** The worker's entry point: forwards messages between the page and the desk. */
-import { Desk } from "./desk.js";
-import type { Ask } from "./talk.js";
+import { Desk } from "./simulation-host.js";
+import type { Ask } from "./messages.js";
 
 const desk = new Desk(
   (answer) => postMessage(answer),

@@ -10,9 +10,9 @@ import { nameTab } from "../room/names.js";
 import { passOf, type Room } from "../room/pass.js";
 import { addressOfRoom } from "../room/room-address.js";
 import { shortOf } from "../room/shown-names.js";
-import { hallAtNode, hallOfTabs } from "../room/halls.js";
+import { hallAtNode, hallOfTabs } from "../room/channels.js";
 import { meetIn } from "../room/meeting.js";
-import type { Answer, Ask } from "../room/talk.js";
+import type { Answer, Ask } from "../room/messages.js";
 import type { Batch, CopyLook, Deed, Source } from "./source.js";
 
 const DEEDS: readonly Deed["do"][] = [

@@ -5,7 +5,7 @@ import type { Millis } from "@session-mesh/core";
 import { type DatedDeed, JOINED_MS, type Plan } from "../simulation/plan.js";
 import { BUILD } from "../build.js";
 import { addressOf } from "../simulation/run-address.js";
-import type { Answer, Ask } from "../simulation/talk.js";
+import type { Answer, Ask } from "../simulation/messages.js";
 import type { Batch, CopyLook, Deed, Source } from "./source.js";
 
 const DEEDS: readonly Deed["do"][] = [

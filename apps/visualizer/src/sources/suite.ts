@@ -1,7 +1,7 @@
 /**
  * A run of the suite, made again in this page: what `npm run sim` saw, without a file.
  */
-import type { Answer, Ask } from "../simulation/talk.js";
+import type { Answer, Ask } from "../simulation/messages.js";
 import type { Recording } from "./recording.js";
 import type { SuiteRun } from "./suite-address.js";
 

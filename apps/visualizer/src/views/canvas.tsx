@@ -2,7 +2,7 @@
  * A canvas that is sharp on every screen and is drawn at most once a frame.
  */
 import { useEffect, useRef } from "preact/hooks";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import type { Theme } from "./colours.js";
 import type { Size } from "./mesh-layout.js";
 

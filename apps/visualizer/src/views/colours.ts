@@ -1,6 +1,6 @@
 /** One colour while nodes agree, and a fixed colour for each side while they do not. */
 import type { Picture, SessionPicture } from "../model/picture.js";
-import { sidesOf } from "./invitation.js";
+import { sidesOf } from "./chapter.js";
 
 /** Blue and orange come first: they stay apart with the common kinds of colour blindness. */
 const HUES = [245, 60, 330, 110, 20, 290, 200, 85, 355, 135, 265, 40];

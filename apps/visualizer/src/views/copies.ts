@@ -5,7 +5,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 
 /** How many values are remembered; the oldest goes first. */
 const SEEN_MAX = 500;

@@ -1,6 +1,6 @@
 /** The headline of a cluster that the visitor controls: what is true now, and what to try next. */
 import type { Picture, SessionPicture } from "../model/picture.js";
-import type { Chapter } from "./invitation.js";
+import type { Chapter } from "./chapter.js";
 import { BOTH_STAY, LAWS } from "./laws.js";
 
 interface Subject {

@@ -3,7 +3,7 @@
  */
 import { useMemo, useRef, useState } from "preact/hooks";
 import type { Picture, SessionPicture } from "../model/picture.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { Canvas, type Paper } from "./canvas.js";
 import { MatrixDrawing } from "./matrix-drawing.js";
 import { layoutOf, type MatrixLayout, rowAt } from "./matrix-layout.js";

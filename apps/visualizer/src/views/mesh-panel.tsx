@@ -1,7 +1,7 @@
 /** The mesh with what the visitor may do to all of it. */
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { colouredSides } from "./colours.js";
-import { isApart } from "./invitation.js";
+import { isApart } from "./chapter.js";
 import { Mesh } from "./mesh.js";
 
 /** In characters. A longer list of names is replaced by a count. */

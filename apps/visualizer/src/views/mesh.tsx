@@ -5,10 +5,10 @@
 import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../model/failure-site.js";
 import type { LinkPicture, NodePicture, Picture } from "../model/picture.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { Canvas } from "./canvas.js";
 import { colouredSides, nodeColours } from "./colours.js";
-import { isCutLink } from "./invitation.js";
+import { isCutLink } from "./chapter.js";
 import { MeshDrawing } from "./mesh-drawing.js";
 import { lineAround, linkAt, linksAcross, type Point, ringOf, type Size } from "./mesh-layout.js";
 import { NodeClock } from "./node-clock.js";

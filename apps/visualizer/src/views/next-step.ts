@@ -1,6 +1,6 @@
 /** Moves the focus along the guided steps: cut, write on one side, write on the other, heal. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { Chapter } from "./invitation.js";
+import type { Chapter } from "./chapter.js";
 
 const ADD = ".edit:enabled .add";
 

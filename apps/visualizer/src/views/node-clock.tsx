@@ -1,5 +1,5 @@
 /** A node's own clock, for runs in which one is wrong. */
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { clockText } from "./time.js";
 
 const MINUTE_MS = 60_000;

@@ -5,8 +5,8 @@
 import { useEffect, useRef } from "preact/hooks";
 import type { NodePicture } from "../model/picture.js";
 import type { Deed } from "../sources/source.js";
-import type { Stage } from "../stage.js";
-import { isCutLink } from "./invitation.js";
+import type { Stage } from "../player.js";
+import { isCutLink } from "./chapter.js";
 
 /** Deeds that need nothing but a node, in words, and when they make sense. */
 const NODE_DEEDS: readonly {

@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import type { Series } from "../model/picture.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 
 interface Plot {
   readonly title: string;

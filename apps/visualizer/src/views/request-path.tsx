@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { NodePicture, SessionPicture } from "../model/picture.js";
 import { type Request, requestOf, SETTLED_MS } from "../model/request.js";
 import type { Deed } from "../sources/source.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import "../style/request-path.css";
 
 /** The drawing's own units. */

@@ -1,7 +1,7 @@
 /** Controls that simulate a request on one node: add to the cart, or log out. */
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 
 /** What is sold here. Nodes begin at different places, so that two sides fill a cart differently. */
 const GOODS = ["tea", "olives", "bread", "figs", "honey", "lemons", "cheese", "plums", "rice"];

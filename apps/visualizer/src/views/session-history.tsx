@@ -1,7 +1,7 @@
 /** A session's history: each write with its node and clock, and each merge with its rule. */
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { MergePicture, SessionPicture } from "../model/picture.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { BOTH_STAY, LAWS } from "./laws.js";
 import { shortName } from "./short-name.js";
 import { clockText, secondsOf } from "./time.js";

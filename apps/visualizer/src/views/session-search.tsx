@@ -1,7 +1,7 @@
 /** Finds the sessions of a support request on every node. */
 import { useRef, useState } from "preact/hooks";
 import type { Lookup, Query } from "../sources/lookup.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 
 interface Properties {
   readonly stage: Stage;

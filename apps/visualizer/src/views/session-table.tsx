@@ -1,6 +1,6 @@
 /** The matrix as a table: which nodes have equal copies of each session. */
 import type { SessionPicture } from "../model/picture.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 
 /** More rows are not read, and would cost the page its pace. */
 const ROWS_MAX = 100;

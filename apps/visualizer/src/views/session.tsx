@@ -3,7 +3,7 @@
  */
 import type { Picture, SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { Attributes } from "./attributes.js";
 import { colouredSides, coloursOf, nodeColours } from "./colours.js";
 import { useCopies } from "./copies.js";

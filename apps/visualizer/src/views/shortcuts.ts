@@ -1,5 +1,5 @@
 /** Keyboard shortcuts. They are off in text fields. */
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 
 /** Begins to listen. Returns how to stop. */
 export function listenToKeys(stage: Stage): () => void {

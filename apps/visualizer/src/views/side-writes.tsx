@@ -2,7 +2,7 @@
 import { useRef } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { type Change, changesBetween, isEqual } from "./changes.js";
 import { colouredSides } from "./colours.js";
 

@@ -1,5 +1,5 @@
 /** The plots, and links to the latest faults, deploys and violations. */
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { Plots } from "./plots.js";
 import { secondsOf } from "./time.js";
 

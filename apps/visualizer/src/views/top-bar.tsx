@@ -1,7 +1,7 @@
 /** The page's name, what it shows and how to share that, and its theme. */
 import { useState } from "preact/hooks";
-import type { Stage } from "../stage.js";
-import type { Theatre } from "../theatre.js";
+import type { Stage } from "../player.js";
+import type { Theatre } from "../launcher.js";
 import { setTheme } from "./theme.js";
 
 const KINDS = {

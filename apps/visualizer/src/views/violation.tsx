@@ -3,7 +3,7 @@ import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
 import { failureSite } from "../model/failure-site.js";
 import type { Mark } from "../model/picture.js";
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { compare } from "./comparison.js";
 import { factText } from "./fact-text.js";
 import { promiseOf } from "./promises.js";

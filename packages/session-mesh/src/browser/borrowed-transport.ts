@@ -8,7 +8,7 @@ import type {
   Dial,
   Transport,
 } from "../transports/transport.js";
-import { type Port, type Report, say } from "./port-talk.js";
+import { type Port, type Report, say } from "./port-messages.js";
 
 /** The transport that is lent at the other end of `port`. */
 export function borrowTransport(port: Port): Transport {

@@ -7,7 +7,7 @@
  */
 export { borrowTransport } from "./borrowed-transport.js";
 export { lendTransport } from "./lent-transport.js";
-export type { Port } from "./port-talk.js";
+export type { Port } from "./port-messages.js";
 export { deriveNamingKeys, type NamingKeys } from "../naming-keys.js";
 export { browserCrypto } from "../transports/browser-crypto.js";
 export { createCredentials, type Credentials } from "../transports/handshake.js";

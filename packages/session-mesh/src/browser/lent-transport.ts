@@ -5,7 +5,7 @@
 import type { Bytes, Millis } from "@session-mesh/core";
 import { after } from "../timers.js";
 import type { Connection, ConnectionListener, Transport } from "../transports/transport.js";
-import { type Order, type Port, say } from "./port-talk.js";
+import { type Order, type Port, say } from "./port-messages.js";
 
 /** How often it is looked whether what waits on a connection has left. */
 const LOOK_MS: Millis = 50;

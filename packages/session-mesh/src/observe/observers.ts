@@ -16,7 +16,7 @@ import { createWebRtcTransport, type WebRtcOptions } from "../webrtc/webrtc-tran
 import { redactedJson } from "./event-redaction.js";
 import { STREAM_BYTES_MAX } from "./event-streams.js";
 import { digestsOf } from "./held-sessions.js";
-import { OfferDesk } from "./offer-desk.js";
+import { OfferDesk } from "./offer-relay.js";
 import { createOfferHandler, type OfferHandler } from "./offer-handler.js";
 import { VERSION } from "./version.js";
 

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { errorMessage, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
-import type { OfferDesk } from "./offer-desk.js";
+import type { OfferDesk } from "./offer-relay.js";
 
 /** Answers a request of an observer. */
 export type OfferHandler = (request: IncomingMessage, response: ServerResponse) => void;

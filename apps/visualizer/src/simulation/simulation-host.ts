@@ -6,7 +6,7 @@
 import type { Millis } from "@session-mesh/core";
 import { Simulation } from "./simulation.js";
 import { factsOfSeed } from "./suite.js";
-import type { Answer, Ask } from "./talk.js";
+import type { Answer, Ask } from "./messages.js";
 
 /** The processor time that one frame may take. */
 const FRAME_COST_MS_MAX: Millis = 12;

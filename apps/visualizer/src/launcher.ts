@@ -13,7 +13,7 @@ import { replay } from "./sources/replay.js";
 import { simulated } from "./sources/simulated.js";
 import { suiteRecording } from "./sources/suite.js";
 import type { SuiteRun } from "./sources/suite-address.js";
-import { type Play, Stage } from "./stage.js";
+import { type Play, Stage } from "./player.js";
 import { planOf, type Story } from "./stories/story.js";
 import { themeOfPage } from "./views/theme.js";
 

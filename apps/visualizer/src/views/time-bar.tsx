@@ -1,5 +1,5 @@
 /** Time in the visitor's hand: pause, step, slow down, scrub, and jump to what matters. */
-import type { Stage } from "../stage.js";
+import type { Stage } from "../player.js";
 import { Canvas, type Paper } from "./canvas.js";
 import { secondsOf } from "./time.js";
 

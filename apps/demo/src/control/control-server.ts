@@ -15,7 +15,7 @@ import { PageFiles } from "session-mesh/admin";
 import type { AdminSettings } from "../app-process.js";
 import type { Cluster } from "../cluster.js";
 import { listenFrom } from "../free-port.js";
-import { type Deed, DeedRefused, doDeed } from "./deeds.js";
+import { type Deed, DeedRefused, doDeed } from "./actions.js";
 
 const PORT = 8090;
 const DEED_BYTES_MAX = 4_096;

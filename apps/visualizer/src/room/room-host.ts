@@ -6,11 +6,11 @@ import { borrowTransport } from "session-mesh/browser";
 import type { CopyLook, Deed } from "../sources/source.js";
 import type { NodeStatus } from "../model/health.js";
 import { beginning } from "../sources/watched-node.js";
-import { GuestList } from "./guest-list.js";
+import { GuestList } from "./shown-nodes.js";
 import { Neighbours, type Word } from "./neighbours.js";
-import { type Decision, Paths } from "./paths.js";
+import { type Decision, Paths } from "./cuts.js";
 import { RoomNode } from "./room-node.js";
-import type { Answer, Ask } from "./talk.js";
+import type { Answer, Ask } from "./messages.js";
 import { Visits } from "./visits.js";
 
 /** A neighbour that says nothing of a session by then is taken to be away; one that left, at once. */

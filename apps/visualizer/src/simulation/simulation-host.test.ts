@@ -1,9 +1,9 @@
 import { runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import type { Fact } from "../model/fact.js";
-import { Desk } from "./desk.js";
+import { Desk } from "./simulation-host.js";
 import { JOINED_MS } from "./plan.js";
-import type { Answer } from "./talk.js";
+import type { Answer } from "./messages.js";
 
 const OPEN = { ask: "open", plan: { nodes: 3, seed: 1, deeds: [] }, atMs: JOINED_MS } as const;
 
