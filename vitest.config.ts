@@ -7,7 +7,7 @@ const DETERMINISTIC = [
   "packages/core/src/**/*.test.ts",
   "packages/sim/src/**/*.test.ts",
   "test/simulation/**/*.test.ts",
-  "test/visualizer/{witness,metrics}.test.ts",
+  "test/visualizer/{promise-checker,metrics}.test.ts",
   "test/token/{freshness,read-your-writes.property}.test.ts",
 ];
 

@@ -21,11 +21,11 @@ async function startDemo() {
   const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
   const faults: string[] = [];
   page.on("pageerror", (error) => faults.push(String(error)));
-  const act = async (deed: object): Promise<void> => {
+  const act = async (action: object): Promise<void> => {
     const request = {
       method: "POST",
       headers: { authorization: `Bearer ${key}` },
-      body: JSON.stringify(deed),
+      body: JSON.stringify(action),
     };
     expect((await fetch(new URL("/deeds", address), request)).status).toBe(204);
   };

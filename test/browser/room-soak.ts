@@ -32,7 +32,7 @@ export const TABS_MAX = 5;
 /** For a machine that is busy with other tests. */
 const PATIENCE_MS: Millis = 90_000;
 
-const DEEDS = ["open", "open", "close", "write", "write", "write", "mute", "log out"] as const;
+const ACTIONS = ["open", "open", "close", "write", "write", "write", "mute", "log out"] as const;
 
 /** What every session of a room has from its beginning. */
 export const AT_FIRST = "user=Ada";
@@ -83,8 +83,8 @@ async function play(tabs: Page[], open: () => Promise<Page>, { seed, forMs }: So
   const done: Record<string, number> = {};
   const endsAtMs = performance.now() + forMs;
   while (performance.now() < endsAtMs) {
-    const deed = prng.pick(DEEDS);
-    if (await act(deed, prng.pick(tabs), { tabs, open })) done[deed] = (done[deed] ?? 0) + 1;
+    const action = prng.pick(ACTIONS);
+    if (await act(action, prng.pick(tabs), { tabs, open })) done[action] = (done[action] ?? 0) + 1;
     // Some do the next thing at once, some when all have heard of the last.
     await tabs[0]?.waitForTimeout(prng.range(0, 1_500));
   }
@@ -93,11 +93,11 @@ async function play(tabs: Page[], open: () => Promise<Page>, { seed, forMs }: So
 
 /** False where it cannot be done now. */
 async function act(
-  deed: (typeof DEEDS)[number],
+  action: (typeof ACTIONS)[number],
   tab: Page,
   { tabs, open }: { readonly tabs: Page[]; readonly open: () => Promise<Page> },
 ): Promise<boolean> {
-  switch (deed) {
+  switch (action) {
     case "open":
       if (tabs.length === TABS_MAX) return false;
       tabs.push(await open());

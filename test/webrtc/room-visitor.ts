@@ -7,10 +7,10 @@ import wrtc from "@roamhq/wrtc";
 import { lendTransport, type Port } from "session-mesh/browser";
 import { createWebRtcTransport } from "session-mesh/webrtc";
 import { WebSocket } from "ws";
-import { hallAtNode } from "../../apps/visualizer/src/room/channels.js";
+import { channelAtNode } from "../../apps/visualizer/src/room/channels.js";
 import { meetIn } from "../../apps/visualizer/src/room/meeting.js";
 import { passOf, type Room } from "../../apps/visualizer/src/room/pass.js";
-import { RoomDesk } from "../../apps/visualizer/src/room/room-host.js";
+import { RoomHost } from "../../apps/visualizer/src/room/room-host.js";
 import { whenOver } from "../kit/cleanup.js";
 
 const FRAME_BYTES_MAX = 1_048_576 + 16;
@@ -19,11 +19,11 @@ const FRAME_BYTES_MAX = 1_048_576 + 16;
 export async function enterRoom(
   name: string,
   room: Room & { readonly via: string },
-): Promise<RoomDesk> {
+): Promise<RoomHost> {
   // Node 20 has none of its own.
   Object.assign(globalThis, { WebSocket });
   const pass = passOf(room);
-  const meeting = meetIn(hallAtNode(room.via, pass.meeting), (address) => desk.met(address));
+  const meeting = meetIn(channelAtNode(room.via, pass.meeting), (address) => host.met(address));
   const lend = (end: string): Port => {
     const signalling = meeting.createEnd(end);
     const transport = createWebRtcTransport({ signalling, wrtc, frameBytesMax: FRAME_BYTES_MAX });
@@ -36,10 +36,10 @@ export async function enterRoom(
     return port2 as unknown as Port;
   };
   const ports = { mesh: lend(name), beside: lend(`${name} beside`) };
-  const desk = new RoomDesk({ ask: "enter", pass, name, ...ports }, (answer) => {
+  const host = new RoomHost({ ask: "enter", pass, name, ...ports }, (answer) => {
     if (answer.answer === "announce") meeting.announce(answer.address);
   });
   whenOver(() => meeting.leave());
-  await desk.start();
-  return desk;
+  await host.start();
+  return host;
 }

@@ -6,7 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { Auditor } from "./auditor.js";
 import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
 import { Cluster } from "./cluster.js";
-import { ControlRoom } from "./control/control-server.js";
+import { ControlServer } from "./control/control-server.js";
 import type { DemoOptions } from "./options.js";
 import { isEnoughApart, type Verdict, verdicts } from "./outcome/promises.js";
 import { type Report, reportOf } from "./outcome/report.js";
@@ -46,7 +46,7 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   const balancer = new Balancer();
   const { nodes, sabotage } = options;
   const size = { ...options, hasJoins: true };
-  const controlRoom = new ControlRoom();
+  const controlRoom = new ControlServer();
   const admin = await controlRoom.listen(options.isRevealing);
   const log = (line: string): void => terminal.say(`  | ${line}`);
   const cluster = new Cluster({ nodes, sabotage, balancer, admin, log });
@@ -130,7 +130,7 @@ function printUrls(
     balancer,
     cluster,
     controlRoom,
-  }: { balancer: Balancer; cluster: Cluster; controlRoom: ControlRoom },
+  }: { balancer: Balancer; cluster: Cluster; controlRoom: ControlServer },
 ): void {
   terminal.print("");
   terminal.print(`The shop stays open at ${balancer.url} (through the balancer); directly:`);

@@ -5,8 +5,8 @@ import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { failureSite } from "./model/failure-site.js";
 import type { SessionPicture } from "./model/picture.js";
 import { firstHeld } from "./model/session-scene.js";
-import type { Stage } from "./player.js";
-import type { Theatre } from "./launcher.js";
+import type { Player } from "./player.js";
+import type { Launcher } from "./launcher.js";
 import { Headline, Stories } from "./views/headline.js";
 import { type Chapter, chapterOf } from "./views/chapter.js";
 import { Matrix } from "./views/matrix.js";
@@ -19,21 +19,21 @@ import { listenToKeys } from "./views/shortcuts.js";
 import { around, facing } from "./views/side-by-side.js";
 import { Timeline } from "./views/timeline.js";
 import { TopBar } from "./views/top-bar.js";
-import { Transport } from "./views/time-bar.js";
+import { TimeBar } from "./views/time-bar.js";
 import { Violation, violationOf } from "./views/violation.js";
 
 /** As in the style sheets. */
 const PHONE_WIDTH_MAX = 860;
 
 interface Properties {
-  readonly stage: Stage;
-  readonly theatre: Theatre;
+  readonly player: Player;
+  readonly launcher: Launcher;
 }
 
-export function App({ stage, theatre }: Properties): preact.JSX.Element {
+export function App({ player, launcher }: Properties): preact.JSX.Element {
   const [, redraw] = useReducer((count: number) => count + 1, 0);
-  useEffect(() => stage.onTell(() => redraw(undefined)), [stage]);
-  useEffect(() => listenToKeys(stage), [stage]);
+  useEffect(() => player.onTell(() => redraw(undefined)), [player]);
+  useEffect(() => listenToKeys(player), [player]);
   const [chosen, open] = useState<string>();
   const [columns, show] = useState<readonly string[]>([]);
   const chapter = useRef<Chapter>("whole");
@@ -41,20 +41,20 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   const followed = useRef("");
   const lastSeen = useRef<SessionPicture | undefined>(undefined);
 
-  const { picture, story } = stage;
+  const { picture, story } = player;
   // One that ends is still shown for a while, so that its end is seen.
-  const isKept = stage.live ? followed.current !== "" : picture.sessions.has(followed.current);
+  const isKept = player.live ? followed.current !== "" : picture.sessions.has(followed.current);
   if (!isKept) followed.current = firstHeld(picture) ?? "";
-  const told = story?.session && stage.hashOf(story.session);
-  const violation = violationOf(stage);
+  const told = story?.session && player.hashOf(story.session);
+  const violation = violationOf(player);
   const broken = violation && failureSite({ detail: violation.text }).session;
   const id = chosen ?? told ?? broken ?? followed.current;
   // On a live page it stays open until the operator chooses another.
-  const ended = stage.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
+  const ended = player.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
   const session = picture.sessions.get(id) ?? ended;
   lastSeen.current = session;
   const there = columns.filter((node) => picture.nodes.has(node));
-  faced.current = facing(picture, faced.current, stage.source.ownNode);
+  faced.current = facing(picture, faced.current, player.source.ownNode);
   const likely = violation ? around(violation, picture) : faced.current;
   // A phone has room for two columns: one for each side of a cut.
   const untilChosen =
@@ -62,8 +62,8 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   const nodes = there.length > 0 ? there : untilChosen;
   chapter.current = chapterOf(picture, session, chapter.current);
   const running = nodes.filter((node) => picture.nodes.get(node)?.state !== "down");
-  const isInviting = chapter.current === "whole" && !story && !stage.source.ownNode;
-  if (stage.source.kind === "simulated" && picture.nodes.size === 0 && !stage.isPast) {
+  const isInviting = chapter.current === "whole" && !story && !player.source.ownNode;
+  if (player.source.kind === "simulated" && picture.nodes.size === 0 && !player.isPast) {
     return (
       <p class="wait" role="status">
         Starting a simulated cluster in this page …
@@ -72,23 +72,23 @@ export function App({ stage, theatre }: Properties): preact.JSX.Element {
   }
   return (
     <>
-      <TopBar stage={stage} theatre={theatre} />
-      <Headline stage={stage} chapter={chapter.current} session={session} nodes={running} />
-      <main data-kind={stage.source.kind} data-story={story?.id}>
-        {stage.source.kind === "simulated" && <RequestPath stage={stage} session={session} />}
-        {stage.live && (
-          <Members health={stage.live.health}>
-            <SessionSearch stage={stage} open={open} />
+      <TopBar player={player} launcher={launcher} />
+      <Headline player={player} chapter={chapter.current} session={session} nodes={running} />
+      <main data-kind={player.source.kind} data-story={story?.id}>
+        {player.source.kind === "simulated" && <RequestPath player={player} session={session} />}
+        {player.live && (
+          <Members health={player.live.health}>
+            <SessionSearch player={player} open={open} />
           </Members>
         )}
-        <Stories stage={stage} theatre={theatre} />
-        <Violation stage={stage} />
-        <MeshPanel stage={stage} inviteAround={isInviting ? running[0] : undefined} />
-        <Session stage={stage} session={session} nodes={nodes} show={show} />
-        <Matrix stage={stage} session={id} open={open} />
-        <Timeline stage={stage} />
+        <Stories player={player} launcher={launcher} />
+        <Violation player={player} />
+        <MeshPanel player={player} inviteAround={isInviting ? running[0] : undefined} />
+        <Session player={player} session={session} nodes={nodes} show={show} />
+        <Matrix player={player} session={id} open={open} />
+        <Timeline player={player} />
       </main>
-      <Transport stage={stage} />
+      <TimeBar player={player} />
     </>
   );
 }

@@ -1,14 +1,14 @@
 /** The default scene: one session, and a few users whose requests go to random nodes. */
-import type { DatedDeed } from "./simulation/plan.js";
+import type { DatedAction } from "./simulation/plan.js";
 
 /** When the visitor arrives, in virtual time. */
 export const VISIT_AT_MS = 3_000;
 
-export const FIRST_VISIT: readonly DatedDeed[] = [
+export const FIRST_VISIT: readonly DatedAction[] = [
   {
     atMs: 2_000,
-    deed: { do: "write", node: "n1", session: "ada", patch: { user: "Ada", city: "Paris" } },
+    action: { do: "write", node: "n1", session: "ada", patch: { user: "Ada", city: "Paris" } },
   },
-  { atMs: 2_200, deed: { do: "push", node: "n2", session: "ada", list: "cart", item: "coffee" } },
-  { atMs: 2_400, deed: { do: "users", count: 8 } },
+  { atMs: 2_200, action: { do: "push", node: "n2", session: "ada", list: "cart", item: "coffee" } },
+  { atMs: 2_400, action: { do: "users", count: 8 } },
 ];

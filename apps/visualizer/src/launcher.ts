@@ -1,5 +1,5 @@
 /**
- * Opens whatever can be shown, one at a time: a simulation, a story, a recording, a live cluster.
+ * Opens one source at a time: a simulation, a story, a recording, a live cluster.
  */
 import type { Millis } from "@session-mesh/core";
 import { FIRST_VISIT, VISIT_AT_MS } from "./first-visit.js";
@@ -13,30 +13,30 @@ import { replay } from "./sources/replay.js";
 import { simulated } from "./sources/simulated.js";
 import { suiteRecording } from "./sources/suite.js";
 import type { SuiteRun } from "./sources/suite-address.js";
-import { type Play, Stage } from "./player.js";
+import { type Play, Player } from "./player.js";
 import { planOf, type Story } from "./stories/story.js";
 import { themeOfPage } from "./views/theme.js";
 
-export class Theatre {
-  readonly #show: (stage: Stage) => void;
-  #stage: Stage | undefined;
+export class Launcher {
+  readonly #show: (player: Player) => void;
+  #player: Player | undefined;
 
-  /** `show` puts a stage on the page, in place of the one before. */
-  constructor(show: (stage: Stage) => void) {
+  /** `show` puts a player on the page, in place of the one before. */
+  constructor(show: (player: Player) => void) {
     this.#show = show;
   }
 
   open(play: Play): void {
-    this.#stage?.stop();
-    this.#stage = new Stage(play);
-    this.#stage.setTheme(themeOfPage());
-    this.#stage.start();
-    this.#show(this.#stage);
+    this.#player?.stop();
+    this.#player = new Player(play);
+    this.#player.setTheme(themeOfPage());
+    this.#player.start();
+    this.#show(this.#player);
   }
 
   /** The default scene, for a first visit. */
-  visit(plan: Omit<Plan, "deeds">, atMs: Millis = VISIT_AT_MS): void {
-    this.simulate({ ...plan, deeds: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs));
+  visit(plan: Omit<Plan, "actions">, atMs: Millis = VISIT_AT_MS): void {
+    this.simulate({ ...plan, actions: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs));
   }
 
   tell(story: Story): void {
@@ -47,14 +47,14 @@ export class Theatre {
     const source = simulated(plan, atMs);
     this.open({
       source,
-      deeds: plan.deeds,
+      actions: plan.actions,
       ...told,
-      fork: (fromMs, deeds) => {
+      fork: (fromMs, actions) => {
         const atMs = Math.floor(fromMs);
         const done = planIn(new URL(source.address(atMs) ?? "", window.location.href)).plan;
-        const before = done.deeds.filter((each) => each.atMs <= fromMs);
-        const now = deeds.map((deed) => ({ atMs, deed }));
-        this.simulate({ ...done, deeds: [...before, ...now] }, atMs);
+        const before = done.actions.filter((each) => each.atMs <= fromMs);
+        const now = actions.map((action) => ({ atMs, action }));
+        this.simulate({ ...done, actions: [...before, ...now] }, atMs);
       },
     });
   }
@@ -97,7 +97,7 @@ export class Theatre {
         ((fromMs) => {
           const untilMs = Math.floor(Math.min(fromMs, brokenAtMs - 1));
           const { seed, override, build } = run;
-          const plan = { nodes: 0, seed, suite: { override, untilMs }, deeds: [] };
+          const plan = { nodes: 0, seed, suite: { override, untilMs }, actions: [] };
           this.simulate(plan, untilMs, { madeWith: build });
         }),
     });
@@ -105,6 +105,6 @@ export class Theatre {
 
   /** The page has another theme. */
   repaint(): void {
-    this.#stage?.setTheme(themeOfPage());
+    this.#player?.setTheme(themeOfPage());
   }
 }

@@ -13,19 +13,19 @@ import "./style/mesh.css";
 import "./style/session.css";
 import "./style/timeline.css";
 import "./style/violation.css";
-import { Theatre } from "./launcher.js";
+import { Launcher } from "./launcher.js";
 import { followTheme } from "./views/theme.js";
 
 const root = document.getElementById("app") as HTMLElement;
 let count = 0;
 
-const theatre = new Theatre((stage) => {
+const launcher = new Launcher((player) => {
   count += 1;
-  // The key: what was chosen on the stage before is not on this one.
-  render(<App key={count} stage={stage} theatre={theatre} />, root);
+  // The key: what was chosen on the player before is not on this one.
+  render(<App key={count} player={player} launcher={launcher} />, root);
 });
 
-followTheme(() => theatre.repaint());
+followTheme(() => launcher.repaint());
 
 const storyId = new URLSearchParams(window.location.search).get("story");
 const story = STORIES.find(({ id }) => id === storyId);
@@ -33,18 +33,18 @@ const { plan, atMs, build } = planIn(window.location);
 const suiteRun = suiteRunIn(window.location.search);
 const room = roomIn(window.location);
 const cluster = liveAddress(window.location);
-const isMade = plan.suite !== undefined || plan.deeds.length > 0;
+const isMade = plan.suite !== undefined || plan.actions.length > 0;
 if (room) {
   // The page's address is the invitation to the room.
   window.history.replaceState(null, "", addressOfRoom(room));
-  void theatre.enter(room);
-} else if (cluster) theatre.watch(cluster);
-else if (isMade) theatre.simulate(plan, atMs, { madeWith: build });
+  void launcher.enter(room);
+} else if (cluster) launcher.watch(cluster);
+else if (isMade) launcher.simulate(plan, atMs, { madeWith: build });
 else if (suiteRun) {
   render(
     <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
     root,
   );
-  void theatre.rerun(suiteRun);
-} else if (story) theatre.tell(story);
-else theatre.visit(plan, atMs);
+  void launcher.rerun(suiteRun);
+} else if (story) launcher.tell(story);
+else launcher.visit(plan, atMs);

@@ -3,8 +3,8 @@ import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./model/fact.js";
 import { History, type Landmark } from "./model/history.js";
 import type { Picture } from "./model/picture.js";
-import type { DatedDeed } from "./simulation/plan.js";
-import type { Batch, Deed, Source } from "./sources/source.js";
+import type { DatedAction } from "./simulation/plan.js";
+import type { Batch, Action, Source } from "./sources/source.js";
 import type { Story } from "./stories/story.js";
 import type { Theme } from "./views/colours.js";
 
@@ -15,19 +15,19 @@ const FRAME_MS_MAX = 100;
 
 const EVERYTHING = { factsMax: Infinity, factsMin: Infinity };
 
-/** What a stage plays. */
+/** What a player plays. */
 export interface Play {
   readonly source: Source;
-  /** The source's scripted deeds, if known. */
-  readonly deeds?: readonly DatedDeed[];
+  /** The source's scripted actions, if known. */
+  readonly actions?: readonly DatedAction[];
   readonly story?: Story;
-  /** Begins a new run at a moment of this one, with other deeds; where the source can. */
-  readonly fork?: ((atMs: Millis, deeds: readonly Deed[]) => void) | undefined;
+  /** Begins a new run at a moment of this one, with other actions; where the source can. */
+  readonly fork?: ((atMs: Millis, actions: readonly Action[]) => void) | undefined;
   /** The build that made the run, if known. */
   readonly madeWith?: string | undefined;
 }
 
-export class Stage {
+export class Player {
   readonly source: Source;
   readonly story: Story | undefined;
   readonly madeWith: string | undefined;
@@ -41,7 +41,7 @@ export class Stage {
   pace = 1;
   isPlaying = true;
   readonly #fork: Play["fork"];
-  readonly #deeds: DatedDeed[];
+  readonly #actions: DatedAction[];
   readonly #history: History;
   readonly #names = new Map<string, string>();
   readonly #drawings = new Set<() => void>();
@@ -52,14 +52,14 @@ export class Stage {
   /** Listeners that have not yet been notified of a text change. */
   #untold: (() => void)[] = [];
 
-  constructor({ source, deeds = [], story, fork, madeWith }: Play) {
+  constructor({ source, actions = [], story, fork, madeWith }: Play) {
     this.source = source;
     // A recording is held anyway, and one goes to any moment of it.
     this.#history = new History(source.kind === "replay" ? EVERYTHING : {});
     this.story = story;
     this.madeWith = madeWith;
     this.#fork = fork;
-    this.#deeds = [...deeds];
+    this.#actions = [...actions];
     this.picture = this.#history.picture();
   }
 
@@ -113,24 +113,26 @@ export class Stage {
     return [...this.#names].find(([, each]) => each === name)?.[0];
   }
 
-  /** The last deed of a kind before the shown moment: how a slider stands. */
-  lastDeed<Name extends Deed["do"]>(name: Name): Extract<Deed, { do: Name }> | undefined {
-    const done = ({ atMs, deed }: DatedDeed): boolean =>
-      deed.do === name && atMs <= this.picture.nowMs;
-    return this.#deeds.findLast(done)?.deed as Extract<Deed, { do: Name }> | undefined;
+  /** The last action of a kind before the shown moment: how a slider stands. */
+  lastAction<Name extends Action["do"]>(name: Name): Extract<Action, { do: Name }> | undefined {
+    const done = ({ atMs, action }: DatedAction): boolean =>
+      action.do === name && atMs <= this.picture.nowMs;
+    return this.#actions.findLast(done)?.action as Extract<Action, { do: Name }> | undefined;
   }
 
   /** How far a node's clock is ahead at the shown moment. */
   clockAheadMs(node: string): Millis {
-    const set = this.#deeds.flatMap(({ atMs, deed }) =>
-      deed.do === "clock" && deed.node === node && atMs <= this.picture.nowMs ? deed.aheadMs : [],
+    const set = this.#actions.flatMap(({ atMs, action }) =>
+      action.do === "clock" && action.node === node && atMs <= this.picture.nowMs
+        ? action.aheadMs
+        : [],
     );
     return set.at(-1) ?? 0;
   }
 
   /** Whether a clock is set wrong at some time in this run. */
   get hasWrongClock(): boolean {
-    return this.#deeds.some(({ deed }) => deed.do === "clock");
+    return this.#actions.some(({ action }) => action.do === "clock");
   }
 
   /** Events before this moment, oldest first. */
@@ -139,11 +141,11 @@ export class Stage {
   }
 
   /** Does something to the cluster. In the past, that begins another present there. */
-  act(...deeds: readonly Deed[]): void {
+  act(...actions: readonly Action[]): void {
     const { nowMs } = this.picture;
-    if (this.isPast && this.#fork) return this.#fork(nowMs, deeds);
-    this.#deeds.push(...deeds.map((deed) => ({ atMs: nowMs, deed })));
-    for (const deed of deeds) this.source.act(deed);
+    if (this.isPast && this.#fork) return this.#fork(nowMs, actions);
+    this.#actions.push(...actions.map((action) => ({ atMs: nowMs, action })));
+    for (const action of actions) this.source.act(action);
     this.play();
   }
 

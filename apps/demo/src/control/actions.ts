@@ -4,33 +4,35 @@
 import type { Cluster, Slot } from "../cluster.js";
 
 /** The same as the page says it. */
-export type Deed =
+export type Action =
   | { readonly do: "cut" | "mend"; readonly a: string; readonly b: string }
   | { readonly do: "heal" | "add" }
   | { readonly do: "part"; readonly groups: readonly (readonly string[])[] }
   | { readonly do: "kill" | "start" | "pause" | "resume" | "deploy"; readonly node: string };
 
-/** A deed that cannot be done now, or is none; the text is for the visitor. */
-export class DeedRefused extends Error {
-  override readonly name = "DeedRefused";
+/** An action that cannot be done now, or is none; the text is for the visitor. */
+export class ActionRefused extends Error {
+  override readonly name = "ActionRefused";
 }
 
 /** More app servers than that are no use on one machine. */
 const SLOTS_MAX = 9;
 
-/** Begins a deed; resolves when it is done. Throws {@link DeedRefused}. */
-export async function doDeed(cluster: Cluster, deed: Deed): Promise<void> {
+/** Begins an action; resolves when it is done. Throws {@link ActionRefused}. */
+export async function doAction(cluster: Cluster, action: Action): Promise<void> {
   const { cuts } = cluster;
-  switch (deed.do) {
+  switch (action.do) {
     case "cut":
     case "mend":
       return cuts.set(
-        slotOf(cluster, deed.a).name,
-        slotOf(cluster, deed.b).name,
-        deed.do === "cut",
+        slotOf(cluster, action.a).name,
+        slotOf(cluster, action.b).name,
+        action.do === "cut",
       );
     case "part":
-      return cuts.part(deed.groups.map((group) => group.map((name) => slotOf(cluster, name).name)));
+      return cuts.part(
+        action.groups.map((group) => group.map((name) => slotOf(cluster, name).name)),
+      );
     case "heal":
       return cuts.heal();
     case "add":
@@ -41,7 +43,7 @@ export async function doDeed(cluster: Cluster, deed: Deed): Promise<void> {
     case "pause":
     case "resume":
     case "deploy":
-      return doToOne(cluster, slotOf(cluster, deed.node), deed.do);
+      return doToOne(cluster, slotOf(cluster, action.node), action.do);
     default:
       return refuse("unknown action");
   }
@@ -74,5 +76,5 @@ function slotOf({ slots }: Cluster, name: unknown): Slot {
 }
 
 function refuse(problem: string): never {
-  throw new DeedRefused(problem);
+  throw new ActionRefused(problem);
 }

@@ -3,7 +3,7 @@
  *
  *   /visualizer/   the page
  *   /happenings    what the supervisor does, as it does it (SSE): cuts and pauses, which no node can tell
- *   /deeds         POST: does one, see deeds.ts
+ *   /deeds         POST: does one, see actions.ts
  *
  * The last two need a key, drawn anew by each run; it travels in the fragment of the page's address,
  * which browsers do not send.
@@ -15,13 +15,13 @@ import { PageFiles } from "session-mesh/admin";
 import type { AdminSettings } from "../app-process.js";
 import type { Cluster } from "../cluster.js";
 import { listenFrom } from "../free-port.js";
-import { type Deed, DeedRefused, doDeed } from "./actions.js";
+import { type Action, ActionRefused, doAction } from "./actions.js";
 
 const PORT = 8090;
-const DEED_BYTES_MAX = 4_096;
+const ACTION_BYTES_MAX = 4_096;
 const PAGE = "/visualizer/";
 
-export class ControlRoom {
+export class ControlServer {
   readonly #server: Server;
   readonly #page: PageFiles;
   readonly #key = randomBytes(24).toString("base64url");
@@ -29,7 +29,7 @@ export class ControlRoom {
   readonly #watchers = new Set<ServerResponse>();
   #cluster: Cluster | undefined;
   #origin = "";
-  /** Why no deeds are done at the moment. */
+  /** Why no actions are done at the moment. */
   refusal: string | undefined;
 
   constructor() {
@@ -111,14 +111,14 @@ export class ControlRoom {
 
   async #do(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
-      const deed = JSON.parse(await textOf(request)) as Deed;
+      const action = JSON.parse(await textOf(request)) as Action;
       if (this.refusal !== undefined || !this.#cluster) {
         return answer(response, 409, this.refusal ?? "the app servers are still starting");
       }
-      await doDeed(this.#cluster, deed);
+      await doAction(this.#cluster, action);
       response.writeHead(204).end();
     } catch (error) {
-      const isRefused = error instanceof DeedRefused || error instanceof SyntaxError;
+      const isRefused = error instanceof ActionRefused || error instanceof SyntaxError;
       answer(response, isRefused ? 409 : 500, error instanceof Error ? error.message : "failed");
     }
   }
@@ -128,7 +128,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
   let text = "";
   for await (const chunk of request.setEncoding("utf8")) {
     text += chunk;
-    if (text.length > DEED_BYTES_MAX) throw new DeedRefused("the request is too large");
+    if (text.length > ACTION_BYTES_MAX) throw new ActionRefused("the request is too large");
   }
   return text;
 }

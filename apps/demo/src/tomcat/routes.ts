@@ -20,7 +20,7 @@ const SETTLE_MS = 1_000;
 const BROKEN_OFF = [500, 502, 503, 504];
 
 /** The way to the shop, for all users. */
-export class Streets implements Storefront {
+export class Routes implements Storefront {
   readonly sessionCookie = "JSESSIONID";
   readonly doesWriteUnknown = false;
   readonly #site: Site;

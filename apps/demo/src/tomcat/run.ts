@@ -17,7 +17,7 @@ import type { Reaper } from "./reaper.js";
 import { MANAGER_TITLES, type ManagerName } from "./session-managers.js";
 import { Site } from "./site.js";
 import { playStoryline } from "./storyline.js";
-import { Streets } from "./routes.js";
+import { Routes } from "./routes.js";
 
 /** The result of a run. */
 export interface Outcome extends Compared {
@@ -52,11 +52,11 @@ export async function run(
     `both machines serve; the balancer at ${site.haproxy.url} sends each request to the next one`,
   );
   terminal.start();
-  const streets = new Streets(site);
+  const routes = new Routes(site);
   await live({
     size,
-    storefront: streets,
-    routeOf: (userNumber) => streets.routeOf(userNumber),
+    storefront: routes,
+    routeOf: (userNumber) => routes.routeOf(userNumber),
     servers: () => site.servers(),
     tally,
     ledgers,
@@ -64,7 +64,7 @@ export async function run(
     story: () =>
       playStoryline({
         site,
-        streets,
+        routes,
         tally,
         say,
         isEnoughApart: () => isEnoughApart(tally, size),

@@ -4,13 +4,13 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Tally } from "../outcome/tally.js";
-import type { Streets } from "./routes.js";
+import type { Routes } from "./routes.js";
 import type { Place, Site } from "./site.js";
 
 /** The dependencies of the storyline. */
 interface StorylineOptions {
   readonly site: Site;
-  readonly streets: Streets;
+  readonly routes: Routes;
   readonly tally: Tally;
   /** Whether enough was done on both sides of the cut. */
   readonly isEnoughApart: () => boolean;
@@ -62,13 +62,13 @@ async function deploy({ site, tally, say }: StorylineOptions, place: Place): Pro
 }
 
 async function killTomcat(options: StorylineOptions, place: Place): Promise<void> {
-  const { site, streets, tally, say } = options;
+  const { site, routes, tally, say } = options;
   const { tomcat } = place;
   const { daemon } = tomcat;
   if (!daemon) return;
   say(`kill -9 ${daemon.pid}: ${tomcat.name}`);
   place.isOut = true;
-  await streets.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
+  await routes.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
   tally.kills += 1;
   await sleep(PAUSE_MS);
   await site.startTomcat(place);
@@ -76,13 +76,13 @@ async function killTomcat(options: StorylineOptions, place: Place): Promise<void
 }
 
 async function killSidecar(options: StorylineOptions, place: Place): Promise<void> {
-  const { site, streets, tally, say } = options;
+  const { site, routes, tally, say } = options;
   const { tomcat, sidecar } = place;
   const daemon = sidecar?.daemon;
   if (!sidecar || !daemon) return;
   say(`kill -9 ${daemon.pid}: ${sidecar.name}; ${tomcat.name} keeps running`);
   place.isOut = true;
-  await streets.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
+  await routes.whileKilled(tomcat.name, () => daemon.end("SIGKILL"));
   tally.kills += 1;
   await sleep(PAUSE_MS);
   sidecar.start();
@@ -93,20 +93,20 @@ async function killSidecar(options: StorylineOptions, place: Place): Promise<voi
 }
 
 async function partAndHeal(options: StorylineOptions): Promise<void> {
-  const { site, streets, tally, say, isEnoughApart } = options;
+  const { site, routes, tally, say, isEnoughApart } = options;
   const { machines } = site;
   if (!machines.areCutWhole && !site.places.some(({ sidecar }) => sidecar)) {
     return say("network cut skipped: without root, only links between sidecars can be cut");
   }
   say("network cut: the machines cannot reach each other, and each serves some of the users");
-  await streets.part();
+  await routes.part();
   const startedAtMs = performance.now();
   const elapsedMs = (): number => performance.now() - startedAtMs;
   const isEnough = (): boolean => elapsedMs() >= APART_MS.min && isEnoughApart();
   while (!isEnough() && elapsedMs() < APART_MS.max) await sleep(POLL_MS);
   await machines.heal();
   await site.untilMet();
-  await streets.meet();
+  await routes.meet();
   tally.partitions += 1;
   say(`  reconnected; ${tally.writtenOnBothSides} sessions were changed on both sides`);
   await sleep(PAUSE_MS);

@@ -1,5 +1,5 @@
 /**
- * The shop from its street: the doors that users come in by, and what its answers say.
+ * The shop as users reach it: its addresses, and how its responses are read.
  */
 import type { Received } from "./http-client.js";
 

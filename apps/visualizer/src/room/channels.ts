@@ -3,7 +3,7 @@
  * of an admin server that has `rooms` set.
  */
 import type { Millis } from "@session-mesh/core";
-import type { Hall, Said } from "./meeting.js";
+import type { Channel, Said } from "./meeting.js";
 
 /** How long after its end a connection to the node is tried again. */
 const RETRY_MS: Millis = 2_000;
@@ -12,7 +12,7 @@ const RETRY_MS: Millis = 2_000;
 const WAITING_MAX = 64;
 
 /** For tabs of one browser. */
-export function hallOfTabs(place: string): Hall {
+export function channelOfTabs(place: string): Channel {
   const channel = new BroadcastChannel(`session-mesh room ${place}`);
   return {
     say: (said) => channel.postMessage(said),
@@ -24,13 +24,13 @@ export function hallOfTabs(place: string): Hall {
 }
 
 /** Open to any browser that reaches the admin server at this address. */
-export function hallAtNode(admin: string, place: string): Hall {
+export function channelAtNode(admin: string, place: string): Channel {
   const url = new URL(`rooms/${place}`, admin);
   url.protocol = url.protocol === "https:" ? "wss:" : "ws:";
   let socket: WebSocket | undefined;
   let waiting: string[] = [];
   let retry: ReturnType<typeof setTimeout> | undefined;
-  const enter: Hall["enter"] = (heard, opened) => {
+  const enter: Channel["enter"] = (heard, opened) => {
     const entered = new WebSocket(url);
     socket = entered;
     entered.onopen = () => {

@@ -10,7 +10,7 @@ export interface Meeting {
 }
 
 /** Broadcasts to all other tabs in the room. */
-export interface Hall {
+export interface Channel {
   say(said: Said): void;
   /** `heard` receives the messages of other tabs. `opened` is called after each connect. */
   enter(heard: (said: Said) => void, opened: () => void): void;
@@ -23,22 +23,22 @@ export type Said =
   | { readonly to: string; readonly from: string; readonly signal: string };
 
 /** `met` hears the address of each that is there, or comes. */
-export function meetIn(hall: Hall, met: (address: string) => void): Meeting {
+export function meetIn(channel: Channel, met: (address: string) => void): Meeting {
   const ends = new Map<string, (from: string, signal: string) => void>();
   let own: string | undefined;
   const ask = (): void => {
-    if (own !== undefined) hall.say({ here: own, isAnswer: false });
+    if (own !== undefined) channel.say({ here: own, isAnswer: false });
   };
-  hall.enter((said) => {
+  channel.enter((said) => {
     if ("to" in said) return ends.get(said.to)?.(said.from, said.signal);
-    if (own !== undefined && !said.isAnswer) hall.say({ here: own, isAnswer: true });
+    if (own !== undefined && !said.isAnswer) channel.say({ here: own, isAnswer: true });
     met(said.here);
   }, ask);
   return {
     createEnd: (name) => ({
       name,
       send(to, signal) {
-        hall.say({ to, from: name, signal });
+        channel.say({ to, from: name, signal });
         return true;
       },
       listen(received) {
@@ -50,6 +50,6 @@ export function meetIn(hall: Hall, met: (address: string) => void): Meeting {
       own = address;
       ask();
     },
-    leave: () => hall.leave(),
+    leave: () => channel.leave(),
   };
 }

@@ -1,7 +1,7 @@
 /** Messages between the page and the room's worker. */
 import type { Port } from "session-mesh/browser";
 import type { Told } from "../model/fact.js";
-import type { CopyLook, Deed } from "../sources/source.js";
+import type { CopyLook, Action } from "../sources/source.js";
 import type { Pass } from "./pass.js";
 
 /** From the page. */
@@ -17,7 +17,7 @@ export type Ask =
     }
   /** A tab has announced itself at this address. */
   | { readonly ask: "met"; readonly address: string }
-  | { readonly ask: "act"; readonly deed: Deed }
+  | { readonly ask: "act"; readonly action: Action }
   | { readonly ask: "look"; readonly number: number; readonly session: string };
 
 /** From the worker. */

@@ -5,13 +5,13 @@
  *   a ──status──▶ b   both ways, as soon as they are linked
  *   a ──event───▶ b   whatever its replica tells; and what its visitor decided
  *   a ──look────▶ b, a ◀──looked── b   a session as b has it
- *   a ──deed────▶ b   what a's visitor does to b
+ *   a ──action────▶ b   what a's visitor does to b
  *
  * Of two tabs, the one with the lower address calls. A tab that loses one announces itself again.
  */
 import type { EventBody, LinkId, Millis } from "@session-mesh/core";
 import { browserCrypto, createCredentials, Links, type Transport } from "session-mesh/browser";
-import type { CopyLook, Deed } from "../sources/source.js";
+import type { CopyLook, Action } from "../sources/source.js";
 import type { NodeStatus } from "../model/health.js";
 import type { Pass } from "./pass.js";
 import type { Decision } from "./cuts.js";
@@ -22,7 +22,7 @@ export type Word =
   | { readonly say: "decided"; readonly decision: Decision }
   | { readonly say: "look"; readonly number: number; readonly session: string }
   | { readonly say: "looked"; readonly number: number; readonly copy: CopyLook }
-  | { readonly say: "deed"; readonly deed: Deed };
+  | { readonly say: "action"; readonly action: Action };
 
 /** Callbacks for neighbour events. */
 export interface NeighboursListener {

@@ -1,12 +1,12 @@
 /**
- * One tab's part of a room, in its worker: its node, its neighbours, and what visitors do to it.
+ * Runs one tab's node in a worker, links it to the other tabs, and applies the visitors' actions.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import { borrowTransport } from "session-mesh/browser";
-import type { CopyLook, Deed } from "../sources/source.js";
+import type { CopyLook, Action } from "../sources/source.js";
 import type { NodeStatus } from "../model/health.js";
 import { beginning } from "../sources/watched-node.js";
-import { GuestList } from "./shown-nodes.js";
+import { ShownNodes } from "./shown-nodes.js";
 import { Neighbours, type Word } from "./neighbours.js";
 import { type Decision, Paths } from "./cuts.js";
 import { RoomNode } from "./room-node.js";
@@ -21,12 +21,12 @@ const LEFT_MAX = 100;
 
 type Entry = Extract<Ask, { ask: "enter" }>;
 
-export class RoomDesk {
+export class RoomHost {
   readonly #name: string;
   readonly #node: RoomNode;
   readonly #neighbours: Neighbours;
   readonly #visits: Visits;
-  readonly #guests: GuestList;
+  readonly #guests: ShownNodes;
   readonly #paths = new Paths();
   /** Whose replica is at which address. */
   readonly #addresses = new Map<string, string>();
@@ -39,7 +39,7 @@ export class RoomDesk {
 
   constructor({ name, pass, mesh, beside }: Entry, say: (answer: Answer) => void) {
     this.#name = name;
-    this.#guests = new GuestList((told) => say({ answer: "happened", told }));
+    this.#guests = new ShownNodes((told) => say({ answer: "happened", told }));
     this.#node = new RoomNode(name, pass, borrowTransport(mesh), {
       tell: (event) => this.#hearOwn(event),
       isCut: (address) => this.#isCut(address),
@@ -68,13 +68,14 @@ export class RoomDesk {
   }
 
   /** Each affected tab performs the action itself. */
-  act(asked: Deed): void {
-    const deed = this.#guests.inDeed(asked);
-    const concerned = "node" in deed ? [deed.node] : "a" in deed ? [deed.a, deed.b] : undefined;
+  act(asked: Action): void {
+    const action = this.#guests.inAction(asked);
+    const concerned =
+      "node" in action ? [action.node] : "a" in action ? [action.a, action.b] : undefined;
     for (const name of concerned ?? this.#neighbours.names) {
-      if (name !== this.#name) this.#neighbours.tell(name, { say: "deed", deed });
+      if (name !== this.#name) this.#neighbours.tell(name, { say: "action", action });
     }
-    if (!concerned || concerned.includes(this.#name)) this.#do(deed);
+    if (!concerned || concerned.includes(this.#name)) this.#do(action);
   }
 
   async look(session: string): Promise<readonly CopyLook[]> {
@@ -110,8 +111,8 @@ export class RoomDesk {
       }
       case "looked":
         return this.#looks.get(word.number)?.resolve(word.copy);
-      case "deed":
-        return this.#do(word.deed);
+      case "action":
+        return this.#do(word.action);
     }
   }
 
@@ -151,15 +152,15 @@ export class RoomDesk {
     this.#node.runtime.feed((replica) => replica.setSeeds(seeds));
   }
 
-  #do(deed: Deed): void {
+  #do(action: Action): void {
     const { cuts, isMuted } = this.#decision;
-    switch (deed.do) {
+    switch (action.do) {
       case "cut":
-        return this.#decide({ isMuted, cuts: [...new Set([...cuts, this.#otherOf(deed)])] });
+        return this.#decide({ isMuted, cuts: [...new Set([...cuts, this.#otherOf(action)])] });
       case "mend": {
         // Mending one path ends the mute, but the other paths stay cut.
         const kept = isMuted ? this.#neighbours.names : cuts;
-        const other = this.#otherOf(deed);
+        const other = this.#otherOf(action);
         return this.#decide({ isMuted: false, cuts: kept.filter((name) => name !== other) });
       }
       case "mute":
@@ -170,7 +171,7 @@ export class RoomDesk {
       case "write":
       case "push":
       case "log-out":
-        void this.#visits.request(deed);
+        void this.#visits.request(action);
     }
   }
 

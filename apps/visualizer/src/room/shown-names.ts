@@ -29,7 +29,7 @@ export class ShownNames {
     return this.#nodes.get(shown) ?? shown;
   }
 
-  /** A happening or a deed, with other names for the nodes in it. */
+  /** A happening or an action, with other names for the nodes in it. */
   renamed<T extends object>(told: T, rename: (name: string) => string): T {
     const names = Object.entries(told).filter(
       ([key, value]) => ENDS.has(key) && typeof value === "string" && value !== "-",
@@ -46,5 +46,5 @@ export function shortOf(node: string): string {
   return node.split("-")[0] ?? node;
 }
 
-/** The fields of facts and deeds that contain node names. */
+/** The fields of facts and actions that contain node names. */
 const ENDS: ReadonlySet<string> = new Set(["node", "from", "to", "a", "b"]);

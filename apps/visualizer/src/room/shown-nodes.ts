@@ -5,13 +5,13 @@
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { Told } from "../model/fact.js";
 import { PushedBytes } from "../sources/pushed-bytes.js";
-import type { Deed } from "../sources/source.js";
+import type { Action } from "../sources/source.js";
 import { ShownNames } from "./shown-names.js";
 
 /** How long a node is shown that left. */
 const SHOWN_MS: Millis = 8_000;
 
-export class GuestList {
+export class ShownNodes {
   readonly #tell: (told: readonly Told[]) => void;
   readonly #names = new ShownNames();
   readonly #pushed = new PushedBytes();
@@ -26,9 +26,9 @@ export class GuestList {
     return this.#names.of(node);
   }
 
-  /** A deed to what is shown, as it is done to nodes. */
-  inDeed(deed: Deed): Deed {
-    return this.#names.renamed(deed, (shown) => this.#names.nodeOf(shown));
+  /** An action to what is shown, as it is done to nodes. */
+  inAction(action: Action): Action {
+    return this.#names.renamed(action, (shown) => this.#names.nodeOf(shown));
   }
 
   /** Takes facts in order, and passes on those about the nodes shown. */

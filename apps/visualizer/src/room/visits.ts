@@ -8,7 +8,7 @@ import {
 } from "@session-mesh/core";
 import { sessionIdOf } from "@session-mesh/sim";
 import type { SystemRuntime } from "session-mesh/browser";
-import type { CopyLook, Deed } from "../sources/source.js";
+import type { CopyLook, Action } from "../sources/source.js";
 
 /** How often it is looked whether there is a session. */
 const LOOK_MS: Millis = 1_000;
@@ -18,7 +18,7 @@ const SESSION_BYTES_MAX = 16_384;
 /** The initial value. It is the same on all tabs, so concurrent creations merge. */
 const AT_FIRST = { user: "Ada", city: "Paris" };
 
-type Request = Extract<Deed, { readonly session: string }>;
+type Request = Extract<Action, { readonly session: string }>;
 type Change = (value: Record<string, JsonValue>) => void;
 
 export class Visits {
@@ -37,12 +37,12 @@ export class Visits {
     setInterval(() => void this.#keep(), LOOK_MS);
   }
 
-  async request(deed: Request): Promise<void> {
-    const session = deed.session as SessionId;
-    if (deed.do === "log-out") this.#runtime.run((replica) => replica.destroy(session));
+  async request(action: Request): Promise<void> {
+    const session = action.session as SessionId;
+    if (action.do === "log-out") this.#runtime.run((replica) => replica.destroy(session));
     else {
       await this.#fetch(session);
-      this.#change(session, changeOf(deed));
+      this.#change(session, changeOf(action));
     }
   }
 
@@ -92,16 +92,16 @@ export class Visits {
   }
 }
 
-function changeOf(deed: Exclude<Request, { do: "log-out" }>): Change {
-  if (deed.do === "push") {
+function changeOf(action: Exclude<Request, { do: "log-out" }>): Change {
+  if (action.do === "push") {
     return (value) => {
-      const list = value[deed.list];
-      if (Array.isArray(list)) list.push(deed.item);
-      else value[deed.list] = [deed.item];
+      const list = value[action.list];
+      if (Array.isArray(list)) list.push(action.item);
+      else value[action.list] = [action.item];
     };
   }
   return (value) => {
-    for (const [name, wanted] of Object.entries(deed.patch)) {
+    for (const [name, wanted] of Object.entries(action.patch)) {
       if (wanted === null) delete value[name];
       else value[name] = wanted;
     }

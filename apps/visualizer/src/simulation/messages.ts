@@ -4,14 +4,14 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
-import type { Batch, CopyLook, Deed } from "../sources/source.js";
-import type { DatedDeed, Plan } from "./plan.js";
+import type { Batch, CopyLook, Action } from "../sources/source.js";
+import type { DatedAction, Plan } from "./plan.js";
 
 /** From the page. */
 export type Ask =
   /** Begins, and goes on to `atMs` at once. */
   | { readonly ask: "open"; readonly plan: Plan; readonly atMs: Millis }
-  | { readonly ask: "act"; readonly deed: Deed }
+  | { readonly ask: "act"; readonly action: Action }
   /** Lets so much virtual time pass. */
   | { readonly ask: "frame"; readonly passMs: Millis }
   /** Now, or `atMs` in the past. */
@@ -29,8 +29,8 @@ export type Answer =
   | {
       readonly answer: "frame";
       readonly batch: Batch;
-      /** Past and planned deeds, if they changed. */
-      readonly deeds?: readonly DatedDeed[];
+      /** Past and planned actions, if they changed. */
+      readonly actions?: readonly DatedAction[];
     }
   | { readonly answer: "look"; readonly number: number; readonly copies: readonly CopyLook[] }
   | { readonly answer: "suite"; readonly facts: readonly Fact[] };

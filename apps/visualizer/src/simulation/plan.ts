@@ -2,12 +2,12 @@
  * All that a simulated run is made of: the same plan in the same build gives the same run.
  */
 import type { Millis } from "@session-mesh/core";
-import type { Deed } from "../sources/source.js";
+import type { Action } from "../sources/source.js";
 
-/** A deed, and when it is done, in whole milliseconds of virtual time. */
-export interface DatedDeed {
+/** An action, and when it is done, in whole milliseconds of virtual time. */
+export interface DatedAction {
   readonly atMs: Millis;
-  readonly deed: Deed;
+  readonly action: Action;
 }
 
 /** The beginning of a run of the suite, up to the moment at which a visitor takes it over. */
@@ -24,7 +24,7 @@ export interface Plan {
   /** The earlier part of a run that began outside this page. */
   readonly suite?: SuitePart | undefined;
   /** In order of time. */
-  readonly deeds: readonly DatedDeed[];
+  readonly actions: readonly DatedAction[];
 }
 
 /** When nodes that start together have found one another: a visitor comes no earlier. */

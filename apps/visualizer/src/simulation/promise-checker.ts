@@ -1,5 +1,5 @@
 /**
- * Holds the cluster that a visitor plays with to its promises, and ends the run where one is broken:
+ * Checks the promises in the cluster that a visitor controls, and ends the run if one is broken:
  *
  * - P3: what was logged out on a node is never there again.
  * - P8: a cluster that is whole is equal within {@link CONVERGENCE_MS_MAX}.
@@ -40,7 +40,7 @@ const COMPARED_MAX = 30;
 /** So many logouts of a node are remembered. */
 const LOGOUTS_MAX = 1_000;
 
-export class Witness {
+export class PromiseChecker {
   readonly #watched: Watched;
   readonly #loggedOut = new WeakMap<NodeRun, Set<SessionId>>();
   /** When each session changed last, on whatever node, in that order; until it is found equal. */

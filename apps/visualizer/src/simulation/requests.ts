@@ -4,7 +4,7 @@
  */
 import { diff, type JsonValue, type SessionId } from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
-import type { Witness } from "./promise-checker.js";
+import type { PromiseChecker } from "./promise-checker.js";
 
 /** Changes the plain data of a session in place. */
 export type Change = (value: Record<string, JsonValue>) => void;
@@ -12,11 +12,11 @@ export type Change = (value: Record<string, JsonValue>) => void;
 const SESSION_BYTES_MAX = 1 << 20;
 
 export class Requests {
-  readonly #witness: Witness | undefined;
+  readonly #checker: PromiseChecker | undefined;
 
-  /** The optional witness records acknowledged writes. */
-  constructor(witness: Witness | undefined) {
-    this.#witness = witness;
+  /** The optional checker records acknowledged writes. */
+  constructor(checker: PromiseChecker | undefined) {
+    this.#checker = checker;
   }
 
   /** Changes a session, and creates it if no node has it. */
@@ -47,7 +47,7 @@ export class Requests {
     const { seq, rev } = result;
     const ticket = run.ticket((outcome) => {
       if (outcome.kind !== "acks" || outcome.acks === 0) return;
-      this.#witness?.answered(run, session, { rev, acks: outcome.acks });
+      this.#checker?.answered(run, session, { rev, acks: outcome.acks });
     });
     run.input((replica) => replica.awaitAcks(ticket, { seq, acks: 1 }));
   }

@@ -1,17 +1,17 @@
 /**
  * A run as the end of an address: `?nodes=4&seed=7&build=1a2b3c4#at=9600&deeds=…`.
  *
- * Deeds are as short as they can be said, one after the other with `;`, since people send such
- * addresses to one another: `2500cut~n1~n2;9000heal`. What a deed says after its time and name stands
+ * Actions are as short as they can be said, one after the other with `;`, since people send such
+ * addresses to one another: `2500cut~n1~n2;9000heal`. What an action says after its time and name stands
  * in the order of {@link TERMS}. A run that was taken over from the suite begins with `?suite=7&from=9174`.
  */
 import type { Millis } from "@session-mesh/core";
-import type { Deed } from "../sources/source.js";
+import type { Action } from "../sources/source.js";
 import { suiteAddress, suiteRunIn } from "../sources/suite-address.js";
-import type { DatedDeed, Plan, SuitePart } from "./plan.js";
+import type { DatedAction, Plan, SuitePart } from "./plan.js";
 
-/** The fields of each deed, in order. */
-const TERMS: { readonly [name in Deed["do"]]: readonly string[] } = {
+/** The fields of each action, in order. */
+const TERMS: { readonly [name in Action["do"]]: readonly string[] } = {
   cut: ["a", "b"],
   mend: ["a", "b"],
   part: ["groups"],
@@ -48,21 +48,23 @@ function read(text: string): unknown {
   return /^[a-z]/i.test(plain) && !isWord(plain) ? plain : JSON.parse(plain);
 }
 
-function deedText({ atMs, deed }: DatedDeed): string {
-  const said = deed as unknown as Readonly<Record<string, unknown>>;
-  return [`${atMs}${deed.do}`, ...TERMS[deed.do].map((term) => written(said[term]))].join("~");
+function actionText({ atMs, action }: DatedAction): string {
+  const said = action as unknown as Readonly<Record<string, unknown>>;
+  return [`${atMs}${action.do}`, ...TERMS[action.do].map((term) => written(said[term]))].join("~");
 }
 
-function deedIn(text: string): DatedDeed[] {
+function actionIn(text: string): DatedAction[] {
   const [head = "", ...said] = text.split("~");
   const match = /^(\d+)([a-z-]+)$/.exec(head);
-  const name = match?.[2] as Deed["do"] | undefined;
+  const name = match?.[2] as Action["do"] | undefined;
   if (!match || !name || !Object.hasOwn(TERMS, name)) return [];
   const terms = TERMS[name];
   if (said.length !== terms.length) return [];
   try {
     const values = terms.map((term, i) => [term, read(said[i] ?? "")]);
-    return [{ atMs: Number(match[1]), deed: { do: name, ...Object.fromEntries(values) } as Deed }];
+    return [
+      { atMs: Number(match[1]), action: { do: name, ...Object.fromEntries(values) } as Action },
+    ];
   } catch {
     return [];
   }
@@ -74,8 +76,8 @@ export function addressOf(plan: Plan, { atMs, build }: { atMs: Millis; build: st
   const run = suite
     ? `${suiteAddress({ seed, override: suite.override, build })}&from=${suite.untilMs}`
     : `?nodes=${plan.nodes}&seed=${seed}${build ? `&build=${build}` : ""}`;
-  const deeds = plan.deeds.map(deedText).join(";");
-  const done = deeds ? `&deeds=${deeds}` : "";
+  const actions = plan.actions.map(actionText).join(";");
+  const done = actions ? `&deeds=${actions}` : "";
   return `${run}#at=${Math.floor(atMs)}${done}`;
 }
 
@@ -99,10 +101,10 @@ export function planIn({ search, hash }: { search: string; hash: string }): {
   const nodes = Math.min(NODES_MAX, Math.max(1, number(asked.get("nodes"), NODES_DEFAULT)));
   const begun = suiteIn(search);
   const seed = begun?.seed ?? number(asked.get("seed"), 1);
-  const deeds = (said.get("deeds") ?? "").split(";").flatMap(deedIn);
-  deeds.sort((a, b) => a.atMs - b.atMs);
+  const actions = (said.get("deeds") ?? "").split(";").flatMap(actionIn);
+  actions.sort((a, b) => a.atMs - b.atMs);
   const atMs = number(said.get("at") ?? null, 0);
-  const plan = { nodes, seed, suite: begun?.suite, deeds };
+  const plan = { nodes, seed, suite: begun?.suite, actions };
   return { plan, atMs, build: asked.get("build") ?? undefined };
 }
 

@@ -8,7 +8,7 @@ import type { Requests } from "./requests.js";
 import type { SessionNames } from "./session-names.js";
 
 /** The dependencies of the users. */
-export interface RoamersPort {
+export interface SimulatedUsersPort {
   readonly simulator: Simulator;
   readonly cluster: Cluster;
   readonly names: SessionNames;
@@ -53,14 +53,14 @@ const LEAVING_RATE = 0.03;
 
 const THEMES = ["dark", "light", "sepia"];
 
-export class Roamers {
-  readonly #port: RoamersPort;
+export class SimulatedUsers {
+  readonly #port: SimulatedUsersPort;
   readonly #random: Prng;
   #wanted = 0;
   #present = 0;
   #visits = 0;
 
-  constructor(port: RoamersPort) {
+  constructor(port: SimulatedUsersPort) {
     this.#port = port;
     this.#random = port.simulator.fork();
   }

@@ -1,46 +1,46 @@
 import { runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import type { Fact } from "../model/fact.js";
-import { Desk } from "./simulation-host.js";
+import { SimulationHost } from "./simulation-host.js";
 import { JOINED_MS } from "./plan.js";
 import type { Answer } from "./messages.js";
 
-const OPEN = { ask: "open", plan: { nodes: 3, seed: 1, deeds: [] }, atMs: JOINED_MS } as const;
+const OPEN = { ask: "open", plan: { nodes: 3, seed: 1, actions: [] }, atMs: JOINED_MS } as const;
 
-function opened(costMs: () => number): { desk: Desk; answers: Answer[] } {
+function opened(costMs: () => number): { host: SimulationHost; answers: Answer[] } {
   const answers: Answer[] = [];
-  const desk = new Desk((answer) => answers.push(answer), costMs);
-  desk.hear(OPEN);
-  return { desk, answers };
+  const host = new SimulationHost((answer) => answers.push(answer), costMs);
+  host.hear(OPEN);
+  return { host, answers };
 }
 
 const timesOf = (answers: readonly Answer[]): number[] =>
   answers.flatMap((answer) => (answer.answer === "frame" ? [answer.batch.nowMs] : []));
 
 test("each frame has one answer, and time passes by whole milliseconds", () => {
-  const { desk, answers } = opened(() => 0);
-  for (let i = 0; i < 5; i++) desk.hear({ ask: "frame", passMs: 16.7 });
+  const { host, answers } = opened(() => 0);
+  for (let i = 0; i < 5; i++) host.hear({ ask: "frame", passMs: 16.7 });
   expect(timesOf(answers)).toEqual([2_000, 2_016, 2_033, 2_050, 2_066, 2_083]);
 });
 
 test("a frame over its time budget is cut short, and the skipped time is not caught up", () => {
   let costMs = 0;
-  const { desk, answers } = opened(() => (costMs += 5));
-  desk.hear({ ask: "frame", passMs: 1_000 });
-  desk.hear({ ask: "frame", passMs: 0 });
+  const { host, answers } = opened(() => (costMs += 5));
+  host.hear({ ask: "frame", passMs: 1_000 });
+  host.hear({ ask: "frame", passMs: 0 });
   expect(timesOf(answers)).toEqual([2_000, 2_012, 2_012]);
 });
 
-test("the desk reports the user's actions when they change, and inspects a session on its nodes", () => {
-  const { desk, answers } = opened(() => 0);
-  const deed = { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } as const;
-  desk.hear({ ask: "act", deed });
-  desk.hear({ ask: "frame", passMs: 200 });
-  desk.hear({ ask: "frame", passMs: 16 });
-  desk.hear({ ask: "look", number: 3, session: "ada" });
+test("the host reports the user's actions when they change, and inspects a session on its nodes", () => {
+  const { host, answers } = opened(() => 0);
+  const action = { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } as const;
+  host.hear({ ask: "act", action });
+  host.hear({ ask: "frame", passMs: 200 });
+  host.hear({ ask: "frame", passMs: 16 });
+  host.hear({ ask: "look", number: 3, session: "ada" });
   const [, changed, same, looked] = answers;
-  expect(changed).toMatchObject({ deeds: [{ atMs: 2_000, deed }] });
-  expect(same).not.toHaveProperty("deeds");
+  expect(changed).toMatchObject({ actions: [{ atMs: 2_000, action }] });
+  expect(same).not.toHaveProperty("actions");
   const found = { status: "found", value: { user: "ada" } };
   expect(looked).toMatchObject({ number: 3, copies: [found, found, found] });
 });
@@ -49,17 +49,17 @@ test("a session's past state can be inspected when the run was opened at a later
   const answers: Answer[] = [];
   const write = (user: string) =>
     ({ do: "write", node: "n1", session: "ada", patch: { user } }) as const;
-  const deeds = [
-    { atMs: 3_000, deed: write("ada") },
-    { atMs: 5_000, deed: write("bob") },
+  const actions = [
+    { atMs: 3_000, action: write("ada") },
+    { atMs: 5_000, action: write("bob") },
   ];
-  const desk = new Desk(
+  const host = new SimulationHost(
     (answer) => answers.push(answer),
     () => 0,
   );
-  desk.hear({ ask: "open", plan: { nodes: 3, seed: 1, deeds }, atMs: 9_000 });
+  host.hear({ ask: "open", plan: { nodes: 3, seed: 1, actions }, atMs: 9_000 });
   for (const atMs of [6_000, 4_000, 4_500, 2_500, 9_000]) {
-    desk.hear({ ask: "look", number: atMs, session: "ada", atMs });
+    host.hear({ ask: "look", number: atMs, session: "ada", atMs });
   }
   const found = (user: string) => expect.objectContaining({ status: "found", value: { user } });
   const copies = answers.flatMap((answer) => (answer.answer === "look" ? [answer.copies[2]] : []));
@@ -69,7 +69,7 @@ test("a session's past state can be inspected when the run was opened at a later
 
 test("a seed gives the same run in the visualizer as in the test suite", () => {
   const answers: Answer[] = [];
-  new Desk(
+  new SimulationHost(
     (answer) => answers.push(answer),
     () => 0,
   ).hear({

@@ -1,5 +1,5 @@
 /**
- * Answers the page's asks with a simulation; all of the worker but the worker.
+ * Handles the page's requests in the simulation worker.
  *
  * A frame that takes long is cut short: the run then falls behind its pace, and the page stays quick.
  */
@@ -18,7 +18,7 @@ const SLICE_MS: Millis = 4;
 const LOOK_BACK_COST_MS_MAX: Millis = 1_000;
 const LOOK_BACK_SLICE_MS: Millis = 100;
 
-export class Desk {
+export class SimulationHost {
   readonly #say: (answer: Answer) => void;
   readonly #costMs: () => Millis;
   #simulation: Simulation | undefined;
@@ -26,7 +26,7 @@ export class Desk {
   #past: Simulation | undefined;
   /** Virtual time that is due; a run goes on by whole milliseconds. */
   #dueMs: Millis = 0;
-  #toldDeeds = -1;
+  #toldActions = -1;
 
   /** `costMs`: a clock that tells how long the work takes; what happens does not depend on it. */
   constructor(say: (answer: Answer) => void, costMs: () => Millis) {
@@ -39,7 +39,7 @@ export class Desk {
       this.#simulation = new Simulation(ask.plan);
       this.#past = undefined;
       this.#simulation.runUntil(ask.atMs);
-      this.#toldDeeds = -1;
+      this.#toldActions = -1;
       return this.#tell(this.#simulation);
     }
     if (ask.ask === "suite") {
@@ -47,7 +47,7 @@ export class Desk {
     }
     const simulation = this.#simulation;
     if (!simulation) return;
-    if (ask.ask === "act") simulation.act(ask.deed);
+    if (ask.ask === "act") simulation.act(ask.action);
     else if (ask.ask === "look") {
       const { atMs = simulation.nowMs } = ask;
       const then = atMs < simulation.nowMs ? this.#backThen(simulation, atMs) : simulation;
@@ -60,10 +60,10 @@ export class Desk {
   }
 
   /** The same run as it was, which costs as much again; undefined while it is not there yet. */
-  #backThen({ plan, deeds }: Simulation, atMs: Millis): Simulation | undefined {
+  #backThen({ plan, actions }: Simulation, atMs: Millis): Simulation | undefined {
     const known = this.#past;
-    const isOnTheWay = known && known.nowMs <= atMs && known.deeds.length === deeds.length;
-    const past = isOnTheWay ? known : new Simulation({ ...plan, deeds });
+    const isOnTheWay = known && known.nowMs <= atMs && known.actions.length === actions.length;
+    const past = isOnTheWay ? known : new Simulation({ ...plan, actions });
     this.#past = past;
     const beganAtMs = this.#costMs();
     for (let beforeMs = -1; past.nowMs < atMs && past.nowMs > beforeMs;) {
@@ -90,9 +90,9 @@ export class Desk {
 
   #tell(simulation: Simulation): void {
     const batch = simulation.takeBatch();
-    const { deeds } = simulation;
-    const areNew = deeds.length !== this.#toldDeeds;
-    this.#toldDeeds = deeds.length;
-    this.#say({ answer: "frame", batch, ...(areNew && { deeds }) });
+    const { actions } = simulation;
+    const areNew = actions.length !== this.#toldActions;
+    this.#toldActions = actions.length;
+    this.#say({ answer: "frame", batch, ...(areNew && { actions }) });
   }
 }

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import type { Fact } from "../model/fact.js";
-import type { CopyLook, Deed } from "../sources/source.js";
+import type { CopyLook, Action } from "../sources/source.js";
 import { JOINED_MS, type Plan } from "./plan.js";
 import { addressOf, planIn } from "./run-address.js";
 import { Simulation } from "./simulation.js";
 
-const PLAN: Plan = { nodes: 4, seed: 7, deeds: [] };
+const PLAN: Plan = { nodes: 4, seed: 7, actions: [] };
 
 function joined(plan: Plan = PLAN): Simulation {
   const simulation = new Simulation(plan);
@@ -13,8 +13,8 @@ function joined(plan: Plan = PLAN): Simulation {
   return simulation;
 }
 
-function run(simulation: Simulation, passMs: number, ...deeds: readonly Deed[]): void {
-  for (const deed of deeds) simulation.act(deed);
+function run(simulation: Simulation, passMs: number, ...actions: readonly Action[]): void {
+  for (const action of actions) simulation.act(action);
   simulation.runUntil(simulation.nowMs + passMs);
 }
 
@@ -66,11 +66,11 @@ test("a URL restores the same run at the same moment", () => {
   const patch = { "a~b;c": { x: [1, "1", null, "true"] }, plain: "100% + ü" };
   run(first, 2_000, { do: "write", node: "n1", session: "ada's cart", patch }, { do: "heal" });
   hear();
-  const end = addressOf({ ...PLAN, deeds: first.deeds }, { atMs: first.nowMs, build: "abc" });
+  const end = addressOf({ ...PLAN, actions: first.actions }, { atMs: first.nowMs, build: "abc" });
   const { search, hash } = new URL(end, "https://example.org/page/");
   const { plan, atMs, build } = planIn({ search, hash });
   expect(build).toBe("abc");
-  expect(plan).toEqual({ ...PLAN, deeds: first.deeds });
+  expect(plan).toEqual({ ...PLAN, actions: first.actions });
   const second = new Simulation(plan);
   second.runUntil(atMs);
   const { facts } = second.takeBatch();

@@ -10,13 +10,13 @@ import {
   type Simulator,
 } from "@session-mesh/sim";
 import type { Fact } from "../model/fact.js";
-import type { Batch, CopyLook, Deed } from "../sources/source.js";
+import type { Batch, CopyLook, Action } from "../sources/source.js";
 import { lookAt } from "./copies.js";
-import type { DatedDeed, Plan } from "./plan.js";
+import type { DatedAction, Plan } from "./plan.js";
 import { Requests } from "./requests.js";
-import { Roamers } from "./simulated-users.js";
+import { SimulatedUsers } from "./simulated-users.js";
 import { SessionNames } from "./session-names.js";
-import { Witness } from "./promise-checker.js";
+import { PromiseChecker } from "./promise-checker.js";
 import { cutBetween, mendBetween, part } from "./cuts.js";
 import { NODES_MAX, slow, worldOf } from "./world.js";
 
@@ -29,17 +29,17 @@ export class Simulation {
   readonly #network: Network;
   readonly #cluster: Cluster;
   readonly #requests: Requests;
-  readonly #roamers: Roamers;
+  readonly #users: SimulatedUsers;
   readonly #names = new SessionNames();
   /** Those of the plan that are done, and the visitor's own among them. */
-  readonly #done: DatedDeed[] = [];
-  readonly #ahead: DatedDeed[];
+  readonly #done: DatedAction[] = [];
+  readonly #ahead: DatedAction[];
   #facts: Fact[] = [];
   #isOver: boolean;
 
   constructor(plan: Plan) {
     this.plan = plan;
-    this.#ahead = [...plan.deeds];
+    this.#ahead = [...plan.actions];
     const world = worldOf(plan, (fact) => this.#facts.push(fact));
     this.#simulator = world.simulator;
     this.#network = world.network;
@@ -47,9 +47,9 @@ export class Simulation {
     this.#isOver = world.failure !== undefined;
     // Sessions of the suite may end at any moment, on each node in its own time: no two copies of
     // them can be compared without its checkers.
-    const witness = plan.suite ? undefined : new Witness(world);
-    this.#requests = new Requests(witness);
-    this.#roamers = new Roamers({ ...world, names: this.#names, requests: this.#requests });
+    const checker = plan.suite ? undefined : new PromiseChecker(world);
+    this.#requests = new Requests(checker);
+    this.#users = new SimulatedUsers({ ...world, names: this.#names, requests: this.#requests });
   }
 
   get nowMs(): Millis {
@@ -57,7 +57,7 @@ export class Simulation {
   }
 
   /** Everything that was done, and everything that the plan still holds. */
-  get deeds(): readonly DatedDeed[] {
+  get actions(): readonly DatedAction[] {
     return [...this.#done, ...this.#ahead];
   }
 
@@ -68,21 +68,21 @@ export class Simulation {
     for (let next = this.#ahead[0]; next && next.atMs <= untilMs; next = this.#ahead[0]) {
       this.#ahead.shift();
       this.#passUntil(next.atMs);
-      this.act(next.deed);
+      this.act(next.action);
     }
     this.#passUntil(untilMs);
   }
 
-  /** Between deeds of one moment nothing happens, as when they were done. */
+  /** Between actions of one moment nothing happens, as when they were done. */
   #passUntil(untilMs: Millis): void {
     if (untilMs > this.nowMs && !this.#isOver) this.#guard(() => this.#simulator.runUntil(untilMs));
   }
 
   /** Does it now, and remembers that it was done. */
-  act(deed: Deed): void {
+  act(action: Action): void {
     if (this.#isOver) return;
-    this.#done.push({ atMs: this.nowMs, deed });
-    this.#guard(() => this.#do(deed));
+    this.#done.push({ atMs: this.nowMs, action });
+    this.#guard(() => this.#do(action));
   }
 
   /** Reports a broken promise and ends the run. */
@@ -110,63 +110,63 @@ export class Simulation {
     return lookAt(this.#cluster, this.#names.idOf(session));
   }
 
-  #do(deed: Deed): void {
+  #do(action: Action): void {
     const network = this.#network;
-    switch (deed.do) {
+    switch (action.do) {
       case "cut":
-        return cutBetween(network, deed.a, deed.b);
+        return cutBetween(network, action.a, action.b);
       case "mend":
-        return mendBetween(network, deed.a, deed.b);
+        return mendBetween(network, action.a, action.b);
       case "part":
-        return part(network, this.#cluster.names, deed.groups);
+        return part(network, this.#cluster.names, action.groups);
       case "heal":
         return network.mend();
       case "network":
-        return slow(network, deed.latencyMs, deed.lossRate);
+        return slow(network, action.latencyMs, action.lossRate);
       case "users":
-        return this.#roamers.setCount(deed.count);
+        return this.#users.setCount(action.count);
       case "add":
         return this.#add();
       default:
-        if (this.#cluster.has(deed.node)) this.#doOn(deed);
+        if (this.#cluster.has(action.node)) this.#doOn(action);
     }
   }
 
-  #doOn(deed: Extract<Deed, { readonly node: string }>): void {
+  #doOn(action: Extract<Action, { readonly node: string }>): void {
     const cluster = this.#cluster;
-    const run = cluster.runOn(deed.node);
-    switch (deed.do) {
+    const run = cluster.runOn(action.node);
+    switch (action.do) {
       case "kill":
-        return cluster.crash(deed.node);
+        return cluster.crash(action.node);
       case "start":
-        if (!run) cluster.start(deed.node);
+        if (!run) cluster.start(action.node);
         return;
       case "pause":
-        return cluster.pause(deed.node);
+        return cluster.pause(action.node);
       case "resume":
-        return cluster.resume(deed.node);
+        return cluster.resume(action.node);
       case "deploy":
-        return cluster.deploy(deed.node, { downMs: DEPLOY_DOWN_MS });
+        return cluster.deploy(action.node, { downMs: DEPLOY_DOWN_MS });
       case "clock":
-        cluster.clockOf(deed.node).offsetMs = deed.aheadMs;
-        return this.#simulator.note(deed.node, `its clock is ${deed.aheadMs / 1_000} s ahead`);
+        cluster.clockOf(action.node).offsetMs = action.aheadMs;
+        return this.#simulator.note(action.node, `its clock is ${action.aheadMs / 1_000} s ahead`);
       default:
-        if ("session" in deed && run && !run.isPaused) this.#request(run, deed);
+        if ("session" in action && run && !run.isPaused) this.#request(run, action);
     }
   }
 
-  #request(run: NodeRun, deed: Extract<Deed, { readonly session: string }>): void {
-    const session = this.#names.idOf(deed.session);
-    if (deed.do === "log-out") return this.#requests.logOut(run, session);
-    if (deed.do === "push") {
+  #request(run: NodeRun, action: Extract<Action, { readonly session: string }>): void {
+    const session = this.#names.idOf(action.session);
+    if (action.do === "log-out") return this.#requests.logOut(run, session);
+    if (action.do === "push") {
       return this.#requests.change(run, session, (value) => {
-        const list = value[deed.list];
-        if (Array.isArray(list)) list.push(deed.item);
-        else value[deed.list] = [deed.item];
+        const list = value[action.list];
+        if (Array.isArray(list)) list.push(action.item);
+        else value[action.list] = [action.item];
       });
     }
     return this.#requests.change(run, session, (value) => {
-      for (const [name, wanted] of Object.entries(deed.patch)) {
+      for (const [name, wanted] of Object.entries(action.patch)) {
         if (wanted === null) delete value[name];
         else value[name] = wanted;
       }

@@ -1,9 +1,9 @@
-/** The worker's entry point: forwards messages between the page and the desk. */
-import { Desk } from "./simulation-host.js";
+/** The worker's entry point: forwards messages between the page and the host. */
+import { SimulationHost } from "./simulation-host.js";
 import type { Ask } from "./messages.js";
 
-const desk = new Desk(
+const host = new SimulationHost(
   (answer) => postMessage(answer),
   () => performance.now(),
 );
-addEventListener("message", ({ data }: MessageEvent<Ask>) => desk.hear(data));
+addEventListener("message", ({ data }: MessageEvent<Ask>) => host.hear(data));

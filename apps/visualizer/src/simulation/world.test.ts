@@ -11,7 +11,7 @@ const UNTIL_MS = 4_000;
 const SEEDS = [3, 5, 7, 12, 20, 31];
 
 const planOf = (seed: number): Plan => {
-  return { nodes: 0, seed, suite: { override: undefined, untilMs: UNTIL_MS }, deeds: [] };
+  return { nodes: 0, seed, suite: { override: undefined, untilMs: UNTIL_MS }, actions: [] };
 };
 
 test("a seed replays the suite's run until the visitor takes it over", () => {
@@ -61,12 +61,12 @@ test("the address of a run that was taken over replays the same run", () => {
   });
   simulation.act({ do: "heal" });
   simulation.runUntil(UNTIL_MS + 1_000);
-  const { plan, deeds } = simulation;
-  const end = addressOf({ ...plan, deeds }, { atMs: UNTIL_MS + 1_000, build: "abc" });
+  const { plan, actions } = simulation;
+  const end = addressOf({ ...plan, actions }, { atMs: UNTIL_MS + 1_000, build: "abc" });
   const { search, hash } = new URL(end, "https://example.org/");
   const led = planIn({ search, hash });
   expect(led).toMatchObject({ atMs: UNTIL_MS + 1_000, build: "abc" });
-  expect(led.plan).toMatchObject({ seed: 7, suite: plan.suite, deeds });
+  expect(led.plan).toMatchObject({ seed: 7, suite: plan.suite, actions });
   const again = new Simulation(led.plan);
   again.runUntil(led.atMs);
   const [one, other] = [simulation, again].map((run) => JSON.stringify(run.takeBatch().facts));

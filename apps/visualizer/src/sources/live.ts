@@ -18,10 +18,10 @@ import { adminAt, type LiveAddress } from "./live-address.js";
 import { type Lookup, lookUp, type Query } from "./lookup.js";
 import { observedAt } from "./observed-node.js";
 import { PushedBytes } from "./pushed-bytes.js";
-import type { Batch, CopyLook, Deed, Source } from "./source.js";
+import type { Batch, CopyLook, Action, Source } from "./source.js";
 import { WatchedNode } from "./watched-node.js";
 
-const DEEDS: readonly Deed["do"][] = [
+const ACTIONS: readonly Action["do"][] = [
   ...(["cut", "mend", "part", "heal", "add"] as const),
   ...(["kill", "start", "pause", "resume", "deploy"] as const),
 ];
@@ -46,7 +46,7 @@ export function live(address: LiveAddress, nextFrame: NextFrame): Source {
 
 class Live implements Source {
   readonly kind = "live";
-  readonly deeds: ReadonlySet<Deed["do"]>;
+  readonly actions: ReadonlySet<Action["do"]>;
   readonly #address: LiveAddress;
   readonly #nextFrame: NextFrame;
   readonly #nodes = new Map<string, WatchedNode>();
@@ -65,7 +65,7 @@ class Live implements Source {
     this.#address = address;
     this.#nextFrame = nextFrame;
     this.#asking = { token: address.token, signal: this.#end.signal };
-    this.deeds = new Set(address.supervisor ? DEEDS : []);
+    this.actions = new Set(address.supervisor ? ACTIONS : []);
   }
 
   start(hear: (batch: Batch) => void): void {
@@ -76,11 +76,11 @@ class Live implements Source {
     this.#next();
   }
 
-  act(deed: Deed): void {
+  act(action: Action): void {
     const { supervisor } = this.#address;
     if (!supervisor) return;
     const asking = { token: supervisor.key, signal: this.#end.signal };
-    const body = JSON.stringify(deed);
+    const body = JSON.stringify(action);
     ask(new URL("deeds", supervisor.url), asking, { method: "POST", body }).catch(
       (error: unknown) => this.#mark({ atMs: Date.now(), kind: "fault", text: textOf(error) }),
     );

@@ -15,7 +15,7 @@ export function replay({ facts, run }: Recording, atMs?: Millis): Source {
   const showFromMs = atMs ?? Math.max(0, (violation?.atMs ?? 0) - LEAD_IN_MS);
   return {
     kind: "replay",
-    deeds: new Set(),
+    actions: new Set(),
     start: (hear) => hear({ nowMs: facts.at(-1)?.atMs ?? 0, facts, showFromMs }),
     act: () => undefined,
     setPace: () => undefined,

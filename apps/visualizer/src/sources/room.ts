@@ -10,12 +10,12 @@ import { nameTab } from "../room/names.js";
 import { passOf, type Room } from "../room/pass.js";
 import { addressOfRoom } from "../room/room-address.js";
 import { shortOf } from "../room/shown-names.js";
-import { hallAtNode, hallOfTabs } from "../room/channels.js";
+import { channelAtNode, channelOfTabs } from "../room/channels.js";
 import { meetIn } from "../room/meeting.js";
 import type { Answer, Ask } from "../room/messages.js";
-import type { Batch, CopyLook, Deed, Source } from "./source.js";
+import type { Batch, CopyLook, Action, Source } from "./source.js";
 
-const DEEDS: readonly Deed["do"][] = [
+const ACTIONS: readonly Action["do"][] = [
   ...(["write", "push", "log-out", "cut", "mend", "heal", "mute", "unmute"] as const),
 ];
 
@@ -31,7 +31,7 @@ export function enterRoom(room: Room): Source {
 
 class RoomSource implements Source {
   readonly kind = "room";
-  readonly deeds: ReadonlySet<Deed["do"]> = new Set(DEEDS);
+  readonly actions: ReadonlySet<Action["do"]> = new Set(ACTIONS);
   readonly ownNode: string;
   readonly #node = nameTab();
   readonly #room: Room;
@@ -56,8 +56,9 @@ class RoomSource implements Source {
     const worker = new Worker(new URL("../room/worker.ts", import.meta.url), { type: "module" });
     this.#worker = worker;
     const { via } = this.#room;
-    const hall = via === undefined ? hallOfTabs(pass.meeting) : hallAtNode(via, pass.meeting);
-    const meeting = meetIn(hall, (address) => this.#ask({ ask: "met", address }));
+    const channel =
+      via === undefined ? channelOfTabs(pass.meeting) : channelAtNode(via, pass.meeting);
+    const meeting = meetIn(channel, (address) => this.#ask({ ask: "met", address }));
     worker.addEventListener("message", ({ data }: MessageEvent<Answer>) => {
       if (data.answer === "announce") meeting.announce(data.address);
       else this.#on(data);
@@ -79,8 +80,8 @@ class RoomSource implements Source {
     this.#next();
   }
 
-  act(deed: Deed): void {
-    this.#ask({ ask: "act", deed });
+  act(action: Action): void {
+    this.#ask({ ask: "act", action });
   }
 
   setPace(): void {

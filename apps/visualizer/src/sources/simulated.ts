@@ -2,13 +2,13 @@
  * A cluster that exists only in this page: the page's side of the worker that runs it.
  */
 import type { Millis } from "@session-mesh/core";
-import { type DatedDeed, JOINED_MS, type Plan } from "../simulation/plan.js";
+import { type DatedAction, JOINED_MS, type Plan } from "../simulation/plan.js";
 import { BUILD } from "../build.js";
 import { addressOf } from "../simulation/run-address.js";
 import type { Answer, Ask } from "../simulation/messages.js";
-import type { Batch, CopyLook, Deed, Source } from "./source.js";
+import type { Batch, CopyLook, Action, Source } from "./source.js";
 
-const DEEDS: readonly Deed["do"][] = [
+const ACTIONS: readonly Action["do"][] = [
   ...([
     "cut",
     "mend",
@@ -35,7 +35,7 @@ export function simulated(plan: Plan, atMs: Millis = JOINED_MS): Source {
 
 class Simulated implements Source {
   readonly kind = "simulated";
-  readonly deeds: ReadonlySet<Deed["do"]> = new Set(DEEDS);
+  readonly actions: ReadonlySet<Action["do"]> = new Set(ACTIONS);
   readonly #plan: Plan;
   readonly #atMs: Millis;
   readonly #looks = new Map<number, (copies: readonly CopyLook[]) => void>();
@@ -47,12 +47,12 @@ class Simulated implements Source {
   /** When the latest frame was asked for; the next is asked for when it has come. */
   #askedAtMs: Millis = 0;
   #isWaiting = false;
-  #done: readonly DatedDeed[];
+  #done: readonly DatedAction[];
 
   constructor(plan: Plan, atMs: Millis) {
     this.#plan = plan;
     this.#atMs = atMs;
-    this.#done = plan.deeds;
+    this.#done = plan.actions;
   }
 
   start(hear: (batch: Batch) => void): void {
@@ -66,8 +66,8 @@ class Simulated implements Source {
     this.#next();
   }
 
-  act(deed: Deed): void {
-    this.#ask({ ask: "act", deed });
+  act(action: Action): void {
+    this.#ask({ ask: "act", action });
   }
 
   setPace(pace: number): void {
@@ -90,7 +90,7 @@ class Simulated implements Source {
   }
 
   readonly address = (atMs: Millis): string =>
-    addressOf({ ...this.#plan, deeds: this.#done }, { atMs, build: BUILD });
+    addressOf({ ...this.#plan, actions: this.#done }, { atMs, build: BUILD });
 
   stop(): void {
     cancelAnimationFrame(this.#frame);
@@ -110,7 +110,7 @@ class Simulated implements Source {
     }
     if (answer.answer !== "frame") return;
     this.#isWaiting = false;
-    this.#done = answer.deeds ?? this.#done;
+    this.#done = answer.actions ?? this.#done;
     this.#hear(answer.batch);
   }
 

@@ -5,8 +5,8 @@ import type { Health } from "../model/health.js";
 import type { Mark } from "../model/picture.js";
 import type { Lookup, Query } from "./lookup.js";
 
-/** An action of the visitor. A source lists those that it supports in `deeds`. */
-export type Deed =
+/** An action of the visitor. A source lists those that it supports in `actions`. */
+export type Action =
   | { readonly do: "cut" | "mend"; readonly a: string; readonly b: string }
   | { readonly do: "heal" | "add" }
   | { readonly do: "kill" | "start" | "pause" | "resume" | "deploy"; readonly node: string }
@@ -72,10 +72,10 @@ export interface Source {
   /** The node that runs in this page, where one of them does and others elsewhere. */
   readonly ownNode?: string;
   /** What can be done here; the page shows no other controls. */
-  readonly deeds: ReadonlySet<Deed["do"]>;
+  readonly actions: ReadonlySet<Action["do"]>;
   /** Begins to tell. */
   start(hear: (batch: Batch) => void): void;
-  act(deed: Deed): void;
+  act(action: Action): void;
   /** How fast time passes: 0 stands still, 1 is real time. No effect on what is live. */
   setPace(pace: number): void;
   /** A session on every node that is reached. */

@@ -1,8 +1,8 @@
 /** Stories of what happens while nodes cannot reach one another. */
-import type { Deed } from "../sources/source.js";
+import type { Action } from "../sources/source.js";
 import type { Story } from "./story.js";
 
-const IN_TWO: Deed = {
+const IN_TWO: Action = {
   do: "part",
   groups: [
     ["n1", "n2"],
@@ -19,27 +19,27 @@ export const CART: Story = {
   steps: [
     {
       atMs: 2_500,
-      deed: { do: "write", node: "n1", session: "ada", patch: { user: "ada", cart: ["bread"] } },
+      action: { do: "write", node: "n1", session: "ada", patch: { user: "ada", cart: ["bread"] } },
       says: "Ada logs in at n1. A moment later every server has her session.",
     },
     {
       atMs: 8_000,
-      deed: IN_TWO,
+      action: IN_TWO,
       says: "The network splits in two. Both halves keep serving requests.",
     },
     {
       atMs: 12_500,
-      deed: { do: "push", node: "n1", session: "ada", list: "cart", item: "tea" },
+      action: { do: "push", node: "n1", session: "ada", list: "cart", item: "tea" },
       says: "On one side Ada puts tea into her cart.",
     },
     {
       atMs: 16_500,
-      deed: { do: "push", node: "n3", session: "ada", list: "cart", item: "honey" },
+      action: { do: "push", node: "n3", session: "ada", list: "cart", item: "honey" },
       says: "Her other tab landed on the other side. There she adds honey: now the two copies differ.",
     },
     {
       atMs: 22_000,
-      deed: { do: "heal" },
+      action: { do: "heal" },
       says: "The network heals. The servers find out what each of them lacks, and send only that.",
     },
     {
@@ -59,23 +59,28 @@ export const LOGOUT: Story = {
   steps: [
     {
       atMs: 2_500,
-      deed: { do: "write", node: "n2", session: "grace", patch: { user: "grace", role: "admin" } },
+      action: {
+        do: "write",
+        node: "n2",
+        session: "grace",
+        patch: { user: "grace", role: "admin" },
+      },
       says: "Grace is logged in, as an administrator. All four servers know her.",
     },
-    { atMs: 7_500, deed: IN_TWO, says: "The network splits in two." },
+    { atMs: 7_500, action: IN_TWO, says: "The network splits in two." },
     {
       atMs: 11_000,
-      deed: { do: "log-out", node: "n1", session: "grace" },
+      action: { do: "log-out", node: "n1", session: "grace" },
       says: "Grace logs out. The logout cannot reach the other half.",
     },
     {
       atMs: 15_500,
-      deed: { do: "write", node: "n4", session: "grace", patch: { theme: "dark" } },
+      action: { do: "write", node: "n4", session: "grace", patch: { theme: "dark" } },
       says: "After the logout, a forgotten tab writes to her session on the other side.",
     },
     {
       atMs: 21_000,
-      deed: { do: "heal" },
+      action: { do: "heal" },
       says: "The network heals. Which wins, the logout or the later write?",
     },
     {
@@ -95,18 +100,18 @@ export const KINDS: Story = {
   steps: [
     {
       atMs: 2_500,
-      deed: { do: "write", node: "n1", session: "edsger", patch: { user: "edsger" } },
+      action: { do: "write", node: "n1", session: "edsger", patch: { user: "edsger" } },
       says: "Edsger is about to choose how his order is delivered.",
     },
-    { atMs: 6_500, deed: IN_TWO, says: "Just then the network splits in two." },
+    { atMs: 6_500, action: IN_TWO, says: "Just then the network splits in two." },
     {
       atMs: 10_000,
-      deed: { do: "write", node: "n1", session: "edsger", patch: { delivery: "pick up" } },
+      action: { do: "write", node: "n1", session: "edsger", patch: { delivery: "pick up" } },
       says: "On one side “delivery” becomes a string.",
     },
     {
       atMs: 14_000,
-      deed: {
+      action: {
         do: "write",
         node: "n3",
         session: "edsger",
@@ -114,7 +119,7 @@ export const KINDS: Story = {
       },
       says: "A little later the other side makes it an object with two fields. It cannot be both.",
     },
-    { atMs: 20_000, deed: { do: "heal" }, says: "The network heals." },
+    { atMs: 20_000, action: { do: "heal" }, says: "The network heals." },
     {
       atMs: 24_000,
       says: "Every server shows the type that was written last: the complete object.",

@@ -1,12 +1,12 @@
 /** Stories of servers that come, go and err. */
-import type { Deed } from "../sources/source.js";
+import type { Action } from "../sources/source.js";
 import type { Step, Story } from "./story.js";
 
-const deploy = (node: string): Deed => ({ do: "deploy", node });
+const deploy = (node: string): Action => ({ do: "deploy", node });
 
 const adaVisits = (atMs: number, node: string, item: string): Step => ({
   atMs,
-  deed: { do: "push", node, session: "ada", list: "cart", item },
+  action: { do: "push", node, session: "ada", list: "cart", item },
 });
 
 /** Every server is replaced while users go on (P7). */
@@ -16,32 +16,32 @@ export const DEPLOY: Story = {
   nodes: 4,
   session: "ada",
   steps: [
-    { atMs: 2_500, deed: { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } },
+    { atMs: 2_500, action: { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } },
     {
       atMs: 2_500,
-      deed: { do: "users", count: 24 },
+      action: { do: "users", count: 24 },
       says: "Ada and two dozen others shop. Each request lands on any server.",
     },
     adaVisits(5_000, "n1", "tea"),
     {
       atMs: 9_000,
-      deed: deploy("n1"),
+      action: deploy("n1"),
       says: "A new version is out. n1 hands its sessions over and exits. Ada carries on at n2.",
     },
     adaVisits(9_800, "n2", "figs"),
     {
       atMs: 15_000,
-      deed: deploy("n2"),
+      action: deploy("n2"),
       says: "n2 is next. The new n1 started empty, has received every session, and serves Ada.",
     },
     adaVisits(15_800, "n1", "rice"),
-    { atMs: 21_000, deed: deploy("n3"), says: "Then n3. The users keep shopping." },
+    { atMs: 21_000, action: deploy("n3"), says: "Then n3. The users keep shopping." },
     adaVisits(21_800, "n4", "honey"),
-    { atMs: 27_000, deed: deploy("n4"), says: "And n4. Ada carries on at the new n3." },
+    { atMs: 27_000, action: deploy("n4"), says: "And n4. Ada carries on at the new n3." },
     adaVisits(27_800, "n3", "plums"),
     {
       atMs: 33_000,
-      deed: { do: "users", count: 0 },
+      action: { do: "users", count: 0 },
       says: "Every server has been replaced. No user was logged out, and no cart lost an item.",
     },
   ],
@@ -57,13 +57,13 @@ export const DEATH: Story = {
   steps: [
     {
       atMs: 2_500,
-      deed: { do: "write", node: "n1", session: "radia", patch: { user: "radia", orders: [] } },
+      action: { do: "write", node: "n1", session: "radia", patch: { user: "radia", orders: [] } },
       says: "Radia shops at n1.",
     },
-    { atMs: 6_000, deed: { do: "cut", a: "n1", b: "n3" } },
+    { atMs: 6_000, action: { do: "cut", a: "n1", b: "n3" } },
     {
       atMs: 6_000,
-      deed: { do: "cut", a: "n1", b: "n4" },
+      action: { do: "cut", a: "n1", b: "n4" },
       says: "The network fails in part: n1 reaches only n2.",
     },
     {
@@ -72,25 +72,25 @@ export const DEATH: Story = {
     },
     {
       atMs: 14_000,
-      deed: { do: "push", node: "n1", session: "radia", list: "orders", item: "lamp" },
+      action: { do: "push", node: "n1", session: "radia", list: "orders", item: "lamp" },
     },
     {
       atMs: 14_200,
-      deed: { do: "kill", node: "n1" },
+      action: { do: "kill", node: "n1" },
       says: "“Thank you for your order.” Then n1 crashes and loses its memory.",
     },
     { atMs: 19_000, says: "n2 has the order and passes it on to the others." },
     {
       atMs: 23_500,
-      deed: { do: "write", node: "n3", session: "radia", patch: { page: "/orders" } },
+      action: { do: "write", node: "n3", session: "radia", patch: { page: "/orders" } },
       says: "Her next request goes to n3. She is still logged in, and sees her order.",
     },
     {
       atMs: 28_000,
-      deed: { do: "heal" },
+      action: { do: "heal" },
       says: "n1 restarts empty. The others send it their sessions.",
     },
-    { atMs: 28_000, deed: { do: "start", node: "n1" } },
+    { atMs: 28_000, action: { do: "start", node: "n1" } },
     { atMs: 33_000, says: "An acknowledged write survives the server that acknowledged it." },
   ],
   endsAtMs: 38_000,
@@ -105,12 +105,12 @@ export const CLOCKS: Story = {
   steps: [
     {
       atMs: 2_500,
-      deed: { do: "clock", node: "n2", aheadMs: 40_000 },
+      action: { do: "clock", node: "n2", aheadMs: 40_000 },
       says: "The clock of n2 is 40 seconds ahead.",
     },
     {
       atMs: 7_000,
-      deed: {
+      action: {
         do: "write",
         node: "n2",
         session: "leslie",
@@ -120,7 +120,7 @@ export const CLOCKS: Story = {
     },
     {
       atMs: 12_500,
-      deed: { do: "write", node: "n1", session: "leslie", patch: { theme: "light" } },
+      action: { do: "write", node: "n1", session: "leslie", patch: { theme: "light" } },
       says: "Then he changes his mind, at n1. By the clocks this write is the older one.",
     },
     {

@@ -1,17 +1,17 @@
 /**
- * A guided story: a run whose deeds are written down, with a sentence or two to each.
+ * A guided story: a run whose actions are written down, with a sentence or two to each.
  *
  * A story is an ordinary run, so a visitor can interfere and see the result.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Plan } from "../simulation/plan.js";
-import type { Deed } from "../sources/source.js";
+import type { Action } from "../sources/source.js";
 
 /** A caption, an action, or both. */
 export interface Step {
   /** Since the run began. */
   readonly atMs: Millis;
-  readonly deed?: Deed;
+  readonly action?: Action;
   /** Stands until the next step that says something. */
   readonly says?: string;
 }
@@ -29,8 +29,8 @@ export interface Story {
 
 /** The run that a story is. */
 export function planOf({ nodes, steps }: Story): Plan {
-  const deeds = steps.flatMap(({ atMs, deed }) => (deed ? [{ atMs, deed }] : []));
-  return { nodes, seed: 1, deeds };
+  const actions = steps.flatMap(({ atMs, action }) => (action ? [{ atMs, action }] : []));
+  return { nodes, seed: 1, actions };
 }
 
 /** The step that speaks at a moment; undefined before the first. */

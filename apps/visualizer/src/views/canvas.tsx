@@ -2,7 +2,7 @@
  * A canvas that is sharp on every screen and is drawn at most once a frame.
  */
 import { useEffect, useRef } from "preact/hooks";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import type { Theme } from "./colours.js";
 import type { Size } from "./mesh-layout.js";
 
@@ -19,7 +19,7 @@ export interface Paper {
 }
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly draw: (paper: Paper) => void;
   /**
    * Keeps the previous drawing, and redraws only as often as text changes. Such a canvas is
@@ -30,7 +30,7 @@ interface Properties {
 }
 
 /** It is a picture only: whatever can be done with it has elements of its own. */
-export function Canvas({ stage, draw, isKept = false, onSize }: Properties): preact.JSX.Element {
+export function Canvas({ player, draw, isKept = false, onSize }: Properties): preact.JSX.Element {
   const element = useRef<HTMLCanvasElement>(null);
   const latest = useRef({ draw, onSize });
   latest.current = { draw, onSize };
@@ -46,10 +46,10 @@ export function Canvas({ stage, draw, isKept = false, onSize }: Properties): pre
       const { width, height } = entry.contentRect;
       size = { width, height };
       latest.current.onSize?.(size);
-      stage.tellSoon();
+      player.tellSoon();
     });
     observer.observe(shown);
-    const colours = coloursOfPage(shown, stage);
+    const colours = coloursOfPage(shown, player);
     const paint = (): void => {
       if (size.width === 0) return;
       const density = window.devicePixelRatio;
@@ -58,26 +58,26 @@ export function Canvas({ stage, draw, isKept = false, onSize }: Properties): pre
       if (canvas.height !== height) canvas.height = height as number;
       pen.setTransform(density, 0, 0, density, 0, 0);
       if (!isKept) pen.clearRect(0, 0, size.width, size.height);
-      latest.current.draw({ pen, size, theme: stage.theme, colour: colours });
+      latest.current.draw({ pen, size, theme: player.theme, colour: colours });
     };
-    const stopDrawing = isKept ? stage.onTell(paint) : stage.onFrame(paint);
+    const stopDrawing = isKept ? player.onTell(paint) : player.onFrame(paint);
     return () => {
       observer.disconnect();
       stopDrawing();
     };
-  }, [stage, isKept]);
+  }, [player, isKept]);
 
-  useEffect(() => stage.redraw());
+  useEffect(() => player.redraw());
   return <canvas ref={element} aria-hidden="true" />;
 }
 
 /** Reads colours once a theme: asking for a computed style in each frame would cost a layout. */
-function coloursOfPage(canvas: HTMLCanvasElement, stage: Stage): Paper["colour"] {
+function coloursOfPage(canvas: HTMLCanvasElement, player: Player): Paper["colour"] {
   let theme: Theme | undefined;
   const known = new Map<string, string>();
   return (name) => {
-    if (theme !== stage.theme) {
-      theme = stage.theme;
+    if (theme !== player.theme) {
+      theme = player.theme;
       known.clear();
     }
     let colour = known.get(name);

@@ -5,7 +5,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 
 /** How many values are remembered; the oldest goes first. */
 const SEEN_MAX = 500;
@@ -13,30 +13,33 @@ const SEEN_MAX = 500;
 /** Longer than the pauses while the time slider is dragged. */
 const REST_MS = 120;
 
-export function useCopies(stage: Stage, session: SessionPicture | undefined): readonly CopyLook[] {
+export function useCopies(
+  player: Player,
+  session: SessionPicture | undefined,
+): readonly CopyLook[] {
   const [copies, show] = useState<readonly CopyLook[]>([]);
   const seen = useRef(new Map<string, CopyLook>());
   const id = session?.id;
   const told = session ? [...session.copies].map(([node, copy]) => `${node}=${copy}`).join() : "";
   // A process that starts or ends changes what can be seen without any write.
-  const states = [...stage.picture.nodes.values()].map(({ state }) => state).join();
+  const states = [...player.picture.nodes.values()].map(({ state }) => state).join();
 
   useEffect(() => {
     if (!id || !session) return show([]);
-    if (stage.isPast) {
+    if (player.isPast) {
       const known = remembered(session, seen.current);
       show(known);
       if (known.every(({ status }) => status !== "unseen")) return;
       return soonOnce(async () => {
-        const { nowMs } = stage.picture;
-        for (const copy of (await stage.source.lookBack?.(id, nowMs)) ?? []) {
+        const { nowMs } = player.picture;
+        for (const copy of (await player.source.lookBack?.(id, nowMs)) ?? []) {
           if (copy.fingerprint) seen.current.set(copy.fingerprint, copy);
         }
         return () => show(remembered(session, seen.current));
       });
     }
     let isCurrent = true;
-    void stage.source.look(id).then((looked) => {
+    void player.source.look(id).then((looked) => {
       if (!isCurrent) return;
       // Empty if values are hidden. Fingerprints are still known.
       const isTold = looked.length > 0;
@@ -55,7 +58,7 @@ export function useCopies(stage: Stage, session: SessionPicture | undefined): re
     return () => {
       isCurrent = false;
     };
-  }, [stage, id, told, states, stage.isPast]);
+  }, [player, id, told, states, player.isPast]);
   return copies;
 }
 

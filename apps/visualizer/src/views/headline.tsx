@@ -3,10 +3,10 @@ import { useRef } from "preact/hooks";
 import { BUILD, isOfAnotherBuild } from "../build.js";
 import type { Health } from "../model/health.js";
 import type { SessionPicture } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { STORIES } from "../stories/stories.js";
 import { speakingAt, type Story } from "../stories/story.js";
-import type { Theatre } from "../launcher.js";
+import type { Launcher } from "../launcher.js";
 import { guidance } from "./guidance.js";
 import { type Chapter, isCutLink } from "./chapter.js";
 import { useNextStep } from "./next-step.js";
@@ -14,7 +14,7 @@ import { liveSentence } from "./live-sentence.js";
 import { violationOf } from "./violation.js";
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly chapter: Chapter;
   readonly session: SessionPicture | undefined;
   /** The nodes whose copies stand side by side. */
@@ -22,26 +22,26 @@ interface Properties {
 }
 
 /** Stays in sight on a phone, where what it asks for is further down. */
-export function Headline({ stage, chapter, session, nodes }: Properties): preact.JSX.Element {
+export function Headline({ player, chapter, session, nodes }: Properties): preact.JSX.Element {
   const element = useRef<HTMLParagraphElement>(null);
-  const { picture, story, source } = stage;
-  useNextStep(chapter, !story && !stage.isPast && source.kind === "simulated");
+  const { picture, story, source } = player;
+  useNextStep(chapter, !story && !player.isPast && source.kind === "simulated");
   const isEmpty = picture.nodes.size === 0;
   const isCut = picture.links.some(isCutLink);
   const told = story
     ? (speakingAt(story, picture.nowMs)?.says ?? story.title)
     : isEmpty
       ? "One moment …"
-      : source.deeds.has("write")
-        ? (wordsForTab(stage, chapter) ?? guidance(picture, { chapter, session, nodes }))
-        : stateOf(stage);
-  const sentence = stage.live ? presentOrPast(stage, stage.live.health) : told;
+      : source.actions.has("write")
+        ? (wordsForTab(player, chapter) ?? guidance(picture, { chapter, session, nodes }))
+        : stateOf(player);
+  const sentence = player.live ? presentOrPast(player, player.live.health) : told;
   return (
     <div class="headline" data-tells={story !== undefined}>
       <p ref={element} class="sentence" tabIndex={-1} aria-live="polite">
         {sentence}
       </p>
-      {source.deeds.has("heal") && (
+      {source.actions.has("heal") && (
         <button
           type="button"
           class="heal"
@@ -50,7 +50,7 @@ export function Headline({ stage, chapter, session, nodes }: Properties): preact
           disabled={!isCut}
           aria-keyshortcuts="h"
           onClick={() => {
-            stage.act({ do: "heal" });
+            player.act({ do: "heal" });
             // The button is about to disappear, and the focus would be lost with it.
             element.current?.focus({ preventScroll: true });
           }}
@@ -64,22 +64,22 @@ export function Headline({ stage, chapter, session, nodes }: Properties): preact
 
 /** The list of stories, and a warning if a shared run comes from another build. */
 export function Stories(properties: {
-  readonly stage: Stage;
-  readonly theatre: Theatre;
+  readonly player: Player;
+  readonly launcher: Launcher;
 }): preact.JSX.Element {
-  const { stage, theatre } = properties;
+  const { player, launcher } = properties;
   return (
     <>
-      {isOfAnotherBuild(stage.madeWith) && (
+      {isOfAnotherBuild(player.madeWith) && (
         <p class="quiet note" role="note">
-          This run was made by build {stage.madeWith}. This page is build {BUILD}: the replay may
+          This run was made by build {player.madeWith}. This page is build {BUILD}: the replay may
           differ.
         </p>
       )}
-      {stage.source.kind === "simulated" && (
+      {player.source.kind === "simulated" && (
         <div class="stories" role="group" aria-label="Stories">
           {STORIES.map((each) => (
-            <StoryButton key={each.id} story={each} stage={stage} theatre={theatre} />
+            <StoryButton key={each.id} story={each} player={player} launcher={launcher} />
           ))}
         </div>
       )}
@@ -89,12 +89,12 @@ export function Stories(properties: {
 
 function StoryButton(properties: {
   readonly story: Story;
-  readonly stage: Stage;
-  readonly theatre: Theatre;
+  readonly player: Player;
+  readonly launcher: Launcher;
 }): preact.JSX.Element {
-  const { story, stage, theatre } = properties;
-  const isTold = stage.story === story;
-  const way = isTold ? Math.min(1, stage.picture.nowMs / story.endsAtMs) : 0;
+  const { story, player, launcher } = properties;
+  const isTold = player.story === story;
+  const way = isTold ? Math.min(1, player.picture.nowMs / story.endsAtMs) : 0;
   return (
     <button
       type="button"
@@ -102,21 +102,21 @@ function StoryButton(properties: {
       aria-pressed={isTold}
       style={{ "--way": way }}
       title={isTold ? "End this story" : undefined}
-      onClick={() => (isTold ? theatre.visit({ nodes: 4, seed: 1 }) : theatre.tell(story))}
+      onClick={() => (isTold ? launcher.visit({ nodes: 4, seed: 1 }) : launcher.tell(story))}
     >
       {story.title}
     </button>
   );
 }
 
-function presentOrPast({ isPast, picture }: Stage, health: Health): string {
+function presentOrPast({ isPast, picture }: Player, health: Health): string {
   return isPast
     ? "The mesh and the sessions show the past. Members and alarms show the present."
     : liveSentence(health, picture);
 }
 
 /** The headline for a room, where this page is a node. */
-function wordsForTab({ source, picture }: Stage, chapter: Chapter): string | undefined {
+function wordsForTab({ source, picture }: Player, chapter: Chapter): string | undefined {
   if (source.ownNode === undefined) return undefined;
   if (picture.nodes.size === 1) return "Open this page in another tab: each tab is a node.";
   return chapter === "whole"
@@ -125,15 +125,15 @@ function wordsForTab({ source, picture }: Stage, chapter: Chapter): string | und
 }
 
 /** The headline for a cluster that the visitor cannot control. */
-function stateOf(stage: Stage): string {
-  const { nodes, divergedCount } = stage.picture;
-  if (violationOf(stage)) {
+function stateOf(player: Player): string {
+  const { nodes, divergedCount } = player.picture;
+  if (violationOf(player)) {
     return "This run breaks a promise. Step through it to see why.";
   }
   const down = [...nodes.values()].filter(({ state }) => state === "down").map(({ name }) => name);
   if (down.length === nodes.size) return "All nodes are down.";
   const running = down.length === 0 ? `All ${nodes.size} nodes run` : `Down: ${down.join(", ")}`;
-  if (stage.picture.links.some(isCutLink)) {
+  if (player.picture.links.some(isCutLink)) {
     return `${running}. The network is cut. Sessions that differ: ${divergedCount}.`;
   }
   return divergedCount === 0

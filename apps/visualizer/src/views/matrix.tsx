@@ -3,19 +3,19 @@
  */
 import { useMemo, useRef, useState } from "preact/hooks";
 import type { Picture, SessionPicture } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { Canvas, type Paper } from "./canvas.js";
 import { MatrixDrawing } from "./matrix-drawing.js";
 import { layoutOf, type MatrixLayout, rowAt } from "./matrix-layout.js";
 import { SessionTable } from "./session-table.js";
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: string | undefined;
   readonly open: (session: string) => void;
 }
 
-export function Matrix({ stage, session, open }: Properties): preact.JSX.Element {
+export function Matrix({ player, session, open }: Properties): preact.JSX.Element {
   const [onlyDiverged, setOnlyDiverged] = useState(false);
   const [asTable, setAsTable] = useState(false);
   const [pointed, point] = useState<string>();
@@ -27,19 +27,19 @@ export function Matrix({ stage, session, open }: Properties): preact.JSX.Element
     return rows[rowAt({ x: offsetX, y: offsetY }, layout)]?.id;
   };
   const draw = (paper: Paper): void => {
-    const all = [...stage.picture.sessions.values()];
+    const all = [...player.picture.sessions.values()];
     const rows = onlyDiverged ? all.filter(({ isDiverged }) => isDiverged) : all;
-    const { nodes } = stage.picture;
+    const { nodes } = player.picture;
     const layout = layoutOf(rows.length, nodes.size, paper.size);
     shown.current = { rows, layout };
-    drawing.draw(paper, { rows, nodes, layout, session, nameOf: (id) => stage.nameOf(id) });
+    drawing.draw(paper, { rows, nodes, layout, session, nameOf: (id) => player.nameOf(id) });
   };
   return (
     <section class="panel matrix" aria-labelledby="matrix-title">
       <header>
         <h2 id="matrix-title">Sessions</h2>
         <p class="quiet" aria-live="polite">
-          {pointed ? stage.nameOf(pointed) : summaryOf(stage.picture)}
+          {pointed ? player.nameOf(pointed) : summaryOf(player.picture)}
         </p>
         <label class="switch">
           <input
@@ -55,7 +55,7 @@ export function Matrix({ stage, session, open }: Properties): preact.JSX.Element
         </label>
       </header>
       {asTable ? (
-        <SessionTable stage={stage} onlyDiverged={onlyDiverged} open={open} />
+        <SessionTable player={player} onlyDiverged={onlyDiverged} open={open} />
       ) : (
         <div
           class="matrix-rows"
@@ -66,7 +66,7 @@ export function Matrix({ stage, session, open }: Properties): preact.JSX.Element
           onMouseMove={(event) => point(rowUnder(event))}
           onMouseLeave={() => point(undefined)}
         >
-          <Canvas stage={stage} draw={draw} isKept />
+          <Canvas player={player} draw={draw} isKept />
         </div>
       )}
     </section>

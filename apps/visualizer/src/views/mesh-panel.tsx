@@ -1,5 +1,5 @@
 /** The mesh with what the visitor may do to all of it. */
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { colouredSides } from "./colours.js";
 import { isApart } from "./chapter.js";
 import { Mesh } from "./mesh.js";
@@ -8,14 +8,14 @@ import { Mesh } from "./mesh.js";
 const LEGEND_NAMES_MAX = 30;
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   /** A node to invite the visitor to cut off. */
   readonly inviteAround: string | undefined;
 }
 
 /** The drawing, its legend and its controls. */
-export function MeshPanel({ stage, inviteAround }: Properties): preact.JSX.Element {
-  const { picture, source } = stage;
+export function MeshPanel({ player, inviteAround }: Properties): preact.JSX.Element {
+  const { picture, source } = player;
   const running = [...picture.nodes.values()].filter(({ state }) => state !== "down").length;
   return (
     <section class="panel world" aria-labelledby="mesh-title">
@@ -26,31 +26,31 @@ export function MeshPanel({ stage, inviteAround }: Properties): preact.JSX.Eleme
             ? `${running} ${running === 1 ? "node" : "nodes"}`
             : `${running} of ${picture.nodes.size} nodes run`}
         </p>
-        {stage.canBeTakenOver && (
+        {player.canBeTakenOver && (
           <button
             type="button"
             title="Runs the seed again up to this moment, where you can cut, heal, write and look into every session"
-            onClick={() => stage.takeOver()}
+            onClick={() => player.takeOver()}
           >
             Take over from here
           </button>
         )}
-        {source.deeds.has("add") && (
-          <button type="button" onClick={() => stage.act({ do: "add" })}>
+        {source.actions.has("add") && (
+          <button type="button" onClick={() => player.act({ do: "add" })}>
             Add a node
           </button>
         )}
-        {source.ownNode && <MuteButton stage={stage} node={source.ownNode} />}
+        {source.ownNode && <MuteButton player={player} node={source.ownNode} />}
       </header>
-      <Mesh stage={stage} inviteAround={inviteAround} />
-      <Legend stage={stage} />
-      <Network stage={stage} />
+      <Mesh player={player} inviteAround={inviteAround} />
+      <Legend player={player} />
+      <Network player={player} />
     </section>
   );
 }
 
-function Legend({ stage }: { readonly stage: Stage }): preact.JSX.Element {
-  const sides = colouredSides(stage.picture, stage.theme);
+function Legend({ player }: { readonly player: Player }): preact.JSX.Element {
+  const sides = colouredSides(player.picture, player.theme);
   return (
     <ul class="legend" aria-label="Colours">
       {sides.map(({ nodes, colour }, index) => {
@@ -69,17 +69,17 @@ function Legend({ stage }: { readonly stage: Stage }): preact.JSX.Element {
 
 /** Takes this page's node out of the mesh, and back. */
 function MuteButton(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly node: string;
 }): preact.JSX.Element {
-  const { stage, node } = properties;
-  const isMute = isApart(stage.picture, node);
+  const { player, node } = properties;
+  const isMute = isApart(player.picture, node);
   return (
     <button
       type="button"
       aria-pressed={isMute}
-      disabled={stage.picture.nodes.size < 2}
-      onClick={() => stage.act({ do: isMute ? "unmute" : "mute", node })}
+      disabled={player.picture.nodes.size < 2}
+      onClick={() => player.act({ do: isMute ? "unmute" : "mute", node })}
     >
       {isMute ? "Unmute this tab" : "Mute this tab"}
     </button>
@@ -90,16 +90,16 @@ function MuteButton(properties: {
 const NETWORK_AT_FIRST = { latencyMs: 15, lossRate: 0 };
 
 /** Latency, loss, and how many users there are. */
-function Network({ stage }: { readonly stage: Stage }): preact.JSX.Element | null {
-  const { deeds } = stage.source;
-  if (!deeds.has("network") && !deeds.has("users")) return null;
-  const { latencyMs, lossRate } = stage.lastDeed("network") ?? NETWORK_AT_FIRST;
-  const users = stage.lastDeed("users")?.count ?? 0;
+function Network({ player }: { readonly player: Player }): preact.JSX.Element | null {
+  const { actions } = player.source;
+  if (!actions.has("network") && !actions.has("users")) return null;
+  const { latencyMs, lossRate } = player.lastAction("network") ?? NETWORK_AT_FIRST;
+  const users = player.lastAction("users")?.count ?? 0;
   const change = (changed: { latencyMs?: number; lossRate?: number }): void =>
-    stage.act({ do: "network", latencyMs, lossRate, ...changed });
+    player.act({ do: "network", latencyMs, lossRate, ...changed });
   return (
     <footer>
-      {deeds.has("network") && (
+      {actions.has("network") && (
         <>
           <Slider
             text="Latency"
@@ -119,14 +119,14 @@ function Network({ stage }: { readonly stage: Stage }): preact.JSX.Element | nul
           />
         </>
       )}
-      {deeds.has("users") && (
+      {actions.has("users") && (
         <Slider
           text="Users"
           said={String(users)}
           value={users}
           max={200}
           step={1}
-          set={(count) => stage.act({ do: "users", count })}
+          set={(count) => player.act({ do: "users", count })}
         />
       )}
     </footer>

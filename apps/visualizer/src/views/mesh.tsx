@@ -5,7 +5,7 @@
 import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../model/failure-site.js";
 import type { LinkPicture, NodePicture, Picture } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { Canvas } from "./canvas.js";
 import { colouredSides, nodeColours } from "./colours.js";
 import { isCutLink } from "./chapter.js";
@@ -25,23 +25,23 @@ const NODE_ROOM = 70;
 const DISC_NAME_MAX = 5;
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   /** A node to invite the visitor to cut off. */
   readonly inviteAround: string | undefined;
 }
 
 /** Nodes have the colour of their side. */
-export function Mesh({ stage, inviteAround }: Properties): preact.JSX.Element {
-  const { picture } = stage;
+export function Mesh({ player, inviteAround }: Properties): preact.JSX.Element {
+  const { picture } = player;
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   const [chosen, choose] = useState<string>();
   const drawing = useMemo(() => new MeshDrawing(), []);
   const names = [...picture.nodes.keys()];
   const places = useMemo(() => ringOf(names, size), [names.join(" "), size.width, size.height]);
-  const knife = useKnife(stage, places, () => choose(undefined));
-  const canCut = stage.source.deeds.has("cut");
+  const knife = useKnife(player, places, () => choose(undefined));
+  const canCut = player.source.actions.has("cut");
   const hint = canCut && inviteAround ? lineAround(inviteAround, places) : undefined;
-  const colours = nodeColours(colouredSides(picture, stage.theme));
+  const colours = nodeColours(colouredSides(picture, player.theme));
   const node = picture.nodes.get(chosen ?? "");
 
   return (
@@ -53,11 +53,11 @@ export function Mesh({ stage, inviteAround }: Properties): preact.JSX.Element {
       data-long={names.some((name) => name.length > DISC_NAME_MAX)}
     >
       <Canvas
-        stage={stage}
+        player={player}
         onSize={setSize}
         draw={(paper) =>
           drawing.draw(paper, {
-            picture: stage.picture,
+            picture: player.picture,
             places,
             hovered: knife.hovered(),
             knife: knife.line(),
@@ -69,7 +69,7 @@ export function Mesh({ stage, inviteAround }: Properties): preact.JSX.Element {
         [...picture.nodes.values()].map((each) => (
           <NodeButton
             key={each.name}
-            stage={stage}
+            player={player}
             node={each}
             place={places.get(each.name) ?? { x: 0, y: 0 }}
             colour={colours.get(each.name)}
@@ -78,11 +78,14 @@ export function Mesh({ stage, inviteAround }: Properties): preact.JSX.Element {
           />
         ))}
       {hint && size.width > 0 && (
-        <CutHere at={hint[0]} cut={() => cutAll(stage, linksAcross(hint, picture.links, places))} />
+        <CutHere
+          at={hint[0]}
+          cut={() => cutAll(player, linksAcross(hint, picture.links, places))}
+        />
       )}
       {node && (
         <NodeMenu
-          stage={stage}
+          player={player}
           node={node}
           isLeft={(places.get(node.name)?.x ?? 0) > size.width / 2}
           close={() => choose(undefined)}
@@ -112,18 +115,18 @@ function CutHere({ at, cut }: { readonly at: Point; readonly cut: () => void }) 
 }
 
 function NodeButton(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly node: NodePicture;
   readonly place: Point;
   readonly colour: string | undefined;
   readonly isChosen: boolean;
   readonly choose: () => void;
 }): preact.JSX.Element {
-  const { stage, node, place, colour, isChosen, choose } = properties;
+  const { player, node, place, colour, isChosen, choose } = properties;
   const state =
-    node.state === "running" ? (unreachedBy(node, stage.picture) ?? "running") : node.state;
+    node.state === "running" ? (unreachedBy(node, player.picture) ?? "running") : node.state;
   const isLong = node.name.length > DISC_NAME_MAX;
-  const said = node.name === stage.source.ownNode ? "this tab" : state;
+  const said = node.name === player.source.ownNode ? "this tab" : state;
   return (
     <button
       type="button"
@@ -131,7 +134,7 @@ function NodeButton(properties: {
       title={node.name}
       data-state={node.state}
       data-holds={colour !== undefined}
-      data-broken={node.name === brokenIn(stage.picture)}
+      data-broken={node.name === brokenIn(player.picture)}
       aria-expanded={isChosen}
       aria-label={`${node.name}, ${state}`}
       style={{ left: `${place.x}px`, top: `${place.y}px`, "--copy": colour ?? "transparent" }}
@@ -141,8 +144,8 @@ function NodeButton(properties: {
       <span class="node-disc" />
       {!isLong && <span class="node-name">{node.name}</span>}
       <span class="node-label">
-        {isLong && <span class="node-host">{shortName(node.name, stage.picture.nodes)}</span>}
-        {stage.hasWrongClock && <NodeClock stage={stage} node={node.name} />}
+        {isLong && <span class="node-host">{shortName(node.name, player.picture.nodes)}</span>}
+        {player.hasWrongClock && <NodeClock player={player} node={node.name} />}
         {said !== "running" && <span class="node-state">{said}</span>}
       </span>
     </button>
@@ -161,13 +164,13 @@ function unreachedBy({ name }: NodePicture, { nodes }: Picture): string | undefi
   return `cannot reach ${first.name.length > DISC_NAME_MAX ? "1 node" : first.name}`;
 }
 
-function cutAll(stage: Stage, links: readonly LinkPicture[]): void {
+function cutAll(player: Player, links: readonly LinkPicture[]): void {
   const whole = links.filter((link) => !isCutLink(link));
-  stage.act(...whole.map(({ a, b }) => ({ do: "cut", a, b }) as const));
+  player.act(...whole.map(({ a, b }) => ({ do: "cut", a, b }) as const));
 }
 
 /** Pointer, mouse or finger: a click on a link cuts or mends it, a line cuts all that it crosses. */
-function useKnife(stage: Stage, places: ReadonlyMap<string, Point>, begin: () => void) {
+function useKnife(player: Player, places: ReadonlyMap<string, Point>, begin: () => void) {
   const state = useRef<{ from?: Point; to?: Point; hovered?: LinkPicture | undefined }>({});
   const isLine = (): boolean => {
     const { from, to } = state.current;
@@ -191,29 +194,29 @@ function useKnife(stage: Stage, places: ReadonlyMap<string, Point>, begin: () =>
     onPointerMove(event: PointerEvent) {
       const point = at(event);
       if (state.current.from) state.current.to = point;
-      const hovered = linkAt(point, stage.picture.links, places);
+      const hovered = linkAt(point, player.picture.links, places);
       state.current.hovered = isLine() ? undefined : hovered;
       (event.currentTarget as HTMLElement).dataset["over"] = String(!!hovered);
-      stage.redraw();
+      player.redraw();
     },
     onPointerUp(event: PointerEvent) {
       const drawn = line();
-      const clicked = state.current.from && linkAt(at(event), stage.picture.links, places);
+      const clicked = state.current.from && linkAt(at(event), player.picture.links, places);
       state.current = {};
-      if (drawn) cutAll(stage, linksAcross(drawn, stage.picture.links, places));
+      if (drawn) cutAll(player, linksAcross(drawn, player.picture.links, places));
       else if (clicked) {
-        const deed = isCutLink(clicked) ? "mend" : "cut";
-        stage.act({ do: deed, a: clicked.a, b: clicked.b });
+        const action = isCutLink(clicked) ? "mend" : "cut";
+        player.act({ do: action, a: clicked.a, b: clicked.b });
       }
-      stage.redraw();
+      player.redraw();
     },
     onPointerCancel() {
       state.current = {};
-      stage.redraw();
+      player.redraw();
     },
     onPointerLeave() {
       state.current.hovered = undefined;
-      stage.redraw();
+      player.redraw();
     },
   };
   return { handlers, line, hovered: () => state.current.hovered };

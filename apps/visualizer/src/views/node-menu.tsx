@@ -4,45 +4,45 @@
  */
 import { useEffect, useRef } from "preact/hooks";
 import type { NodePicture } from "../model/picture.js";
-import type { Deed } from "../sources/source.js";
-import type { Stage } from "../player.js";
+import type { Action } from "../sources/source.js";
+import type { Player } from "../player.js";
 import { isCutLink } from "./chapter.js";
 
-/** Deeds that need nothing but a node, in words, and when they make sense. */
-const NODE_DEEDS: readonly {
-  readonly deed: Extract<Deed, { node: string }>["do"] &
+/** Actions that need nothing but a node, in words, and when they make sense. */
+const NODE_ACTIONS: readonly {
+  readonly action: Extract<Action, { node: string }>["do"] &
     ("kill" | "start" | "pause" | "resume" | "deploy");
   readonly text: string;
   readonly when: readonly NodePicture["state"][];
 }[] = [
-  { deed: "pause", text: "Pause", when: ["running", "draining"] },
-  { deed: "resume", text: "Resume", when: ["paused"] },
-  { deed: "deploy", text: "Deploy", when: ["running"] },
-  { deed: "kill", text: "Kill", when: ["running", "draining", "paused"] },
-  { deed: "start", text: "Start", when: ["down"] },
+  { action: "pause", text: "Pause", when: ["running", "draining"] },
+  { action: "resume", text: "Resume", when: ["paused"] },
+  { action: "deploy", text: "Deploy", when: ["running"] },
+  { action: "kill", text: "Kill", when: ["running", "draining", "paused"] },
+  { action: "start", text: "Start", when: ["down"] },
 ];
 
 /** How far a lying clock may be off, for the visitor to try. */
 const CLOCKS_MS = [-30_000, 0, 30_000];
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly node: NodePicture;
   /** On which side it stands: beside the node, not over it. */
   readonly isLeft: boolean;
   readonly close: () => void;
 }
 
-export function NodeMenu({ stage, node, isLeft, close }: Properties): preact.JSX.Element {
+export function NodeMenu({ player, node, isLeft, close }: Properties): preact.JSX.Element {
   const element = useRef<HTMLDivElement>(null);
-  const { deeds } = stage.source;
+  const { actions } = player.source;
   useEffect(() => {
     element.current?.querySelector<HTMLElement>(".row button")?.focus();
     // Restore the keyboard focus.
     return () => document.querySelector<HTMLElement>(`.node[aria-label^="${node.name},"]`)?.focus();
   }, [node.name]);
   useLeaving(close);
-  const links = stage.picture.links.filter(({ a, b }) => a === node.name || b === node.name);
+  const links = player.picture.links.filter(({ a, b }) => a === node.name || b === node.name);
   return (
     <div
       ref={element}
@@ -62,30 +62,30 @@ export function NodeMenu({ stage, node, isLeft, close }: Properties): preact.JSX
         </button>
       </header>
       <div class="row">
-        {NODE_DEEDS.filter(({ deed, when }) => deeds.has(deed) && when.includes(node.state)).map(
-          ({ deed, text }) => (
-            <button
-              type="button"
-              key={deed}
-              onClick={() => {
-                stage.act({ do: deed, node: node.name });
-                close();
-              }}
-            >
-              {text}
-            </button>
-          ),
-        )}
+        {NODE_ACTIONS.filter(
+          ({ action, when }) => actions.has(action) && when.includes(node.state),
+        ).map(({ action, text }) => (
+          <button
+            type="button"
+            key={action}
+            onClick={() => {
+              player.act({ do: action, node: node.name });
+              close();
+            }}
+          >
+            {text}
+          </button>
+        ))}
       </div>
-      {deeds.has("cut") && (
+      {actions.has("cut") && (
         <fieldset>
           <legend>Links</legend>
           {links.map((link) => (
-            <LinkSwitch key={link.a + link.b} stage={stage} link={link} node={node.name} />
+            <LinkSwitch key={link.a + link.b} player={player} link={link} node={node.name} />
           ))}
         </fieldset>
       )}
-      {deeds.has("clock") && <ClockSwitch stage={stage} node={node.name} />}
+      {actions.has("clock") && <ClockSwitch player={player} node={node.name} />}
     </div>
   );
 }
@@ -109,17 +109,17 @@ function useLeaving(close: () => void): void {
 }
 
 function LinkSwitch(properties: {
-  readonly stage: Stage;
-  readonly link: Stage["picture"]["links"][number];
+  readonly player: Player;
+  readonly link: Player["picture"]["links"][number];
   readonly node: string;
 }): preact.JSX.Element {
-  const { stage, link, node } = properties;
+  const { player, link, node } = properties;
   const isCut = isCutLink(link);
   return (
     <button
       type="button"
       aria-pressed={isCut}
-      onClick={() => stage.act({ do: isCut ? "mend" : "cut", a: link.a, b: link.b })}
+      onClick={() => player.act({ do: isCut ? "mend" : "cut", a: link.a, b: link.b })}
     >
       {isCut ? "mend" : "cut"} {link.a === node ? link.b : link.a}
     </button>
@@ -127,10 +127,10 @@ function LinkSwitch(properties: {
 }
 
 function ClockSwitch(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly node: string;
 }): preact.JSX.Element {
-  const { stage, node } = properties;
+  const { player, node } = properties;
   return (
     <fieldset>
       <legend>Its clock</legend>
@@ -138,7 +138,7 @@ function ClockSwitch(properties: {
         <button
           type="button"
           key={aheadMs}
-          onClick={() => stage.act({ do: "clock", node, aheadMs })}
+          onClick={() => player.act({ do: "clock", node, aheadMs })}
         >
           {aheadMs === 0 ? "right" : `${aheadMs > 0 ? "+" : "−"}${Math.abs(aheadMs) / 1000} s`}
         </button>

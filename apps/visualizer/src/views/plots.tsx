@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import type { Series } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 
 interface Plot {
   readonly title: string;
@@ -44,16 +44,16 @@ const PLOTS: readonly Plot[] = [
   },
 ];
 
-export function Plots({ stage }: { readonly stage: Stage }): preact.JSX.Element {
+export function Plots({ player }: { readonly player: Player }): preact.JSX.Element {
   return (
     <div class="plots">
       {PLOTS.map((plot) => (
         <figure key={plot.title}>
           <figcaption>
             {plot.title}
-            <span class="quiet"> {latestOf(plot, stage.picture.series)}</span>
+            <span class="quiet"> {latestOf(plot, player.picture.series)}</span>
           </figcaption>
-          <PlotCanvas stage={stage} plot={plot} />
+          <PlotCanvas player={player} plot={plot} />
         </figure>
       ))}
     </div>
@@ -72,24 +72,24 @@ function latestOf(plot: Plot, series: Series): string {
     .join(" ");
 }
 
-function PlotCanvas({ stage, plot }: { readonly stage: Stage; readonly plot: Plot }) {
+function PlotCanvas({ player, plot }: { readonly player: Player; readonly plot: Plot }) {
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const box = element.current;
     if (!box) return undefined;
     const colour = (name: string): string => getComputedStyle(box).getPropertyValue(`--${name}`);
-    const view = new uPlot(optionsOf(stage, plot, colour), [[]], box);
+    const view = new uPlot(optionsOf(player, plot, colour), [[]], box);
     view.over.addEventListener("click", () => {
       const atMs = view.posToVal(view.cursor.left ?? 0, "x");
-      stage.pause();
-      stage.seek(atMs);
+      player.pause();
+      player.seek(atMs);
     });
     const observer = new ResizeObserver(([entry]) => {
       if (entry) view.setSize({ width: entry.contentRect.width, height: entry.contentRect.height });
     });
     observer.observe(box);
-    const stopTelling = stage.onTell(() => {
-      const { series } = stage.picture;
+    const stopTelling = player.onTell(() => {
+      const { series } = player.picture;
       view.setData([[...series.atMs], ...plot.values(series).map((values) => [...values])]);
     });
     return () => {
@@ -97,11 +97,11 @@ function PlotCanvas({ stage, plot }: { readonly stage: Stage; readonly plot: Plo
       observer.disconnect();
       view.destroy();
     };
-  }, [stage, plot]);
+  }, [player, plot]);
   return <div ref={element} class="plot" aria-hidden="true" />;
 }
 
-function optionsOf(stage: Stage, plot: Plot, colour: (name: string) => string): uPlot.Options {
+function optionsOf(player: Player, plot: Plot, colour: (name: string) => string): uPlot.Options {
   return {
     width: 300,
     height: 100,
@@ -110,7 +110,7 @@ function optionsOf(stage: Stage, plot: Plot, colour: (name: string) => string): 
     scales: {
       x: {
         time: false,
-        range: () => [stage.span[0], Math.max(stage.span[1], stage.span[0] + 1000)],
+        range: () => [player.span[0], Math.max(player.span[1], player.span[0] + 1000)],
       },
       y: { range: (_, __, max) => [0, roundAbove(max)] },
     },
@@ -135,7 +135,7 @@ function optionsOf(stage: Stage, plot: Plot, colour: (name: string) => string): 
         spanGaps: true,
       })),
     ],
-    hooks: { draw: [(view) => drawMoment(view, stage, colour("ink"))] },
+    hooks: { draw: [(view) => drawMoment(view, player, colour("ink"))] },
   };
 }
 
@@ -147,9 +147,9 @@ function roundAbove(max: number): number {
 }
 
 /** A line where the shown moment is, when it is one of the past. */
-function drawMoment(view: uPlot, stage: Stage, ink: string): void {
-  if (!stage.isPast) return;
-  const x = view.valToPos(stage.picture.nowMs, "x", true);
+function drawMoment(view: uPlot, player: Player, ink: string): void {
+  if (!player.isPast) return;
+  const x = view.valToPos(player.picture.nowMs, "x", true);
   view.ctx.fillStyle = ink;
   view.ctx.fillRect(Math.round(x), view.bbox.top, window.devicePixelRatio, view.bbox.height);
 }

@@ -2,8 +2,8 @@
 import { useMemo } from "preact/hooks";
 import type { NodePicture, SessionPicture } from "../model/picture.js";
 import { type Request, requestOf, SETTLED_MS } from "../model/request.js";
-import type { Deed } from "../sources/source.js";
-import type { Stage } from "../player.js";
+import type { Action } from "../sources/source.js";
+import type { Player } from "../player.js";
 import "../style/request-path.css";
 
 /** The drawing's own units. */
@@ -19,19 +19,19 @@ const SERVERS_MAX = 5;
 const PAGES = ["/shop", "/cart", "/checkout"];
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: SessionPicture | undefined;
 }
 
-export function RequestPath({ stage, session }: Properties): preact.JSX.Element {
-  const { nowMs, nodes } = stage.picture;
+export function RequestPath({ player, session }: Properties): preact.JSX.Element {
+  const { nowMs, nodes } = player.picture;
   const write = session?.writes.at(-1);
   const untilMs = write && Math.min(nowMs, write.atMs + SETTLED_MS);
   const request = useMemo(
-    () => session && requestOf(session, (count, isWanted) => stage.trail(count, isWanted)),
+    () => session && requestOf(session, (count, isWanted) => player.trail(count, isWanted)),
     [session?.id, write?.atMs, untilMs],
   );
-  const [name = "a user"] = session ? stage.nameOf(session.id).split(" ") : [];
+  const [name = "a user"] = session ? player.nameOf(session.id).split(" ") : [];
   const user = name.charAt(0).toUpperCase() + name.slice(1);
   return (
     <section class="panel request-path" aria-label="The path of a request">
@@ -42,8 +42,8 @@ export function RequestPath({ stage, session }: Properties): preact.JSX.Element 
             <li key={step}>{step}</li>
           ))}
         </ol>
-        {session && request && !stage.story && (
-          <Controls stage={stage} session={session} server={request.server} />
+        {session && request && !player.story && (
+          <Controls player={player} session={session} server={request.server} />
         )}
       </div>
     </section>
@@ -195,12 +195,12 @@ function Step({ x, y, number }: { x: number; y: number; number: number }) {
 
 /** Each button ends with a request of the same user, which the balancer sends to another server. */
 function Controls(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: SessionPicture;
   readonly server: string;
 }): preact.JSX.Element {
-  const { stage, session, server } = properties;
-  const running = [...stage.picture.nodes.values()].flatMap(({ name, state }) =>
+  const { player, session, server } = properties;
+  const running = [...player.picture.nodes.values()].flatMap(({ name, state }) =>
     state === "running" ? name : [],
   );
   const next = running.find((name) => name > server) ?? running.find((name) => name !== server);
@@ -209,8 +209,8 @@ function Controls(properties: {
     const act = (): void => {
       if (next === undefined) return;
       const patch = { page: PAGES[session.writes.length % PAGES.length] ?? "/" };
-      const visit: Deed = { do: "write", node: next, session: session.id, patch };
-      stage.act(...(before ? [{ do: before, node: server }] : []), visit);
+      const visit: Action = { do: "write", node: next, session: session.id, patch };
+      player.act(...(before ? [{ do: before, node: server }] : []), visit);
     };
     const isPossible = next !== undefined && !isOver && (!before || running.includes(server));
     return (

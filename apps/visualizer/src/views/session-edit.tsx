@@ -1,13 +1,13 @@
 /** Controls that simulate a request on one node: add to the cart, or log out. */
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 
 /** What is sold here. Nodes begin at different places, so that two sides fill a cart differently. */
 const GOODS = ["tea", "olives", "bread", "figs", "honey", "lemons", "cheese", "plums", "rice"];
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: string;
   readonly copy: CopyLook;
   /** Which of the columns it is. */
@@ -15,32 +15,32 @@ interface Properties {
 }
 
 /** Fields are changed where they stand (value.tsx). */
-export function SessionEdit({ stage, session, copy, turn }: Properties): preact.JSX.Element {
+export function SessionEdit({ player, session, copy, turn }: Properties): preact.JSX.Element {
   const { node, status } = copy;
   // Each tab of a room may show its own node first.
-  const [sold, sell] = useState(stage.source.ownNode ? sumOf(node) : turn * 2);
-  const { deeds } = stage.source;
+  const [sold, sell] = useState(player.source.ownNode ? sumOf(node) : turn * 2);
+  const { actions } = player.source;
   const item = GOODS[sold % GOODS.length] ?? "";
   const isOver = status === "destroyed" || status === "unreachable";
   return (
     <fieldset class="edit" disabled={isOver} aria-label={`Change it on ${node}`}>
-      {deeds.has("push") && (
+      {actions.has("push") && (
         <button
           type="button"
           class="add"
           onClick={() => {
-            stage.act({ do: "push", node, session, list: "cart", item });
+            player.act({ do: "push", node, session, list: "cart", item });
             sell(sold + 1);
           }}
         >
           Add {item}
         </button>
       )}
-      {deeds.has("log-out") && (
+      {actions.has("log-out") && (
         <button
           type="button"
           class="plain"
-          onClick={() => stage.act({ do: "log-out", node, session })}
+          onClick={() => player.act({ do: "log-out", node, session })}
         >
           Log out
         </button>

@@ -1,7 +1,7 @@
 /** A session's history: each write with its node and clock, and each merge with its rule. */
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { MergePicture, SessionPicture } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { BOTH_STAY, LAWS } from "./laws.js";
 import { shortName } from "./short-name.js";
 import { clockText, secondsOf } from "./time.js";
@@ -11,11 +11,11 @@ import { writersOf } from "./writers.js";
 const SHOWN_MAX = 4;
 
 export function SessionHistory(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: SessionPicture;
 }): preact.JSX.Element {
-  const { stage, session } = properties;
-  const { nodes } = stage.picture;
+  const { player, session } = properties;
+  const { nodes } = player.picture;
   const writers = writersOf(session, nodes);
   const short = (name: string): string => shortName(name, nodes);
   const writerOf = ({ writer }: Stamp): string => short(writers.get(writer) ?? "a former node");
@@ -33,7 +33,7 @@ export function SessionHistory(properties: {
                 <span>
                   <b>{short(write.node)}</b>{" "}
                   {write.operations === 1 ? "1 change" : `${write.operations} changes`}
-                  <span class={stage.hasWrongClock ? "quiet clock" : "quiet clock detail"}>
+                  <span class={player.hasWrongClock ? "quiet clock" : "quiet clock detail"}>
                     <span class="hidden">clock</span> {clockText(hlcToMillis(write.stamp.hlc))}
                   </span>
                 </span>

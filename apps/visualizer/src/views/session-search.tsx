@@ -1,24 +1,24 @@
 /** Finds the sessions of a support request on every node. */
 import { useRef, useState } from "preact/hooks";
 import type { Lookup, Query } from "../sources/lookup.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly open: (session: string) => void;
 }
 
 const STATUS_TEXT = { live: "live", expired: "expired", destroyed: "logged out" };
 
 /** Opens the first session that it finds. */
-export function SessionSearch({ stage, open }: Properties): preact.JSX.Element {
+export function SessionSearch({ player, open }: Properties): preact.JSX.Element {
   const [answers, setAnswers] = useState<readonly Lookup[]>([]);
   const latest = useRef<Query | undefined>(undefined);
   const search = async (form: FormData): Promise<void> => {
     const query = { by: form.get("by"), text: (form.get("text") as string).trim() } as Query;
     latest.current = query;
     setAnswers([]);
-    const found = (await stage.source.search?.(query)) ?? [];
+    const found = (await player.source.search?.(query)) ?? [];
     if (latest.current !== query) return;
     setAnswers(found);
     const first = found.flatMap(({ sessions }) => sessions).find(({ status }) => status === "live");
@@ -52,7 +52,7 @@ export function SessionSearch({ stage, open }: Properties): preact.JSX.Element {
             {node}: {sessions.length === 0 && (error ?? "no such session")}
             {sessions.map(({ name, status, expiresAtMs, bytes }) => (
               <button key={name} type="button" class="link" onClick={() => open(name)}>
-                {stage.nameOf(name)} {STATUS_TEXT[status]}
+                {player.nameOf(name)} {STATUS_TEXT[status]}
                 {status === "live" &&
                   expiresAtMs &&
                   ` until ${new Date(expiresAtMs).toLocaleString()}`}

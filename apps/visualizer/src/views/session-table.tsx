@@ -1,19 +1,19 @@
 /** The matrix as a table: which nodes have equal copies of each session. */
 import type { SessionPicture } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 
 /** More rows are not read, and would cost the page its pace. */
 const ROWS_MAX = 100;
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly onlyDiverged: boolean;
   readonly open: (session: string) => void;
 }
 
 /** The latest changed come first. */
-export function SessionTable({ stage, onlyDiverged, open }: Properties): preact.JSX.Element {
-  const rows = [...stage.picture.sessions.values()]
+export function SessionTable({ player, onlyDiverged, open }: Properties): preact.JSX.Element {
+  const rows = [...player.picture.sessions.values()]
     .filter(({ isDiverged }) => isDiverged || !onlyDiverged)
     .toSorted((a, b) => b.changedAtMs - a.changedAtMs)
     .slice(0, ROWS_MAX);
@@ -31,7 +31,7 @@ export function SessionTable({ stage, onlyDiverged, open }: Properties): preact.
             <tr key={row.id}>
               <th scope="row">
                 <button type="button" class="link" onClick={() => open(row.id)}>
-                  {stage.nameOf(row.id)}
+                  {player.nameOf(row.id)}
                 </button>
               </th>
               <td>{groupsOf(row)}</td>

@@ -3,7 +3,7 @@
  */
 import type { Picture, SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { Attributes } from "./attributes.js";
 import { colouredSides, coloursOf, nodeColours } from "./colours.js";
 import { useCopies } from "./copies.js";
@@ -15,7 +15,7 @@ import { SideWritesList, useSideWrites } from "./side-writes.js";
 import { revisionsText, writersOf } from "./writers.js";
 
 interface Properties {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: SessionPicture | undefined;
   /** The nodes whose copies stand side by side. */
   readonly nodes: readonly string[];
@@ -23,26 +23,26 @@ interface Properties {
 }
 
 /** The panel of the selected session. */
-export function Session({ stage, session, nodes, show }: Properties): preact.JSX.Element {
-  const copies = useCopies(stage, session);
-  const sideWrites = useSideWrites(stage, session, copies);
-  const sides = colouredSides(stage.picture, stage.theme);
+export function Session({ player, session, nodes, show }: Properties): preact.JSX.Element {
+  const copies = useCopies(player, session);
+  const sideWrites = useSideWrites(player, session, copies);
+  const sides = colouredSides(player.picture, player.theme);
   const colours =
-    sides.length > 1 ? nodeColours(sides) : coloursOf(session, stage.picture.nodes, stage.theme);
-  const isDown = (node: string): boolean => stage.picture.nodes.get(node)?.state === "down";
+    sides.length > 1 ? nodeColours(sides) : coloursOf(session, player.picture.nodes, player.theme);
+  const isDown = (node: string): boolean => player.picture.nodes.get(node)?.state === "down";
   const columns = nodes.map((node): CopyLook => {
     if (isDown(node)) return { node, status: "unreachable" };
     return copies.find((copy) => copy.node === node) ?? { node, status: "absent" };
   });
-  const name = session ? `Session ${stage.nameOf(session.id)}` : "No session yet";
+  const name = session ? `Session ${player.nameOf(session.id)}` : "No session yet";
   return (
     <section class="panel session" aria-labelledby="session-title">
       <header>
         <h2 id="session-title">{name}</h2>
         <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
-          {session && verdictOn(session, stage.picture)}
+          {session && verdictOn(session, player.picture)}
         </p>
-        <Columns stage={stage} nodes={nodes} colours={colours} show={show} />
+        <Columns player={player} nodes={nodes} colours={colours} show={show} />
       </header>
       <div class="scroll">
         <table class="copies" style={{ "--columns": columns.length }}>
@@ -51,7 +51,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
               <td />
               {columns.map(({ node }) => (
                 <th key={node} scope="col" style={{ "--copy": colours.get(node) ?? "transparent" }}>
-                  {shortName(node, stage.picture.nodes)}
+                  {shortName(node, player.picture.nodes)}
                 </th>
               ))}
             </tr>
@@ -60,22 +60,22 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
             sideWrites={sideWrites}
             columns={columns}
             write={
-              session && stage.source.deeds.has("write")
-                ? (node, patch) => stage.act({ do: "write", node, session: session.id, patch })
+              session && player.source.actions.has("write")
+                ? (node, patch) => player.act({ do: "write", node, session: session.id, patch })
                 : undefined
             }
           />
           {session && columns.every(({ value }) => value === undefined) && (
             <Fingerprints session={session} columns={columns} />
           )}
-          {session && <Keeping columns={columns} session={session} picture={stage.picture} />}
-          {session && stage.source.deeds.has("write") && (
+          {session && <Keeping columns={columns} session={session} picture={player.picture} />}
+          {session && player.source.actions.has("write") && (
             <tfoot>
               <tr>
                 <td />
                 {columns.map((copy, index) => (
                   <td key={copy.node}>
-                    <SessionEdit stage={stage} session={session.id} copy={copy} turn={index} />
+                    <SessionEdit player={player} session={session.id} copy={copy} turn={index} />
                   </td>
                 ))}
               </tr>
@@ -84,7 +84,7 @@ export function Session({ stage, session, nodes, show }: Properties): preact.JSX
         </table>
       </div>
       <SideWritesList writes={sideWrites} />
-      {session && <SessionHistory stage={stage} session={session} />}
+      {session && <SessionHistory player={player} session={session} />}
     </section>
   );
 }
@@ -98,20 +98,20 @@ function verdictOn({ isDiverged, copies }: SessionPicture, { nodes }: Picture): 
 
 /** Which nodes stand side by side; each has the colour of its copy, shown or not. */
 function Columns(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly nodes: readonly string[];
   readonly colours: ReadonlyMap<string, string | undefined>;
   readonly show: Properties["show"];
 }): preact.JSX.Element {
-  const { stage, nodes, colours, show } = properties;
+  const { player, nodes, colours, show } = properties;
   const toggle = (node: string): void => {
     const kept = nodes.includes(node) ? nodes.filter((other) => other !== node) : [...nodes, node];
     if (kept.length > 0)
-      show([...stage.picture.nodes.keys()].filter((each) => kept.includes(each)));
+      show([...player.picture.nodes.keys()].filter((each) => kept.includes(each)));
   };
   return (
     <div class="chips" role="group" aria-label="Nodes side by side">
-      {[...stage.picture.nodes.keys()].map((node) => (
+      {[...player.picture.nodes.keys()].map((node) => (
         <button
           type="button"
           key={node}
@@ -120,7 +120,7 @@ function Columns(properties: {
           style={{ "--copy": colours.get(node) ?? "transparent" }}
           onClick={() => toggle(node)}
         >
-          {shortName(node, stage.picture.nodes)}
+          {shortName(node, player.picture.nodes)}
         </button>
       ))}
     </div>

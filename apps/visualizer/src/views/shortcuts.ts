@@ -1,15 +1,15 @@
 /** Keyboard shortcuts. They are off in text fields. */
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 
 /** Begins to listen. Returns how to stop. */
-export function listenToKeys(stage: Stage): () => void {
+export function listenToKeys(player: Player): () => void {
   const keys: Readonly<Record<string, () => void>> = {
-    " ": () => (stage.isPlaying ? stage.pause() : stage.play()),
-    ",": () => stage.step(-1),
-    ".": () => stage.step(1),
-    n: () => stage.jump("divergence"),
-    v: () => stage.jump("violation"),
-    h: () => stage.source.deeds.has("heal") && stage.act({ do: "heal" }),
+    " ": () => (player.isPlaying ? player.pause() : player.play()),
+    ",": () => player.step(-1),
+    ".": () => player.step(1),
+    n: () => player.jump("divergence"),
+    v: () => player.jump("violation"),
+    h: () => player.source.actions.has("heal") && player.act({ do: "heal" }),
   };
   const listen = (event: KeyboardEvent): void => {
     const target = event.target as HTMLElement;

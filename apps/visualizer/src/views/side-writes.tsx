@@ -2,7 +2,7 @@
 import { useRef } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { type Change, changesBetween, isEqual } from "./changes.js";
 import { colouredSides } from "./colours.js";
 
@@ -27,18 +27,18 @@ interface Memory {
 
 /** Empty if values are hidden, or if the session was opened after its copies diverged. */
 export function useSideWrites(
-  stage: Stage,
+  player: Player,
   session: SessionPicture | undefined,
   copies: readonly CopyLook[],
 ): readonly SideWrites[] {
-  const { nowMs } = stage.picture;
+  const { nowMs } = player.picture;
   const ref = useRef<Memory>({ id: session?.id });
   if (ref.current.id !== session?.id) ref.current = { id: session?.id, outdated: copies };
   const memory = ref.current;
   if (!session || copies === memory.outdated) return [];
   if (nowMs < (memory.common?.atMs ?? 0)) delete memory.common;
 
-  const sides = colouredSides(stage.picture, stage.theme);
+  const sides = colouredSides(player.picture, player.theme);
   const known = copies.filter(({ status }) => status === "found" || status === "destroyed");
   const [first] = known;
   const { common } = memory;

@@ -1,5 +1,5 @@
 /** Time in the visitor's hand: pause, step, slow down, scrub, and jump to what matters. */
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { Canvas, type Paper } from "./canvas.js";
 import { secondsOf } from "./time.js";
 
@@ -10,30 +10,30 @@ const PACES = [
   { pace: 4, text: "4 ×" },
 ];
 
-export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Element {
-  const { picture, isPlaying } = stage;
+export function TimeBar({ player }: { readonly player: Player }): preact.JSX.Element {
+  const { picture, isPlaying } = player;
   const hasViolation = picture.marks.some(({ kind }) => kind === "violation");
   return (
     <nav class="transport" aria-label="Time">
-      <button type="button" aria-label="Step back" onClick={() => stage.step(-1)}>
+      <button type="button" aria-label="Step back" onClick={() => player.step(-1)}>
         ‹
       </button>
       <button
         type="button"
         class="play"
         aria-keyshortcuts="Space"
-        onClick={() => (isPlaying ? stage.pause() : stage.play())}
+        onClick={() => (isPlaying ? player.pause() : player.play())}
       >
         {isPlaying ? "Pause" : "Play"}
       </button>
-      <button type="button" aria-label="Step" onClick={() => stage.step(1)}>
+      <button type="button" aria-label="Step" onClick={() => player.step(1)}>
         ›
       </button>
-      {!stage.isLive && (
+      {!player.isLive && (
         <select
           aria-label="Pace"
-          value={stage.pace}
-          onChange={(event) => stage.setPace(Number(event.currentTarget.value))}
+          value={player.pace}
+          onChange={(event) => player.setPace(Number(event.currentTarget.value))}
         >
           {PACES.map(({ pace, text }) => (
             <option key={pace} value={pace}>
@@ -42,7 +42,7 @@ export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Elem
           ))}
         </select>
       )}
-      <Scrubber stage={stage} />
+      <Scrubber player={player} />
       <output class="now">{secondsOf(picture.nowMs)}</output>
       <span class="quiet next" aria-hidden="true">
         next
@@ -51,7 +51,7 @@ export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Elem
         type="button"
         aria-label="Next difference"
         aria-keyshortcuts="n"
-        onClick={() => stage.jump("divergence")}
+        onClick={() => player.jump("divergence")}
       >
         difference
       </button>
@@ -61,7 +61,7 @@ export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Elem
         class={hasViolation ? undefined : "detail"}
         disabled={!hasViolation}
         aria-keyshortcuts="v"
-        onClick={() => stage.jump("violation")}
+        onClick={() => player.jump("violation")}
       >
         violation
       </button>
@@ -69,32 +69,32 @@ export function Transport({ stage }: { readonly stage: Stage }): preact.JSX.Elem
   );
 }
 
-function Scrubber({ stage }: { readonly stage: Stage }): preact.JSX.Element {
-  const { nowMs } = stage.picture;
+function Scrubber({ player }: { readonly player: Player }): preact.JSX.Element {
+  const { nowMs } = player.picture;
   return (
     <div class="scrubber">
-      <Canvas stage={stage} isKept draw={(paper) => drawMarks(paper, stage)} />
+      <Canvas player={player} isKept draw={(paper) => drawMarks(paper, player)} />
       <input
         type="range"
         aria-label="Moment"
         aria-valuetext={secondsOf(nowMs)}
-        min={stage.span[0]}
-        max={stage.span[1]}
+        min={player.span[0]}
+        max={player.span[1]}
         step={10}
         value={nowMs}
         onInput={(event) => {
-          stage.pause();
-          stage.seek(event.currentTarget.valueAsNumber);
+          player.pause();
+          player.seek(event.currentTarget.valueAsNumber);
         }}
       />
     </div>
   );
 }
 
-function drawMarks({ pen, size, colour }: Paper, stage: Stage): void {
-  const [fromMs, toMs] = stage.span;
+function drawMarks({ pen, size, colour }: Paper, player: Player): void {
+  const [fromMs, toMs] = player.span;
   pen.clearRect(0, 0, size.width, size.height);
-  for (const { atMs, kind } of stage.picture.marks) {
+  for (const { atMs, kind } of player.picture.marks) {
     const x = ((atMs - fromMs) / Math.max(1, toMs - fromMs)) * size.width;
     pen.fillStyle = colour(kind === "violation" ? "alarm" : kind === "heal" ? "quiet" : "accent");
     pen.fillRect(Math.round(x), kind === "violation" ? 0 : size.height - 6, 2, size.height);

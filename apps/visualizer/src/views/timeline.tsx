@@ -1,19 +1,19 @@
 /** The plots, and links to the latest faults, deploys and violations. */
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { Plots } from "./plots.js";
 import { secondsOf } from "./time.js";
 
 const MARKS_MAX = 30;
 
-export function Timeline({ stage }: { readonly stage: Stage }): preact.JSX.Element {
-  const marks = stage.picture.marks.slice(-MARKS_MAX).toReversed();
+export function Timeline({ player }: { readonly player: Player }): preact.JSX.Element {
+  const marks = player.picture.marks.slice(-MARKS_MAX).toReversed();
   return (
     <section class="panel timeline" aria-labelledby="timeline-title">
       <header>
         <h2 id="timeline-title">What happened</h2>
       </header>
       <div class="timeline-parts">
-        <Plots stage={stage} />
+        <Plots player={player} />
         <ol class="marks" aria-label="Faults, deploys and violations, the latest first">
           {marks.length === 0 && <li class="quiet">Nothing yet.</li>}
           {marks.map((mark) => (
@@ -22,8 +22,8 @@ export function Timeline({ stage }: { readonly stage: Stage }): preact.JSX.Eleme
                 type="button"
                 class="link"
                 onClick={() => {
-                  stage.pause();
-                  stage.seek(mark.atMs);
+                  player.pause();
+                  player.seek(mark.atMs);
                 }}
               >
                 <span class="when">{mark.isEarlier ? "earlier" : secondsOf(mark.atMs)}</span>

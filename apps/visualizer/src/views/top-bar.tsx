@@ -1,7 +1,7 @@
 /** The page's name, what it shows and how to share that, and its theme. */
 import { useState } from "preact/hooks";
-import type { Stage } from "../player.js";
-import type { Theatre } from "../launcher.js";
+import type { Player } from "../player.js";
+import type { Launcher } from "../launcher.js";
 import { setTheme } from "./theme.js";
 
 const KINDS = {
@@ -12,14 +12,14 @@ const KINDS = {
 };
 
 interface Properties {
-  readonly stage: Stage;
-  readonly theatre: Theatre;
+  readonly player: Player;
+  readonly launcher: Launcher;
 }
 
-export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
+export function TopBar({ player, launcher }: Properties): preact.JSX.Element {
   const [said, say] = useState("");
   const share = async (): Promise<void> => {
-    const { address } = stage;
+    const { address } = player;
     if (address === undefined) return;
     const url = new URL(address, window.location.href).href;
     window.history.replaceState(null, "", url);
@@ -32,14 +32,14 @@ export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
     const [file] = input.files ?? [];
     input.value = "";
     if (!file) return;
-    await theatre.replay(file).catch((error: Error) => say(error.message));
+    await launcher.replay(file).catch((error: Error) => say(error.message));
   };
-  const next = stage.theme === "dark" ? "light" : "dark";
+  const next = player.theme === "dark" ? "light" : "dark";
   return (
     <header class="top">
       <h1>session-mesh</h1>
-      <p class={stage.source.kind === "simulated" ? "pitch" : "quiet"} role="status">
-        {said || KINDS[stage.source.kind]}
+      <p class={player.source.kind === "simulated" ? "pitch" : "quiet"} role="status">
+        {said || KINDS[player.source.kind]}
       </p>
       <label class="switch" title="Shows clocks, fingerprints and the numbers of merge rules">
         <input
@@ -58,7 +58,7 @@ export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
           onChange={(event) => void open(event.currentTarget)}
         />
       </label>
-      {stage.address !== undefined && (
+      {player.address !== undefined && (
         <button type="button" class="plain" onClick={() => void share()}>
           Share
         </button>
@@ -68,7 +68,7 @@ export function TopBar({ stage, theatre }: Properties): preact.JSX.Element {
         class="plain"
         onClick={() => {
           setTheme(next, true);
-          stage.setTheme(next);
+          player.setTheme(next);
         }}
       >
         {next === "dark" ? "Dark" : "Light"}

@@ -3,7 +3,7 @@ import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
 import { failureSite } from "../model/failure-site.js";
 import type { Mark } from "../model/picture.js";
-import type { Stage } from "../player.js";
+import type { Player } from "../player.js";
 import { compare } from "./comparison.js";
 import { factText } from "./fact-text.js";
 import { promiseOf } from "./promises.js";
@@ -21,13 +21,13 @@ const DULL_EVENTS: ReadonlySet<string> = new Set([
 ]);
 
 /** The broken promise of the whole time, whether the shown moment is before or after it. */
-export function violationOf(stage: Stage): Mark | undefined {
-  return stage.picture.marks.find(({ kind }) => kind === "violation");
+export function violationOf(player: Player): Mark | undefined {
+  return player.picture.marks.find(({ kind }) => kind === "violation");
 }
 
 /** Renders nothing if the run keeps its promises. */
-export function Violation({ stage }: { readonly stage: Stage }): preact.JSX.Element | null {
-  const violation = violationOf(stage);
+export function Violation({ player }: { readonly player: Player }): preact.JSX.Element | null {
+  const violation = violationOf(player);
   if (!violation) return null;
   const checker = violation.text.split(":", 1)[0] ?? "";
   const { values } = violation;
@@ -43,7 +43,7 @@ export function Violation({ stage }: { readonly stage: Stage }): preact.JSX.Elem
           {promise && <dt>Promised</dt>}
           {promise && <dd>{promise}</dd>}
           <dt>{values ? "Report" : "Seen"}</dt>
-          <dd>{readable(detail, stage)}</dd>
+          <dd>{readable(detail, player)}</dd>
         </dl>
         {values && (
           <div class="comparison">
@@ -51,11 +51,11 @@ export function Violation({ stage }: { readonly stage: Stage }): preact.JSX.Elem
             <Compared title="Seen" text={values.seen} other={values.expected} />
           </div>
         )}
-        <button type="button" onClick={() => stage.jump("violation")}>
+        <button type="button" onClick={() => player.jump("violation")}>
           Go there
         </button>
       </div>
-      <Trail stage={stage} session={failureSite({ detail }).session} />
+      <Trail player={player} session={failureSite({ detail }).session} />
     </section>
   );
 }
@@ -79,15 +79,15 @@ function Compared({
 
 /** Events before this moment. */
 function Trail(properties: {
-  readonly stage: Stage;
+  readonly player: Player;
   readonly session: string | undefined;
 }): preact.JSX.Element {
-  const { stage, session } = properties;
-  const facts = stage.trail(TRAIL_SEARCHED, (fact) => isAbout(fact, session));
-  const nodes = [...stage.picture.nodes.values()];
+  const { player, session } = properties;
+  const facts = player.trail(TRAIL_SEARCHED, (fact) => isAbout(fact, session));
+  const nodes = [...player.picture.nodes.values()];
   const naming = {
     machineOf: (node: string) => nodes.find(({ id }) => id === node)?.name ?? node,
-    nameOf: (id: string) => stage.nameOf(id),
+    nameOf: (id: string) => player.nameOf(id),
   };
   return (
     <ol aria-label="Events before this moment">
@@ -130,8 +130,8 @@ function gathered(facts: readonly Fact[]): readonly { first: Fact; more: number 
 }
 
 /** A checker's words, with writes, clocks and sessions as people know them. */
-function readable(text: string, stage: Stage): string {
-  return writesNamed(text, stage.picture.nodes)
+function readable(text: string, player: Player): string {
+  return writesNamed(text, player.picture.nodes)
     .replace(/\b\d{15,16}\b/g, (hlc) => clockText(hlcToMillis(Number(hlc) as Stamp["hlc"])))
-    .replace(/(?<![\w-])[\w-]{22}(?![\w-])/g, (id) => stage.nameOf(id));
+    .replace(/(?<![\w-])[\w-]{22}(?![\w-])/g, (id) => player.nameOf(id));
 }

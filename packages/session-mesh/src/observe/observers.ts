@@ -16,7 +16,7 @@ import { createWebRtcTransport, type WebRtcOptions } from "../webrtc/webrtc-tran
 import { redactedJson } from "./event-redaction.js";
 import { STREAM_BYTES_MAX } from "./event-streams.js";
 import { digestsOf } from "./held-sessions.js";
-import { OfferDesk } from "./offer-relay.js";
+import { OfferRelay } from "./offer-relay.js";
 import { createOfferHandler, type OfferHandler } from "./offer-handler.js";
 import { VERSION } from "./version.js";
 
@@ -64,7 +64,7 @@ export class Observers {
   readonly handler: OfferHandler;
   readonly #mesh: Mesh;
   readonly #streamBytesMax: Bytes;
-  readonly #desk: OfferDesk;
+  readonly #relay: OfferRelay;
   readonly #transport: Transport | undefined;
   /** The observers, by the hash of the token that let them in. */
   readonly #readers = new Map<string, Set<Connection>>();
@@ -77,10 +77,10 @@ export class Observers {
     this.#mesh = mesh;
     this.#streamBytesMax = streamBytesMax ?? STREAM_BYTES_MAX;
     for (const token of tokens) this.#readers.set(hashOf(token), new Set());
-    const signalling = (this.#desk = new OfferDesk(mesh.signalling.about("observe")));
+    const signalling = (this.#relay = new OfferRelay(mesh.signalling.about("observe")));
     const settings = { signalling, iceServers, wrtc, frameBytesMax: TOKEN_BYTES_MAX };
     this.#transport = wrtc && createWebRtcTransport(settings);
-    this.handler = createOfferHandler(this.#desk, (token) => this.#readers.has(hashOf(token)));
+    this.handler = createOfferHandler(this.#relay, (token) => this.#readers.has(hashOf(token)));
     mesh.on("event", this.#hear);
   }
 
@@ -109,7 +109,7 @@ export class Observers {
   /** Ends all observation; the mesh goes on. */
   async close(): Promise<void> {
     this.#mesh.off("event", this.#hear);
-    this.#desk.close();
+    this.#relay.close();
     await this.#transport?.close();
   }
 

@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { errorMessage, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
-import type { OfferDesk } from "./offer-relay.js";
+import type { OfferRelay } from "./offer-relay.js";
 
 /** Answers a request of an observer. */
 export type OfferHandler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -22,7 +22,7 @@ const HEADERS = {
 
 /** Creates the handler. `isToken` validates an observer's token. */
 export function createOfferHandler(
-  desk: OfferDesk,
+  relay: OfferRelay,
   isToken: (token: string) => boolean,
 ): OfferHandler {
   const answer = async (request: IncomingMessage): Promise<readonly [number, string]> => {
@@ -35,7 +35,7 @@ export function createOfferHandler(
     }
     const asked = parse(await bodyOf(request));
     if (!asked) return problem(400, errorMessage("SM_HTTP_OFFER", {}));
-    const answered = await desk.ask(asked.node, asked.offer);
+    const answered = await relay.ask(asked.node, asked.offer);
     return answered === undefined
       ? problem(504, errorMessage("SM_HTTP_OFFER_UNANSWERED", {}))
       : [200, answered];

@@ -18,7 +18,7 @@ const OFFERS_MAX = 64;
 type Received = (from: string, signal: string) => void;
 
 /** Carries observers' offers to the node's transport, and its answers back. */
-export class OfferDesk implements Signalling {
+export class OfferRelay implements Signalling {
   readonly name: string;
   readonly #mesh: Signalling;
   /** By call. */
