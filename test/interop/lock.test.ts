@@ -1,4 +1,4 @@
-/** Locks of redis-py, unmodified: released and kept by scripts, which a sidecar knows by their SHA-1. */
+/** Locks of redis-py, unmodified: released and kept by scripts. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

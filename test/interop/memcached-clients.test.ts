@@ -63,7 +63,7 @@ describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
     start,
   });
 
-  test("a request holds the session's lock on its own machine until it ends", async () => {
+  test("a request holds the session's lock on both machines until it ends", async () => {
     const [php, gate, browser] = [await start(machineAt(0)), await startGate(), new Browser()];
     onTestFinished(() => php.stop().then(() => gate.close()));
     await browser.get(`${php.origin}/login?user=ada`);
@@ -72,7 +72,7 @@ describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
     await gate.arrived(1);
     const reading = browser.json(`${php.origin}/show`);
     expect(await askMemcached(machineAt(0), `add ${lock} 0 0 1\r\n1`)).toBe("NOT_STORED");
-    expect(await askMemcached(machineAt(1), `mg ${lock}`)).toBe("EN");
+    expect(await askMemcached(machineAt(1), `add ${lock} 0 0 1\r\n1`)).toBe("NOT_STORED");
     gate.open();
     await writing;
     expect(await reading).toEqual({ user: "ada", one: "1" });

@@ -70,9 +70,10 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
   });
 
   for (const target of TARGETS) {
-    test(`${target.name}: phpredis with locks: two requests on one machine wait for one another, and both stay`, async () => {
+    test(`${target.name}: phpredis with locks: two requests on two machines wait for one another, and both stay`, async () => {
       const machines = await target.start();
       const php = await startPhp(aimedAt(machines.addresses[0], plain + locking));
+      const other = await startPhp(aimedAt(machines.addresses[1], plain + locking));
       try {
         const browser = new Browser();
         await browser.get(`${php.origin}/login?user=ada`);
@@ -80,7 +81,9 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
         const one = browser.get(`${php.origin}/set?key=one&value=1&gate=${gate.url}`);
         await gate.arrived(1);
         let isDone = false;
-        const two = browser.get(`${php.origin}/set?key=two&value=2`).finally(() => (isDone = true));
+        const two = browser
+          .get(`${other.origin}/set?key=two&value=2`)
+          .finally(() => (isDone = true));
         await expect.poll(() => isLocked(machines.addresses[0])).toBe(true);
         expect(isDone).toBe(false);
         gate.open();
@@ -89,7 +92,7 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
         expect(shown).toEqual({ user: "ada", one: "1", two: "2" });
         await gate.close();
       } finally {
-        await php.stop();
+        await Promise.all([php.stop(), other.stop()]);
         await machines.stop();
       }
     });

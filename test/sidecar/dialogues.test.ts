@@ -53,7 +53,7 @@ async function play(turns: readonly Turn[], lifetimeMs: number): Promise<string>
       log: () => {},
     });
     const merge = [{ keys: "json:*", format: "json" }] as const;
-    const door = await openDoorOf(mesh, { keys: { lifetimeMs, merge } });
+    const door = await openDoorOf(mesh, { keys: { lifetimeMs, merge, localKeys: ["lock:*"] } });
     onTestFinished(() => door.close());
     meshes.push(mesh);
     clients.set(node, await RespConnection.open(door));

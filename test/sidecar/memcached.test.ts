@@ -61,10 +61,10 @@ describe("items", () => {
     expect(await ask(redis, "GET", key)).toBe("$1\r\nr\r\n");
   });
 
-  test("a lock excludes only the clients of its node", async () => {
+  test("a lock excludes the clients of all nodes", async () => {
     const lock = ["add memc.sess.key.lock.1 0 0 1", "1"];
     expect(await say(a, ...lock, ...lock)).toBe("STORED|NOT_STORED");
-    expect(await say(b, ...lock)).toBe("STORED");
+    expect(await say(b, ...lock)).toBe("NOT_STORED");
   });
 
   test("an expiry above 30 days is a Unix time", async () => {

@@ -60,6 +60,7 @@ const CORE_LAYERS = [
   "backup",
   "reads",
   "lifecycle",
+  "deciders",
   "catch-up",
   "open",
   "replica",

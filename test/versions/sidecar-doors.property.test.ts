@@ -218,3 +218,18 @@ test("P11: values accepted through Tomcat's session commands reach current and r
   expect(failures).toEqual([]);
   expect(accepted).toBeGreaterThan(RUNS / 2);
 });
+
+test("beside 0.5, locks of its default stay on their machine, and SET NX works on other keys", async () => {
+  const take = async (key: string): Promise<string[]> => {
+    const replies: string[] = [];
+    for (const port of ports) {
+      const client = await RawClient.open({ port });
+      client.send(frame("SET", key, "1", "NX"));
+      replies.push((await client.until("\r\n")).trim());
+      client.close();
+    }
+    return replies;
+  };
+  expect(await take("lock:order")).toEqual(["+OK", "+OK", "+OK"]);
+  expect((await take("order")).slice(0, 2)).toEqual(["+OK", "$-1"]);
+});

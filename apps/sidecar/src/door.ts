@@ -109,8 +109,10 @@ export abstract class SocketDoor<
     return port;
   }
 
-  /** Neither protocol can ask a client to leave. */
-  announce(): void {}
+  /** Neither protocol can ask a client to leave, but other sidecars can take over the keys. */
+  announce(): void {
+    void this.keyspace.exclusive.withdraw();
+  }
 
   /** Stops accepting, answers pending commands and closes. At the deadline it drops them. */
   async close(deadlineMs: number): Promise<void> {
@@ -119,10 +121,13 @@ export abstract class SocketDoor<
       (server) => new Promise<void>((resolve) => server.close(() => resolve())),
     );
     for (const connection of this.clients.values()) connection.end();
+    let giveUp = (): void => {};
+    const late = new Promise<void>((resolve) => (giveUp = resolve));
     const deadline = setTimeout(() => {
+      giveUp();
       for (const connection of this.clients.values()) connection.destroy();
     }, deadlineMs);
-    await Promise.all(closed);
+    await Promise.all([...closed, Promise.race([this.keyspace.exclusive.withdraw(), late])]);
     clearTimeout(deadline);
   }
 

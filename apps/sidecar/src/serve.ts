@@ -91,16 +91,17 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   };
   const settings = withoutUndefined(config.redis);
   const table = createCommandTable();
+  // It is made even without a port, because this node decides memcached's keys for others too.
+  const memcachedDoor = new MemcachedServer({
+    settings: config.memcached ?? { ...settings, valueBytesMax: mesh.limits.sessionBytesMax },
+    keyspace,
+    onFailure,
+  });
   const redis = await open(
     "redis",
     new RedisServer({ settings, table, keyspace, node: mesh.node, onFailure }),
   );
-  const memcached =
-    config.memcached &&
-    (await open(
-      "memcached",
-      new MemcachedServer({ settings: config.memcached, keyspace, onFailure }),
-    ));
+  const memcached = config.memcached && (await open("memcached", memcachedDoor));
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
   drainOnSignal(mesh, together(doors), { ...config.drain, log });
   const warmUntilMs = performance.now() + config.warmUpMs;

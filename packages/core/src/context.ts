@@ -86,12 +86,20 @@ export interface StoredOutcome {
   readonly isStored: boolean;
 }
 
+/** How an exclusive command ended. After `unknown` it may have run, or may still run. */
+export interface DecisionOutcome {
+  readonly kind: "decision";
+  readonly status: "answered" | "not-run" | "unknown";
+  readonly answer: Uint8Array;
+}
+
 /** What a {@link Ticket} is settled with. */
 export type Outcome =
   | AckOutcome
   | Answers
   | PullOutcome
   | FreshnessOutcome
+  | DecisionOutcome
   | DrainOutcome
   | StoredOutcome;
 
@@ -132,6 +140,8 @@ export interface Runtime {
    * before. Never called with the durability `none`.
    */
   persist(batch: StorageBatch): void;
+  /** Runs an exclusive command; `finishDecision` follows as an input. Only after `offerToDecide`. */
+  decide?(id: number, command: Uint8Array): void;
   /** A signal of another member arrived; omitted if no transport uses signals. */
   signalled?(from: NodeId, signal: string): void;
 }
@@ -176,6 +186,7 @@ export function createContext(config: ReplicaConfig, runtime: Runtime): Context 
     emit: (event) => runtime.emit(event),
     wantsDigests: () => runtime.wantsDigests?.() ?? true,
     persist: (batch) => runtime.persist(batch),
+    decide: (id, command) => runtime.decide?.(id, command),
     signalled: (from, signal) => runtime.signalled?.(from, signal),
   };
 }

@@ -21,6 +21,7 @@ export {
   type AckOutcome,
   type Answers,
   createPrng,
+  type DecisionOutcome,
   type DrainOutcome,
   type FreshnessOutcome,
   type Outcome,
@@ -84,6 +85,7 @@ export {
   SIGNAL_LENGTH_MAX,
   type VersionVector,
 } from "./messages.js";
+export { DECISION_DEADLINE_MS } from "./deciders.js";
 export type { Opened, Reader, Staleness } from "./open.js";
 export type { Restored } from "./persister.js";
 export type { Unshared, WantedRevisions } from "./reads.js";

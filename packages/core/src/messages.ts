@@ -327,6 +327,42 @@ export interface RefuseMessage {
   readonly detail: string;
 }
 
+/** It takes effect once the receiver has merged the sender's changes up to this one. */
+interface AfterChanges {
+  readonly afterSeq: number;
+}
+
+/** How the sender ranks as a decider of exclusive commands. Never sent to version 0.5. */
+export interface StandingMessage extends AfterChanges {
+  readonly type: "standing";
+  readonly standing: number;
+  /** Counts the changes of the sender's standing. */
+  readonly round: number;
+  /** The receiver's last round that the sender has acted on. */
+  readonly confirms: number;
+}
+
+/** Asks the receiver to run an exclusive command, which only the hosts can read. */
+export interface DecideMessage extends AfterChanges {
+  readonly type: "decide";
+  readonly request: number;
+  readonly key: SessionId;
+  readonly command: Uint8Array;
+  /** If another node decides, the receiver passes the command on instead of redirecting. */
+  readonly mayRelay: boolean;
+}
+
+/** In the order of their numbers on the wire. */
+export const DECISION_STATUSES = ["answered", "redirected", "not-run", "unknown"] as const;
+
+/** The answer to `decide`. */
+export interface DecidedMessage extends AfterChanges {
+  readonly type: "decided";
+  readonly request: number;
+  readonly status: (typeof DECISION_STATUSES)[number];
+  readonly answer: Uint8Array;
+}
+
 /** The longest signal: an offer with the candidates of a machine with a few dozen addresses. */
 export const SIGNAL_LENGTH_MAX = 16_384;
 
@@ -375,6 +411,9 @@ export type Message =
   | LeaveMessage
   | RefuseMessage
   | SignalMessage
+  | StandingMessage
+  | DecideMessage
+  | DecidedMessage
   | CookieSecretsMessage;
 
 // Items

@@ -21,6 +21,7 @@ import {
   type Ticket,
   type Timer,
 } from "./context.js";
+import { Deciders } from "./deciders.js";
 import { assert } from "./errors.js";
 import type { MemberState } from "./events.js";
 import { FutureStamps } from "./future-stamps.js";
@@ -120,6 +121,7 @@ export class Replica {
   readonly #sharing: Sharing;
   readonly #filling: Filling;
   readonly #drain: Drain;
+  readonly #deciders: Deciders;
   readonly #catchUp: CatchUp;
   readonly #opener: Opener;
   #isStopped = false;
@@ -172,6 +174,12 @@ export class Replica {
     this.#sharing = new Sharing(context, membership, this.#pusher);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
     this.#drain = new Drain(context, membership, sessions, this.#audits, retention, this.#pusher);
+    this.#deciders = new Deciders(context, {
+      membership,
+      pusher: this.#pusher,
+      follower: this.#follower,
+      filling: this.#filling,
+    });
     this.#catchUp = new CatchUp(context, membership, this.#audits, this.#filling);
     this.#opener = new Opener(context, {
       membership,
@@ -206,6 +214,7 @@ export class Replica {
       if (!this.#gatherParts(peer, message)) this.#onMessage(peer, message);
     }
     this.#actOnAudits();
+    this.#deciders.review();
   }
 
   /** The parts of a large session are merged together. Returns whether more must be awaited. */
@@ -284,6 +293,10 @@ export class Replica {
       case "leave":
         this.#membership.onLeave(peer);
         return this.#trustChanged();
+      case "standing":
+      case "decide":
+      case "decided":
+        return this.#deciders.receive(peer, message);
       case "signal":
         return this.#signals.receive(peer, message);
       case "cookie-secrets":
@@ -399,6 +412,7 @@ export class Replica {
     this.#membership.suspectLost(lost, reason);
     this.#trustChanged();
     this.#actOnAudits();
+    this.#deciders.review();
   }
 
   dialFailed(address: string, failure: DialFailure): void {
@@ -446,6 +460,7 @@ export class Replica {
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
     this.#freshness.peerUp();
+    this.#deciders.peerUp(peer);
     this.#cookieSecrets.peerUp(peer);
     this.#sessions.offerUnreadable(peer);
     this.#audits.peerUp(peer);
@@ -465,6 +480,7 @@ export class Replica {
     for (const end of this.#pulls.peerDown(peer)) this.#freshness.searchEnded(end);
     this.#drain.peerDown(peer);
     this.#filling.peerDown(peer);
+    this.#deciders.peerDown(peer);
     this.#cookieSecrets.peerDown(peer);
     this.#audits.requestSome(AUDITS_AFTER_LOSS);
   }
@@ -537,6 +553,7 @@ export class Replica {
     this.#actOnAudits();
     this.#filling.review();
     this.#drain.review();
+    this.#deciders.tick();
     this.#follower.tick();
     this.#pusher.tick();
     this.#membership.ticked();
@@ -673,6 +690,11 @@ export class Replica {
     return this.#upgrade.isOn;
   }
 
+  /** Whether version 0.5 was part of this cluster, and may still be or return. */
+  get mayRollBack(): boolean {
+    return !this.#upgrade.isOn && this.#upgrade.facts.hasSeenOld;
+  }
+
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
   held(partition?: number): SessionId[] {
     return [...this.#sessions.table.ids(partition)];
@@ -681,6 +703,27 @@ export class Replica {
   /** The cluster's time, by which sessions expire. */
   nowMs(): Millis {
     return this.#sessions.nowMs();
+  }
+
+  // Exclusive commands
+
+  /** This node's host can run exclusive commands from now on, or wants others to take over. */
+  offerToDecide(offer: "offered" | "withdrawn"): void {
+    if (!this.#isStopped) this.#deciders.offer(offer);
+  }
+
+  /** The id of a decision that the host may make at once; undefined if it has to ask for one. */
+  beginDecision(key: SessionId): number | undefined {
+    return this.#deciders.begin(key);
+  }
+
+  /** Settles `ticket` when the decider of `key` has run a command, or cannot be asked. */
+  requestDecision(ticket: Ticket, key: SessionId, command: Uint8Array): void {
+    this.#deciders.request(ticket, key, command);
+  }
+
+  finishDecision(id: number, answer: Uint8Array): void {
+    if (!this.#isStopped) this.#deciders.finish(id, answer);
   }
 
   // Start, disk and stop
@@ -736,6 +779,7 @@ export class Replica {
   /** Announces that this node will leave, and settles `ticket` when it may. */
   drain(ticket: Ticket, deadlineMs: Millis): void {
     this.#drain.start(ticket, deadlineMs);
+    this.#deciders.review();
     this.#actOnAudits();
   }
 

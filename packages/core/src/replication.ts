@@ -518,6 +518,12 @@ export class Follower {
     return push.fromSeqExclusive <= (this.#followings.get(peer)?.receivedSeq ?? -1);
   }
 
+  /** Whether the peer's changes up to `seq` are merged, on disk or not. */
+  hasMerged(peer: NodeId, seq: number): boolean {
+    const following = this.#followings.get(peer);
+    return following !== undefined && following.receivedSeq >= seq && following.gaps.size === 0;
+  }
+
   /** Asks a peer to send everything again that this node has not acknowledged. */
   askToResume(peer: NodeId): void {
     const following = this.#followings.get(peer);

@@ -44,6 +44,7 @@ import {
   type PulledMessage,
   type PullMessage,
   PULLS_PER_BATCH_MAX,
+  DECISION_STATUSES,
   type PushMessage,
   type ReadableItem,
   SIGNAL_LENGTH_MAX,
@@ -87,6 +88,9 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   compared: 31,
   pulls: 32,
   "pulls-answered": 33,
+  standing: 40,
+  decide: 41,
+  decided: 42,
 };
 
 /** The number of each kind of item on the wire. */
@@ -188,6 +192,10 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
       return [message.code, message.detail];
     case "signal":
       return [message.from, message.to, message.signal];
+    case "standing":
+    case "decide":
+    case "decided":
+      return [message.afterSeq, ...decisionToWire(message)];
     case "cookie-secrets":
       return [message.prints];
   }
@@ -209,6 +217,14 @@ function listToWire(list: ListMessage): Wire {
   const { round, partitions, isThorough, differing, lacking, expiredByMs = null } = list;
   const entries = list.entries.map(({ session, a, b }) => [session, a, b]);
   return withoutTail([round, partitions, entries, isThorough, differing, lacking, expiredByMs]);
+}
+
+function decisionToWire(message: Extract<Message, { afterSeq: number }>): Wire {
+  if (message.type === "standing") return [message.standing, message.round, message.confirms];
+  if (message.type === "decide") {
+    return [message.request, message.key, message.command, message.mayRelay];
+  }
+  return [message.request, DECISION_STATUSES.indexOf(message.status), message.answer];
 }
 
 function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
@@ -459,6 +475,9 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
     }),
   ],
   [MESSAGE_CODES.upgrade, (w) => ({ type: "upgrade", facts: readUpgrade(w[1]) })],
+  [MESSAGE_CODES.standing, readStanding],
+  [MESSAGE_CODES.decide, readDecide],
+  [MESSAGE_CODES.decided, readDecided],
   [MESSAGE_CODES.resume, (w) => ({ type: "resume", haveSeq: readCount(w[1], "haveSeq") })],
   [
     MESSAGE_CODES.members,
@@ -576,6 +595,37 @@ function readHello(w: readonly unknown[]): Message {
     isDiskless: w[13] === true ? true : undefined,
     upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
     zone: typeof zone === "string" ? readText(zone, "zone") : undefined,
+  };
+}
+
+function readStanding(w: readonly unknown[]): Message {
+  return {
+    type: "standing",
+    afterSeq: readCount(w[1], "afterSeq"),
+    standing: readCount(w[2], "standing"),
+    round: readCount(w[3], "round"),
+    confirms: readCount(w[4], "confirms"),
+  };
+}
+
+function readDecide(w: readonly unknown[]): Message {
+  return {
+    type: "decide",
+    afterSeq: readCount(w[1], "afterSeq"),
+    request: readCount(w[2], "request"),
+    key: readSession(w[3]),
+    command: readBytes(w[4]),
+    mayRelay: w[5] === true,
+  };
+}
+
+function readDecided(w: readonly unknown[]): Message {
+  return {
+    type: "decided",
+    afterSeq: readCount(w[1], "afterSeq"),
+    request: readCount(w[2], "request"),
+    status: DECISION_STATUSES[readCount(w[3], "status")] ?? "unknown",
+    answer: readBytes(w[4]),
   };
 }
 

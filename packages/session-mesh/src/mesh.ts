@@ -136,6 +136,7 @@ export class Mesh {
         },
         wantsDigests: () => !this.#isStarted || this.#events.listenerCount("event") > 0,
         persist: (batch) => this.#stored.write(batch),
+        decide: (id, command) => this.records.decisions.run(id, command),
         signalled: (from, signal) => this.signalling.receive(from, signal),
         failed: (error) => this.#fail(error),
       },

@@ -30,6 +30,7 @@ import type {
   WantedAcks,
 } from "@session-mesh/core";
 import { beyond, decodeFrame } from "@session-mesh/core";
+import { Decisions } from "./exclusive/decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
@@ -54,6 +55,8 @@ export class SessionRecords {
    * for that, unless this node has asked for it. While it is set, frames cost more.
    */
   beforeMerge: ((session: SessionId) => unknown) | undefined;
+  /** Has the exclusive commands of a key run on one node. */
+  readonly decisions: Decisions;
   readonly #held = new HeldFrames();
   readonly #runtime: SystemRuntime;
   readonly #idKey: Uint8Array;
@@ -62,6 +65,7 @@ export class SessionRecords {
 
   constructor({ runtime, idKey, ids, emit }: SessionRecordsParts) {
     this.ids = ids;
+    this.decisions = new Decisions(runtime);
     this.#emit = emit;
     this.#runtime = runtime;
     this.#idKey = idKey;
@@ -143,6 +147,11 @@ export class SessionRecords {
   /** Whether it is certain that no other member holds anything. */
   get isAlone(): boolean {
     return this.#runtime.run((replica) => replica.isAlone);
+  }
+
+  /** Whether version 0.5 was part of this cluster, and may still be or return. */
+  get mayRollBack(): boolean {
+    return this.#runtime.run((replica) => replica.mayRollBack);
   }
 
   /** Whether some member that may hold a session cannot be asked now. */

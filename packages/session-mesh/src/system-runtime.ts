@@ -46,6 +46,8 @@ export interface RuntimeOutputs {
   wantsDigests?(): boolean;
   /** `persisted` or `persistFailed` must follow as an input. */
   persist(batch: StorageBatch): void;
+  /** `finishDecision` must follow as an input. */
+  decide?(id: number, command: Uint8Array): void;
   /** Another member sent a WebRTC signal. */
   signalled?(from: string, signal: string): void;
   /** The replica threw, and will not run again. */
@@ -192,6 +194,10 @@ export class SystemRuntime implements Runtime {
 
   persist(batch: StorageBatch): void {
     this.#later(() => this.#outputs.persist(batch));
+  }
+
+  decide(id: number, command: Uint8Array): void {
+    this.#later(() => this.#outputs.decide?.(id, command));
   }
 
   signalled(from: string, signal: string): void {

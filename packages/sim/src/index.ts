@@ -31,6 +31,7 @@ export {
   type NextFields,
   nextFieldsIn,
 } from "./next/next-writes.js";
+export { ExclusiveCommands, type RaceResult } from "./checks/exclusivity.js";
 export { Scenario, scenario } from "./scenario.js";
 export type { ScenarioOptions } from "./scenario-terms.js";
 export type { ClusterPort, Course, NodePort, ReplicaPort } from "./users/node-port.js";

@@ -47,7 +47,7 @@ export interface Config {
   readonly admin?: AdminConfig | undefined;
   readonly redis: RedisConfig;
   readonly memcached?: MemcachedConfig | undefined;
-  readonly keys: Required<KeyspaceOptions>;
+  readonly keys: Required<Omit<KeyspaceOptions, "localKeys">> & Pick<KeyspaceOptions, "localKeys">;
   readonly drain: { readonly readinessDelayMs: number; readonly deadlineMs: number };
 }
 

@@ -236,8 +236,12 @@ const memcached = object({
 
 const keys = object({
   localKeys: texts("*_LOCK")
-    .default(["*_LOCK", "*.lock.*", "lock:*"])
-    .meta(notes("patterns of keys that stay on this node, such as locks")),
+    .optional()
+    .meta(
+      notes(
+        "patterns of keys that stay on this node. Default: none, but `*_LOCK`, `*.lock.*` and `lock:*` while a rollback to 0.5 is possible",
+      ),
+    ),
   cache: texts("page:*")
     .default([])
     .meta(notes("patterns of keys that are evicted before a session is refused")),

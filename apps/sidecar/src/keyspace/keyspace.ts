@@ -7,6 +7,7 @@
  */
 import type { Mesh, Millis } from "session-mesh";
 import { type Finding, PARTITION_COUNT } from "session-mesh/records";
+import { ExclusiveCommands } from "../exclusive/exclusive-commands.js";
 import { inSlices, type Steps } from "../slices.js";
 import { Acknowledgements } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
@@ -20,7 +21,11 @@ import { Sessions } from "./sessions.js";
 import { Watches } from "./watches.js";
 
 const DAY_MS: Millis = 86_400_000;
-const LOCAL_KEYS = ["*_LOCK", "*.lock.*", "lock:*"];
+/**
+ * The default of `localKeys` while a rollback to 0.5 is possible. That version would not see these
+ * keys in the mesh, and each release of a lock would leave a tombstone.
+ */
+const LOCKS_OF_0_5 = ["*_LOCK", "*.lock.*", "lock:*"];
 const LOCAL_KEYS_MAX = 100_000;
 const SYSTEM_CLOCK: Clock = { wallMs: () => Date.now(), elapsedMs: () => performance.now() };
 
@@ -37,8 +42,8 @@ const FEW_KEYS_MAX = 5_000;
 export const SCAN_STEPS: number = PARTITION_COUNT + 1;
 
 export interface KeyspaceOptions {
-  /** Patterns of keys that never leave this node. Default: `*_LOCK`, `*.lock.*`, `lock:*`. */
-  readonly localKeys?: readonly string[];
+  /** Patterns of keys that never leave this node. Default: none, once 0.5 cannot return. */
+  readonly localKeys?: readonly string[] | undefined;
   /** How many local keys there may be. Default: 100,000. */
   readonly localKeysMax?: number;
   /** Patterns of keys that are evicted before a session is refused. Default: none. */
@@ -78,9 +83,12 @@ export class Keyspace {
   readonly mesh: Mesh;
   /** What the MESH.* commands work on. */
   readonly sessions: Sessions;
+  readonly exclusive: ExclusiveCommands;
   readonly watches: Watches = new Watches();
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
+  /** For a key that matches a pattern. */
+  readonly #staysLocal: (id: KeyId) => boolean;
   readonly #acknowledgements: Acknowledgements;
   readonly #waitsForAll: boolean;
   readonly #onDegraded: "ok" | "fail";
@@ -90,16 +98,23 @@ export class Keyspace {
   #lastKey: Key | undefined;
 
   constructor(mesh: Mesh, options: KeyspaceOptions = {}, clock: Clock = SYSTEM_CLOCK) {
-    const { localKeys = LOCAL_KEYS, localKeysMax = LOCAL_KEYS_MAX } = options;
+    const { localKeys = LOCKS_OF_0_5, localKeysMax = LOCAL_KEYS_MAX } = options;
     const { lifetimeMs = 30 * DAY_MS, merge = [], acks = "all" } = options;
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
+    // A lock that is held when the default ends stays local until it is released.
+    this.#staysLocal = (id) =>
+      options.localKeys !== undefined ||
+      mesh.records.mayRollBack ||
+      this.#local.get(id, this.nowMs()) !== undefined;
     const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
+    this.exclusive = new ExclusiveCommands(mesh);
     this.#local = new LocalKeys(localKeys, localKeysMax, onWrite);
     this.#keys = new MeshKeys(mesh, {
       lifetimeMs,
       merge,
       isLocal,
+      staysLocal: this.#staysLocal,
       onWrite,
       clock,
       cache: options.cache ?? [],
@@ -146,6 +161,11 @@ export class Keyspace {
   /** The cluster's time in whole milliseconds, by which keys expire. */
   nowMs(): Millis {
     return this.#keys.nowMs();
+  }
+
+  /** Whether a key stays on this node. */
+  isLocal(id: KeyId): boolean {
+    return this.#local.owns(id) && this.#staysLocal(id);
   }
 
   /** Reads a key as this node has it, without asking the peers. */

@@ -215,8 +215,14 @@ describe("a key that expired on this side of a partition and is in use on the ot
 });
 
 describe("local keys", () => {
-  test("locks are held on one node, and never leave it", async () => {
+  test("a new cluster has none by default", async () => {
     const it = await pair();
+    await it.a("SET", "user:john.lock.smith@app.test", "1");
+    expect(await it.b("GET", "user:john.lock.smith@app.test")).toBe("1");
+  });
+
+  test("locks are held on one node, and never leave it", async () => {
+    const it = await pair({ localKeys: ["*_LOCK"] });
     const lock = ["SET", "PHPREDIS_SESSION:x_LOCK", "host|1", "NX", "PX", 10_000];
     expect(await it.a(...lock)).toBe("OK");
     expect(await it.rig.client(0)(...lock)).toBeNull();

@@ -95,7 +95,9 @@ interface MeshKeysOptions {
   readonly cache: readonly string[];
   readonly lifetimeMs: Millis;
   readonly merge: readonly BlobRule[];
+  /** The first answer is cached. The second is asked for each time, where the first is yes. */
   isLocal(id: KeyId): boolean;
+  staysLocal(id: KeyId): boolean;
   isReserved(id: KeyId): boolean;
   onWrite(id: KeyId): void;
 }
@@ -123,6 +125,7 @@ export class MeshKeys {
   isBehind = true;
   readonly #blobs: BlobRules;
   readonly #isLocal: (id: KeyId) => boolean;
+  readonly #staysLocal: (id: KeyId) => boolean;
   readonly #cache = new RecentMap<KeyId, CacheEntry>(CACHED_MAX);
   readonly #longCache = new RecentMap<KeyId, CacheEntry>(LONG_CACHED_MAX);
   #offsetMs: Millis = 0;
@@ -139,6 +142,7 @@ export class MeshKeys {
     this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
     this.#isLocal = isLocal;
+    this.#staysLocal = options.staysLocal;
     this.eviction = new Eviction(options.cache, {
       records: this.records,
       elapsedMs: () => clock.elapsedMs(),
@@ -166,7 +170,8 @@ export class MeshKeys {
   /** Reads a key for a Redis command. Undefined for a key that never leaves this node. */
   key(id: KeyId, nowMs: Millis, clientId?: number): MeshKey | undefined {
     const entry = this.#entry(id);
-    return entry.isLocal ? undefined : new MeshKey(this, entry, "key", clientId).read(nowMs);
+    if (entry.isLocal && this.#staysLocal(id)) return undefined;
+    return new MeshKey(this, entry, "key", clientId).read(nowMs);
   }
 
   /** Reads a key that holds an app server's session. Such a key is never local. */

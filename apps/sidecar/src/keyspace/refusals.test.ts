@@ -37,7 +37,7 @@ test.each([
 );
 
 test("P14: a new local key is refused at localKeysMax, and existing ones can still change", async () => {
-  const client = (await createRig(1, { localKeysMax: 1 })).client();
+  const client = (await createRig(1, { localKeys: ["lock:*"], localKeysMax: 1 })).client();
   expect(await client("SET", "lock:a", "1")).toBe("OK");
   expect(await client("SET", "lock:b", "1")).toEqual({
     text: expect.stringMatching(/^OOM .*localKeysMax/),

@@ -10,9 +10,13 @@ const SCRIPT_BYTES = 256;
 
 const FLAGS = ["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"];
 
+const NO_SCRIPT = error("NOSCRIPT No matching script. Please use EVAL.");
+
 export interface Script {
   readonly sha: string;
-  /** One character for each byte. A shebang line is left empty. */
+  /** One character for each byte. */
+  readonly text: string;
+  /** The text with its shebang line left empty. */
   readonly body: string;
   /** Its shebang has the flag `no-writes`. */
   readonly isReadOnly: boolean;
@@ -22,7 +26,7 @@ export interface Script {
 export function parseScript(bytes: Buffer): Script | Reply {
   const sha = createHash("sha1").update(bytes).digest("hex");
   const text = bytes.toString("latin1");
-  if (!text.startsWith("#!")) return { sha, body: text, isReadOnly: false };
+  if (!text.startsWith("#!")) return { sha, text, body: text, isReadOnly: false };
   const end = text.indexOf("\n");
   if (end < 0) return error("ERR Invalid script shebang");
   const [engine, ...options] = text.slice(0, end).trim().split(/\s+/);
@@ -32,7 +36,12 @@ export function parseScript(bytes: Buffer): Script | Reply {
   const flags = options.flatMap((option) => option.slice("flags=".length).split(","));
   const unexpected = flags.find((flag) => flag !== "" && !FLAGS.includes(flag));
   if (unexpected) return error(`ERR Unexpected flag in script shebang: ${unexpected}`);
-  return { sha, body: text.slice(end), isReadOnly: flags.includes("no-writes") };
+  return { sha, text, body: text.slice(end), isReadOnly: flags.includes("no-writes") };
+}
+
+/** Whether a script did not compile, so that it must not be kept. */
+export function isSyntaxError(reply: Reply): boolean {
+  return reply.kind === "error" && reply.text.startsWith("ERR Error compiling script");
 }
 
 export class ScriptCache {
@@ -44,17 +53,18 @@ export class ScriptCache {
     return this.#scripts.size;
   }
 
-  get(sha: string): Script | undefined {
-    return this.#scripts.get(sha);
+  /** The script with this SHA-1, or the error that makes a client send it. */
+  find(sha: Buffer | string): Script | Reply {
+    return this.#scripts.get(sha.toString("latin1").toLowerCase()) ?? NO_SCRIPT;
   }
 
   /** Adds a script, or marks it as used. */
   keep(script: Script): void {
-    if (!this.#scripts.delete(script.sha)) this.#bytes += script.body.length + SCRIPT_BYTES;
-    for (const [sha, { body }] of this.#scripts) {
+    if (!this.#scripts.delete(script.sha)) this.#bytes += script.text.length + SCRIPT_BYTES;
+    for (const [sha, { text }] of this.#scripts) {
       if (this.#bytes <= BYTES_MAX) break;
       this.#scripts.delete(sha);
-      this.#bytes -= body.length + SCRIPT_BYTES;
+      this.#bytes -= text.length + SCRIPT_BYTES;
     }
     this.#scripts.set(script.sha, script);
   }

@@ -5,7 +5,14 @@
  */
 import { type Input, NOTHING } from "./input.js";
 import type { Item, Mode } from "./item.js";
-import { KEY_BYTES_MAX, type Request, type Requests, type Statistics, VERSION } from "./request.js";
+import {
+  asExclusive,
+  KEY_BYTES_MAX,
+  type Request,
+  type Requests,
+  type Statistics,
+  VERSION,
+} from "./request.js";
 
 export const REQUEST_MAGIC = 0x80;
 const RESPONSE_MAGIC = 0x81;
@@ -136,12 +143,14 @@ function storage(mode: Mode): Decoder {
     if (extras.length !== (isJoin ? 0 : 8)) return undefined;
     const flags = isJoin ? 0 : extras.readUInt32BE(0);
     const exptime = isJoin ? 0 : extras.readUInt32BE(4);
-    return onItem(packet, (item) => {
+    const request = onItem(packet, (item) => {
       const status = item.store(cas && !isJoin ? "set" : mode, { value, flags, exptime }, cas);
       if (status === "done") return success(packet, { cas: item.cas });
       if (status !== "notStored" || isJoin) return failure(header, status);
       return failure(header, mode === "add" ? "exists" : "notFound");
     });
+    if (!request || (mode !== "add" && !cas)) return request;
+    return asExclusive(request, [header, extras, packet.key, value]);
   };
 }
 

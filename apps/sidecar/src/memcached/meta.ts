@@ -13,7 +13,7 @@ import {
   uint32Of,
   withBlock,
 } from "./lines.js";
-import type { Answer, Request } from "./request.js";
+import { type Answer, asExclusive, type Request } from "./request.js";
 
 const OPAQUE_BYTES_MAX = 32;
 const LETTERS = "bcfhklqstuvxCDEFIJLMNOPRT";
@@ -66,7 +66,8 @@ export function* metaRequest(
 ): Reading<Request> {
   if (name === "mn") return { kind: "answer", answer: "MN\r\n" };
   if (key === undefined) return BAD_FORMAT;
-  const value = name === "ms" ? yield* readBlock(input, words.shift(), valueBytesMax) : NOTHING;
+  const length = name === "ms" ? words.shift() : undefined;
+  const value = name === "ms" ? yield* readBlock(input, length, valueBytesMax) : NOTHING;
   const isPlainSet = !words.some((word) => /^(C|M[^S])/.test(word));
   if (!Buffer.isBuffer(value) && !(value === OVERSIZED && isPlainSet)) return value;
   const flags = parseFlags(words);
@@ -82,7 +83,9 @@ export function* metaRequest(
   if (name === "ms") {
     const mode = MODES.get(flags.get("M") ?? "S");
     if (!mode) return clientError("invalid mode for ms M token");
-    return onItem(keyName, (item) => set(item, flags, mode, value));
+    const request = onItem(keyName, (item) => set(item, flags, mode, value));
+    if (mode !== "add" && !flags.has("C")) return request;
+    return asExclusive(request, [withBlock([name, key, length, ...words].join(" "), value)]);
   }
   const sign = SIGNS.get(flags.get("M") ?? "I");
   if (!sign) return clientError("invalid mode for ma M token");

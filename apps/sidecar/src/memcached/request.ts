@@ -15,7 +15,14 @@ export type Statistics = [name: string, value: string | number][];
 export type Refusal = (reason: string) => Answer;
 
 export type Request =
-  | { kind: "item"; key: Buffer; run(item: Item): Answer; refuse: Refusal }
+  | {
+      kind: "item";
+      key: Buffer;
+      run(item: Item): Answer;
+      refuse: Refusal;
+      /** Its bytes as the client sent them, if it is `add` or `cas`. */
+      exclusive?: readonly Buffer[];
+    }
   | { kind: "flush"; exptime: number; answer: Answer; refuse: Refusal }
   | { kind: "stats"; group: string; run(statistics: Statistics | undefined): Answer }
   /** After `quit` and `garbage`, the connection closes. */
@@ -25,6 +32,11 @@ export type Request =
       /** Memcached might have run it. Without a reason, the command is unknown. */
       refused?: { name: string; reason?: string };
     };
+
+/** Marks a request that the decider of its key has to run. */
+export function asExclusive(request: Request, bytes: readonly Buffer[]): Request {
+  return request.kind === "item" ? { ...request, exclusive: bytes } : request;
+}
 
 /** The requests of a connection. Yields undefined while it needs more bytes. */
 export type Requests = Generator<Request | undefined, void>;

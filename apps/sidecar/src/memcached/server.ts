@@ -4,11 +4,13 @@
  */
 import type { Socket } from "node:net";
 import { RecentMap } from "session-mesh/records";
-import { clientOn, type DoorBounds, SocketDoor } from "../door.js";
-import { MEMCACHED_DB } from "../keyspace/key.js";
+import { type Decided, settled } from "../exclusive/exclusive-commands.js";
+import { clientOn, type DoorOptions, type DoorBounds, SocketDoor } from "../door.js";
+import { keyIdOf, MEMCACHED_DB } from "../keyspace/key.js";
 import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/reply.js";
 import { inSlices, nextTurn, sliceEndMs } from "../slices.js";
 import { binaryRequests, REQUEST_MAGIC } from "./binary.js";
+import type { Client } from "../keyspace/keyspace.js";
 import { Input } from "./input.js";
 import { Item, msUntil, type Usage } from "./item.js";
 import {
@@ -34,12 +36,51 @@ export interface MemcachedSettings extends DoorBounds {
   readonly repliesWaitingMax: number;
 }
 
+type ItemRequest = Extract<Request, { kind: "item" }>;
+
+function bytesOf(answer: Answer): Buffer {
+  return typeof answer === "string" ? Buffer.from(answer, "latin1") : answer;
+}
+
 export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSettings> {
   readonly usages: RecentMap<string, Usage> = new RecentMap(USAGES_MAX);
   protected readonly fullReply = "ERROR Too many open connections\r\n";
   #delayedFlush: NodeJS.Timeout | undefined;
   #connectionsAtReset = 0;
   #flushCount = 0;
+
+  constructor(options: DoorOptions<MemcachedSettings>) {
+    super(options);
+    this.keyspace.exclusive.serve("memcached", (parts) => this.#decide(parts));
+  }
+
+  /** Runs an `add` or a `cas` that another sidecar has passed to this one. */
+  async #decide(parts: readonly Buffer[]): Promise<Decided> {
+    const input = new Input();
+    input.push(Buffer.concat(parts));
+    const request = requestsOf(input, Number.POSITIVE_INFINITY).next().value as ItemRequest;
+    const client = { clientId: this.keyspace.newClientId(), db: MEMCACHED_DB };
+    let answer: Answer = "";
+    try {
+      const reply = await settled<Reply>(
+        this.runOnItem(client, request, (given) => (answer = given)),
+      );
+      return reply.kind === "error" ? reply : { kind: "encoded", bytes: bytesOf(answer) };
+    } catch (failure) {
+      this.onFailure(failure, "a forwarded memcached command");
+      throw failure;
+    } finally {
+      this.keyspace.left(client.clientId);
+    }
+  }
+
+  /** The outcome is OK or an error. What the protocol answers goes to `take`. */
+  runOnItem(client: Client, request: ItemRequest, take: (answer: Answer) => void): Outcome {
+    return this.keyspace.one(client, request.key, (key) => {
+      take(request.run(new Item(key, request.key, this)));
+      return OK;
+    });
+  }
 
   protected connect(clientId: number, socket: Socket): MemcachedConnection {
     return new MemcachedConnection(clientId, socket, this);
@@ -232,19 +273,31 @@ class MemcachedConnection {
     }
   }
 
-  #startOnItem({ key: name, run, refuse }: Extract<Request, { kind: "item" }>): void {
+  #startOnItem(request: ItemRequest): void {
     const slot = this.#add("");
     let outcome: Outcome;
     try {
-      outcome = this.#server.keyspace.one(this, name, (key) => {
-        this.#fill(slot, run(new Item(key, name, this.#server)));
-        return OK;
-      });
+      outcome = this.#runOnItem(request, (answer) => this.#fill(slot, answer));
     } catch (failure) {
       outcome = this.#broken(failure);
     }
-    this.#take(outcome, slot, refuse);
+    this.#take(outcome, slot, request.refuse);
     if (this.#isBlocked) this.#prefetch();
+  }
+
+  #runOnItem(request: ItemRequest, fill: (answer: Answer) => void): Outcome {
+    const { keyspace } = this.#server;
+    const { exclusive } = request;
+    const runHere = (): Outcome => this.#server.runOnItem(this, request, fill);
+    if (!exclusive) return runHere();
+    const id = keyIdOf(this.db, request.key);
+    if (keyspace.isLocal(id)) return runHere();
+    const take = (decided: Decided): Reply => {
+      if (decided.kind === "error") return decided;
+      fill(decided.bytes);
+      return OK;
+    };
+    return keyspace.exclusive.run({ door: "memcached", id, runHere, parts: () => exclusive, take });
   }
 
   /** Releases a reply once the keyspace has its verdict, or replaces it with the refusal. */

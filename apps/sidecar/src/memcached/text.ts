@@ -16,7 +16,14 @@ import {
   withBlock,
 } from "./lines.js";
 import { metaRequest } from "./meta.js";
-import { KEY_BYTES_MAX, type Request, type Requests, type Statistics, VERSION } from "./request.js";
+import {
+  asExclusive,
+  KEY_BYTES_MAX,
+  type Request,
+  type Requests,
+  type Statistics,
+  VERSION,
+} from "./request.js";
 
 /** Room for a `get` of 4,000 keys of the greatest length. */
 const LINE_BYTES_MAX = 1_048_576;
@@ -119,10 +126,12 @@ function* storage(
   if (flags === undefined || exptime === undefined || (isCas && cas === undefined))
     return BAD_FORMAT;
   const mode = isCas ? "set" : name;
-  return onItem(
+  const request = onItem(
     args[0] ?? "",
     (item) => STORE_ANSWERS[item.store(mode, { value, flags, exptime }, cas)],
   );
+  if (!isCas && name !== "add") return request;
+  return asExclusive(request, [withBlock([name, ...args].join(" "), value)]);
 }
 
 /** The commands that consist of one line. */

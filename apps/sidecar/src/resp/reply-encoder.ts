@@ -45,6 +45,8 @@ export class ReplyEncoder {
         return this.#header(58, reply.value);
       case "bulk":
         return this.#bulk(reply.value);
+      case "encoded":
+        return this.#raw(reply.bytes.toString("latin1"));
       case "name":
         return this.#text(reply.text);
       case "null":

@@ -142,6 +142,7 @@ export class ReplyQueue {
 
 function bytesOf(reply: Reply): number {
   if (reply.kind === "bulk") return reply.value.length;
+  if (reply.kind === "encoded") return reply.bytes.length;
   if (reply.kind === "name") return reply.text.length;
   if (!("items" in reply)) return 0;
   return reply.items.reduce((sum, item) => sum + ITEM_BYTES + bytesOf(item), 0);

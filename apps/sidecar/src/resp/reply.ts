@@ -28,6 +28,8 @@ export type Reply =
   | { readonly kind: "double"; readonly value: number }
   /** RESP2: 1 or 0. */
   | { readonly kind: "boolean"; readonly value: boolean }
+  /** What another sidecar has encoded for this client. */
+  | { readonly kind: "encoded"; readonly bytes: Buffer }
   /** Text for people; RESP2: a bulk string. */
   | { readonly kind: "verbatim"; readonly text: string };
 

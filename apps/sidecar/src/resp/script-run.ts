@@ -3,9 +3,9 @@
  * for the acknowledgements of its writes.
  */
 import { keyIdOf } from "../keyspace/key.js";
-import type { Script } from "../lua/script-cache.js";
+import { isSyntaxError, type Script } from "../lua/script-cache.js";
 import { type Steps, takeOver } from "../slices.js";
-import { type Command, refusalOf } from "./command.js";
+import { type Command, type CommandContext, refusalOf } from "./command.js";
 import { keyIdsOf } from "./command-keys.js";
 import { type Deferred, error, type Outcome, type Reply } from "./reply.js";
 import type { Connection } from "./server.js";
@@ -16,6 +16,9 @@ const WRONG_ARITY = error("ERR Wrong number of args calling Redis command from s
 const NOT_ALLOWED = error("ERR This Redis command is not allowed from script");
 const READ_ONLY = error("ERR Write commands are not allowed from read-only scripts.");
 
+/** All that the commands of a script use of a connection. A forwarded command has no more. */
+export type Caller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
+
 export interface ScriptInput {
   readonly keys: readonly Buffer[];
   readonly args: readonly Buffer[];
@@ -23,14 +26,14 @@ export interface ScriptInput {
 }
 
 export class ScriptRun {
-  readonly #connection: Connection;
+  readonly #connection: Caller;
   readonly #script: Script;
   readonly #input: ScriptInput | undefined;
   /** Acknowledgements are cumulative, so the last write stands for all. */
   #lastWrite: Deferred | undefined;
 
   /** Without `input`, the script is only compiled. */
-  constructor(connection: Connection, script: Script, input?: ScriptInput) {
+  constructor(connection: Caller, script: Script, input?: ScriptInput) {
     this.#connection = connection;
     this.#script = script;
     this.#input = input;
@@ -70,7 +73,7 @@ export class ScriptRun {
     const ids = keyIdsOf(found, args, { db: connection.db, settings: door.settings });
     yield* keyspace.alsoReserve(connection, ids);
     door.counts.commandCount++;
-    const result = yield* takeOver(found.run(args, connection));
+    const result = yield* takeOver(found.run(args, connection as Connection));
     if (result.kind !== "deferred") {
       connection.noteRefusal(result, found.name);
       return result;
@@ -95,8 +98,4 @@ export class ScriptRun {
     if (refused) this.#connection.noteRefusal(refused, found.name);
     return refused ?? found;
   }
-}
-
-function isSyntaxError(reply: Reply): boolean {
-  return reply.kind === "error" && reply.text.startsWith("ERR Error compiling script");
 }

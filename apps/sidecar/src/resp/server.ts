@@ -26,6 +26,7 @@ import {
   refusalOf,
   refusalOfName,
 } from "./command.js";
+import { decide, exclusiveKeyOf, runExclusive } from "./forwarding.js";
 import type { RedisSettings } from "./redis-settings.js";
 import { ReplyCache } from "./reply-cache.js";
 import { ReplyEncoder } from "./reply-encoder.js";
@@ -73,6 +74,16 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
     this.table = options.table;
     this.node = options.node;
     this.interpreter = new Interpreter(options.settings.scriptDeadlineMs);
+    this.keyspace.exclusive.serve("redis", (parts) => decide(this, parts));
+  }
+
+  /** Tells the operator, if a reply is a refusal. */
+  noteRefusal(reply: Reply, commandName: string, client: string): void {
+    if (reply.kind !== "error" || !reply.refusal) return;
+    const { refusal, text } = reply;
+    const what =
+      refusal === "bound" ? { name: commandName, reason: text } : { name: refusal.unknown };
+    this.refused.note({ ...what, client });
   }
 
   override async close(deadlineMs: number): Promise<void> {
@@ -197,14 +208,14 @@ export class Connection {
     if (this.#socket.writable) this.#socket.write(`+${text}\r\n`);
   }
 
-  /** Tells the operator, if a reply is a refusal. */
+  /** How a log line names this client. */
+  get description(): string {
+    return [clientOn(this.#socket), this.name, this.libraryName].filter(Boolean).join(" ");
+  }
+
   noteRefusal(reply: Reply, commandName: string): void {
-    if (reply.kind !== "error" || !reply.refusal || !this.#isAuthenticated) return;
-    const { refusal, text } = reply;
-    const client = [clientOn(this.#socket), this.name, this.libraryName].filter(Boolean).join(" ");
-    const what =
-      refusal === "bound" ? { name: commandName, reason: text } : { name: refusal.unknown };
-    this.door.refused.note({ ...what, client });
+    if (reply.kind !== "error" || !this.#isAuthenticated) return;
+    this.door.noteRefusal(reply, commandName, this.description);
   }
 
   closeAfterReply(): void {
@@ -313,7 +324,7 @@ export class Connection {
     });
     if (queued) this.#replies.add(queued, this.protocol);
     else {
-      const outcome = this.#call(found, args);
+      const outcome = this.#call(found, args, exclusiveKeyOf(found, args));
       this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
       if (this.#isBlocked) this.#prefetch();
       else if (frame !== undefined && found.isCacheable) {
@@ -346,13 +357,13 @@ export class Connection {
     }
   }
 
-  #call(found: Command<Connection>, args: readonly Buffer[]): Outcome {
+  #call(found: Command<Connection>, args: readonly Buffer[], exclusiveKey?: Buffer): Outcome {
     // Other commands wait within the keyspace.
     const isOfSession = found.firstKey === 1 && found.name.startsWith("mesh.");
     const released = isOfSession && this.keyspace.released(this, args[1] as Buffer);
     if (released) return released.then(() => this.#call(found, args));
     try {
-      return found.run(args, this);
+      return exclusiveKey ? runExclusive(this, found, args, exclusiveKey) : found.run(args, this);
     } catch (failure) {
       return this.#broken(failure, found.name);
     }

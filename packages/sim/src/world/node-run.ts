@@ -77,6 +77,8 @@ export class NodeRun implements Endpoint, Runtime {
   #ambush: Ambush | undefined;
   /** Told that it will go: a balancer sends it no more requests. */
   isDraining = false;
+  /** Runs the exclusive commands that this node decides. */
+  onDecide: ((id: number, command: Uint8Array) => void) | undefined;
 
   constructor(config: ReplicaConfig, port: NodeRunPort) {
     this.node = config.node;
@@ -258,6 +260,15 @@ export class NodeRun implements Endpoint, Runtime {
       );
     }
     simulator.after(0, () => this.whenRunning(() => wait.settled(outcome)));
+  }
+
+  decide(id: number, command: Uint8Array): void {
+    this.later(0, () => this.onDecide?.(id, command));
+  }
+
+  /** Lets the process do something after a delay, unless it has ended by then. */
+  later(delayMs: Millis, act: () => void): void {
+    this.#port.simulator.after(delayMs, () => this.#take(act));
   }
 
   persist(batch: StorageBatch): void {

@@ -45,6 +45,6 @@ function plain(reply: Reply): unknown {
     case "map":
       return reply.items.map(plain);
     default:
-      return reply.value;
+      return "value" in reply ? reply.value : reply;
   }
 }

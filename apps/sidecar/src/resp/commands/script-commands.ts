@@ -21,10 +21,7 @@ type Args = readonly Buffer[];
 /** Finds the script that the first argument of a command gives or names. */
 type Find = (argument: Buffer, connection: Connection) => Script | Reply;
 
-const NO_SCRIPT = error("NOSCRIPT No matching script. Please use EVAL.");
-
-const bySha: Find = (sha, { door }) =>
-  door.scripts.get(sha.toString("latin1").toLowerCase()) ?? NO_SCRIPT;
+const bySha: Find = (sha, { door }) => door.scripts.find(sha);
 
 function evaluation(name: string, find: Find): Command<Connection> {
   const isReadOnly = name.endsWith("_ro");
@@ -49,12 +46,12 @@ function evaluation(name: string, find: Find): Command<Connection> {
 function load(args: Args, connection: Connection): Outcome {
   const script = parseScript(args[2] as Buffer);
   if ("kind" in script) return script;
-  if (connection.door.scripts.get(script.sha)) return bulk(script.sha);
+  if ("sha" in connection.door.scripts.find(script.sha)) return bulk(script.sha);
   return new ScriptRun(connection, script).start();
 }
 
 function exists(args: Args, connection: Connection): Reply {
-  return array(args.slice(2).map((sha) => (bySha(sha, connection) === NO_SCRIPT ? ZERO : ONE)));
+  return array(args.slice(2).map((sha) => ("sha" in bySha(sha, connection) ? ONE : ZERO)));
 }
 
 function flush(args: Args, { door }: Connection): Reply {

@@ -108,7 +108,7 @@ function setWith(
   const run = (key: Key): Reply => write(key, value, { options, expiry: expiryNow() as Expiry });
   // An end in the past deletes the key, wherever it is.
   const mayDelete = options.time?.unit.isAbsolute === true;
-  const reads = options.isNx || options.isXx || options.isGet || options.keepsTtl || mayDelete;
+  const reads = options.isXx || options.isGet || options.keepsTtl || mayDelete;
   return keyspace.one(context, nameIn(args), run, reads ? "reads" : "overwrites");
 }
 
@@ -123,8 +123,11 @@ function setFor(commandName: "setex" | "psetex"): Command {
 
 function setNx(args: Args, context: CommandContext): Outcome {
   const options = { ...NO_OPTIONS, isNx: true };
-  return context.keyspace.one(context, nameIn(args), (key) =>
-    write(key, nameIn(args, 2), { options, expiry: "never", hit: ONE, miss: ZERO }),
+  return context.keyspace.one(
+    context,
+    nameIn(args),
+    (key) => write(key, nameIn(args, 2), { options, expiry: "never", hit: ONE, miss: ZERO }),
+    "overwrites",
   );
 }
 

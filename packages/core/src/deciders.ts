@@ -1,0 +1,329 @@
+/**
+ * Chooses one node for each key to decide its exclusive commands, and passes those commands to it.
+ *
+ * The nodes that offer to decide are ranked for each key: by their standing, and then by a hash of
+ * the key and their name. A node decides a key if it ranks above every peer that it reaches, so each
+ * side of a cut has its own decider (P6).
+ *
+ * Two peers must never both think that they rank higher. So a node whose standing changes decides
+ * nothing until every peer has confirmed the change:
+ *
+ *   rising node                       its predecessor for some keys
+ *       │ ── standing, round 2 ──────────▶ │ starts no further decision, and finishes the running
+ *       │ ◀───────── push ──────────────── │ ones
+ *       │ ◀── standing, confirms 2 ─────── │
+ *    decides
+ *
+ * Every message here takes effect only after the changes that its sender made before it. That hands
+ * the state of the keys over with the right to decide them.
+ */
+import type { Context, DecisionOutcome, Ticket } from "./context.js";
+import type { Millis, NodeId, SessionId } from "./ids.js";
+import type { Filling } from "./lifecycle.js";
+import type { Membership } from "./membership.js";
+import type { DecideMessage, DecidedMessage, StandingMessage } from "./messages.js";
+import type { Follower, Pusher } from "./replication.js";
+
+/** A node that only passes commands on still decides if no better one is in reach. */
+const STANDING = { none: 0, leaving: 1, filling: 2, filled: 3 } as const;
+
+/** How long a command may wait for a decider and its answer. */
+export const DECISION_DEADLINE_MS: Millis = 15_000;
+
+/** How long a node waits for members that are about to link, before it takes them for cut off. */
+const MEETING_MS: Millis = 2_000;
+
+/** A linked peer keeps its keys for this long after it is suspected. It may refute that. */
+const DOUBT_MS: Millis = 1_000;
+
+/** Commands that wait on this node, and messages of one peer that wait for its changes. */
+const WAITING_MAX = 65_536;
+
+type DeciderMessage = StandingMessage | DecideMessage | DecidedMessage;
+type Unsent<M> = M extends DeciderMessage ? Omit<M, "afterSeq"> : never;
+
+/** A command of this node's host, or of a peer. */
+interface Request {
+  readonly key: SessionId;
+  readonly command: Uint8Array;
+  readonly deadlineAtMs: Millis;
+  readonly origin: Ticket | { readonly pair: Pair; readonly message: DecideMessage };
+  /** The peer that has said that another node decides. */
+  redirectedBy?: Pair;
+}
+
+/** What this node and a peer have told each other on their current link. */
+interface Pair {
+  readonly peer: NodeId;
+  standing: number;
+  /** The peer's last round, and this node's last round that the peer has confirmed. */
+  heardRound: number;
+  confirmedRound: number;
+  /** Messages that wait for the peer's changes. */
+  readonly inbox: DeciderMessage[];
+  readonly forwarded: Map<number, Request>;
+}
+
+export class Deciders {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #pusher: Pusher;
+  readonly #follower: Follower;
+  readonly #filling: Filling;
+  readonly #pairs = new Map<NodeId, Pair>();
+  /** The peers that are owed a `standing`. */
+  readonly #untold = new Set<Pair>();
+  /** Decisions that the host is making. Those that it began itself have no request. */
+  readonly #running = new Map<number, Request | undefined>();
+  #waiting: Request[] = [];
+  /** Redirected twice, and tried again at the next tick. */
+  #deferred: Request[] = [];
+  #inboxCount = 0;
+  #offer: "none" | "offered" | "withdrawn" = "none";
+  #standing: number = STANDING.none;
+  /** Counts the changes of `#standing`. */
+  #round = 0;
+  #lastId = 0;
+  #meetingSinceMs: Millis | undefined;
+
+  constructor(
+    context: Context,
+    parts: { membership: Membership; pusher: Pusher; follower: Follower; filling: Filling },
+  ) {
+    this.#context = context;
+    this.#membership = parts.membership;
+    this.#pusher = parts.pusher;
+    this.#follower = parts.follower;
+    this.#filling = parts.filling;
+  }
+
+  // The host
+
+  /** From now on this node takes its share of the keys, or gives it up for good. */
+  offer(offer: "offered" | "withdrawn"): void {
+    if (this.#offer !== "withdrawn") this.#offer = offer;
+    this.review();
+  }
+
+  /** Begins a decision if this node may make it at once. Pass the result to `finish`. */
+  begin(key: SessionId): number | undefined {
+    if (this.#bestPeerFor(key) || !this.#isSettled) return undefined;
+    this.#running.set(++this.#lastId, undefined);
+    return this.#lastId;
+  }
+
+  /** Has a command decided wherever that belongs, and settles `ticket` with the answer. */
+  request(ticket: Ticket, key: SessionId, command: Uint8Array): void {
+    this.#enqueue({ key, command, origin: ticket });
+    this.review();
+  }
+
+  /** The host has committed what a decision writes. */
+  finish(id: number, answer: Uint8Array): void {
+    const request = this.#running.get(id);
+    this.#running.delete(id);
+    if (request) this.#answer(request, "answered", answer);
+    this.review();
+  }
+
+  // Peers
+
+  peerUp(peer: NodeId): void {
+    this.peerDown(peer);
+    if (!this.#membership.isCurrent(peer)) return;
+    const blank = { standing: STANDING.none, heardRound: 0, confirmedRound: 0 };
+    const pair: Pair = { peer, ...blank, inbox: [], forwarded: new Map() };
+    this.#pairs.set(peer, pair);
+    if (this.#round > 0) this.#untold.add(pair);
+  }
+
+  peerDown(peer: NodeId): void {
+    const pair = this.#pairs.get(peer);
+    if (!pair) return;
+    this.#pairs.delete(peer);
+    this.#untold.delete(pair);
+    this.#inboxCount -= pair.inbox.length;
+    for (const message of pair.inbox)
+      if (message.type === "decided") this.#onDecided(pair, message);
+    for (const request of pair.forwarded.values()) this.#answer(request, "unknown");
+  }
+
+  /** Call `review` afterwards. */
+  receive(peer: NodeId, message: DeciderMessage): void {
+    const pair = this.#pairs.get(peer);
+    if (!pair) return;
+    if (pair.inbox.length >= WAITING_MAX && message.type === "decide") return;
+    pair.inbox.push(message);
+    this.#inboxCount += 1;
+  }
+
+  /** Does whatever has become possible. It costs little while nothing waits. */
+  review(): void {
+    this.#updateStanding();
+    if (this.#inboxCount > 0) for (const pair of this.#pairs.values()) this.#readInbox(pair);
+    if (this.#untold.size > 0 && this.#running.size === 0) this.#tellStanding();
+    if (this.#waiting.length > 0 && this.#untold.size === 0) {
+      const isSettled = this.#isSettled;
+      this.#waiting = this.#waiting.filter((request) => !this.#route(request, isSettled));
+    }
+  }
+
+  tick(): void {
+    if (this.#round === 0 && this.#waiting.length === 0) return;
+    const nowMs = this.#context.elapsedMs();
+    this.#isMeeting();
+    this.#waiting = [...this.#deferred, ...this.#waiting].filter((request) => {
+      if (nowMs >= request.deadlineAtMs) this.#answer(request, "not-run");
+      return nowMs < request.deadlineAtMs;
+    });
+    this.#deferred = [];
+    for (const pair of this.#pairs.values()) {
+      for (const [id, request] of pair.forwarded) {
+        if (nowMs < request.deadlineAtMs && this.#isInReach(pair)) break;
+        pair.forwarded.delete(id);
+        this.#answer(request, "unknown");
+      }
+    }
+    this.review();
+  }
+
+  // Handing over
+
+  #updateStanding(): void {
+    if (this.#offer === "none") return;
+    let standing: number = this.#filling.filledForMs > 0 ? STANDING.filled : STANDING.filling;
+    if (this.#offer === "withdrawn" || this.#membership.roster.self.draining) {
+      standing = STANDING.leaving;
+    }
+    if (standing === this.#standing) return;
+    this.#standing = standing;
+    this.#round += 1;
+    for (const pair of this.#pairs.values()) this.#untold.add(pair);
+  }
+
+  #tellStanding(): void {
+    const own = { type: "standing", standing: this.#standing, round: this.#round } as const;
+    for (const pair of this.#untold) this.#send(pair, { ...own, confirms: pair.heardRound });
+    this.#untold.clear();
+  }
+
+  #readInbox(pair: Pair): void {
+    const { peer, inbox } = pair;
+    while (inbox[0] && this.#follower.hasMerged(peer, inbox[0].afterSeq)) {
+      const message = inbox.shift() as DeciderMessage;
+      this.#inboxCount -= 1;
+      if (message.type === "standing") this.#onStanding(pair, message);
+      else if (message.type === "decided") this.#onDecided(pair, message);
+      else this.#enqueue({ key: message.key, command: message.command, origin: { pair, message } });
+    }
+  }
+
+  #onStanding(pair: Pair, { standing, round, confirms }: StandingMessage): void {
+    if (round > pair.heardRound) this.#untold.add(pair);
+    pair.standing = standing;
+    pair.heardRound = round;
+    pair.confirmedRound = confirms;
+  }
+
+  /** Whether no peer in reach can think that it ranks higher where this node thinks the opposite. */
+  get #isSettled(): boolean {
+    if (this.#standing === STANDING.none || this.#untold.size > 0) return false;
+    for (const pair of this.#pairs.values()) {
+      if (pair.confirmedRound < this.#round && this.#isInReach(pair)) return false;
+    }
+    return !this.#isMeeting();
+  }
+
+  #isMeeting(): boolean {
+    const nowMs = this.#context.elapsedMs();
+    const mayMeetMore = this.#membership.mayMeetMore;
+    this.#meetingSinceMs = mayMeetMore ? (this.#meetingSinceMs ?? nowMs) : undefined;
+    return nowMs - (this.#meetingSinceMs ?? Number.NEGATIVE_INFINITY) < MEETING_MS;
+  }
+
+  #isInReach({ peer }: Pair): boolean {
+    const member = this.#membership.roster.get(peer);
+    if (member?.fact.state !== "suspect") return member?.fact.state === "alive";
+    return this.#context.elapsedMs() - member.sinceMs < DOUBT_MS;
+  }
+
+  /** Undefined if this node ranks highest. */
+  #bestPeerFor(key: SessionId): Pair | undefined {
+    let best: Pair | undefined;
+    let bestNode = this.#context.config.node;
+    let bestRank = rankOf(key, bestNode, this.#standing);
+    for (const pair of this.#pairs.values()) {
+      if (pair.standing === STANDING.none || !this.#isInReach(pair)) continue;
+      const rank = rankOf(key, pair.peer, pair.standing);
+      if (rank < bestRank || (rank === bestRank && pair.peer < bestNode)) continue;
+      [best, bestNode, bestRank] = [pair, pair.peer, rank];
+    }
+    return best;
+  }
+
+  // Requests
+
+  #enqueue(wanted: Omit<Request, "deadlineAtMs">): void {
+    const request = { ...wanted, deadlineAtMs: this.#context.elapsedMs() + DECISION_DEADLINE_MS };
+    if (this.#waiting.length < WAITING_MAX) this.#waiting.push(request);
+    else this.#answer(request, "not-run");
+  }
+
+  /** Returns false if the request has to wait. */
+  #route(request: Request, isSettled: boolean): boolean {
+    const { key, command, origin } = request;
+    const best = this.#bestPeerFor(key);
+    if (!best && !isSettled) return false;
+    const id = ++this.#lastId;
+    if (!best) {
+      this.#running.set(id, request);
+      this.#context.decide?.(id, command);
+    } else if (typeof origin === "object" && !origin.message.mayRelay) {
+      this.#answer(request, "redirected");
+    } else {
+      // A peer that redirects and still ranks highest here reaches a node that this one does not.
+      const mayRelay = request.redirectedBy === best;
+      best.forwarded.set(id, request);
+      this.#send(best, { type: "decide", request: id, key, command, mayRelay });
+    }
+    return true;
+  }
+
+  #onDecided(pair: Pair, { request: id, status, answer }: DecidedMessage): void {
+    const request = pair.forwarded.get(id);
+    if (!request) return;
+    pair.forwarded.delete(id);
+    if (status !== "redirected" || typeof request.origin === "object") {
+      return this.#answer(request, status, answer);
+    }
+    (request.redirectedBy ? this.#deferred : this.#waiting).push(request);
+    request.redirectedBy = pair;
+  }
+
+  #answer({ origin }: Request, status: DecidedMessage["status"], answer = NOTHING): void {
+    if (typeof origin === "object") {
+      const { pair, message } = origin;
+      return this.#send(pair, { type: "decided", request: message.request, status, answer });
+    }
+    const outcome = { kind: "decision", status, answer } as DecisionOutcome;
+    this.#context.settle(origin, outcome);
+  }
+
+  #send(pair: Pair, message: Unsent<DeciderMessage>): void {
+    if (this.#pairs.get(pair.peer) !== pair) return;
+    this.#pusher.flush(pair.peer);
+    this.#membership.send(pair.peer, { ...message, afterSeq: this.#pusher.log.headSeq });
+  }
+}
+
+const NOTHING: Uint8Array = new Uint8Array(0);
+
+/** Rendezvous hashing (Thaler & Ravishankar 1998), with FNV-1a and the finalizer of MurmurHash3. */
+function rankOf(key: SessionId, node: NodeId, standing: number): number {
+  const text = key + node;
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return standing * 2 ** 32 + ((hash ^ (hash >>> 16)) >>> 0);
+}
