@@ -44,6 +44,7 @@ catalog:
   esbuild: 0.28.2
   express: 5.3.0
   express-openid-connect: 3.4.0
+  express-rate-limit: 8.7.6
   express-session: 1.19.0
   express4: npm:express@4.22.3
   fast-check: 4.10.2
@@ -74,11 +75,14 @@ catalog:
   playwright-core: 1.65.1
   preact: 11.3.0
   prom-client: 15.1.3
+  rate-limit-redis: 6.0.1
+  rate-limiter-flexible: 11.7.1
   react: 19.3.1
   react-router: 8.5.5
   redis: 5.9.0
   redis-4: npm:redis@4.7.1
   redis-6: npm:redis@6.3.1
+  redlock: 4.2.0
   reflect-metadata: 0.2.2
   rxjs: 7.8.2
   simple-peer: 9.11.1

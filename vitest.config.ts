@@ -18,7 +18,7 @@ const ALONE = ["test/package/*.test.ts", "test/interop/install.test.ts", "test/d
 const EXTENDED = [
   "test/package/*.test.ts",
   "test/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
-  "test/interop/{memcached-clients,memcached-suite,redis-suite}.test.ts",
+  "test/interop/{applications,memcached-clients,memcached-suite,redis-suite}.test.ts",
   "test/tomcat/{tomcat9,tomcat11,jars,differential,releases,previous}.test.ts",
   "test/demo-tomcat/*.test.ts",
   "test/demo/sabotage.test.ts",

@@ -246,6 +246,7 @@ export class SessionRecords {
 
 function itemsIn(message: ReturnType<typeof decodeFrame>): readonly Item[] {
   if ("items" in message) return message.items;
+  if (message.type === "pulls-answered") return message.answers.flatMap(itemsIn);
   return message.type === "pulled" && message.item ? [message.item] : [];
 }
 

@@ -1,4 +1,4 @@
-"""What redis-py's Lock says and leaves behind, one line each; times rounded to seconds."""
+"""What redis-py's Lock says and leaves behind, one line each; times rounded to minutes."""
 import sys
 
 import redis
@@ -7,7 +7,7 @@ server = redis.Redis(port=int(sys.argv[1]))
 
 
 def tell(what, value):
-    print(what, value, "ttl", round(server.pttl("lock:cart") / 1000))
+    print(what, value, "ttl", round(server.pttl("lock:cart") / 60_000))
 
 
 def refused(act):
@@ -17,12 +17,14 @@ def refused(act):
         return type(error).__name__
 
 
-first = server.lock("lock:cart", timeout=20)
-second = server.lock("lock:cart", timeout=20)
+# The first script starts the interpreter, which must not count towards a lock's time.
+server.eval("return 1", 1, "lock:cart")
+first = server.lock("lock:cart", timeout=20 * 60)
+second = server.lock("lock:cart", timeout=20 * 60)
 tell("taken", first.acquire(blocking=False))
 tell("taken by another", second.acquire(blocking=False))
-tell("for 10 s longer", first.extend(10))
-tell("for 5 s", first.extend(5, replace_ttl=True))
+tell("for 10 minutes longer", first.extend(10 * 60))
+tell("for 5 minutes", first.extend(5 * 60, replace_ttl=True))
 tell("for as long as at first", first.reacquire())
 token = first.local.token
 tell("let go", first.release())

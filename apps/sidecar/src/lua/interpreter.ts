@@ -25,6 +25,8 @@ export type Call = (args: Buffer[]) => Steps<Reply>;
 interface Thread {
   readonly worker: Worker;
   readonly channel: Channel<Job | Reply, Report>;
+  readonly startedAtMs: Millis;
+  isReady?: boolean;
   /** Why it has ended by itself. */
   failure?: Error;
 }
@@ -45,7 +47,7 @@ export class Interpreter {
     this.#isRunning = true;
     this.#isKilled = false;
     try {
-      const thread = this.#thread ?? (yield* this.#start());
+      const thread = yield* this.started();
       const endMs = performance.now() + this.#deadlineMs;
       thread.channel.send(job);
       for (;;) {
@@ -75,19 +77,21 @@ export class Interpreter {
     this.#thread = undefined;
   }
 
-  *#start(): Steps<Thread> {
-    const program = PROGRAMS.map((path) => new URL(path, import.meta.url)).find(existsSync);
-    if (!program) throw new Error(errorMessage("SM_LUA_START", { reason: "no lua-worker.js" }));
-    const [near, far] = createEnds();
-    // With `stderr`, what the interpreter prints as it crashes stays out of the node's log.
-    const options = { workerData: far, transferList: [far.port], execArgv: [], stderr: true };
-    const thread: Thread = { worker: new Worker(program, options), channel: new Channel(near) };
-    thread.worker.on("error", (failure) => (thread.failure = failure)).unref();
-    this.#thread = thread;
-    const report = yield* this.#receive(thread, performance.now() + START_DEADLINE_MS);
-    if (report?.kind === "ready" || this.#isKilled) return thread;
-    const reason = report?.kind === "crashed" ? report.reason : "it took too long";
-    throw new Error(errorMessage("SM_LUA_START", { reason }));
+  /** Waits until there is a thread that can run a script. */
+  *started(): Steps<Thread> {
+    for (;;) {
+      const thread = (this.#thread ??= startThread());
+      if (thread.isReady) return thread;
+      const report = thread.channel.receive(WAIT_MS);
+      thread.isReady = report?.kind === "ready";
+      const isLate = !report && performance.now() - thread.startedAtMs > START_DEADLINE_MS;
+      const crash = report?.kind === "crashed" ? report.reason : thread.failure?.message;
+      if (crash !== undefined || isLate) {
+        this.close();
+        throw new Error(errorMessage("SM_LUA_START", { reason: crash ?? "it took too long" }));
+      }
+      yield;
+    }
   }
 
   /** Undefined if the script has to stop. */
@@ -115,4 +119,16 @@ export class Interpreter {
         `${WRITES_STAY}. Do less in one script, or raise the bound`,
     );
   }
+}
+
+function startThread(): Thread {
+  const program = PROGRAMS.map((path) => new URL(path, import.meta.url)).find(existsSync);
+  if (!program) throw new Error(errorMessage("SM_LUA_START", { reason: "no lua-worker.js" }));
+  const [near, far] = createEnds();
+  // With `stderr`, what the interpreter prints as it crashes stays out of the node's log.
+  const options = { workerData: far, transferList: [far.port], execArgv: [], stderr: true };
+  const worker = new Worker(program, options);
+  const thread: Thread = { worker, channel: new Channel(near), startedAtMs: performance.now() };
+  worker.on("error", (failure) => (thread.failure = failure)).unref();
+  return thread;
 }

@@ -4,7 +4,7 @@
  */
 import { keyIdOf } from "../keyspace/key.js";
 import { isSyntaxError, type Script } from "../lua/script-cache.js";
-import { type Steps, takeOver } from "../slices.js";
+import { inSlices, type Steps, takeOver } from "../slices.js";
 import { type Command, type CommandContext, refusalOf } from "./command.js";
 import { keyIdsOf } from "./command-keys.js";
 import { type Deferred, error, type Outcome, type Reply } from "./reply.js";
@@ -40,9 +40,15 @@ export class ScriptRun {
   }
 
   start(): Outcome {
+    return inSlices(this.#isolated());
+  }
+
+  *#isolated(): Steps<Reply | Deferred> {
     const connection = this.#connection;
+    // Time stands still for a script, so that must not include the start of the interpreter.
+    yield* connection.door.interpreter.started();
     const ids = this.#input?.keys.map((name) => keyIdOf(connection.db, name)) ?? [];
-    return connection.keyspace.atomically(connection, ids, this.#run(), "open");
+    return yield* takeOver(connection.keyspace.atomically(connection, ids, this.#run(), "open"));
   }
 
   *#run(): Steps<Reply | Deferred> {

@@ -13,6 +13,8 @@ const MAY_OVERTAKE: ReadonlySet<string> = new Set([
   "integrated",
   "pull",
   "pulled",
+  "pulls",
+  "pulls-answered",
 ]);
 
 export class HeldFrames {
