@@ -112,7 +112,7 @@ test("no number is given out twice, and no command fails, while every sidecar is
   const stops = sidecars.map(count);
   for (let replaced = 0; replaced < 3; replaced++) {
     await stops.shift()?.();
-    await sidecars.shift()?.stop();
+    await sidecars.shift()?.stop("SIGTERM");
     sidecars.push(await another());
     stops.push(count(sidecars.at(-1) as Sidecar));
     const before = numbers.flat().length;

@@ -20,7 +20,8 @@ export interface Sidecar {
   /** Where the admin answers, where it is configured. */
   readonly admin: string | undefined;
   readonly pid: number;
-  stop(): Promise<void>;
+  /** Kills it, unless another signal is given. */
+  stop(signal?: NodeJS.Signals): Promise<void>;
 }
 
 /** Further keys of their configuration. */
@@ -104,7 +105,7 @@ async function startSidecar(config: SidecarConfig, program?: readonly string[]):
     mesh,
     admin,
     pid: sidecar.child.pid as number,
-    stop: async () => void (await sidecar.stop()),
+    stop: async (signal) => void (await sidecar.stop(signal)),
   };
 }
 
