@@ -65,7 +65,9 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
       const reply = await settled<Reply>(
         this.runOnItem(client, request, (given) => (answer = given)),
       );
-      return reply.kind === "error" ? reply : { kind: "encoded", bytes: bytesOf(answer) };
+      return reply.kind === "error"
+        ? (reply as Decided)
+        : { kind: "encoded", bytes: bytesOf(answer) };
     } catch (failure) {
       this.onFailure(failure, "a forwarded memcached command");
       throw failure;
