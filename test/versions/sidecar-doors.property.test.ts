@@ -67,6 +67,21 @@ afterAll(async () => {
   for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
 });
 
+test("beside 0.5, locks of its default stay on their machine, and SET NX works on other keys", async () => {
+  const take = async (key: string): Promise<string[]> => {
+    const replies: string[] = [];
+    for (const port of ports) {
+      const client = await RawClient.open({ port });
+      client.send(frame("SET", key, "1", "NX"));
+      replies.push((await client.until("\r\n")).trim());
+      client.close();
+    }
+    return replies;
+  };
+  expect(await take("lock:order")).toEqual(["+OK", "+OK", "+OK"]);
+  expect((await take("order")).slice(0, 2)).toEqual(["+OK", "$-1"]);
+});
+
 /** What a node answers to these commands, one after the other. */
 async function say(port: number, ...commands: readonly Command[]): Promise<string> {
   const client = await RawClient.open({ port });
@@ -217,19 +232,4 @@ test("P11: values accepted through Tomcat's session commands reach current and r
   await fc.assert(property, { numRuns: RUNS });
   expect(failures).toEqual([]);
   expect(accepted).toBeGreaterThan(RUNS / 2);
-});
-
-test("beside 0.5, locks of its default stay on their machine, and SET NX works on other keys", async () => {
-  const take = async (key: string): Promise<string[]> => {
-    const replies: string[] = [];
-    for (const port of ports) {
-      const client = await RawClient.open({ port });
-      client.send(frame("SET", key, "1", "NX"));
-      replies.push((await client.until("\r\n")).trim());
-      client.close();
-    }
-    return replies;
-  };
-  expect(await take("lock:order")).toEqual(["+OK", "+OK", "+OK"]);
-  expect((await take("order")).slice(0, 2)).toEqual(["+OK", "$-1"]);
 });

@@ -17,8 +17,6 @@ def refused(act):
         return type(error).__name__
 
 
-# The first script starts the interpreter, which must not count towards a lock's time.
-server.eval("return 1", 1, "lock:cart")
 first = server.lock("lock:cart", timeout=20 * 60)
 second = server.lock("lock:cart", timeout=20 * 60)
 tell("taken", first.acquire(blocking=False))
