@@ -1,12 +1,11 @@
 /** Which Redis commands are exclusive, and how one passes to the decider of its key. */
 import { type Decided, settled } from "../exclusive/exclusive-commands.js";
 import { keyIdOf } from "../keyspace/key.js";
-import { isSyntaxError, parseScript, type Script } from "../lua/script-cache.js";
-import { type Command, refusalOfName } from "./command.js";
+import type { Keyspace } from "../keyspace/keyspace.js";
+import { isSyntaxError, parseScript, type Script, type ScriptCache } from "../lua/script-cache.js";
+import { type CommandContext, refusalOfName } from "./command.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
-import type { Caller } from "./script-run.js";
-import type { Connection, RedisServer } from "./server.js";
 
 type Args = readonly Buffer[];
 
@@ -18,10 +17,21 @@ interface Origin {
   readonly client: string;
 }
 
+interface Door {
+  readonly node: string;
+  readonly keyspace: Keyspace;
+  readonly scripts: ScriptCache;
+  onFailure(failure: unknown, commandName: string): void;
+  /** Runs a command for a client of another sidecar. */
+  runFor(context: CommandContext, args: Args, client: string): Outcome;
+}
+
+type Connection = CommandContext & { readonly door: Door; readonly description: string };
+
 const encoder = new ReplyEncoder();
 
 /** The key of a command that is exclusive. */
-export function exclusiveKeyOf({ name }: Command<Connection>, args: Args): Buffer | undefined {
+export function exclusiveKeyOf(name: string, args: Args): Buffer | undefined {
   switch (name) {
     case "set":
       return args.length > 3 && args.some((arg, at) => at > 2 && isNx(arg)) ? args[1] : undefined;
@@ -44,9 +54,9 @@ function isNx(arg: Buffer): boolean {
 }
 
 /** Runs an exclusive command on the decider of `key`. */
-export function runExclusive(
-  connection: Connection,
-  found: Command<Connection>,
+export function runExclusive<Own extends Connection>(
+  connection: Own,
+  found: { readonly name: string; run(args: Args, connection: Own): Outcome },
   args: Args,
   key: Buffer,
 ): Outcome {
@@ -54,7 +64,7 @@ export function runExclusive(
   const id = keyIdOf(db, key);
   const runHere = (): Outcome => found.run(args, connection);
   if (keyspace.isLocal(id)) return runHere();
-  const script = scriptOf(found, args, door);
+  const script = scriptOf(found.name, args, door);
   if (script && "kind" in script) return script;
   const parts = (): Buffer[] => {
     const origin: Origin = { db, protocol, client: `${connection.description} of ${door.node}` };
@@ -71,32 +81,19 @@ export function runExclusive(
   return keyspace.exclusive.run({ door: "redis", id, runHere, parts, take });
 }
 
-function scriptOf(
-  { name }: Command<Connection>,
-  [, source]: Args,
-  { scripts }: RedisServer,
-): Script | Reply | undefined {
+function scriptOf(name: string, [, source]: Args, { scripts }: Door): Script | Reply | undefined {
   if (!name.startsWith("eval") || !source) return undefined;
   return name.includes("sha") ? scripts.find(source) : parseScript(source);
 }
 
 /** Runs a command that another sidecar has passed to this one. */
-export async function decide(door: RedisServer, [head, ...args]: Buffer[]): Promise<Decided> {
+export async function decide(door: Door, [head, ...args]: Buffer[]): Promise<Decided> {
   const { db, protocol, client } = JSON.parse(String(head)) as Origin;
   const { keyspace } = door;
-  const found = door.table.lookUp(args);
-  const caller: Caller = {
-    clientId: keyspace.newClientId(),
-    db,
-    name: "",
-    protocol,
-    keyspace,
-    door,
-    noteRefusal: (reply, commandName) => door.noteRefusal(reply, commandName, client),
-  };
+  const caller = { clientId: keyspace.newClientId(), db, name: "", protocol, keyspace };
   let reply: Reply;
   try {
-    reply = "kind" in found ? found : await settled<Reply>(found.run(args, caller as Connection));
+    reply = await settled<Reply>(door.runFor(caller, args, client));
   } catch (failure) {
     door.onFailure(failure, "a forwarded command");
     reply = error(`ERR internal error, see the log of session-mesh on ${door.node}`);

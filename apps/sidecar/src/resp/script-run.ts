@@ -17,7 +17,7 @@ const NOT_ALLOWED = error("ERR This Redis command is not allowed from script");
 const READ_ONLY = error("ERR Write commands are not allowed from read-only scripts.");
 
 /** All that the commands of a script use of a connection. A forwarded command has no more. */
-export type Caller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
+type Caller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
 
 export interface ScriptInput {
   readonly keys: readonly Buffer[];

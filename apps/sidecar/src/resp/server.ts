@@ -21,6 +21,7 @@ import { nextTurn, sliceEndMs } from "../slices.js";
 import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
 import {
   type Command,
+  type CommandContext,
   type CommandTable,
   frameLimitsOf,
   refusalOf,
@@ -75,6 +76,14 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
     this.node = options.node;
     this.interpreter = new Interpreter(options.settings.scriptDeadlineMs);
     this.keyspace.exclusive.serve("redis", (parts) => decide(this, parts));
+  }
+
+  /** Runs a command that another sidecar has passed on. These use no more of a connection than this. */
+  runFor(context: CommandContext, args: readonly Buffer[], client: string): Outcome {
+    const found = this.table.lookUp(args);
+    if ("kind" in found) return found;
+    const noteRefusal = (reply: Reply, name: string): void => this.noteRefusal(reply, name, client);
+    return found.run(args, { ...context, door: this, noteRefusal } as unknown as Connection);
   }
 
   /** Tells the operator, if a reply is a refusal. */
@@ -324,7 +333,7 @@ export class Connection {
     });
     if (queued) this.#replies.add(queued, this.protocol);
     else {
-      const outcome = this.#call(found, args, exclusiveKeyOf(found, args));
+      const outcome = this.#call(found, args, exclusiveKeyOf(found.name, args));
       this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
       if (this.#isBlocked) this.#prefetch();
       else if (frame !== undefined && found.isCacheable) {

@@ -268,7 +268,7 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** Lets the process do something after a delay, unless it has ended by then. */
   later(delayMs: Millis, act: () => void): void {
-    this.#port.simulator.after(delayMs, () => this.#take(act));
+    this.#port.simulator.after(delayMs, () => this.whenRunning(act));
   }
 
   persist(batch: StorageBatch): void {
