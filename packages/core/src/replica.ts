@@ -211,7 +211,8 @@ export class Replica {
     } else if (message.type === "refuse") {
       membership.onRefuse(link, message);
     } else if (peer !== undefined && membership.roster.get(peer)?.link === link) {
-      if (!this.#gatherParts(peer, message)) this.#onMessage(peer, message);
+      if ("afterSeq" in message) this.#deciders.receive(peer, message);
+      else if (!this.#gatherParts(peer, message)) this.#onMessage(peer, message);
     }
     this.#actOnAudits();
     this.#deciders.review();
@@ -293,10 +294,6 @@ export class Replica {
       case "leave":
         this.#membership.onLeave(peer);
         return this.#trustChanged();
-      case "standing":
-      case "decide":
-      case "decided":
-        return this.#deciders.receive(peer, message);
       case "signal":
         return this.#signals.receive(peer, message);
       case "cookie-secrets":

@@ -128,6 +128,7 @@ export function encodeMessage(message: Message): Uint8Array {
 }
 
 function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
+  if ("afterSeq" in message) return [message.afterSeq, ...decisionToWire(message)];
   switch (message.type) {
     case "hello":
       return helloToWire(message);
@@ -192,10 +193,6 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
       return [message.code, message.detail];
     case "signal":
       return [message.from, message.to, message.signal];
-    case "standing":
-    case "decide":
-    case "decided":
-      return [message.afterSeq, ...decisionToWire(message)];
     case "cookie-secrets":
       return [message.prints];
   }
