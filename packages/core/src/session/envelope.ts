@@ -24,7 +24,7 @@ import {
   type VersionVector,
 } from "../messages.js";
 import { EXACT_END, LIFE_START } from "./field-names.js";
-import { generationsIn, hasGenerations, isEndedField } from "./generations.js";
+import { endedIn, generationsIn, hasGenerations, isEndedField } from "./generations.js";
 
 type Fields = Envelope["unknown"];
 
@@ -362,7 +362,7 @@ function joinFields(a: Fields, b: Fields): Fields {
     const isNews = own === undefined ? !isEndedField(name, a, b) : !prevails(own, field);
     if (isNews) (joined ??= copyOf(a)).set(name, field);
   }
-  if (!joined || !hasGenerations(joined)) return joined ?? a;
+  if (!joined || endedIn(joined) === endedIn(a)) return joined ?? a;
   for (const name of joined.keys()) if (isEndedField(name, a, b)) joined.delete(name);
   return joined;
 }

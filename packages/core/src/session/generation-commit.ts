@@ -66,12 +66,15 @@ export function intoGeneration(
   const shown = change ? [begin(change.endsEarlier, known, moment, written)] : (known?.shown ?? []);
   const [newest] = shown;
   if (!newest) return { operations: [], fields: writes.fields };
-  const operations = writes.operations.flatMap((operation) => {
+  const operations: Operation[] = [];
+  for (const operation of writes.operations) {
     const key = operation.key.slice(prefixIn(operation.key).length);
-    // Each generation forgets its deleted names by itself, so each needs the deletion.
-    const targets = operation.kind === "clear" ? shown : [newest];
-    return targets.map(({ prefix }) => ({ ...operation, key: prefix + key }));
-  });
+    for (const { prefix } of shown) {
+      operations.push({ ...operation, key: prefix + key });
+      // Each generation forgets its deleted names by itself, so each needs a deletion.
+      if (operation.kind !== "clear") break;
+    }
+  }
   if (newest.prefix === "") return { operations, idleMs, fields: writes.fields };
   const endMs = written.get(EXACT_END)?.value;
   written.delete(EXACT_END);

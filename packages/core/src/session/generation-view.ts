@@ -14,8 +14,11 @@ export function soleView(
   shown: readonly Generation[],
 ): View | undefined | "several" {
   if (!root) return undefined;
+  const prefix = shown[0]?.prefix;
+  const newest = prefix ? root.fields.get(prefix.slice(1)) : undefined;
+  if (newest && root.fields.size === 1) return newest;
   const hasPlain = root.fields.names.some((name) => prefixIn(`/${name}`) === "");
-  const [only, another] = shown.filter(({ prefix }) => prefix !== "" || hasPlain);
+  const [only, another] = shown.filter((each) => each.prefix !== "" || hasPlain);
   if (another || only?.prefix === "") return "several";
   return only && root.fields.get(only.prefix.slice(1));
 }
