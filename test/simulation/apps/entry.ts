@@ -23,11 +23,14 @@ import {
 } from "@session-mesh/sim";
 import { type BrowserOptions, Browsers } from "./browsers.js";
 import { type App, DOORS } from "./doors.js";
+import { KeysRun } from "./keys.js";
 import { Server } from "./server.js";
 import { VirtualProcesses } from "./virtual-process.js";
 
 export interface AppsOptions extends ClusterOptions {
   readonly door: keyof typeof DOORS;
+  /** Whether clients of the sidecar's keys get a run after the apps, or in their place. */
+  readonly keys: "none" | "also" | "only";
   readonly nodes: number;
   readonly acks: number | "all";
   readonly network: NetworkOptions;
@@ -63,6 +66,7 @@ export function drawAppsOptions(seed: number): AppsOptions {
   const durability = random.pick(["memory", "disk"] as const);
   return {
     door,
+    keys: seed % 5 < 2 ? "also" : "none",
     nodes,
     acks: random.pick([0, 1, 1]),
     limits: {
@@ -102,9 +106,22 @@ export function drawAppsOptions(seed: number): AppsOptions {
 export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise<SeedResult> {
   const options = overridden(drawAppsOptions(seed), given.override);
   given.log?.(`seed ${seed} draws ${JSON.stringify(options)}`);
-  const simulator = new Simulator(seed, given.log);
+  if (options.keys === "only") return play(KeysRun, seed, options, given);
+  const apps = await play(AppsRun, seed, options, given);
+  if (options.keys === "none" || apps.failure) return apps;
+  const keys = await play(KeysRun, seed, options, given);
+  return { ...keys, hash: apps.hash + keys.hash, checks: { ...apps.checks, ...keys.checks } };
+}
+
+async function play(
+  Run: typeof AppsRun | typeof KeysRun,
+  seed: number,
+  options: AppsOptions,
+  { log }: AppsRunOptions,
+): Promise<SeedResult> {
+  const simulator = new Simulator(seed, log);
   using processes = new VirtualProcesses(simulator);
-  const run = new AppsRun(simulator, processes, options);
+  const run = new Run(simulator, processes, options);
   let failure: Failure | undefined;
   try {
     await run.play();

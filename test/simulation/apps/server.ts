@@ -97,6 +97,9 @@ export class Server {
       records: this.#records,
       inspector: { prefixes: new Set<string>() },
       nowMs: () => run.wallMs(),
+      get isUpgraded() {
+        return run.replica.isUpgraded;
+      },
       health: () => run.replica.health(),
       note: ignore,
       noteCookieSecrets: ignore,

@@ -3,6 +3,7 @@
  */
 import { APP_CANARIES } from "./apps.js";
 import { EXISTENCE_CANARIES } from "./existence.js";
+import { KEY_CANARIES } from "./keys.js";
 import type { Canary } from "./patch.js";
 import { PROTOCOL_CANARIES } from "./protocol.js";
 import { SESSION_CANARIES } from "./sessions.js";
@@ -13,4 +14,5 @@ export const CANARIES: readonly Canary[] = [
   ...EXISTENCE_CANARIES,
   ...SESSION_CANARIES,
   ...APP_CANARIES,
+  ...KEY_CANARIES,
 ];

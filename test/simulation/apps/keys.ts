@@ -1,0 +1,298 @@
+/**
+ * Clients that write, delete and reuse a few keys of the sidecar, some with a time to live.
+ *
+ * Each write adds a field of its own to a hash and counts in another. The checks use only what the
+ * commands saw and when they ran. All clocks are right, so those times order the commands.
+ */
+import { type Millis, type Prng } from "@session-mesh/core";
+import {
+  Cluster,
+  type ClusterOptions,
+  Nemesis,
+  type NemesisOptions,
+  Network,
+  type NetworkOptions,
+  type NodeRun,
+  type Simulator,
+} from "@session-mesh/sim";
+import type { Key } from "../../../apps/sidecar/src/keyspace/key.js";
+import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
+import { Server } from "./server.js";
+import type { VirtualProcesses } from "./virtual-process.js";
+
+/** The cluster and its faults. */
+interface KeysOptions extends ClusterOptions {
+  readonly nodes: number;
+  readonly acks: number | "all";
+  readonly network: NetworkOptions;
+  readonly nemesis: NemesisOptions;
+}
+
+const CALM_MS: Millis = 3_000;
+const FAULTS_MS: Millis = 10_000;
+const DEPLOY_MS_MAX: Millis = 30_000;
+const HEALED_MS: Millis = 8_000;
+
+const TTL_MS: Millis = 1_200;
+
+const KEYS = ["lock", "session", "rare", "expiring", "expiring rare"];
+const COUNT = "count";
+const DONE = { kind: "done" } as const;
+
+interface Command {
+  readonly run: NodeRun;
+  readonly atMs: Millis;
+  /** The node wrote as version 0.5 does, since it had not yet heard of the upgrade. */
+  readonly isOldStyle: boolean;
+}
+
+interface Write extends Command {
+  readonly field: string;
+  /** What TIME answered. After a cut, the cluster's time can lag on one node. */
+  readonly clusterMs: Millis;
+  /** When the key that it went to was created: the latest creation among the fields that it saw. */
+  readonly bornMs: Millis;
+}
+
+interface Deletion extends Command {
+  readonly foundKey: boolean;
+}
+
+/** Everything that was done to one key, and what a reader may see of it. */
+class History {
+  readonly writes = new Map<string, Write>();
+  readonly deletions: Deletion[] = [];
+
+  constructor(readonly name: string) {}
+
+  get expires(): boolean {
+    return this.name.startsWith("expiring");
+  }
+
+  bornOf(fields: readonly string[], nowMs: Millis): Millis {
+    const births = fields.map((field) => this.writes.get(field)?.bornMs ?? 0);
+    return births.length > 0 ? Math.max(...births) : nowMs;
+  }
+
+  /** A deletion that found the key, and came after the creation that the write belongs to. */
+  endedBy(write: Write, counts: (deletion: Deletion) => boolean): Deletion | undefined {
+    return this.deletions.find(
+      (each) => each.foundKey && each.atMs > write.bornMs + 2 && counts(each),
+    );
+  }
+
+  /** An old-style deletion destroys the key's session, with whatever another node writes to it. */
+  mayBeDeleted(write: Write): boolean {
+    return this.deletions.some(({ atMs, isOldStyle }) => isOldStyle || atMs > write.bornMs - 2);
+  }
+
+  /** Any later write may have set the expiry that counts. */
+  earliestEndOf(write: Write): Millis {
+    const later = [...this.writes.values()].filter(({ atMs }) => atMs >= write.atMs);
+    return Math.min(...later.map(({ clusterMs }) => clusterMs)) + TTL_MS;
+  }
+
+  /** The end of the writes that renewed the key without a gap since this one. */
+  latestEndOf(write: Write): Millis {
+    const times = [...this.writes.values()].map(({ clusterMs }) => clusterMs).sort((a, b) => a - b);
+    let endMs = write.clusterMs + TTL_MS;
+    for (const atMs of times) if (atMs < endMs) endMs = Math.max(endMs, atMs + TTL_MS);
+    return endMs;
+  }
+
+  get isOldStyle(): boolean {
+    return [...this.writes.values(), ...this.deletions].some(({ isOldStyle }) => isOldStyle);
+  }
+}
+
+export class KeysRun {
+  readonly counts: Record<string, number> = {};
+  readonly #simulator: Simulator;
+  readonly #processes: VirtualProcesses;
+  readonly #options: KeysOptions;
+  readonly #cluster: Cluster;
+  readonly #nemesis: Nemesis;
+  readonly #random: Prng;
+  readonly #histories = KEYS.map((name) => new History(name));
+  readonly #servers = new Map<NodeRun, { server: Server; keyspace: Keyspace }>();
+  #rejection: { readonly error: unknown } | undefined;
+  #isWorking = true;
+
+  constructor(simulator: Simulator, processes: VirtualProcesses, options: KeysOptions) {
+    const network = new Network(simulator, options.network);
+    this.#simulator = simulator;
+    this.#processes = processes;
+    this.#options = options;
+    this.#cluster = new Cluster(simulator, network, options);
+    this.#nemesis = new Nemesis(simulator, { network, cluster: this.#cluster }, options.nemesis);
+    this.#random = simulator.fork();
+    this.#cluster.onEvent((run, event) => this.#servers.get(run)?.server.hear(event));
+  }
+
+  async play(): Promise<void> {
+    const cluster = this.#cluster;
+    for (let i = 1; i <= this.#options.nodes; i++) cluster.add(`n${i}`);
+    for (const name of cluster.names) cluster.start(name);
+    await this.#runFor(CALM_MS);
+    this.#next();
+    this.#nemesis.start();
+    await this.#runFor(FAULTS_MS);
+    this.#isWorking = false;
+    this.#nemesis.heal();
+    const isDeploying = (name: string): boolean => cluster.runOn(name)?.isDraining !== false;
+    for (let ms = 0; ms < DEPLOY_MS_MAX && cluster.names.some(isDeploying); ms += 1_000) {
+      await this.#runFor(1_000);
+    }
+    await this.#runFor(HEALED_MS);
+    for (const history of this.#histories) await this.#checkAtRest(history);
+    this.#checkRecords();
+  }
+
+  #next(): void {
+    if (!this.#isWorking) return;
+    const random = this.#random;
+    const runs = this.#cluster.runs().filter((run) => run.isServing);
+    const history = random.pick(this.#histories);
+    const isRare = history.name.endsWith("rare");
+    const deleteRate = { lock: 0.45, session: 0.05 }[history.name] ?? 0.15;
+    if (runs.length > 0 && (!isRare || random.chance(0.15))) {
+      const run = random.pick(runs);
+      if (random.chance(deleteRate))
+        this.#send(run, history, (key) => this.#delete(run, history, key));
+      else if (random.chance(0.2)) this.#send(run, history, () => {});
+      else this.#send(run, history, (key, seen) => this.#write(run, history, key, seen));
+    }
+    this.#simulator.after(random.range(5, 90), () => this.#next());
+  }
+
+  /** Runs a command on a key, and checks what it sees first. */
+  #send(run: NodeRun, history: History, act: (key: Key, seen: string[]) => void): void {
+    const { keyspace } = this.#serverOn(run);
+    this.#processes.enter(run);
+    const client = { clientId: keyspace.newClientId(), db: 0 };
+    const outcome = keyspace.one(client, Buffer.from(history.name), (key) => {
+      const seen = [...key.fields()].map(([field]) => field).filter((field) => field !== COUNT);
+      this.#checkRead(run, history, seen, key.nowMs);
+      act(key, seen);
+      return DONE;
+    });
+    if (outcome instanceof Promise) outcome.catch((error) => (this.#rejection ??= { error }));
+  }
+
+  #write(run: NodeRun, history: History, key: Key, seen: readonly string[]): void {
+    const command = this.#commandOn(run);
+    const field = `${history.writes.size} on ${run.machine}`;
+    history.writes.set(field, {
+      ...command,
+      field,
+      clusterMs: key.nowMs,
+      bornMs: history.bornOf(seen, command.atMs),
+    });
+    this.#simulator.note(run.machine, `writes "${field}" to ${history.name}: ${seen.join()}`);
+    if (seen.length === 0 && history.deletions.length > 0) this.#count("keys created again");
+    key.setFields(new Map([[field, Uint8Array.of(1)]]));
+    key.add(1n, countIn(key), COUNT);
+    if (history.expires) key.expire({ atMs: key.nowMs + TTL_MS, ttlMs: TTL_MS, isRelative: false });
+  }
+
+  #delete(run: NodeRun, history: History, key: Key): void {
+    this.#simulator.note(run.machine, `deletes ${history.name}`);
+    history.deletions.push({ ...this.#commandOn(run), foundKey: key.remove() });
+  }
+
+  #commandOn(run: NodeRun): Command {
+    return { run, atMs: this.#simulator.nowMs, isOldStyle: !run.replica.isUpgraded };
+  }
+
+  /** A node knows at least its own commands. */
+  #checkRead(run: NodeRun, history: History, seen: readonly string[], nowMs: Millis): void {
+    for (const write of history.writes.values()) {
+      if (!seen.includes(write.field)) {
+        const isLive = !history.expires || nowMs < history.earliestEndOf(write);
+        if (write.run === run && isLive) this.#requireDeleted(run, history, write);
+      } else if (history.expires && nowMs >= history.latestEndOf(write)) {
+        this.#harm("an expired key is read", run, history, write);
+      } else if (history.endedBy(write, (deletion) => deletion.run === run)) {
+        this.#harm("a deleted key is read", run, history, write);
+      }
+    }
+  }
+
+  /** After the heal, every node knows the commands of all processes that still run. */
+  async #checkAtRest(history: History): Promise<void> {
+    const answers = new Set<string>();
+    const writes = [...history.writes.values()];
+    for (const run of this.#cluster.runs()) {
+      this.#send(run, history, (key, seen) => {
+        answers.add(`${seen.join()} counted as ${countIn(key)}`);
+        for (const write of history.expires ? [] : writes) {
+          if (!seen.includes(write.field)) {
+            if (write.run.isAlive) this.#requireDeleted(run, history, write);
+          } else if (history.endedBy(write, (deletion) => deletion.run.isAlive)) {
+            this.#harm("a deleted key is read", run, history, write);
+          } else this.#count("writes to keys that were kept");
+        }
+        // A crash can come between a write and its count.
+        const isExact = writes.every((write) => write.run.isAlive) && !history.isOldStyle;
+        if (isExact && countIn(key) !== BigInt(seen.length)) {
+          this.#simulator.fail("M8 in a key", `${history.name} has ${[...answers].join()}`);
+        }
+      });
+    }
+    await this.#runFor(300);
+    if (answers.size === 1) return;
+    this.#simulator.fail("P8 in a key", `${history.name} has ${[...answers].join(" or ")}`);
+  }
+
+  /** However often they were deleted, the keys have one record in each of two windows. */
+  #checkRecords(): void {
+    const deletions = this.#histories.flatMap((history) => history.deletions);
+    if (deletions.some(({ isOldStyle }) => isOldStyle)) return;
+    for (const run of this.#cluster.runs()) {
+      const { hot, cold, tombstones } = run.replica.status().sessions;
+      const faults = run.replica.inspect().faults;
+      if (hot + cold + tombstones <= 2 * KEYS.length && faults.length === 0) continue;
+      const detail = `on ${run.machine}: ${hot + cold + tombstones} records ${faults.join()}`;
+      this.#simulator.fail("a key has one record", detail);
+    }
+  }
+
+  #requireDeleted(run: NodeRun, history: History, write: Write): void {
+    if (!history.mayBeDeleted(write)) this.#harm("a write to a key is lost", run, history, write);
+  }
+
+  #harm(checker: string, run: NodeRun, history: History, { field }: Write): void {
+    // Old-style writes share one generation, so a late one can show beside a later creation.
+    const isOldStyle = [...history.writes.values()].some((write) => write.isOldStyle);
+    if (isOldStyle && checker !== "a write to a key is lost") {
+      return this.#count("reads of keys with old-style writes that showed too much");
+    }
+    this.#simulator.fail(checker, `on ${run.machine}: "${field}" of ${history.name}`);
+  }
+
+  #count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+
+  #runFor(durationMs: Millis): Promise<void> {
+    return this.#processes.runFor(durationMs, () => {
+      if (this.#rejection) throw this.#rejection.error;
+      for (const run of this.#cluster.runs()) this.#serverOn(run).server.deliverEvents();
+    });
+  }
+
+  #serverOn(run: NodeRun): { server: Server; keyspace: Keyspace } {
+    let started = this.#servers.get(run);
+    if (!started) {
+      const server = new Server(run, this.#processes, this.#options.acks);
+      const clock = { wallMs: () => run.wallMs(), elapsedMs: () => run.elapsedMs() };
+      started = { server, keyspace: new Keyspace(server.mesh, { localKeys: [] }, clock) };
+      this.#servers.set(run, started);
+    }
+    return started;
+  }
+}
+
+function countIn(key: Key): bigint {
+  return BigInt(Buffer.from(key.field(COUNT) ?? []).toString());
+}
