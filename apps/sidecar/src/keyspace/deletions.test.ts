@@ -81,6 +81,41 @@ describe("a key that is deleted and set again", () => {
   });
 });
 
+describe("while a rollback to 0.5 is possible", () => {
+  async function oldRig(...args: Parameters<typeof createRig>) {
+    const rig = await createRig(...args);
+    const spies = rig.meshes.map((mesh) =>
+      vi.spyOn(mesh, "isUpgraded", "get").mockReturnValue(false),
+    );
+    return { rig, upgrade: () => spies.forEach((spy) => spy.mockReturnValue(true)) };
+  }
+
+  test("P11: DEL leaves tombstones, and their key goes on without more after the upgrade", async () => {
+    const { rig, upgrade } = await oldRig(2);
+    const [a, b] = [rig.client(0), rig.client(1)];
+    const tombstones = (): number => rig.meshes[0]!.status().sessions.tombstones;
+    for (let i = 0; i < 5; i++) await a("SET", "k", i).then(() => a("DEL", "k"));
+    await a("HSET", "k", "old", "1");
+    const before = tombstones();
+    expect(before).toBeGreaterThanOrEqual(5);
+    upgrade();
+    expect(await b("HGETALL", "k")).toEqual(["old", "1"]);
+    expect([await b("DEL", "k"), await a("HSET", "k", "new", "2")]).toEqual([1, 1]);
+    await untilAll(rig, "HGETALL k", ["new", "2"]);
+    expect(tombstones()).toBe(before);
+  });
+
+  test("P14: eviction is an expiry, which frees its bytes on every node", async () => {
+    const mesh = { limits: { sessionsBytesMax: 400_000 } };
+    const { rig } = await oldRig(2, { cache: ["page:*"], mesh });
+    const page = "x".repeat(20_000);
+    for (let i = 0; i < 60; i++) expect(await rig.client(0)("SET", `page:${i}`, page)).toBe("OK");
+    expect(await rig.client(1)("GET", "page:0")).toBeNull();
+    expect(await rig.client(1)("SET", "sess:1", "ada")).toBe("OK");
+    for (const each of rig.meshes) expect(each.health().fill.sessionsBytesMax).toBeLessThan(1);
+  });
+});
+
 test("P14: deleted keys refuse no write, and stay within their budget", async () => {
   const limits = { sessionsMax: 10, sessionsBytesMax: 80_000 };
   const rig = await upgradedRig(2, { mesh: { limits } });
