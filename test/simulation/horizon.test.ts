@@ -81,6 +81,27 @@ test("a logout on the quiet side of a cut counts, although it lies before the ot
   expectEnded(mesh, "ada");
 });
 
+test("P1: a new node that has forgotten logouts alone ends no earlier session of the cluster", () => {
+  const mesh = start({ limits: { ...LIMITS, rollbackWindowMs: 0 } }).write("n1", "ada", { n: 1 });
+  mesh.run("3s").crash("n3").cluster.diskOf("n3")!.replace(new Map());
+  churn(mesh.partition(["n3"], ["n1", "n2"]).restart("n3").run("11s"), "n3");
+  expect(tombstonesOn(mesh, "n3")).toBeLessThanOrEqual(BUDGET);
+  mesh.heal().run("10s").expectEverywhere("ada", { n: 1 });
+});
+
+test("P1: tombstones that fill an old disk's budget do not end the sessions that follow them", () => {
+  const limits = { ...LIMITS, syncChunkBytesMax: 200, changeLogEntriesMax: 4, goneAfterMs: 60_000 };
+  const mesh = start({ nodes: 2, limits, network: { latencyMs: 100 } });
+  mesh.write("n1", "ada", { n: 1 }).run("3s").crash("n2").run("1s");
+  const sessions = Array.from({ length: 60 }, (_, i) => `user ${i}`);
+  for (const session of sessions) mesh.write("n1", session, { n: 1 });
+  churn(mesh.run("1s"), "n1").restart("n2");
+  // These reach n2 at once, and exceed its budget while the sessions are still on their way.
+  for (let i = 0; i < 400; i++) mesh.destroy("n1", `guest ${i}`).run("20ms");
+  mesh.run("10s");
+  for (const session of sessions) mesh.expectEverywhere(session, { n: 1 });
+});
+
 test("P13: a cutoff from before the horizon arrives, although only an old disk has it", () => {
   const mesh = start().partition(["n3"], ["n1", "n2"]);
   const fields = new Map([["cutoff", { join: "max", value: 5 } as const]]);

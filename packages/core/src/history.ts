@@ -18,20 +18,34 @@ export class History {
   horizons: Horizons = NO_HORIZONS;
   /** When the latest deletion was made whose proof this node has let expire early. */
   releasedMs: Millis = 0;
+  /** Since when this node, its disk and the nodes that filled it have had their sessions. */
+  beganAtMs: Millis;
   readonly contacts: Contacts;
   readonly vanished: VanishedMembers;
+  readonly #storage: Storage;
 
   constructor(context: Context, membership: Membership, storage: Storage) {
+    this.#storage = storage;
+    this.beganAtMs = Math.max(0, context.wallMs());
     this.contacts = new Contacts(context, membership);
     this.vanished = new VanishedMembers(context, membership, storage, this.contacts);
   }
 
   get facts(): HistoryFacts {
-    return { ...this.horizons, contacts: this.contacts.list(), vanished: this.vanished.list() };
+    const { horizons, beganAtMs, contacts, vanished } = this;
+    return { ...horizons, beganAtMs, contacts: contacts.list(), vanished: vanished.list() };
   }
 
-  restore({ horizonMs, deletionHorizonMs, contacts, vanished }: HistoryFacts): void {
+  /** This node has the sessions of one that began at this time. */
+  began(atMs: Millis): void {
+    if (atMs >= this.beganAtMs) return;
+    this.beganAtMs = atMs;
+    this.#storage.changed(MEMBERS_RECORD);
+  }
+
+  restore({ horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished }: HistoryFacts): void {
     if (horizonMs + deletionHorizonMs > 0) this.horizons = { horizonMs, deletionHorizonMs };
+    this.began(beganAtMs);
     this.contacts.learn(contacts);
     this.vanished.learn(vanished);
   }

@@ -16,8 +16,8 @@
  *   A ◀─a thorough audit────────────▶ B    by each of them
  *   A ◀─history(offered)───────────── B    now A believes B, and follows its horizon
  *
- * Invariant: a node has a horizon only if it got all sessions from before it, by being in step with
- * the node that it has the horizon from.
+ * Invariant: a node follows a horizon only once it is in step with its holder, and no tombstone of an
+ * unfinished transfer raises its own. Otherwise it would take the rest of that transfer for logouts.
  */
 import type { Context } from "./context.js";
 import { type History, NO_HORIZONS } from "./history.js";
@@ -67,6 +67,8 @@ export interface HistoryStatus {
 interface Peer {
   readonly writer: WriterId;
   horizons: Horizons;
+  /** Since when it has had the sessions of its cluster. */
+  beganAtMs: Millis;
   /** Its contacts, until this node takes them over. */
   contacts: readonly Contact[];
   /** When the two were last in step, by those contacts. */
@@ -96,6 +98,11 @@ export class Horizon {
   readonly #parts: HorizonParts;
   readonly #history: History;
   readonly #peers = new Map<NodeId, Peer>();
+  /** Peers that have sent a part of what they hold: when they were last in step, and last sent. */
+  readonly #unfinished = new Map<
+    NodeId,
+    { readonly sharedMs: Millis; readonly heardAtMs: Millis }
+  >();
 
   constructor(context: Context, parts: HorizonParts) {
     this.#context = context;
@@ -125,16 +132,23 @@ export class Horizon {
     if (!peer || peer.isInStep) return undefined;
     const envelope = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
     if (!envelope || this.#parts.sessions.table.has(item.session)) return undefined;
-    return this.#mayBeLoggedOut(envelope, peer, horizons) ? envelope : undefined;
+    return this.#mayBeLoggedOut(envelope, peer, this.#history) ? envelope : undefined;
   }
 
   /** Whether the peer's lack of a session that this node holds shows a forgotten logout. */
   isForgottenBy(from: NodeId, envelope: Envelope): boolean {
     const peer = this.#peers.get(from);
-    return peer !== undefined && this.#mayBeLoggedOut(envelope, peer, peer.horizons);
+    return peer !== undefined && this.#mayBeLoggedOut(envelope, peer, peer);
   }
 
-  #mayBeLoggedOut({ createdAtMs, unknown }: Envelope, peer: Peer, horizons: Horizons): boolean {
+  /** `witness` is the one of this node and the peer that lacks the session. */
+  #mayBeLoggedOut(
+    { createdAtMs, unknown }: Envelope,
+    peer: Peer,
+    { horizons, beganAtMs }: Pick<Peer, "horizons" | "beganAtMs">,
+  ): boolean {
+    // A node that started apart from the cluster never had its earlier sessions.
+    if (createdAtMs < beganAtMs - this.#context.limits.clockMarginMs) return false;
     const generations = generationsIn(unknown);
     const horizonMs = generations ? latestOf(horizons) : horizons.horizonMs;
     const startMs = generations ? (generations.all[0]?.startMs ?? Infinity) : 0;
@@ -146,7 +160,12 @@ export class Horizon {
    * The item to merge, if any. A tombstone from before the horizon counts only if it destroys a
    * session. It is then news to others too, and is dated anew.
    */
-  admit(item: Item): Item | undefined {
+  admit(from: NodeId, item: Item): Item | undefined {
+    const peer = this.#peers.get(from);
+    if (peer && !peer.isInStep) {
+      const heardAtMs = this.#context.elapsedMs();
+      this.#unfinished.set(from, { sharedMs: this.#sharedMs(peer), heardAtMs });
+    }
     if (item.kind !== "tombstone" || isPinned(item.absoluteExpiresAtMs)) return item;
     const { sessions } = this.#parts;
     const destroyedAtMs = sessions.table.dateOf(item);
@@ -158,14 +177,26 @@ export class Horizon {
     return { ...item, destroyedAtMs: sessions.nowMs() };
   }
 
-  #isBefore({ isInStep, sharedMs, writer }: Peer, horizonMs: Millis): boolean {
-    return !isInStep && Math.max(sharedMs, this.#history.contacts.of(writer)) < horizonMs;
+  #isBefore(peer: Peer, horizonMs: Millis): boolean {
+    return !peer.isInStep && this.#sharedMs(peer) < horizonMs;
+  }
+
+  #sharedMs({ sharedMs, writer }: Peer): Millis {
+    return Math.max(sharedMs, this.#history.contacts.of(writer));
   }
 
   // Getting in step
 
   peerUp(node: NodeId, writer: WriterId): void {
-    const unknown = { horizons: NO_HORIZONS, contacts: [], sharedMs: 0, isInStep: false };
+    // Version 0.5 does not say when it began, so it may have had every session.
+    const beganAtMs = this.#parts.membership.isCurrent(node) ? Infinity : 0;
+    const unknown = {
+      horizons: NO_HORIZONS,
+      beganAtMs,
+      contacts: [],
+      sharedMs: 0,
+      isInStep: false,
+    };
     this.#peers.set(node, { writer, ...unknown, ...NO_OFFERS, isOfferOwed: false });
     const { sessions } = this.#parts;
     const { vanished } = this.#history;
@@ -182,6 +213,7 @@ export class Horizon {
     const peer = this.#peers.get(from);
     if (!peer) return;
     peer.horizons = { horizonMs: history.horizonMs, deletionHorizonMs: history.deletionHorizonMs };
+    peer.beganAtMs = history.beganAtMs;
     if (history.contacts.length > 0) {
       peer.contacts = history.contacts.slice(0, this.#context.limits.membersMax + 1);
       peer.sharedMs = this.#history.contacts.sharedWith(peer.contacts);
@@ -215,10 +247,15 @@ export class Horizon {
       this.#review(node, peer);
       if (peer.isInStep) this.#raise(peer.horizons);
     }
-    this.#raise({ horizonMs: 0, deletionHorizonMs: this.#history.releasedMs });
+    const givenUpMs = this.#context.elapsedMs() - this.#context.limits.goneAfterMs;
+    for (const [node, { heardAtMs }] of this.#unfinished) {
+      if (heardAtMs < givenUpMs) this.#unfinished.delete(node);
+    }
+    this.#raiseOwn({ horizonMs: 0, deletionHorizonMs: this.#history.releasedMs });
     // What a clock said while it was ahead must not outlast its correction.
     const latestMs = sessions.nowMs() + this.#context.limits.clockMarginMs;
     contacts.forgetAfter(latestMs);
+    this.#history.began(latestMs);
     const { horizons } = this.#history;
     if (latestOf(horizons) > latestMs) this.#set(capped(horizons, this.#latestHorizonMs()));
     if (horizons.horizonMs > 0)
@@ -243,6 +280,8 @@ export class Horizon {
       audits.request(node, { thorough: true });
     }
     if (!peer.isInStep) return;
+    this.#unfinished.delete(node);
+    this.#history.began(peer.beganAtMs);
     contacts.learn(peer.contacts);
     peer.contacts = [];
     contacts.note(peer.writer, pusher.lagMs(node));
@@ -269,7 +308,7 @@ export class Horizon {
     const excess = tombstones.count - tombstones.pinnedCount - allowed;
     if (excess > 0) {
       const count = excess + Math.min(STEP_COUNT_MAX, allowed * STEP_SHARE);
-      this.#raise({ horizonMs: tombstones.horizonFor(count), deletionHorizonMs: 0 });
+      this.#raiseOwn({ horizonMs: tombstones.horizonFor(count), deletionHorizonMs: 0 });
     }
     if (this.#told === this.#history.horizons) return;
     this.#told = this.#history.horizons;
@@ -283,6 +322,12 @@ export class Horizon {
     const count = Math.min(tombstonesMax, Math.floor(tombstonesBytesMax / TOMBSTONE_BYTES));
     if (isOn) return count;
     return hasOldPeer ? Infinity : count * ROLLBACK_STRETCH;
+  }
+
+  #raiseOwn(wanted: Horizons): void {
+    let maxMs = Infinity;
+    for (const { sharedMs } of this.#unfinished.values()) maxMs = Math.min(maxMs, sharedMs);
+    this.#raise(capped(wanted, maxMs));
   }
 
   #raise(wanted: Horizons): void {
@@ -313,7 +358,8 @@ export class Horizon {
 
   #send(node: NodeId, step: HistoryMessage["step"], all?: HistoryFacts): void {
     const { membership } = this.#parts;
-    const history = all ?? { ...this.#history.horizons, contacts: [], vanished: [] };
+    const { horizons, beganAtMs } = this.#history;
+    const history = all ?? { ...horizons, beganAtMs, contacts: [], vanished: [] };
     if (membership.isCurrent(node)) membership.send(node, { type: "history", history, step });
   }
 }

@@ -68,6 +68,8 @@ export interface Horizons {
 
 /** What a node knows of its cluster's past. */
 export interface HistoryFacts extends Horizons {
+  /** It knows nothing of the sessions from before this time. */
+  readonly beganAtMs: Millis;
   readonly contacts: readonly Contact[];
   readonly vanished: readonly VanishedMember[];
 }

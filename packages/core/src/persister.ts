@@ -172,6 +172,7 @@ export class Persister {
     const { sessions, tombstones, damaged } = this.#restored ?? NOTHING_RESTORED;
     if (!this.#hasClusterRecord && damaged === 0 && sessions + tombstones > 0) {
       this.#upgrade.hear(undefined);
+      this.#sessions.history.began(0);
     }
     // A session that is missing from a damaged disk proves no logout.
     if (damaged > 0) this.#sessions.history.horizons = NO_HORIZONS;
@@ -192,6 +193,7 @@ export class Persister {
       this.#restoredMembers = cluster.members;
       this.#upgrade.hear(cluster.upgrade);
       if (cluster.history) this.#sessions.history.restore(cluster.history);
+      else this.#sessions.history.began(0);
       return "other";
     }
     const session = sessionOfUnreadable(name);

@@ -350,7 +350,7 @@ export class Replica {
   #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
     const forgotten = this.#horizon.forgottenLogoutIn(peer, item);
     if (forgotten) this.#local.endAgain(item.session, forgotten);
-    const admitted = this.#horizon.admit(item);
+    const admitted = this.#horizon.admit(peer, item);
     const verdict = admitted ? this.#sessions.merge(peer, admitted, path) : "ok";
     if (verdict === "tombstoned") this.#outboxes.offer(peer, [item.session]);
     else if (verdict === "no-room") this.#follower.stopAcknowledging(peer);

@@ -229,10 +229,11 @@ function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFac
 }
 
 function historyToWire(history: HistoryFacts): Wire {
-  const { horizonMs, deletionHorizonMs, contacts, vanished } = history;
+  const { horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished } = history;
   return [
     horizonMs,
     deletionHorizonMs,
+    beganAtMs,
     contacts.map(({ writer, atMs }) => [writer, atMs]),
     vanished.map(({ node, address, sinceMs, goneAtMs }) => [node, address, sinceMs, goneAtMs]),
   ];
@@ -637,10 +638,11 @@ function readUpgrade(value: unknown): UpgradeFacts {
 }
 
 function readHistory(value: unknown): HistoryFacts {
-  const [horizon, deletionHorizon, contacts, vanished] = readArray(value, "history");
+  const [horizon, deletionHorizon, beganAt, contacts, vanished] = readArray(value, "history");
   return {
     horizonMs: readTime(horizon, "horizonMs"),
     deletionHorizonMs: readTime(deletionHorizon, "deletionHorizonMs"),
+    beganAtMs: readTime(beganAt, "beganAtMs"),
     contacts: readArray(contacts, "contacts").map((contact) => {
       const [writer, at] = readArray(contact, "contact");
       return { writer: readWriter(writer), atMs: readTime(at, "atMs") };

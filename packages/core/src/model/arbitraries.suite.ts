@@ -203,6 +203,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     history: fc.record({
       horizonMs: TIME,
       deletionHorizonMs: TIME,
+      beganAtMs: TIME,
       contacts: few(fc.record({ writer: WRITER, atMs: TIME })),
       vanished: few(fc.record({ node: NODE, address: ADDRESS, sinceMs: TIME, goneAtMs: TIME })),
     }),
