@@ -12,7 +12,7 @@ import { portOf, whilePaused } from "../cluster.js";
 import type { Tomcat, TomcatFactory } from "../tomcats.js";
 import { KEY, managerLine, SIDECAR_PASSWORD } from "./mesh-site.js";
 import { heardAfter, openSocket, text } from "./scenario.js";
-import { otherHost, type Site } from "./site.js";
+import { otherHost, realmOf, type Site } from "./site.js";
 
 const PATIENT = { timeout: 20_000 };
 
@@ -26,6 +26,7 @@ interface MeshSite {
 export async function ownManagers(sidecar: Sidecar): Promise<Record<string, string>> {
   const lines = {
     listed: managerLine(sidecar, 'allow="probe"'),
+    "listed-too": managerLine(sidecar, 'application="/listed"'),
     keyless: managerLine(sidecar, 'allow="*"'),
     "short-key": managerLine(sidecar, 'allow="*" keyFile="conf/short.txt"'),
     rotated: managerLine(sidecar, 'allow="*" keyFile="conf/two-keys.txt" application="/"'),
@@ -34,7 +35,7 @@ export async function ownManagers(sidecar: Sidecar): Promise<Record<string, stri
   };
   const descriptors = Object.entries(lines).map(([name, line]) => [
     `conf/Catalina/main/${name}.xml`,
-    `<Context docBase="@PROBE@">${line}</Context>`,
+    `<Context docBase="@PROBE@">${line}${realmOf("ada")}</Context>`,
   ]);
   return {
     "conf/short.txt": "secret\n",
@@ -114,6 +115,13 @@ function classes(started: () => MeshSite): void {
     await expect
       .poll(first.log, PATIENT)
       .toMatch(/Name java\.net\.URL, or its package.* or set allow="\*" and `keyFile`/);
+  });
+
+  test("a realm's principal keeps its class without an entry in allow", async () => {
+    const [first] = started().site;
+    const user = new Browser();
+    await user.get(first, "/listed/login?name=ada");
+    expect(await text(user, first, "/listed-too/user")).toBe("ada of sales true");
   });
 
   test("a missing or weak key is reported at the start", async () => {

@@ -28,6 +28,15 @@ const VALUES: readonly Scenario[] = [
     },
   },
   {
+    name: "a request that only reads a packing object keeps a concurrent write",
+    seen: "new",
+    async run([first, second], user) {
+      await user.get(first, "/set?name=x&value=letter");
+      await whileHeld(user, second, "x", () => user.get(first, "/set?name=x&value=new"));
+      return text(user, first, "/get?name=x");
+    },
+  },
+  {
     name: "CsrfPreventionFilter accepts its nonce on the other Tomcat, and no other",
     seen: ["null false", "status 403"],
     async run([first, second], user) {

@@ -111,7 +111,7 @@ function debianFiles(): Record<string, string> {
   return { ...files, ...Object.fromEntries(descriptors) };
 }
 
-function realmOf(user: string): string {
+export function realmOf(user: string): string {
   return `<Realm className="realm.StaffRealm" user="${user}"/>`;
 }
 

@@ -57,9 +57,9 @@ final class AttributeCodec {
     trustsSigned = allowed.hasStar && !keys.isEmpty();
   }
 
-  /** The same rules, for values that belong to something else than this application. */
-  AttributeCodec signingAs(String application) {
-    return new AttributeCodec(allowed, keys, application, loader);
+  /** A codec for the principals of an application, or of a single sign-on. */
+  AttributeCodec forPrincipals(String application) {
+    return new AttributeCodec(allowed.withPrincipals(), keys, application, loader);
   }
 
   /** Whether a value cannot be changed in place, so that only setting it can change it. */

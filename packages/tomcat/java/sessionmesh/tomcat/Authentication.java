@@ -61,9 +61,9 @@ final class Authentication {
   /** The fields as they should be in the mesh; null where there is none. */
   Map<String, byte[]> fields() {
     MeshManager owner = session.owner;
-    user = user.update(session.getPrincipal(), session.getAuthType(), owner, owner.codec());
+    user = user.update(session.getPrincipal(), session.getAuthType(), owner, owner.principalCodec());
     Principal formPrincipal = (Principal) session.getNote(FORM_PRINCIPAL_NOTE);
-    formUser = formUser.update(formPrincipal, null, owner, owner.codec());
+    formUser = formUser.update(formPrincipal, null, owner, owner.principalCodec());
     Map<String, byte[]> fields = new LinkedHashMap<>();
     fields.put(PRINCIPAL, user.text);
     fields.put(PRINCIPAL_OBJECT, user.object);
@@ -81,13 +81,14 @@ final class Authentication {
         field -> isWhole || !Arrays.equals(fields.get(field), session.content.field(field));
     MeshManager owner = session.owner;
     if (isNews.test(PRINCIPAL) || isNews.test(PRINCIPAL_OBJECT)) {
-      user = Login.read(fields.get(PRINCIPAL), fields.get(PRINCIPAL_OBJECT), owner, owner.codec());
+      byte[] object = fields.get(PRINCIPAL_OBJECT);
+      user = Login.read(fields.get(PRINCIPAL), object, owner, owner.principalCodec());
       session.setPrincipal(user.principal);
       session.setAuthType(user.authType);
     }
     if (isNews.test(FORM_PRINCIPAL) || isNews.test(FORM_PRINCIPAL_OBJECT)) {
       byte[] object = fields.get(FORM_PRINCIPAL_OBJECT);
-      formUser = Login.read(fields.get(FORM_PRINCIPAL), object, owner, owner.codec());
+      formUser = Login.read(fields.get(FORM_PRINCIPAL), object, owner, owner.principalCodec());
       note(FORM_PRINCIPAL_NOTE, formUser.principal);
     }
     if (isNews.test(SIGN_ON)) note(MeshSingleSignOn.NOTE, textOf(fields.get(SIGN_ON)));

@@ -1,6 +1,7 @@
 package sessionmesh.tomcat;
 
 import java.lang.reflect.Proxy;
+import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -85,6 +86,7 @@ final class ClassAllowList {
 
   private final String[] named;
   private final boolean isWebappAllowed;
+  private final boolean isForPrincipals;
 
   /** `allow`: classes, and packages with those beneath them, separated by commas or blanks. */
   ClassAllowList(String allow, boolean isWebappAllowed) {
@@ -97,6 +99,19 @@ final class ClassAllowList {
     }
     this.named = names.toArray(new String[0]);
     this.isWebappAllowed = isWebappAllowed;
+    isForPrincipals = false;
+  }
+
+  private ClassAllowList(ClassAllowList others) {
+    named = others.named;
+    hasStar = others.hasStar;
+    isWebappAllowed = others.isWebappAllowed;
+    isForPrincipals = true;
+  }
+
+  /** Also allows what a realm returns. It does not allow what a principal holds. */
+  ClassAllowList withPrincipals() {
+    return new ClassAllowList(this);
   }
 
   /** Whether a class of this name may pass, before it is loaded. */
@@ -121,12 +136,13 @@ final class ClassAllowList {
     }
     Class<?> element = type;
     while (element.isArray()) element = element.getComponentType();
+    if (isForPrincipals && Principal.class.isAssignableFrom(element)) return true;
     return isWebappAllowed && element.getClassLoader() == loader;
   }
 
   /** Whether the name alone does not decide: the class has to be found first, without being run. */
   boolean asksLoader() {
-    return isWebappAllowed;
+    return isWebappAllowed || isForPrincipals;
   }
 
   /** The name of an array's innermost class; nothing for primitives. */

@@ -52,6 +52,7 @@ public final class MeshManager extends ManagerOptions {
   private Leases leases;
   private MeshClient client;
   private AttributeCodec codec;
+  private AttributeCodec principalCodec;
 
   /** For context.xml, or to embed. */
   public MeshManager() {
@@ -91,6 +92,7 @@ public final class MeshManager extends ManagerOptions {
     ClassAllowList allowed = new ClassAllowList(allow, allowWebappClasses);
     if (allowed.hasStar && keys.isEmpty()) LOG.error(Problem.SM_TOMCAT_NO_KEY.message(app.name));
     codec = new AttributeCodec(allowed, keys, app.name, app.loader);
+    principalCodec = codec.forPrincipals(app.name);
     // A line for all applications also reaches those that were never meant to be clustered.
     isLenient = !getContext().getDistributable() && (allowed.hasStar || !app.namesManager());
     connect(secret);
@@ -283,6 +285,10 @@ public final class MeshManager extends ManagerOptions {
 
   AttributeCodec codec() {
     return codec;
+  }
+
+  AttributeCodec principalCodec() {
+    return principalCodec;
   }
 
   /** Whether an attribute that cannot be replicated stays on this server, instead of failing. */

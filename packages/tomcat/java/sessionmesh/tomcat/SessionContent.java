@@ -113,7 +113,13 @@ final class SessionContent {
     Baseline baseline = new Baseline(packed, packed);
     baselines.put(name, baseline);
     values.put(name, value);
-    if (Activation.listens(value)) activate(value, baseline);
+    if (!Activation.listens(value)) return value;
+    Activation.didActivate(session, value);
+    if (session.isInvalidating) return value;
+    // It may pack the same state otherwise than the copy that was saved. No request has it yet.
+    Activation.willPassivate(session, value);
+    baseline.packed = encodingOf(value, packed);
+    activate(value, baseline);
     return value;
   }
 

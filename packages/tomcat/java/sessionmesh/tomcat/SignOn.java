@@ -30,7 +30,7 @@ final class SignOn {
     this.id = id;
     this.manager = manager;
     client = manager.client().under(manager.keyPrefix + "-sso:" + scope + ":");
-    codec = manager.codec().signingAs("sso:" + scope);
+    codec = manager.codec().forPrincipals("sso:" + scope);
   }
 
   /** Reads and renews it. */

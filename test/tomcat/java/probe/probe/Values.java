@@ -36,9 +36,13 @@ final class Values {
     transient StringBuilder text = new StringBuilder();
     private String packed;
 
+    /** Differs with the copy that packs, as the order of a hash table would. */
+    private int packedBy;
+
     @Override
     public void sessionWillPassivate(HttpSessionEvent event) {
       packed = text.toString();
+      packedBy = System.identityHashCode(this);
       text = null;
     }
 
