@@ -10,6 +10,7 @@ import { DEBIAN_SCENARIOS } from "./differential/debian.suite.js";
 import { meshOnly, ownManagers } from "./differential/mesh-only.suite.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
 import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
+import { SlowBrowser } from "./differential/scenario.js";
 import { deltaManager, missingDebianApps, type Site, startTomcat } from "./differential/site.js";
 import { missingFor, TomcatFactory } from "./tomcats.js";
 
@@ -56,10 +57,11 @@ describe.skipIf(missing !== undefined)("Tomcat 10.1", { timeout: 120_000 }, () =
   });
 
   test.each(SCENARIOS.map((each) => [each.name, each] as const))("%s", async (_, scenario) => {
-    const { run, seen, difference } = scenario;
-    const [ours, theirs] = await Promise.all(
-      [mesh, delta].map((site) => run(site, new Browser()).catch(String)),
-    );
+    const { run, seen, difference, isFlushed } = scenario;
+    const [ours, theirs] = await Promise.all([
+      run(mesh, new Browser()).catch(String),
+      run(delta, isFlushed ? new SlowBrowser() : new Browser()).catch(String),
+    ]);
     expect({ ours, theirs }).toEqual({ ours: seen, theirs: difference ? difference.seen : seen });
   });
 

@@ -40,7 +40,7 @@ export const DEBIAN_SCENARIOS: readonly Scenario[] = [
   {
     name: "examples: a FORM login and its logout change Tomcats at each step",
     seen: [true, 303, true, true, true],
-    difference: { seen: [true, 408, false, false, true], row: "a FORM login changes its Tomcat" },
+    isFlushed: true,
     async run([first, second], user) {
       const has = async (tomcat: Tomcat, words: string): Promise<boolean> =>
         (await text(user, tomcat, `${PROTECTED}/index.jsp?role=tomcat`)).includes(words);

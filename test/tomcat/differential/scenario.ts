@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { until } from "../../kit/index.js";
-import { Browser } from "../browser.js";
+import { Browser, type Page } from "../browser.js";
 import type { Tomcat } from "../tomcats.js";
 import type { Site } from "./site.js";
 
@@ -12,6 +12,8 @@ export interface Scenario {
   run(site: Site, user: Browser): Promise<unknown>;
   /** What users see. */
   readonly seen: unknown;
+  /** DeltaManager replicates only after a flushed response has left, so its user has to be slow. */
+  readonly isFlushed?: boolean;
   /** What they see with DeltaManager instead, and the row of the guide's table that says why. */
   readonly difference?: { readonly seen: unknown; readonly row: string };
 }
@@ -20,6 +22,14 @@ const PATIENCE_MS = 30_000;
 
 /** Longer than a round in which a manager could call a listener again. */
 const QUIET_MS = 1_500;
+
+export class SlowBrowser extends Browser {
+  override async get(...request: Parameters<Browser["get"]>): Promise<Page> {
+    const page = await super.get(...request);
+    await pause(QUIET_MS);
+    return page;
+  }
+}
 
 export async function text(user: Browser, tomcat: Tomcat, path: string): Promise<string> {
   const page = await user.get(tomcat, path);
