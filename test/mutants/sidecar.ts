@@ -5,8 +5,8 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "the right password admits any user name",
     file: "apps/sidecar/src/resp/authentication.ts",
-    find: "password) && isUser",
-    replace: "password)",
+    find: ".includes(true) && isUser",
+    replace: ".includes(true)",
     tests: ["apps/sidecar/src/resp/authentication.test.ts"],
   },
   {

@@ -49,4 +49,7 @@ for program in "$modules/@session-mesh/cli/dist/main.js" "$modules/session-mesh/
   said=$("$node/bin/node" "$program" 2>&1) || true
   check "$program" "1 1" echo "$(echo "$said" | wc -l)" "$(echo "$said" | grep -c 'needs Node 20.19')"
 done
+cd "$folder/app-20"
+start='import("session-mesh").then((m) => m.createMesh()).catch((e) => console.log(e.message.slice(-17)))'
+check "library" "(SM_NODE_TOO_OLD)" "$node/bin/node" --eval "$start"
 echo "Node $version: refused in one sentence"

@@ -78,6 +78,11 @@ export function errorMessage<Id extends ErrorId>(id: Id, values: ErrorValues<Id>
 /** An entry with a `code` is thrown as a MeshError with that code. */
 export const ERRORS = {
   // Options
+  SM_NODE_TOO_OLD: {
+    code: "option",
+    problem: "session-mesh needs Node 20.19 or later, and this is Node {version}.",
+    remedy: "Install a newer Node.",
+  },
   SM_INVALID_OPTION: {
     code: "option",
     problem: "`{option}` {problem}.",

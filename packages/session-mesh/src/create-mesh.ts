@@ -1,5 +1,5 @@
 /** Starts a node in one call: checks the options, derives the keys, opens the port. */
-import { randomBytes } from "node:crypto";
+import crypto, { randomBytes } from "node:crypto";
 import type { Server } from "node:http";
 import { hostname } from "node:os";
 import type { NodeId, WriterId } from "@session-mesh/core";
@@ -8,6 +8,7 @@ import { ControlSocket } from "./command/control-socket.js";
 import { Discovery } from "./discovery.js";
 import { createNameLookup } from "./discovery-lookup.js";
 import { Mesh } from "./mesh.js";
+import { meshError } from "./mesh-error.js";
 import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 import { deriveNamingKeys } from "./naming-keys.js";
 import { falseSecrets } from "./settings/false-secrets.js";
@@ -38,6 +39,7 @@ export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
 
 /** {@link createMesh} with another clock than the machine's. */
 export async function createMeshOn(clock: Clock, options: MeshOptions): Promise<Mesh> {
+  if (!crypto.hash) throw meshError("SM_NODE_TOO_OLD", { version: process.versions.node });
   const checked = checkOptions(options);
   checkPlacement(checked);
   const worker = await takeWorkerPort(checked);

@@ -1,5 +1,6 @@
 /** A fast keyed hash for session ids, keys and version cookies. */
-import { createHmac, hash } from "node:crypto";
+// An old Node lacks `hash`, and a named import of it would fail before `createMesh` can say why.
+import crypto, { createHmac } from "node:crypto";
 
 const BLOCK_BYTES = 64;
 const DIGEST_BYTES = 32;
@@ -17,7 +18,7 @@ export class KeyedHash {
 
   constructor(key: Uint8Array) {
     this.#key = key;
-    const block = key.length > BLOCK_BYTES ? hash("sha256", key, "buffer") : key;
+    const block = key.length > BLOCK_BYTES ? crypto.hash("sha256", key, "buffer") : key;
     for (let i = 0; i < BLOCK_BYTES; i++) {
       this.#inner[i] = (block[i] ?? 0) ^ 0x36;
       this.#outer[i] = (block[i] ?? 0) ^ 0x5c;
@@ -32,8 +33,8 @@ export class KeyedHash {
       return createHmac("sha256", this.#key).update(message).digest(encoding);
     if (isText) this.#inner.write(message, BLOCK_BYTES);
     else this.#inner.set(message, BLOCK_BYTES);
-    const inner = hash("sha256", this.#inner.subarray(0, BLOCK_BYTES + length), "binary");
+    const inner = crypto.hash("sha256", this.#inner.subarray(0, BLOCK_BYTES + length), "binary");
     this.#outer.write(inner, BLOCK_BYTES, "binary");
-    return hash("sha256", this.#outer, encoding);
+    return crypto.hash("sha256", this.#outer, encoding);
   }
 }
