@@ -9,6 +9,9 @@ import { hasSystemd, query, run } from "../system.js";
 /** As long as systemd waits by default. */
 const STOP_MS = 90_000;
 
+const TOMCAT_WORD = /^(-Dcatalina\.(base|home)=|org\.apache\.catalina\.startup\.\w+$)/;
+
+/** A running Tomcat, with its CATALINA_BASE and CATALINA_HOME. */
 export interface TomcatProcess {
   readonly pid: number;
   readonly uid: number;
@@ -32,7 +35,7 @@ export function runningTomcats(): TomcatProcess[] {
 
 function inspect(pid: number): TomcatProcess | undefined {
   const words = listOf(pid, "cmdline");
-  if (!words.some((word) => /^org\.apache\.catalina\.startup\.\w+$/.test(word))) return undefined;
+  if (!words.some((word) => TOMCAT_WORD.test(word))) return undefined;
   const property = (name: string): string | undefined => {
     const prefix = `-Dcatalina.${name}=`;
     const path = words.findLast((word) => word.startsWith(prefix))?.slice(prefix.length);
