@@ -84,6 +84,15 @@ const redis = async (server: Server, command: string): Promise<string> =>
 const filesOf = (server: Server, folders: string): Promise<string> =>
   server.run(`find ${folders} -type f -printf '%p %u:%g %m %T@ ' -exec md5sum {} ';' | sort`);
 
+/** No systemd can boot here. This stand-in records the calls, and reports the state that they led to. */
+async function pretendSystemd(server: Server): Promise<void> {
+  const systemctl = `#!/bin/sh
+    case $1 in is-*) [ -e /run/started ] && echo \${1#is-}; exit;; enable) touch /run/started;; esac
+    echo "$*" >>/run/calls`;
+  server.write("/usr/sbin/systemctl", systemctl);
+  await server.run("chmod +x /usr/sbin/systemctl; mkdir -p /run/systemd/system");
+}
+
 describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
   beforeAll(async () => {
     await pack("deb,tarball", scratch.path);
@@ -263,12 +272,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
   });
 
   test("where systemd runs, init installs a unit for the tarball and starts it once", async () => {
-    // No systemd can boot here. This stand-in records the calls, and reports the state that they led to.
-    const systemctl = `#!/bin/sh
-      case $1 in is-*) [ -e /run/started ] && echo \${1#is-}; exit;; enable) touch /run/started;; esac
-      echo "$*" >>/run/calls`;
-    three.write("/usr/sbin/systemctl", systemctl);
-    await three.run("chmod +x /usr/sbin/systemctl; mkdir -p /run/systemd/system");
+    await pretendSystemd(three);
     await three.run("/opt/session-mesh-*/bin/session-mesh init");
     expect(await three.run("session-mesh init")).toContain("Nothing changed.");
     expect(three.read("/run/calls")).toBe("daemon-reload\nenable --now session-mesh.service\n");
@@ -286,5 +290,13 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     expect(await redis(three, "GET last")).toBe("write");
     expect(await filesOf(two, "/etc/session-mesh*")).toBe(before);
     expect(await two.run("ls /var/lib/session-mesh/data")).not.toBe("");
+  });
+
+  test("where systemd runs, an upgrade stops the service first and starts it again", async () => {
+    await pretendSystemd(one);
+    await one.run("touch /run/started; dpkg -i session-mesh_*.deb");
+    expect(one.read("/run/calls")).toBe(
+      "stop session-mesh.service\ndaemon-reload\nstart session-mesh.service\n",
+    );
   });
 });

@@ -234,6 +234,26 @@ test(
   MINUTES,
 );
 
+test(
+  "the live page is served from the installed file, by import and by require",
+  async () => {
+    const cwd = await installed("page", ["npm", "install", file, "prom-client@15"]);
+    for (const load of ["await import", "require"]) {
+      const app = `(async () => {
+        const mesh = await (${load}("session-mesh")).createMesh();
+        const admin = (${load}("session-mesh/admin")).createAdmin(mesh, { visualizer: true });
+        console.log(await (await fetch(await admin.listen({ port: 0 }) + "/visualizer/")).text());
+        process.exit();
+      })()`;
+      const { stdout } = await run("node", ["--no-experimental-require-module", "--eval", app], {
+        cwd,
+      });
+      expect(stdout).toContain("<script");
+    }
+  },
+  5 * MINUTES,
+);
+
 test("the packed manifest matches the source manifest", () => {
   const read = (path: string): { exports: object; peerDependencies: object } =>
     JSON.parse(readFileSync(join(ROOT, path), "utf8")) as never;

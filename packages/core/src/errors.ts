@@ -546,7 +546,8 @@ export const ERRORS = {
   },
   SM_SETUP_UNREACHABLE: {
     problem: "Cannot reach {seed} ({reason}).",
-    remedy: "Start the sidecar there, and open TCP port {port} on that machine to this one.",
+    remedy:
+      "Start the sidecar there and open TCP port {port} on that machine, or if it is gone, use the token of another.",
   },
   SM_SETUP_NO_WAY_BACK: {
     problem: "{seed} cannot reach this machine at {own} ({reason}).",
