@@ -129,7 +129,7 @@ test.concurrent.for(ROUTES)(
     const links = [...readme.matchAll(/\]\(([^)#]+)/g)].map(([, path = ""]) => path);
     const isDead = (path: string) => !existsSync(join(cwd, "node_modules/session-mesh", path));
     context.expect(links.filter(isDead)).toEqual([]);
-    const [, code = ""] = /```\w*\n(.*?)```/s.exec(readme) ?? [];
+    const [, code = ""] = /```js\n(.*?)```/s.exec(readme) ?? [];
     const [one = "", two = ""] = await serveTwice(context, cwd, ({ web, mesh, seed }) => {
       const ports: Record<string, number> = { 3000: web, 7946: mesh, 7947: seed };
       return [
