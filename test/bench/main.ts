@@ -5,12 +5,13 @@ import { expressBench } from "./express.bench.js";
 import { filesBench } from "./files.bench.js";
 import { firstKeysBench } from "./first-keys.bench.js";
 import { growthBench } from "./growth.bench.js";
-import { joinBench } from "./join.bench.js";
 import { latencyBench } from "./latency.bench.js";
+import { loginBench } from "./login.bench.js";
 import { memoryBench } from "./memory.bench.js";
 import { reconcileBench } from "./reconcile.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
 import { printResults, type Result } from "./result.js";
+import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
 import { sidecarBench } from "./sidecar.bench.js";
 import { sizesBench } from "./sizes.bench.js";
 import { storageBench } from "./storage.bench.js";
@@ -29,7 +30,8 @@ const benches: Record<
   express: expressBench,
   files: filesBench,
   latency: latencyBench,
-  join: joinBench,
+  scale: async (redis) => [...(await scaleBench(scale)), ...(redis ? await loginBench(redis) : [])],
+  login: async (redis) => (redis && !only.includes("scale") ? loginBench(redis) : []),
   reconcile: reconcileBench,
   memory: memoryBench,
   sizes: sizesBench,
@@ -44,21 +46,32 @@ const benches: Record<
 
 const BRIEF = ["store", "growth", "express", "files", "memory", "sidecar", "first-keys", "tomcat"];
 
-const HELP = `npm run bench -- [--only NAME]... [--brief] [--report FILE]
+const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--report FILE]
 
   --only NAME    one part, or several; without it all, which takes half an hour
   --brief        only the headline figures, which take about six minutes
+  --sessions N   how many sessions the part "scale" has (${DEFAULT_SCALE.sessions}); 1000000 takes ten minutes
+  --visits N     how many visits its returning node gets in a second (${DEFAULT_SCALE.visits})
   --report FILE  writes the figures as JSON
 
 Parts: ${Object.keys(benches).join(", ")}`;
 
+interface Options {
+  readonly only: readonly string[];
+  readonly brief: boolean;
+  readonly scale: Scale;
+  readonly report: string | undefined;
+}
+
 /** What was asked for; says what there is, and ends, where that cannot be read. */
-function readOptions(): { only: readonly string[]; brief: boolean; report: string | undefined } {
+function readOptions(): Options {
   try {
     const { values } = parseArgs({
       options: {
         report: { type: "string" },
         only: { type: "string", multiple: true },
+        sessions: { type: "string" },
+        visits: { type: "string" },
         brief: { type: "boolean" },
         help: { type: "boolean" },
       },
@@ -66,7 +79,14 @@ function readOptions(): { only: readonly string[]; brief: boolean; report: strin
     const { brief = false, only = brief ? BRIEF : Object.keys(benches), report } = values;
     const unknown = only.find((name) => !(name in benches));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
-    if (!values.help) return { only, brief, report };
+    const scale = {
+      sessions: Number(values.sessions ?? DEFAULT_SCALE.sessions),
+      visits: Number(values.visits ?? DEFAULT_SCALE.visits),
+    };
+    for (const [name, count] of Object.entries(scale)) {
+      if (!Number.isInteger(count) || count < 1) throw new Error(`--${name} takes a count from 1`);
+    }
+    if (!values.help) return { only, brief, scale, report };
     console.log(HELP);
     process.exit(0);
   } catch (error) {
@@ -75,8 +95,8 @@ function readOptions(): { only: readonly string[]; brief: boolean; report: strin
   }
 }
 
-const { only, brief, report } = readOptions();
-const isRedisWanted = ["store", "memory", "first-keys", "transfer"].some((name) =>
+const { only, brief, scale, report } = readOptions();
+const isRedisWanted = ["store", "scale", "login", "memory", "first-keys", "transfer"].some((name) =>
   only.includes(name),
 );
 const redis = isRedisWanted ? await startRedis() : undefined;

@@ -19,6 +19,6 @@ if (what === "fill") {
     if (index % 500 === 0) await yieldOnce();
   }
 }
-const { hot, cold } = mesh.status().sessions;
+const held = mesh.sessions.names().length;
 await mesh.close({ drain: false });
-process.send?.({ seconds, held: hot + cold });
+process.send?.({ seconds, held });

@@ -49,6 +49,7 @@ const CORE_LAYERS = [
   "upgrade",
   "history",
   "replicated-sessions",
+  "disk-scan",
   "persister",
   "repair",
   "replication",

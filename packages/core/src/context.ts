@@ -28,6 +28,7 @@ export type Timer =
   | { readonly kind: "token-deadline"; readonly ticket: Ticket }
   | { readonly kind: "token-retry"; readonly ask: number }
   | { readonly kind: "drain-deadline"; readonly ticket: Ticket }
+  | { readonly kind: "load" }
   | { readonly kind: "persist" };
 
 /** How a wait for acknowledgements ended. */
@@ -142,6 +143,13 @@ export interface Runtime {
   persist(batch: StorageBatch): void;
   /** Runs an exclusive command; `finishDecision` follows as an input. Only after `offerToDecide`. */
   decide?(id: number, command: Uint8Array): void;
+  /**
+   * The stored records from a name on, in the order of their names; undefined if the disk fails.
+   * Only called after `restoreGradually`.
+   */
+  readStored?(fromInclusive: string, countMax: number): readonly StoredRecord[] | undefined;
+  /** These sessions were read that way. They emit no events. */
+  loaded?(sessions: readonly SessionId[]): void;
   /** A signal of another member arrived; omitted if no transport uses signals. */
   signalled?(from: NodeId, signal: string): void;
 }
@@ -187,6 +195,8 @@ export function createContext(config: ReplicaConfig, runtime: Runtime): Context 
     wantsDigests: () => runtime.wantsDigests?.() ?? true,
     persist: (batch) => runtime.persist(batch),
     decide: (id, command) => runtime.decide?.(id, command),
+    readStored: (from, countMax) => runtime.readStored?.(from, countMax),
+    loaded: (sessions) => runtime.loaded?.(sessions),
     signalled: (from, signal) => runtime.signalled?.(from, signal),
   };
 }

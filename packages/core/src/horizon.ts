@@ -198,10 +198,13 @@ export class Horizon {
       isInStep: false,
     };
     this.#peers.set(node, { writer, ...unknown, ...NO_OFFERS, isOfferOwed: false });
-    const { sessions } = this.#parts;
+    const { sessions, audits } = this.#parts;
     const { vanished } = this.#history;
     const hasHistory =
-      latestOf(this.#history.horizons) > 0 || vanished.count > 0 || sessions.table.size > 0;
+      latestOf(this.#history.horizons) > 0 ||
+      vanished.count > 0 ||
+      sessions.table.size > 0 ||
+      audits.isLoading;
     if (hasHistory) this.#send(node, "none", this.#history.facts);
   }
 

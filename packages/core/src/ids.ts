@@ -44,7 +44,8 @@ export function isNodeId(value: unknown): value is NodeId {
 /** How many partitions the sessions are divided into, by the first bits of their ids. */
 export const PARTITION_COUNT = 256;
 
-const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+/** The characters of a session id. */
+export const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /** What each character of base64url stands for, by its code. */
 const SIX_BITS = Uint8Array.from({ length: 128 }, (_, code) =>

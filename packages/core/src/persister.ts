@@ -1,10 +1,14 @@
 /**
  * Writes the records that {@link Storage} has queued, and loads them at the next start (P10). Data
  * from the disk is trusted no more than data from a peer.
+ *
+ * A large disk is loaded in slices while the node serves. Until that ends, every input that names a
+ * session calls `load` first, so nothing is decided or overwritten without the stored record.
  */
 import type { Context, StoredRecord, Ticket } from "./context.js";
 import { NO_HORIZONS } from "./history.js";
-import type { SessionId } from "./ids.js";
+import { DiskScan } from "./disk-scan.js";
+import { BASE64URL, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Item, MemberFact } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
@@ -20,12 +24,17 @@ import {
   encodeReplaced,
   encodeUnreadable,
   MEMBERS_RECORD,
+  RECORD_MARKS,
   sessionOfReplaced,
   sessionOfUnreadable,
 } from "./wire.js";
 
 /** How often a node that stops flushes again because its app is still writing. */
 const STORE_ROUNDS_MAX = 8;
+
+/** A slice takes about ten milliseconds. Requests are read in the pause after it. */
+const LOAD_SLICE_COUNT = 400;
+const LOAD_PAUSE_MS: Millis = 1;
 
 /** What the stored records contained. */
 export interface Restored {
@@ -57,6 +66,7 @@ export class Persister {
   #restored: Restored | undefined;
   #restoredMembers: readonly MemberFact[] = [];
   #hasClusterRecord = false;
+  #scan: DiskScan | undefined;
   /** Records of unreadable copies that this version can read. */
   #outdatedRecords: SessionId[] = [];
 
@@ -161,27 +171,104 @@ export class Persister {
         if (kind === "other") continue;
         counts[kind] += 1;
         this.#restored = counts;
+        if (kind === "damaged") this.#distrustHorizons();
       }
     });
     return counts;
   }
 
+  /** Loads only what belongs to no single session. The rest follows after the start. */
+  restoreGradually(): void {
+    const scan = new DiskScan(this.#context, RECORD_MARKS);
+    this.#scan = scan;
+    this.restore(scan.readOne(MEMBERS_RECORD));
+    for (const mark of RECORD_MARKS) this.restore(scan.readRest(mark, LOAD_SLICE_COUNT));
+  }
+
+  get isLoading(): boolean {
+    return this.#scan !== undefined;
+  }
+
+  /** Loads one session ahead of its turn. */
+  load(session: SessionId): void {
+    if (!this.#scan || this.#holds(session)) return;
+    const counts = this.#restored;
+    this.#loadRecords(this.#scan.readOne(session));
+    // The scan meets a record that could not be read again, and counts it then.
+    if (!this.#holds(session)) this.#restored = counts;
+  }
+
+  /** Loads one partition ahead of its turn, or all of them. */
+  loadPartition(partition: number | undefined): void {
+    const scan = this.#scan;
+    if (!scan) return;
+    // The first character of an id stands for four partitions.
+    for (const first of partition === undefined
+      ? scan.unread
+      : [BASE64URL.charAt(partition >> 2)]) {
+      this.#loadRecords([...scan.readRest(first, LOAD_SLICE_COUNT)]);
+    }
+  }
+
+  loadSlice(): void {
+    const scan = this.#scan;
+    if (!scan) return;
+    const [first] = scan.unread;
+    if (first !== undefined) {
+      this.#loadRecords(scan.readNext(first, LOAD_SLICE_COUNT));
+      return this.#context.schedule({ kind: "load" }, LOAD_PAUSE_MS);
+    }
+    this.#scan = undefined;
+    const counts = this.#restored ?? NOTHING_RESTORED;
+    if (scan.hasFailed) this.#restored = { ...counts, damaged: counts.damaged + 1 };
+    this.#endRestore();
+  }
+
+  /** What this node holds already is as new as its record, or newer. */
+  #loadRecords(records: readonly StoredRecord[]): void {
+    const unread = records.filter(
+      ({ session }) => session !== MEMBERS_RECORD && !this.#holds(session),
+    );
+    if (this.#scan?.hasFailed) this.#distrustHorizons();
+    if (unread.length === 0) return;
+    this.restore(unread);
+    this.#context.loaded?.(unread.map(({ session }) => session));
+  }
+
+  #holds(session: SessionId): boolean {
+    const { table } = this.#sessions;
+    return table.has(session) || table.tombstone(session) !== undefined;
+  }
+
+  /** The node starts. */
   finishRestore(): void {
-    if (this.#restored) this.#context.emit({ type: "restored", ...this.#restored });
+    if (this.#scan) this.#context.schedule({ kind: "load" }, LOAD_PAUSE_MS);
+    else this.#endRestore();
     // A single node of version 0.5 stored sessions without a record of its cluster.
     const { sessions, tombstones, damaged } = this.#restored ?? NOTHING_RESTORED;
-    if (!this.#hasClusterRecord && damaged === 0 && sessions + tombstones > 0) {
+    const hasSessions = this.isLoading || sessions + tombstones > 0;
+    if (!this.#hasClusterRecord && damaged === 0 && hasSessions) {
       this.#upgrade.hear(undefined);
       this.#sessions.history.began(0);
     }
-    // A session that is missing from a damaged disk proves no logout.
-    if (damaged > 0) this.#sessions.history.horizons = NO_HORIZONS;
     this.#storage.changed(MEMBERS_RECORD);
     this.#storage.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);
     for (const name of this.#outdatedRecords) this.#storage.changed(name);
     this.#restoredMembers = [];
     this.#outdatedRecords = [];
+  }
+
+  /** A session that is missing from a damaged disk proves no logout. */
+  #distrustHorizons(): void {
+    this.#sessions.history.horizons = NO_HORIZONS;
+  }
+
+  #endRestore(): void {
+    if (!this.#restored) return;
+    this.#context.emit({ type: "restored", ...this.#restored });
+    // The record of the cluster may have come after the damaged one.
+    if (this.#restored.damaged > 0) this.#distrustHorizons();
   }
 
   #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {

@@ -56,6 +56,7 @@ import type {
   Item,
   Message,
   PulledMessage,
+  PullMessage,
   PushMessage,
   RefuseMessage,
   VersionVector,
@@ -247,9 +248,9 @@ export class Replica {
         return this.#onAck(peer, message.haveSeq);
 
       case "pull":
-        return this.#pullBatches.answer(peer, [message]);
+        return this.#onPulls(peer, [message]);
       case "pulls":
-        return this.#pullBatches.answer(peer, message.pulls);
+        return this.#onPulls(peer, message.pulls);
       case "pulls-answered":
         for (const answer of message.answers) this.#onPulled(peer, answer);
         return;
@@ -275,7 +276,7 @@ export class Replica {
       case "synced":
         return this.#audits.onSynced(peer, message.request);
       case "range":
-        return this.#ranges.onRange(peer, message, { isGiven: !this.#audits.isJoining });
+        return this.#ranges.onRange(peer, message, { isGiven: !this.#audits.isIncomplete });
       case "ranged":
         // Only version 0.5 asks for ranges.
         return;
@@ -328,6 +329,11 @@ export class Replica {
     this.#pusher.flush(peer);
   }
 
+  #onPulls(peer: NodeId, pulls: readonly PullMessage[]): void {
+    for (const { session } of pulls) this.#persister.load(session);
+    this.#pullBatches.answer(peer, pulls);
+  }
+
   #onPulled(peer: NodeId, message: PulledMessage): void {
     const { item, request } = message;
     if (item && this.#pulls.accepts(peer, request, item.session)) this.#merge(peer, item, "pull");
@@ -348,6 +354,7 @@ export class Replica {
 
   /** Every item from a peer passes through here. What it changes is queued for the disk. */
   #merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
+    this.#persister.load(item.session);
     const forgotten = this.#horizon.forgottenLogoutIn(peer, item);
     if (forgotten) this.#local.endAgain(item.session, forgotten);
     const admitted = this.#horizon.admit(peer, item);
@@ -531,6 +538,11 @@ export class Replica {
         return this.#freshness.fireRetry(timer.ask);
       case "drain-deadline":
         return this.#drain.fireDeadline(timer.ticket);
+      case "load":
+        this.#persister.loadSlice();
+        this.#filling.progressed();
+        this.#audits.isLoading = this.#persister.isLoading;
+        return this.#audits.startNext();
       case "persist":
         return this.#persister.fire();
     }
@@ -579,39 +591,43 @@ export class Replica {
 
   /** Reads a session for a request. If the result says `mustAsk`, call `ask` and open it again. */
   open(session: SessionId, reader: Reader, answers?: Answers): Opened {
+    this.#persister.load(session);
     return this.#opener.open(session, reader, answers);
   }
 
   /** Asks the peers for what `open` lacked, and settles `ticket` with their answers. */
   ask(ticket: Ticket, session: SessionId, reader: Reader): void {
+    this.#persister.load(session);
     this.#opener.ask(ticket, session, reader);
   }
 
   /** This node's copy of a session, however old. `read`, `look` and `describe` only convert its result. */
   get(session: SessionId, depth: ReadDepth): SessionLookup {
+    this.#persister.load(session);
     return this.#local.get(session, depth);
   }
 
   /** A copy of a live session, for the application to change. */
   read(session: SessionId): ReadResult {
-    return toReadResult(this.#local.get(session, "live"));
+    return toReadResult(this.get(session, "live"));
   }
 
   /** A session by reference, expired or not. */
   look(session: SessionId): LookResult {
-    const state = this.#local.get(session, "content");
+    const state = this.get(session, "content");
     if (state.status !== "held") return state;
     return Object.assign(toDescription(state), { status: state.status, root: state.root });
   }
 
   /** A session's lifetimes and revisions, expired or not. Does not unpack its document. */
   describe(session: SessionId): SessionDescription | undefined {
-    const state = this.#local.get(session, "envelope");
+    const state = this.get(session, "envelope");
     return state.status === "held" ? toDescription(state) : undefined;
   }
 
   /** Commits a local change and pushes it. */
   commit(session: SessionId, change: LocalCommit): CommitResult {
+    this.#persister.load(session);
     const isNew = change.birth !== undefined && !this.#sessions.table.has(session);
     if (isNew && change.birth?.isStandIn !== true) this.#catchUp.created(session);
     return this.#local.commit(session, change);
@@ -629,11 +645,13 @@ export class Replica {
 
   /** Marks a session as used. This is a write only once in each quantum of its idle time. */
   touch(session: SessionId): CommitResult {
+    this.#persister.load(session);
     return this.#local.touch(session);
   }
 
   /** Destroys a session for good (M9). */
   destroy(session: SessionId, options: LocalDestroy = {}): CommitResult {
+    this.#persister.load(session);
     return this.#local.destroy(session, options);
   }
 
@@ -649,11 +667,13 @@ export class Replica {
 
   /** Asks the peers for a session that is missing here, or that seems to have expired. */
   pull(ticket: Ticket, session: SessionId, options: PullOptions = {}): void {
+    this.#persister.load(session);
     this.#pulls.pull(session, options, ({ outcome }) => this.#context.settle(ticket, outcome));
   }
 
   /** Settles `ticket` when these revisions are here, no reachable peer has them, or time is up (P5). */
   awaitRevisions(ticket: Ticket, session: SessionId, wanted: WantedRevisions): void {
+    this.#persister.load(session);
     this.#freshness.wait(ticket, session, wanted, (end) => this.#context.settle(ticket, end));
   }
 
@@ -694,6 +714,7 @@ export class Replica {
 
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
   held(partition?: number): SessionId[] {
+    this.#persister.loadPartition(partition);
     return [...this.#sessions.table.ids(partition)];
   }
 
@@ -728,6 +749,17 @@ export class Replica {
   /** Loads stored records, in any number of calls before `start`. Returns the totals so far. */
   restore(records: Iterable<StoredRecord>): Restored {
     return this.#persister.restore(records);
+  }
+
+  /** In place of `restore`: the node reads its disk through `readStored` while it serves. */
+  restoreGradually(): void {
+    this.#persister.restoreGradually();
+    this.#audits.isLoading = true;
+  }
+
+  /** Reads the rest of the disk now, for a caller that needs all sessions. */
+  loadAll(): void {
+    this.#persister.loadPartition(undefined);
   }
 
   start(): void {

@@ -1246,6 +1246,9 @@ export function decodeUnreadable(
 /** Occurs in no session id. */
 const REPLACED_MARK = "?";
 
+/** The first characters of the records that accompany a session's own. */
+export const RECORD_MARKS: readonly string[] = [MARK, REPLACED_MARK];
+
 /** No item has this code, so older versions leave the record alone. */
 const REPLACED_CODE = 5;
 

@@ -132,9 +132,12 @@ export class Mesh {
         emit: (event, atMs) => {
           this.records.changes.observe(event);
           this.#users?.observe(event);
+          if (event.type === "restored") this.#stored.restored(event);
           this.#emit(event, atMs);
         },
         wantsDigests: () => !this.#isStarted || this.#events.listenerCount("event") > 0,
+        readStored: (from, countMax) => this.#stored.read(from, countMax),
+        loaded: (sessions) => this.#users?.restored(sessions),
         persist: (batch) => this.#stored.write(batch),
         decide: (id, command) => this.records.decisions.run(id, command),
         signalled: (from, signal) => this.signalling.receive(from, signal),
@@ -210,7 +213,7 @@ export class Mesh {
       throw error;
     }
     this.#runtime.run((replica) => replica.start());
-    if (this.#stored.isOpen) this.#users?.restored();
+    if (this.#stored.isOpen && !this.#stored.isGradual) this.#users?.restored(this.records.held());
     for (const line of limitsTooHighFor(processMemory(), this.limits)) this.#log.say(line);
     this.problems.start();
     this.#parts.discovery.start(this.#address, (found, mayBeOutdated) =>

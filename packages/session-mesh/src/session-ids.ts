@@ -7,7 +7,7 @@
  * The time can prove that an unreachable member does not hold the session. The HMAC tells our ids
  * from invented ones where cookies are not signed.
  */
-import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
+import { hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
 import { type Millis, SESSION_ID_LENGTH, type SessionId } from "@session-mesh/core";
 import { KeyedHash } from "./keyed-hash.js";
 import { RecentMap } from "./recent-map.js";
@@ -19,6 +19,8 @@ const PROOF_BYTES = 8;
 
 /** The length of an id as text. */
 export const ID_LENGTH: number = ((BODY_BYTES + PROOF_BYTES) * 4) / 3;
+
+const IDS_PER_DRAW = 128;
 
 const MILLIS_PER_SECOND = 1_000;
 
@@ -33,9 +35,14 @@ export function rawIdKeys(idKey: Uint8Array, secrets: readonly string[]): Uint8A
 /** Makes ids and recognizes them. */
 export class RawIds {
   readonly #keys: readonly Uint8Array[];
+  readonly #hashes: readonly KeyedHash[];
+  /** One call for many ids, as `crypto.randomUUID` does. A call for each took 5 % of a login. */
+  #random: Buffer = Buffer.alloc(0);
+  #randomAt = 0;
 
   constructor(keys: readonly Uint8Array[]) {
     this.#keys = keys;
+    this.#hashes = keys.map((key) => new KeyedHash(key));
   }
 
   /** The key with which another process can create ids. */
@@ -45,10 +52,15 @@ export class RawIds {
 
   /** A new id, fit for a cookie. */
   create(nowMs: Millis): string {
-    const body = Buffer.allocUnsafe(BODY_BYTES);
-    randomBytes(RANDOM_BYTES).copy(body);
-    body.writeUInt32BE(Math.floor(nowMs / MILLIS_PER_SECOND), RANDOM_BYTES);
-    return Buffer.concat([body, proofOf(body, this.key)]).toString("base64url");
+    if (this.#randomAt === this.#random.length) {
+      this.#random = randomBytes(RANDOM_BYTES * IDS_PER_DRAW);
+      this.#randomAt = 0;
+    }
+    const id = Buffer.allocUnsafe(BODY_BYTES + PROOF_BYTES);
+    this.#randomAt += this.#random.copy(id, 0, this.#randomAt, this.#randomAt + RANDOM_BYTES);
+    id.writeUInt32BE(Math.floor(nowMs / MILLIS_PER_SECOND), RANDOM_BYTES);
+    proofOf(id.subarray(0, BODY_BYTES), this.#hashes[0] as KeyedHash).copy(id, BODY_BYTES);
+    return id.toString("base64url");
   }
 
   /** Whether this cluster made an id. */
@@ -64,13 +76,13 @@ export class RawIds {
     const bytes = Buffer.from(id.slice(-ID_LENGTH), "base64url");
     if (bytes.length !== BODY_BYTES + PROOF_BYTES) return undefined;
     const [body, proof] = [bytes.subarray(0, BODY_BYTES), bytes.subarray(BODY_BYTES)];
-    const isOurs = this.#keys.some((key) => timingSafeEqual(proofOf(body, key), proof));
+    const isOurs = this.#hashes.some((each) => timingSafeEqual(proofOf(body, each), proof));
     return isOurs ? body.readUInt32BE(RANDOM_BYTES) * MILLIS_PER_SECOND : undefined;
   }
 }
 
-function proofOf(body: Uint8Array, key: Uint8Array): Buffer {
-  return createHmac("sha256", key).update(body).digest().subarray(0, PROOF_BYTES);
+function proofOf(body: Uint8Array, keyed: KeyedHash): Buffer {
+  return Buffer.from(keyed.of(body, "base64url"), "base64url").subarray(0, PROOF_BYTES);
 }
 
 /** What `MeshStore` puts before its ids by default. */

@@ -15,7 +15,9 @@ import {
   type Prng,
   type Replica,
   type Runtime,
+  type SessionId,
   type StorageBatch,
+  type StoredRecord,
   type Ticket,
   type Timer,
 } from "@session-mesh/core";
@@ -48,6 +50,10 @@ export interface RuntimeOutputs {
   persist(batch: StorageBatch): void;
   /** `finishDecision` must follow as an input. */
   decide?(id: number, command: Uint8Array): void;
+  /** Called inside an input. Undefined if the disk fails. */
+  readStored?(fromInclusive: string, countMax: number): readonly StoredRecord[] | undefined;
+  /** These sessions were read from the disk after the start. */
+  loaded?(sessions: readonly SessionId[]): void;
   /** Another member sent a WebRTC signal. */
   signalled?(from: string, signal: string): void;
   /** The replica threw, and will not run again. */
@@ -198,6 +204,14 @@ export class SystemRuntime implements Runtime {
 
   decide(id: number, command: Uint8Array): void {
     this.#later(() => this.#outputs.decide?.(id, command));
+  }
+
+  readStored(fromInclusive: string, countMax: number): readonly StoredRecord[] | undefined {
+    return this.#outputs.readStored?.(fromInclusive, countMax);
+  }
+
+  loaded(sessions: readonly SessionId[]): void {
+    this.#later(() => this.#outputs.loaded?.(sessions));
   }
 
   signalled(from: string, signal: string): void {

@@ -114,10 +114,8 @@ export class Users {
   }
 
   /** Indexes the sessions that were loaded from storage, which emit no events. */
-  restored(): void {
-    for (const session of this.#parts.runtime.run((replica) => replica.held())) {
-      this.#onChange(session);
-    }
+  restored(sessions: readonly SessionId[]): void {
+    for (const session of sessions) this.#onChange(session);
   }
 
   /** Ends all sessions that the user has started so far. Throws a MeshError for an invalid user. */
@@ -132,6 +130,8 @@ export class Users {
   /** The user's live sessions that are held here, the latest login first. */
   loginsOf(user: unknown): UserLogin[] {
     const name = this.#nameOf(user);
+    // The index hears of the loaded sessions when this input has ended.
+    this.#parts.runtime.run((replica) => replica.loadAll());
     return this.#parts.runtime.run((replica) => this.#revocations.loginsOf(replica, name));
   }
 

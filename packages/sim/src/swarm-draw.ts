@@ -88,7 +88,10 @@ const WILD_LIFE_MS_MIN: Millis = 86_400_000;
 
 /** What a seed draws. */
 export function drawOptions(seed: number): SwarmOptions {
-  return overridden(drawCourse(seed), drawScale(createPrng(seed * 4_096 + 4_037)));
+  const random = createPrng(seed * 4_096 + 4_037);
+  const drawn = overridden(drawCourse(seed), drawScale(random));
+  const isReadGradually = random.chance(0.7) && drawn.workload.accounts === 0;
+  return drawn.disks ? { ...drawn, disks: { ...drawn.disks, isReadGradually } } : drawn;
 }
 
 /** Workers that share a computer, and now and then a large difference, which may travel slowly. */

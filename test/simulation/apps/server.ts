@@ -107,7 +107,7 @@ export class Server {
       on: ignore,
     };
     this.mesh = mesh as unknown as Mesh;
-    this.#users.restored();
+    this.#users.restored(run.replica.held());
   }
 
   /** The replica emitted an event. Listeners get it after the input, as with `SystemRuntime`. */

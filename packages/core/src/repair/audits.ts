@@ -43,6 +43,8 @@ export type AuditResult =
     };
 
 export class Audits {
+  /** The node still reads its disk, so it has nothing to compare yet. */
+  isLoading = false;
   readonly #parts: RepairParts;
   readonly #context: Context;
   readonly #membership: Membership;
@@ -87,9 +89,9 @@ export class Audits {
     return this.#membership.stallMs > 0;
   }
 
-  /** Whether this node is fetching what its filled peers have. */
-  get isJoining(): boolean {
-    return this.#donorCount > 0;
+  /** Whether this node is fetching sessions, from its disk or from filled peers. */
+  get isIncomplete(): boolean {
+    return this.isLoading || this.#donorCount > 0;
   }
 
   /** How much of a join has arrived, from 0 to 1; undefined unless one is running. */
@@ -152,9 +154,9 @@ export class Audits {
   /** No round starts until the result of the last one has been taken. */
   startNext(): void {
     const isResultDue = (): boolean => this.#results.some(({ kind }) => kind === "finished");
-    if (isResultDue()) return;
+    if (this.isLoading || isResultDue()) return;
     this.#reviewJoin();
-    const { isJoining } = this;
+    const isJoining = this.#donorCount > 0;
     for (const [peer, thorough] of this.#due) {
       if (this.#rounds.size >= (isJoining ? DONORS_MAX : 1) || isResultDue()) return;
       if (this.#rounds.has(peer) || (isJoining && !this.#isDonor(peer))) continue;
@@ -181,7 +183,7 @@ export class Audits {
   // Messages
 
   onAudit(peer: NodeId, message: AuditMessage): void {
-    if (this.isJoining) this.#deferred.set(peer, { message, atMs: this.#context.elapsedMs() });
+    if (this.isIncomplete) this.#deferred.set(peer, { message, atMs: this.#context.elapsedMs() });
     else if (this.#responder.onAudit(peer, message)) this.#foundEqual(peer);
   }
 

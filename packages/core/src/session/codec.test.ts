@@ -8,6 +8,7 @@ import {
   encodeAppended,
   encodeDocument,
   inspectUpdate,
+  PackedDocument,
   parseUpdate,
   rootName,
   type StoredEntry,
@@ -300,4 +301,16 @@ describe("inspectUpdate", () => {
     expect(document.read().value).toEqual(expected);
     expect(SessionDocument.hydrate(document.encode()).read().value).toEqual(expected);
   });
+});
+
+test("a packed first commit becomes the same document as its decoded entries", () => {
+  const entries = fc.array(fc.tuple(fc.string(), fc.nat(), payload), { minLength: 1, size: "+1" });
+  const writers = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) as fc.Arbitrary<WriterId>;
+  const property = fc.property(writers, entries, (writer, raws) => {
+    const packed = new PackedDocument();
+    packed.append(encodeAppended({ writer, clock: 0, entries: raws }), true);
+    const stored = raws.map((raw, clock) => ({ writer, clock, raw }));
+    expect(packed.toUpdate()).toEqual(encodeDocument(stored, [writer, raws.length]));
+  });
+  fc.assert(property);
 });

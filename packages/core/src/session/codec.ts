@@ -335,6 +335,27 @@ export function encodeDocument(
   return encodeRanges(rangesOf(entries, stateVector));
 }
 
+/**
+ * The document of a session that has only its first commit, which was validated; undefined for any
+ * other update. The entries are the same bytes in both formats, so none is decoded (bench: scale).
+ */
+function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefined {
+  const clockAt = afterVarint(commit, 2);
+  const isOneItem = commit[0] === 1 && commit[1] === 1;
+  if (!isOneItem || commit[clockAt] !== 0 || commit[clockAt + 1] !== CONTENT_ANY) return undefined;
+  const nameAt = afterVarint(commit, clockAt + 2);
+  const countAt = afterVarint(commit, nameAt) + varintAt(commit, nameAt);
+  const entriesAt = afterVarint(commit, countAt);
+  const length = varintAt(commit, countAt);
+  const writer = varintAt(commit, 2) as WriterId;
+  const out = output.reset();
+  const range = { writer, fromInclusive: 0, toExclusive: length, entries: [] };
+  writeColumns(out, [range], [[{ clock: 0, isKept: true, length }]]);
+  // One writer with one item, from clock 0 on.
+  out.uint(1).uint(1).uint(0);
+  return out.raw(commit, entriesAt, commit.length - entriesAt).copy();
+}
+
 /** One of several updates that make up a document. */
 export interface DocumentPart {
   readonly update: Uint8Array;
@@ -849,6 +870,13 @@ export class PackedDocument {
     const bytes = new Uint8Array(capacity);
     copy(this.#bytes, 0, bytes, 0, this.length);
     this.#bytes = bytes;
+  }
+
+  /** The document in format 2, if that takes no merging. */
+  toUpdate(): Uint8Array | undefined {
+    if (this.deltaCount + Number(this.#hasBase) !== 1) return undefined;
+    const { base, deltas } = this.unpack();
+    return base ?? documentOfFirstCommit(deltas[0] as Uint8Array);
   }
 
   unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {

@@ -660,8 +660,7 @@ export class Session extends SessionDocument {
 
   /** A whole copy. Opens the document if it has deltas to fold. */
   toState(): StateItem {
-    const base = this.packed?.deltaCount === 0 ? this.packed.unpack().base : undefined;
-    const update = base ?? this.open().encode();
+    const update = this.packed?.toUpdate() ?? this.open().encode();
     const { id, envelope, hlcMax } = this;
     return { kind: "state", session: id, envelope, hlcMax, update };
   }

@@ -27,7 +27,12 @@ import {
   TABLES,
   writerProgram,
 } from "./lmdb-writer.js";
-import type { OpenStorage, SessionStorage, StoredContent } from "./session-storage.js";
+import type {
+  OpenStorage,
+  SessionStorage,
+  SortedRecords,
+  StoredContent,
+} from "./session-storage.js";
 
 /** Where sessions are stored. */
 export interface LmdbStorageOptions {
@@ -213,6 +218,21 @@ class LmdbDirectory implements OpenStorage {
     // At some damaged pages LMDB ends without a word.
     if (leftCount > 0) throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place });
   }
+
+  readonly sorted: SortedRecords = {
+    count: () => (this.#sessions.getStats() as { entryCount: number }).entryCount,
+    from: (start, limit) => {
+      const records = Array.from(this.#sessions.getRange({ start, limit }), ({ key, value }) => ({
+        session: key as SessionId,
+        bytes: value,
+      }));
+      if (records.length === limit) return records;
+      // At some damaged pages LMDB ends without a word.
+      const [last = ""] = this.#sessions.getKeys({ reverse: true, limit: 1 });
+      if (last < start || last === records.at(-1)?.session) return records;
+      throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place });
+    },
+  };
 
   write(batch: StorageBatch): Promise<void> {
     const packed = packBatch(batch);

@@ -31,6 +31,8 @@ export interface OpenStorage {
   setManifest(manifest: Uint8Array): Promise<void>;
   /** All that is stored, in any order; nothing is written meanwhile. */
   records(): Iterable<StoredRecord>;
+  /** With this, a node with many records serves while it reads them. */
+  readonly sorted?: SortedRecords;
   /**
    * Resolves when all of the batch is durable. Rejects where it is not, or not all of it; the caller
    * writes it again. One batch at a time.
@@ -38,4 +40,11 @@ export interface OpenStorage {
   write(batch: StorageBatch): Promise<void>;
   /** Lets go of it, after what is being written. */
   close(): Promise<void>;
+}
+
+/** The records of a place in the order of their names, also while batches are written. */
+export interface SortedRecords {
+  count(): number;
+  /** The next records from a name on. Fewer than `countMax` means that there are no more. */
+  from(nameInclusive: string, countMax: number): readonly StoredRecord[];
 }

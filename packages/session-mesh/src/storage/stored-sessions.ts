@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type {
   Millis,
   Replica,
+  Restored,
   StorageBatch,
   StoredOutcome,
   StoredRecord,
@@ -17,6 +18,9 @@ import { logLine } from "../log-lines.js";
 
 /** How long closing waits for a disk that writes nothing. */
 const STALL_DEADLINE_MS: Millis = 5_000;
+
+/** So many records take a quarter of a second, and are read before the start. */
+const READ_AT_ONCE_MAX = 10_000;
 
 /** What storing needs of its mesh. */
 export interface StoredSessionsParts {
@@ -65,6 +69,7 @@ export class StoredSessions {
   #open: OpenStorage | undefined;
   #failure: string | undefined;
   #needsManifest = false;
+  #isGradual = false;
   #writtenAtMs: Millis = 0;
 
   constructor(parts: StoredSessionsParts) {
@@ -141,20 +146,42 @@ export class StoredSessions {
       // Read first: an error inside the replica would stop the node.
       const records = [...open.records()];
       this.#open = open;
-      this.#parts.runtime.feed((replica) => this.restore(replica, records));
+      this.#parts.runtime.feed((replica) => this.#report(replica.restore(records)));
     } catch (error) {
       await this.#release(open);
       throw error;
     }
   }
 
-  /** Gives a replica back what was stored. */
-  restore(
-    replica: Replica,
-    records: Iterable<StoredRecord> | undefined = this.#open?.records(),
-  ): void {
-    if (!records) return;
-    const { damaged, newer } = replica.restore(records);
+  /** Gives a replica that is about to start what was stored, or lets it read a large disk itself. */
+  restore(replica: Replica): void {
+    const open = this.#open;
+    if (!open) return;
+    this.#isGradual = (open.sorted?.count() ?? 0) > READ_AT_ONCE_MAX;
+    if (this.#isGradual) replica.restoreGradually();
+    else this.#report(replica.restore(open.records()));
+  }
+
+  /** Whether the replica reads the records while it serves. */
+  get isGradual(): boolean {
+    return this.#isGradual;
+  }
+
+  read(fromInclusive: string, countMax: number): readonly StoredRecord[] | undefined {
+    try {
+      return this.#open?.sorted?.from(fromInclusive, countMax);
+    } catch {
+      // The replica counts it as damage, which is reported when it has read the rest.
+      return undefined;
+    }
+  }
+
+  /** The replica has read all records. */
+  restored(counts: Restored): void {
+    if (this.#isGradual) this.#report(counts);
+  }
+
+  #report({ damaged, newer }: Restored): void {
     const left = [
       ...(damaged > 0 ? [`${damaged} damaged`] : []),
       ...(newer > 0 ? [`${newer} of a later version`] : []),

@@ -55,6 +55,8 @@ export class Accounts {
     this.#ledger = parts.ledger;
     const { cluster } = parts;
     cluster.onRestore((run) => {
+      // Listing would read all of it at once. Such a disk is drawn only without accounts.
+      if (run.isReadingGradually) return;
       for (const session of run.replica.held()) this.#heard(run, session);
     });
     cluster.onEvent((run, event) => {

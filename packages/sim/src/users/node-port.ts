@@ -60,6 +60,8 @@ export interface NodePort {
   readonly replica: ReplicaPort;
   /** Its disk, if it has one. Disks are compared by identity. */
   readonly disk: object | undefined;
+  /** It reads its disk while it serves. */
+  readonly isReadingGradually?: boolean;
   readonly isAlive: boolean;
   readonly isPaused: boolean;
   readonly isDraining: boolean;

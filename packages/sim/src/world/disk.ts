@@ -13,6 +13,8 @@ export interface DiskOptions {
   readonly jitterMs: Millis;
   /** How likely a batch fails, half applied. */
   readonly failureRate: number;
+  /** A node reads it while it serves, as it does a large one. */
+  readonly isReadGradually?: boolean;
 }
 
 /** What was on a disk at some time. */

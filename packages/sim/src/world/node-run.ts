@@ -19,6 +19,7 @@ import {
   type ReplicaConfig,
   type Runtime,
   type StorageBatch,
+  type StoredRecord,
   type Ticket,
   type Timer,
 } from "@session-mesh/core";
@@ -79,6 +80,7 @@ export class NodeRun implements Endpoint, Runtime {
   isDraining = false;
   /** Runs the exclusive commands that this node decides. */
   onDecide: ((id: number, command: Uint8Array) => void) | undefined;
+  readonly isReadingGradually: boolean;
 
   constructor(config: ReplicaConfig, port: NodeRunPort) {
     this.node = config.node;
@@ -86,6 +88,8 @@ export class NodeRun implements Endpoint, Runtime {
     this.random = port.random;
     this.#port = port;
     this.replica = new (port.dialect?.Replica ?? Replica)(config, this);
+    const isGradual = port.disk?.options.isReadGradually === true && port.disk.recordCount > 0;
+    this.isReadingGradually = isGradual && this.replica instanceof Replica;
   }
 
   get machine(): string {
@@ -130,7 +134,11 @@ export class NodeRun implements Endpoint, Runtime {
     this.#startedAtMs = this.elapsedMs();
     this.#port.network.listen(this.config.address, this);
     const { disk } = this.#port;
-    if (disk) this.input((replica) => replica.restore(disk.records()));
+    if (this.isReadingGradually) {
+      this.input((replica) => replica.restoreGradually());
+    } else if (disk) {
+      this.input((replica) => replica.restore(disk.records()));
+    }
     this.input((replica) => replica.start());
   }
 
@@ -280,6 +288,11 @@ export class NodeRun implements Endpoint, Runtime {
         }),
       );
     });
+  }
+
+  readStored(fromInclusive: string, countMax: number): StoredRecord[] {
+    const records = this.#port.disk?.records() ?? [];
+    return records.filter(({ session }) => session >= fromInclusive).slice(0, countMax);
   }
 
   emit(event: EventBody): void {

@@ -1,0 +1,171 @@
+/**
+ * A restart at peak: two nodes with many sessions and users on both. One comes back empty, then with
+ * an old disk, and then a tenth of the sessions expires. Every node is a process of its own.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { freePort } from "../kit/ports.js";
+import { atMost, atMostTimes, informative, type Result } from "./result.js";
+import type { Order, Settings, Watched } from "./scale-node.js";
+
+export interface Scale {
+  readonly sessions: number;
+  /** In a second, on the node that returns. The node that stays gets a fifth of them. */
+  readonly visits: number;
+}
+
+export const DEFAULT_SCALE: Scale = { sessions: 100_000, visits: 2_000 };
+
+const OLD_DISK_SESSIONS = 2_000;
+
+/** The default would only make the third row a minute longer. */
+const CLOCK_MARGIN_MS = 10_000;
+
+/** The time that is allowed for creating one session that is to expire. */
+const CREATION_MS = 0.5;
+
+const POLL_MS = 100;
+const GIVE_UP_MS = 600_000;
+
+class Node {
+  readonly #child: ChildProcess;
+
+  private constructor(child: ChildProcess) {
+    this.#child = child;
+  }
+
+  static async start(settings: Omit<Settings, "clockMarginMs">): Promise<Node> {
+    const script = fileURLToPath(new URL("./scale-node.ts", import.meta.url));
+    const all: Settings = { ...settings, clockMarginMs: CLOCK_MARGIN_MS };
+    const node = new Node(fork(script, [JSON.stringify(all)]));
+    await node.#answer();
+    return node;
+  }
+
+  ask(order: Order): Promise<Watched> {
+    this.#child.send(order);
+    return this.#answer();
+  }
+
+  async until(isMet: (watched: Watched) => boolean): Promise<Watched> {
+    for (const untilMs = Date.now() + GIVE_UP_MS; Date.now() < untilMs; await delay(POLL_MS)) {
+      const watched = await this.ask({ kind: "look" });
+      if (isMet(watched)) return watched;
+    }
+    throw new Error(`a node did not get there within ${GIVE_UP_MS / 1_000} s`);
+  }
+
+  async stop(): Promise<void> {
+    if (!this.#child.connected) return;
+    const exited = once(this.#child, "exit");
+    this.#child.disconnect();
+    await exited;
+  }
+
+  #answer(): Promise<Watched> {
+    return new Promise((resolve, reject) => {
+      const ended = (): void => reject(new Error("a node has ended"));
+      this.#child.once("exit", ended).once("message", (watched) => {
+        this.#child.off("exit", ended);
+        resolve(watched as Watched);
+      });
+    });
+  }
+}
+
+/** All figures of this file. */
+export async function scaleBench({ sessions: count, visits }: Scale): Promise<Result[]> {
+  const directory = await mkdtemp(join(tmpdir(), "session-mesh-bench-"));
+  const [port, otherPort] = [await freePort(), await freePort()];
+  const nodes: Node[] = [];
+  const start = async (settings: Partial<Settings>): Promise<Node> => {
+    const returning = { port: otherPort, seeds: [`127.0.0.1:${port}`], count };
+    nodes.push(await Node.start({ ...returning, ...settings }));
+    return nodes.at(-1) as Node;
+  };
+  try {
+    const stays = await start({ port, seeds: [] });
+    const oldCount = Math.min(OLD_DISK_SESSIONS, count);
+    await stays.ask({ kind: "create", from: 0, to: oldCount });
+    const first = await start({ dataDir: join(directory, "old") });
+    await first.until(({ held }) => held >= oldCount);
+    await first.stop();
+    await stays.ask({ kind: "create", from: oldCount, to: count });
+    await stays.ask({ kind: "visit", perSecond: visits / 5 });
+
+    const results: Result[] = [];
+    for (const [row, dataDir] of [
+      ["with an old disk", join(directory, "old")],
+      ["empty", undefined],
+    ] as const) {
+      console.warn(`  a node returns ${row} …`);
+      await nodes.at(-1)?.stop();
+      await stays.ask({ kind: "watch" });
+      const returns = await start({ visitsPerSecond: visits, ...(dataDir && { dataDir }) });
+      results.push(...(await comeBack(`a node returns ${row}`, stays, returns, count)));
+    }
+    console.warn("  sessions expire …");
+    return [...results, ...(await expire(stays, nodes.at(-1) as Node, count))];
+  } finally {
+    for (const node of nodes) await node.stop();
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+async function comeBack(row: string, stays: Node, returns: Node, count: number): Promise<Result[]> {
+  const joined = await returns.until(({ isReady, held }) => isReady && held >= count);
+  const stayed = await stays.ask({ kind: "look" });
+  const atRest = await returns.ask({ kind: "rest" });
+  return [
+    limit(`${row}: complete after`, "s", joined.watchedMs / 1_000, 40),
+    ...figuresOf(row, stayed, joined),
+    atMostTimes(1.5, {
+      name: `${row}: resident memory while it joins`,
+      unit: "MB",
+      ours: joined.residentBytesMax / 1e6,
+      peer: { name: "at rest", value: atRest.residentBytes / 1e6 },
+    }),
+  ];
+}
+
+async function expire(stays: Node, other: Node, count: number): Promise<Result[]> {
+  const added = Math.ceil(count / 10);
+  const endAtMs = Date.now() + 2_000 + added * CREATION_MS;
+  await stays.ask({ kind: "create", from: count, to: count + added, endAtMs });
+  await other.until(({ held }) => held >= count + added || Date.now() > endAtMs);
+  const droppableAtMs = Math.max(Date.now(), endAtMs + CLOCK_MARGIN_MS);
+  await delay(droppableAtMs - Date.now());
+  for (const node of [stays, other]) await node.ask({ kind: "watch" });
+  for (const node of [stays, other]) await node.until(({ held }) => held <= count);
+  const [stayed, joined] = [await stays.ask({ kind: "look" }), await other.ask({ kind: "look" })];
+  const row = `${added.toLocaleString("en")} sessions expire`;
+  const goneS = (Date.now() - droppableAtMs) / 1_000;
+  return [limit(`${row}: gone after`, "s", goneS, 30), ...figuresOf(row, stayed, joined)];
+}
+
+function figuresOf(row: string, stayed: Watched, other: Watched): Result[] {
+  const lost = stayed.lost + other.lost;
+  const visits = { name: "visits", value: stayed.visits + other.visits };
+  const name = `${row}: visits without their session`;
+  return [
+    { ...informative({ name, unit: "", ours: lost, peer: visits }), target: "0", met: lost === 0 },
+    limit(`${row}: longest pause, node that stays`, "ms", stayed.pauseMs, 100),
+    limit(`${row}: longest pause, other node`, "ms", other.pauseMs, 100),
+    limit(`${row}: p99, node that stays`, "ms", stayed.p99Ms, 50),
+    informative({
+      name: `${row}: processor time, other node`,
+      unit: "s",
+      ours: other.cpuMs / 1_000,
+      peer: { name: "node that stays", value: stayed.cpuMs / 1_000 },
+    }),
+  ];
+}
+
+function limit(name: string, unit: string, ours: number, value: number): Result {
+  return atMost({ name, unit, ours, peer: { name: "limit", value } });
+}
