@@ -35,6 +35,8 @@ const ADVICE: Readonly<Record<Override["kind"], string>> = {
   "mesh-manager":
     "has a MeshManager of its own. Remove it, or give it the same keyFile and passwordFile.",
   cluster: "has a <Cluster>. Remove it: the sidecars replicate the sessions now.",
+  "single-sign-on":
+    "has Tomcat's SingleSignOn valve. Set its className to sessionmesh.tomcat.MeshSingleSignOn.",
   unreadable: "cannot be read. Check that it has no <Manager> of its own.",
 };
 

@@ -60,7 +60,7 @@ test("own Managers and Clusters are found wherever Tomcat reads them, but not in
   const own = "<Context><Manager/></Context>";
   const base = tomcatWith({
     "conf/server.xml":
-      '<Server><Service><Engine name="E"><Cluster><Manager/></Cluster><Host name="h" appBase="apps"/></Engine></Service></Server>',
+      '<Server><Service><Engine name="E"><Cluster><Manager/></Cluster><Host name="h" appBase="apps"><Valve className="org.apache.catalina.authenticator.SingleSignOn"/></Host></Engine></Service></Server>',
     "conf/E/h/admin.xml": own,
     "conf/E/h/quiet.xml": "<Context><!-- <Manager/> --></Context>",
     "apps/blog/META-INF/context.xml": `<Context>${LINE}</Context>`,
@@ -70,6 +70,7 @@ test("own Managers and Clusters are found wherever Tomcat reads them, but not in
   });
   expect(findOverrides(base).map(({ kind, file }) => `${kind} ${relative(base, file)}`)).toEqual([
     "cluster conf/server.xml",
+    "single-sign-on conf/server.xml",
     "manager conf/E/h/admin.xml",
     "mesh-manager apps/blog/META-INF/context.xml",
     "manager apps/shop.war",
