@@ -291,4 +291,12 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     expect(await filesOf(two, "/etc/session-mesh*")).toBe(before);
     expect(await two.run("ls /var/lib/session-mesh/data")).not.toBe("");
   });
+
+  test("where systemd runs, an upgrade stops the service first and starts it again", async () => {
+    await pretendSystemd(one);
+    await one.run("touch /run/started; dpkg -i session-mesh_*.deb");
+    expect(one.read("/run/calls")).toBe(
+      "stop session-mesh.service\ndaemon-reload\nstart session-mesh.service\n",
+    );
+  });
 });
