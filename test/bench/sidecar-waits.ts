@@ -9,7 +9,7 @@ import { AS_USED } from "./first-keys.bench.js";
 import { atMost, type Result } from "./result.js";
 
 const WAIT_MS_MAX = 50;
-/** The default bounds. */
+/** Larger than what apps bring. */
 const KEYS = 100_000;
 const TRANSACTION = 20_000;
 const FIELDS = 2_048;
@@ -17,7 +17,11 @@ const HASH_FIELDS = 65_536;
 const VALUE_BYTES = 8_000_000;
 
 export async function sidecarWaits(program = BUILT, only = /./): Promise<Result[]> {
-  const config = { ...AS_USED, memcached: { listen: "127.0.0.1:0" } };
+  const config = {
+    ...AS_USED,
+    keys: { localKeys: ["lock:*"] },
+    memcached: { listen: "127.0.0.1:0" },
+  };
   const sidecars = await startSidecars(2, config, program);
   const [{ address, memcachedPort }] = sidecars as [Sidecar];
   const clients = await Promise.all(sidecars.map((each) => RespConnection.open(each.address)));

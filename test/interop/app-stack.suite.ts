@@ -32,8 +32,8 @@ export interface Stack {
   readonly lateWrite: LateWrite;
 }
 
-/** `later`: the one that wrote later, whole. `both`: what both set. */
-export type Overlap = "later" | "both";
+/** `later`: the one that wrote later, whole. `both`: what both set, merged or behind a lock. */
+export type Overlap = "later" | "both" | "both, one after the other";
 
 /** Long enough for a request through two processes on a machine that is busy with other tests. */
 const TEST_DEADLINE_MS = 60_000;
@@ -45,7 +45,7 @@ const IDLE_CAP_SECONDS = 30 * 86_400;
 const GONE = -2;
 
 /** `back`: the session is there again, as with any store of whole sessions. `refused`: it stays gone. */
-export type LateWrite = "back" | "refused";
+export type LateWrite = "back" | "refused" | "the log-out waits for its lock";
 
 /** Runs `stacks` against all of `targets`. */
 export function stackSuite(stacks: readonly Stack[], targets: readonly Target[] = TARGETS): void {
@@ -125,14 +125,16 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
       await browser.get(`${at(0)}/login?user=ada`);
       const [first, second] = [await startGate(), await startGate()];
       const one = browser.get(`${at(0)}/set?key=one&value=1&gate=${first.url}`);
+      await first.arrived(1);
       const two = browser.get(`${at(1)}/set?key=two&value=2&gate=${second.url}`);
-      await Promise.all([first.arrived(1), second.arrived(1)]);
+      if (stack.overlap !== "both, one after the other") await second.arrived(1);
       first.open();
       expect((await one).text).toBe("set");
+      await second.arrived(1);
       second.open();
       expect((await two).text).toBe("set");
       await Promise.all([first.close(), second.close()]);
-      const left = stack.overlap === "both" ? { one: "1", two: "2" } : { two: "2" };
+      const left = stack.overlap === "later" ? { two: "2" } : { one: "1", two: "2" };
       for (const index of [0, 1])
         expect(await show(browser, index)).toEqual({ user: "ada", ...left });
     });
@@ -144,9 +146,11 @@ function oneStack(stack: Stack, machinesOf: () => Machines): void {
       const gate = await startGate();
       const late = browser.get(`${at(0)}/set?key=late&value=1&gate=${gate.url}`);
       await gate.arrived(1);
-      expect((await browser.get(`${at(1)}/logout`)).text).toBe("bye");
+      const loggedOut = browser.get(`${at(1)}/logout`);
+      if (stack.lateWrite !== "the log-out waits for its lock") await loggedOut;
       gate.open();
       await late;
+      expect((await loggedOut).text).toBe("bye");
       await gate.close();
       for (const [name, value] of cookies) browser.cookies.set(name, value);
       const left = stack.lateWrite === "back" ? { user: "ada", late: "1" } : {};

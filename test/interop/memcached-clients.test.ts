@@ -49,6 +49,10 @@ describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
   for (const settings of [[], [unlocked], [strict], [unlocked, strict], [text, strict]]) {
     suite({
       name: settings.join(", ") || "with locks",
+      ...(!settings.includes(unlocked) && {
+        overlap: "both, one after the other",
+        lateWrite: "the log-out waits for its lock",
+      }),
       idleSeconds: 1440,
       memcachedKey: (id) => `whole.${id}`,
       // The recipe's merge rule does not match this prefix.
@@ -60,7 +64,7 @@ describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
     idleSeconds: 1440,
     overlap: "both",
     memcachedKey: (id) => `memc.sess.key.${id}`,
-    start,
+    start: (machine) => start(machine, unlocked),
   });
 
   test("a request holds the session's lock on both machines until it ends", async () => {

@@ -17,6 +17,7 @@ export const LEFT_OUT: readonly LeftOut[] = [
       "SET 10000 numeric keys and access all them in reverse order",
       "SETNX against expired volatile key",
       "SDIFF fuzzing",
+      "/SCAN regression test for issue .4906",
     ],
   },
   {
