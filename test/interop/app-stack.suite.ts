@@ -44,7 +44,7 @@ const IDLE_CAP_SECONDS = 30 * 86_400;
 /** The TTL of a key that does not exist. */
 const GONE = -2;
 
-/** `back`: the session is there again, as with any store of whole sessions. `refused`: it stays gone. */
+/** `back`: the session is there again, as with any store of whole sessions. Otherwise it stays gone. */
 export type LateWrite = "back" | "refused" | "the log-out waits for its lock";
 
 /** Runs `stacks` against all of `targets`. */

@@ -53,11 +53,12 @@ export const LEFT_OUT: readonly LeftOut[] = [
     tests: ["/SWAPDB .*touch.*"],
   },
   {
-    why: "scripts that call commands of lists, streams and clusters, which are unknown here",
+    why: "scripts that call SORT, or commands of lists, streams and clusters, which are unknown here",
     tests: [
       "/EVAL - Scripts can't run b.* command",
       "/Call Redis command with many args from Lua.*",
       "CLUSTER RESET can not be invoke from within a script",
+      "/SORT .* scripting.*",
       "/EVAL - redis.call variant raises a Lua error on Redis cmd error.*",
       "Script check unpack with massive arguments",
     ],
