@@ -33,6 +33,10 @@ export class CatchUp {
   #epoch = 0;
   /** The cluster went on without this node, and it has not compared with any peer since. */
   #wasAway: boolean;
+  /** At the last tick no reason applied, and none has come up since. */
+  #isSettled = false;
+  /** A stall was noticed, and no tick has come since. */
+  #isInStall = false;
   /** A read had to ask since the last tick. */
   #wasAsked = false;
   /** Missed sessions arrived since the last tick. */
@@ -48,7 +52,10 @@ export class CatchUp {
 
   /** Whether any session here may lack changes for one of the reasons above. */
   get isBehind(): boolean {
+    // Every read asks this (the read row of the store benchmark).
+    if (this.#isSettled && !this.#hasStalled) return false;
     this.#noteStall();
+    if (this.#isInStall) return true;
     const { roster } = this.#membership;
     if (this.#ahead.size > 0 && this.#trustedAhead().length > 0) return true;
     if (this.#isReturning) return this.#membership.mayHavePeers;
@@ -67,7 +74,7 @@ export class CatchUp {
   /** Whether a question has a chance of an answer. */
   get canAsk(): boolean {
     const membership = this.#membership;
-    if (membership.callersLeftMs > 0) return true;
+    if (this.#isInStall || membership.callersLeftMs > 0) return true;
     return membership.roster.linked().some((peer) => membership.isAnswering(peer));
   }
 
@@ -134,6 +141,8 @@ export class CatchUp {
     if (this.#wasAsked && !this.#hasProgressed) this.#requestAudits();
     this.#hasProgressed = false;
     if (!this.isBehind) this.#current.clear();
+    this.#isInStall = false;
+    this.#isSettled = this.#ahead.size === 0 && !this.#wasAway && !this.#isStarting;
   }
 
   #requestAudits(): void {
@@ -168,7 +177,9 @@ export class CatchUp {
   }
 
   #noteStall(): void {
-    if (this.#hasStalled && this.#membership.roster.linked().length > 0) this.#goAway();
+    if (this.#isInStall || !this.#hasStalled) return;
+    this.#isInStall = this.#membership.roster.linked().length > 0;
+    if (this.#isInStall) this.#goAway();
   }
 
   #goAway(): void {
@@ -178,6 +189,7 @@ export class CatchUp {
   }
 
   #fallBehind(peers: readonly NodeId[]): void {
+    this.#isSettled = false;
     this.#current.clear();
     // No audit with a peer that has other digests is ever complete.
     for (const peer of peers) if (this.#membership.isComparable(peer)) this.#ahead.set(peer, false);

@@ -4,6 +4,7 @@
  */
 import { JOIN_GRACE_MS } from "./config.js";
 import type { Context, Ticket } from "./context.js";
+import { assert } from "./errors.js";
 import type { Millis, NodeId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { AuditResult, Audits } from "./repair/audits.js";
@@ -155,6 +156,7 @@ export class Drain {
       this.#membership.startDraining();
       this.#context.emit({ type: "drain-started" });
     }
+    assert(this.#membership.roster.self.draining, "a node drains without telling its peers");
     this.#tickets.add(ticket);
     this.#context.schedule({ kind: "drain-deadline", ticket }, deadlineMs);
     this.review();
@@ -212,6 +214,7 @@ export class Drain {
   }
 
   #finish(ticket: Ticket): void {
+    assert(this.#tickets.has(ticket), "a drain ends twice");
     this.#tickets.delete(ticket);
     const staying = this.#stayingMembers();
     const peers = staying.length;

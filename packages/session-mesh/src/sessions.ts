@@ -218,7 +218,10 @@ export class Sessions {
    * can ask the peers.
    */
   open<Value extends object = SessionValue>(id: string): LoadResult<Value> {
-    return withHandle(open(this.#context, id).reading);
+    if (!isRawId(id)) return { status: "absent" };
+    const name = this.nameOf(id);
+    const opened = this.#runtime.run((replica) => replica.open(name, NOT_SEEN));
+    return withHandle(admit(this.#context, id, name, opened));
   }
 
   /**

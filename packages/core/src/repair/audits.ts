@@ -10,6 +10,7 @@
  * - It answers no audit meanwhile. Filled nodes always answer, so no two nodes wait for each other.
  */
 import type { Context } from "../context.js";
+import { assert } from "../errors.js";
 import { type Millis, type NodeId, PARTITION_COUNT } from "../ids.js";
 import type { Membership } from "../membership.js";
 import type {
@@ -174,7 +175,9 @@ export class Audits {
   #start(peer: NodeId, thorough: boolean): void {
     const round = new Round(this.#parts, peer, { thorough });
     if (!thorough && !this.#membership.isComparable(peer)) return this.#end(round, "incomparable");
+    assert(!this.#rounds.has(peer), "a peer gets two rounds at once", peer);
     this.#rounds.set(peer, round);
+    assert(this.#rounds.size <= DONORS_MAX, "too many rounds run at once", this.#rounds.size);
     if (this.#isDonor(peer)) this.#sharing.set(round, false);
     round.begin(++this.#roundCount);
     this.#advance(round);

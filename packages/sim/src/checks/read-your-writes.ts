@@ -6,6 +6,7 @@ import { beyond, type Millis, type SessionId, type VersionVector } from "@sessio
 import { type Jar, pairsOf } from "../users/jar.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 import type { Excuses } from "./excuses.js";
+import { meshMs } from "./expiry.js";
 
 /** The outcomes of reads by users with earlier changes to wait for. */
 export interface TokenCounts {
@@ -64,10 +65,12 @@ export class ReadYourWritesChecker {
   write(
     jar: Jar,
     { run, session, held }: Pick<Visited, "run" | "session" | "held">,
-    read: VersionVector,
+    read: { readonly revisions: VersionVector; readonly expiresAtMs: Millis },
   ): void {
-    const missing = beyond(read, held);
+    const missing = beyond(read.revisions, held);
     if (missing.length === 0) return;
+    const hasExpired = meshMs(run) >= read.expiresAtMs;
+    if (this.#excuses.use("write: the copy that it read has expired since", hasExpired)) return;
     const isOwn = beyond(missing, jar.wrote).length < missing.length;
     const checker = isOwn ? "P5 monotonic writes" : "P5 writes follow reads";
     const detail = `${session}: a commit on top of ${held.join()} by who read ${missing.join()}`;

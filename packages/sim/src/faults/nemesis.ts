@@ -28,6 +28,8 @@ export const FAULTS: readonly Fault[] = [
 export interface NemesisOptions extends FaultBounds {
   /** How likely each fault is drawn, by its name; those not named never are. */
   readonly weights: Readonly<Record<string, number>>;
+  /** Draws just these faults, equally often, whatever the weights. */
+  readonly only?: readonly string[];
   /** The mean pause between two faults. */
   readonly pauseMs: Millis;
 }
@@ -60,9 +62,10 @@ export class Nemesis {
     this.#options = options;
     this.#random = simulator.fork();
     this.#field = this.#openField();
-    this.#bag = FAULTS.flatMap((fault) =>
-      Array.from({ length: options.weights[fault.name] ?? 0 }, () => fault),
-    );
+    const { only, weights } = options;
+    this.#bag = only
+      ? FAULTS.filter(({ name }) => only.includes(name))
+      : FAULTS.flatMap((fault) => Array.from({ length: weights[fault.name] ?? 0 }, () => fault));
   }
 
   start(): void {

@@ -88,7 +88,7 @@ export class Acts {
     for (const trace of traces) {
       if (trace.kind === "increment") record.incrementsTried += trace.by;
     }
-    if (visit) tokens.write(visit.jar, { ...visit, held: made.held }, visit.found.revisions);
+    if (visit) tokens.write(visit.jar, { ...visit, held: made.held }, visit.found);
     requests.settle(run, made, { record, traces }, () => done(made));
   }
 

@@ -296,7 +296,17 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   emit(event: EventBody): void {
+    // A request's ticket also covers its pulls, so its deadline would hide a long wait.
+    if (event.type === "token-waited") this.#checkTokenWait(event.waitedMs);
     this.#port.happened(this, event);
+  }
+
+  #checkTokenWait(waitedMs: Millis): void {
+    const runningMs = Math.min(waitedMs, this.elapsedMs() - this.#resumedAtMs);
+    const lateMs = runningMs - this.#deadlineMsMax("tokenDeadlineMs");
+    if (lateMs <= LATE_MS) return;
+    const detail = `${this.machine}: a wait for revisions ended ${Math.round(lateMs)} ms late`;
+    this.#port.simulator.fail("waits end", detail);
   }
 
   get #requestWaitMsMax(): Millis {
