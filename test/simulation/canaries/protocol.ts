@@ -275,7 +275,12 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     says: "a request waits four times as long as it may for what its user has seen",
     checkers: ["waits end"],
     seedsMax: 60,
-    override: { areDeadlinesFixed: true },
+    override: {
+      areDeadlinesFixed: true,
+      nodes: 3,
+      nemesis: { only: ["isolation"], pauseMs: 1_000, spellMsMax: 2_000 },
+      workload: { pauseMs: 200, roamRate: 1, acks: 0, tokensMax: 8 },
+    },
     edits: [
       {
         file: `${CORE}/reads.ts`,
