@@ -24,6 +24,10 @@ const RESERVE = 1 / 8;
 /** The budget of deleted sessions, as a share of `sessionsBytesMax`. */
 const DELETED_SHARE = 1 / 8;
 
+/** Each tick lets so many deleted sessions expire, and one more for each 4 KiB above the budget. */
+const RELEASES_PER_TICK = 250;
+const EXCESS_BYTES_PER_RELEASE = 4_096;
+
 /** A few milliseconds of searching for expired sessions. */
 const CHECKS_PER_CALL = 20_000;
 /** A full node spends about a twentieth of its time on that search, and pauses at least this long. */
@@ -108,8 +112,9 @@ export class Room {
     const { table } = this.#sessions;
     const nowMs = this.#sessions.nowMs();
     const picked: SessionId[] = [];
+    const pickedMax = RELEASES_PER_TICK + this.#deletedExcess / EXCESS_BYTES_PER_RELEASE;
     for (let i = 0, checks = 0; i < PARTITION_COUNT && checks < CHECKS_PER_CALL; i++) {
-      if (this.#deletedExcess <= 0) break;
+      if (this.#deletedExcess <= 0 || picked.length >= pickedMax) break;
       const partition = this.#nextDeletedPartition;
       this.#nextDeletedPartition = (partition + 1) % PARTITION_COUNT;
       const kept: Session[] = [];
