@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createMesh, DEFAULT_LIMITS, type Limits } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
-import { LOG_LINES } from "../packages/session-mesh/src/log-lines.js";
+import { LOG_LINES } from "../packages/session-mesh/src/messages/log-lines.js";
 import { startNode } from "./kit/index.js";
 import { startAdmin, ask } from "./admin/reader.js";
 import { sources } from "./tidy/sources.js";

@@ -4,9 +4,9 @@
  */
 import type { Mesh, MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { Discovery } from "../../packages/session-mesh/src/discovery.js";
-import { createNameLookup } from "../../packages/session-mesh/src/discovery-lookup.js";
-import { checkOptions } from "../../packages/session-mesh/src/options.js";
+import { Discovery } from "../../packages/session-mesh/src/transports/discovery.js";
+import { createNameLookup } from "../../packages/session-mesh/src/transports/discovery-lookup.js";
+import { checkOptions } from "../../packages/session-mesh/src/settings/options.js";
 import { createAuthority } from "../security/certificates.js";
 import {
   freePort,

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { TOMCATS } from "@session-mesh/tomcat";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { RawIds } from "../../packages/session-mesh/src/session-ids.js";
+import { RawIds } from "../../packages/session-mesh/src/sessions/session-ids.js";
 import { TcpLink } from "../kit/index.js";
 import { ask, COMPARED_MS, LinkedSidecars } from "../kit/linked-sidecars.js";
 import type { Sidecar } from "../kit/sidecars.js";

@@ -26,16 +26,16 @@ export {
   UnsupportedValueError,
   type VersionVector,
 } from "@session-mesh/core";
-export type { CounterHandle } from "./counter-handle.js";
-export { createMesh } from "./create-mesh.js";
-export type { DiscoveryOptions } from "./discovery.js";
-export { type Door, type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
-export { liveness, type ProbeHandler, readiness } from "./http-probes.js";
-export type { CloseOptions, Mesh } from "./mesh.js";
-export { MeshError, type MeshErrorCode } from "./mesh-error.js";
+export type { CounterHandle } from "./sessions/counter-handle.js";
+export { createMesh } from "./node/create-mesh.js";
+export type { DiscoveryOptions } from "./transports/discovery.js";
+export { type Door, type DrainOnSignalOptions, drainOnSignal } from "./deploy/drain-on-signal.js";
+export { liveness, type ProbeHandler, readiness } from "./deploy/http-probes.js";
+export type { CloseOptions, Mesh } from "./node/mesh.js";
+export { MeshError, type MeshErrorCode } from "./messages/mesh-error.js";
 export type { Problem, ProblemId } from "./observe/finding.js";
-export type { ListenOptions, MeshOptions } from "./options.js";
-export type { Readiness } from "./readiness.js";
+export type { ListenOptions, MeshOptions } from "./settings/options.js";
+export type { Readiness } from "./deploy/readiness.js";
 export type {
   AckResult,
   CommitOptions,
@@ -50,8 +50,8 @@ export type {
   Sessions,
   Staleness,
   UserSession,
-} from "./sessions.js";
-export type { DialTls, ListenTls } from "./tls-options.js";
+} from "./sessions/sessions.js";
+export type { DialTls, ListenTls } from "./settings/tls-options.js";
 export { createMemoryStorage } from "./storage/memory.js";
 export type { OpenStorage, SessionStorage } from "./storage/session-storage.js";
 export { createMemoryNetwork, type MemoryNetwork } from "./transports/memory.js";

@@ -31,14 +31,14 @@ export {
   type View,
   type WantedAcks,
 } from "@session-mesh/core";
-export { hostPort, parseAddress } from "./addresses.js";
-export { KeyedHash } from "./keyed-hash.js";
-export { logLine } from "./log-lines.js";
+export { hostPort, parseAddress } from "./settings/addresses.js";
+export { KeyedHash } from "./sessions/keyed-hash.js";
+export { logLine } from "./messages/log-lines.js";
 export { packagedPage } from "./observe/page-files.js";
 export { VERSION } from "./observe/version.js";
 export { beginLine, type Finding, finding } from "./observe/finding.js";
-export { RecentMap } from "./recent-map.js";
-export type { SessionRecords } from "./session-records.js";
+export { RecentMap } from "./sessions/recent-map.js";
+export type { SessionRecords } from "./sessions/session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";
 export { quantityOf, withoutUnit } from "./settings/units.js";
 export { checkPaths, type PathCheck } from "./transports/path-check.js";

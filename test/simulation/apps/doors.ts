@@ -9,7 +9,7 @@ import { Keyspace } from "../../../apps/sidecar/src/keyspace/keyspace.js";
 import { type Client, clientOf } from "../../../apps/sidecar/src/keyspace/model/client.suite.js";
 import { meshSession } from "../../../packages/session-mesh/src/adapters/fetch.js";
 import { MeshStore } from "../../../packages/session-mesh/src/express-session/mesh-store.js";
-import type { Mesh } from "../../../packages/session-mesh/src/mesh.js";
+import type { Mesh } from "../../../packages/session-mesh/src/node/mesh.js";
 
 /** A request with what the browser sends. */
 export interface SentRequest extends AppRequest {

@@ -1,16 +1,20 @@
 /** The library's sessions, records and users on a simulated node, connected as `Mesh` does it. */
 import type { EventBody, Outcome, Replica, Ticket } from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
-import type { Mesh } from "../../../packages/session-mesh/src/mesh.js";
-import { rawIdHasher, RawIds, rawIdKeys } from "../../../packages/session-mesh/src/session-ids.js";
-import { SessionRecords } from "../../../packages/session-mesh/src/session-records.js";
-import { Sessions } from "../../../packages/session-mesh/src/sessions.js";
+import type { Mesh } from "../../../packages/session-mesh/src/node/mesh.js";
+import {
+  rawIdHasher,
+  RawIds,
+  rawIdKeys,
+} from "../../../packages/session-mesh/src/sessions/session-ids.js";
+import { SessionRecords } from "../../../packages/session-mesh/src/sessions/session-records.js";
+import { Sessions } from "../../../packages/session-mesh/src/sessions/sessions.js";
 import {
   type RuntimeOutputs,
   SystemRuntime,
   type Waiting,
-} from "../../../packages/session-mesh/src/system-runtime.js";
-import { Users } from "../../../packages/session-mesh/src/users.js";
+} from "../../../packages/session-mesh/src/node/system-runtime.js";
+import { Users } from "../../../packages/session-mesh/src/sessions/users.js";
 import type { VirtualProcesses } from "./virtual-process.js";
 
 const ID_KEY = new Uint8Array(32).fill(7);

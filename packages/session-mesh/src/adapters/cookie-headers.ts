@@ -6,7 +6,7 @@
  * do.
  */
 import { sign, unsign } from "cookie-signature";
-import { RecentMap } from "../recent-map.js";
+import { RecentMap } from "../sessions/recent-map.js";
 import { isTokenName, TOKEN_COOKIES_MAX } from "./version-tokens.js";
 
 /** Further tokens are not read: the client then counts as having seen more than its tokens tell. */

@@ -6,8 +6,8 @@
  */
 import type { Millis } from "@session-mesh/core";
 import { parseSetCookie } from "cookie";
-import { errorText } from "../mesh-error.js";
-import { RecentMap } from "../recent-map.js";
+import { errorText } from "../messages/mesh-error.js";
+import { RecentMap } from "../sessions/recent-map.js";
 import { type RequestCookies, requestCookies } from "./cookie-headers.js";
 import { Session } from "./request-session.js";
 import type { SessionAdapter, SessionFailure } from "./session-adapter.js";

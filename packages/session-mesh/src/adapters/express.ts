@@ -8,11 +8,11 @@
  * `req.session` typed, `import "session-mesh/express/types"`.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { serveSession } from "./hold-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
-import { errorText } from "../mesh-error.js";
+import { errorText } from "../messages/mesh-error.js";
 
 export {
   type SessionFailure,

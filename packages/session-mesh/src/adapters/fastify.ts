@@ -4,7 +4,7 @@
  *   await app.register(meshSession, { mesh, secret: process.env.SESSION_SECRET });
  */
 import type { FastifyPluginCallback, FastifyRequest } from "fastify";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { serveSession } from "./hold-response.js";
 import { FastifySession } from "./fastify-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";

@@ -5,8 +5,8 @@
  *   const withSession = meshSession(mesh, { secret: process.env.SESSION_SECRET });
  *   const GET = (request) => withSession(request, (session) => Response.json(session.cart ?? []));
  */
-import { errorText } from "../mesh-error.js";
-import type { Mesh } from "../mesh.js";
+import { errorText } from "../messages/mesh-error.js";
+import type { Mesh } from "../node/mesh.js";
 import type { ResponseFields } from "./cookie-headers.js";
 import { type CookieJar, JarSessions, setIn } from "./cookie-jar.js";
 import { answered, isResponse, responseFor } from "./fetch-response.js";

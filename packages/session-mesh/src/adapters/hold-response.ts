@@ -9,7 +9,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
-import { errorText } from "../mesh-error.js";
+import { errorText } from "../messages/mesh-error.js";
 import { addCookies, requestCookies, type ResponseFields } from "./cookie-headers.js";
 import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
 import type { SessionAdapter, SubstituteAnswer } from "./session-adapter.js";

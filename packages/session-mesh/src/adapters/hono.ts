@@ -4,7 +4,7 @@
  *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
  */
 import type { Context, MiddlewareHandler } from "hono";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { answered } from "./fetch-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";

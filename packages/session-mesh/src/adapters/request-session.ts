@@ -10,8 +10,8 @@
  * state is in private fields, and the steps that adapters call are static methods.
  */
 import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
-import { counterAt, type CounterHandle, setOwn } from "../counter-handle.js";
-import { errorText } from "../mesh-error.js";
+import { counterAt, type CounterHandle, setOwn } from "../sessions/counter-handle.js";
+import { errorText } from "../messages/mesh-error.js";
 import {
   type AckResult,
   awaitAcks,
@@ -35,7 +35,7 @@ import {
   touch,
   unsharedOf,
   write,
-} from "../sessions.js";
+} from "../sessions/sessions.js";
 import {
   isForSharedCaches,
   type RequestCookies,

@@ -4,12 +4,12 @@
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
 import { UnsupportedValueError } from "@session-mesh/core";
-import { logLine } from "../log-lines.js";
-import { errorText, meshError, RETRY_AFTER } from "../mesh-error.js";
-import type { Mesh } from "../mesh.js";
-import { requireMesh } from "../require-mesh.js";
-import { requireOptions } from "../required.js";
-import { STORE_PREFIX } from "../session-ids.js";
+import { logLine } from "../messages/log-lines.js";
+import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
+import type { Mesh } from "../node/mesh.js";
+import { requireMesh } from "../settings/require-mesh.js";
+import { requireOptions } from "../settings/required.js";
+import { STORE_PREFIX } from "../sessions/session-ids.js";
 import {
   type CookieAttributes,
   DEFAULT_COOKIE,

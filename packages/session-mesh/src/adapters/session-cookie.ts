@@ -5,7 +5,7 @@
  * is stored in the session under the name `cookie`; sessions that don't differ store nothing.
  */
 import { stringifySetCookie } from "cookie";
-import { errorText } from "../mesh-error.js";
+import { errorText } from "../messages/mesh-error.js";
 
 /** What express-session calls the cookie options; times in milliseconds. */
 export interface CookieAttributes {

@@ -16,8 +16,8 @@ import {
   type VersionToken,
   type VersionVector,
 } from "@session-mesh/core";
-import { RecentMap } from "../recent-map.js";
-import { KeyedHash } from "../keyed-hash.js";
+import { RecentMap } from "../sessions/recent-map.js";
+import { KeyedHash } from "../sessions/keyed-hash.js";
 
 export {
   type IssuedTokens,

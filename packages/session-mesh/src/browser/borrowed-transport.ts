@@ -1,6 +1,6 @@
 /** The worker's end of a transport that a page lends it. */
 import type { Bytes } from "@session-mesh/core";
-import { meshError, MeshError } from "../mesh-error.js";
+import { meshError, MeshError } from "../messages/mesh-error.js";
 import type {
   Closing,
   Connection,

@@ -2,7 +2,7 @@
 import type { IncomingMessage, RequestListener } from "node:http";
 import { pipeline } from "node:stream";
 import { errorMessage, type SessionId } from "@session-mesh/core";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { queryOf, type SessionQuery } from "../observe/session-query.js";
 
 /** Ending a sidecar's key can uncover its instance of an earlier period. */

@@ -1,12 +1,17 @@
 /** `session-mesh doctor`: checks a node's options and its paths to the seeds, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFrame, type Millis } from "@session-mesh/core";
-import { isLoopbackAddress } from "../addresses.js";
-import { REFUSAL_REMEDIES } from "../log-lines.js";
-import { deriveNamingKeys } from "../naming-keys.js";
+import { isLoopbackAddress } from "../settings/addresses.js";
+import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
+import { deriveNamingKeys } from "../node/naming-keys.js";
 import { beginLine, duration } from "../observe/finding.js";
 import type { ClusterReport } from "../observe/inspector.js";
-import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "../options.js";
+import {
+  type CheckedOptions,
+  checkOptions,
+  checkPlacement,
+  type MeshOptions,
+} from "../settings/options.js";
 import { falseSecrets } from "../settings/false-secrets.js";
 import {
   bareLinks,

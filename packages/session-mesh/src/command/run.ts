@@ -3,7 +3,7 @@ import { fstatSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import type { MeshOptions } from "../options.js";
+import type { MeshOptions } from "../settings/options.js";
 import { backUp, restore } from "./backup.js";
 import { doctor } from "./doctor.js";
 import { drain } from "./drain.js";

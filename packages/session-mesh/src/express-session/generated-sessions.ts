@@ -4,7 +4,7 @@
  * and a logout or login must still end it (P3).
  */
 import type { SessionData } from "express-session";
-import { RecentMap } from "../recent-map.js";
+import { RecentMap } from "../sessions/recent-map.js";
 
 /** How many are remembered, to be found as long as their requests last: 200 bytes each. */
 const GENERATED_MAX = 16_384;

@@ -15,16 +15,16 @@
  */
 import type { Millis, SessionId } from "@session-mesh/core";
 import session, { type Session, type SessionData } from "express-session";
-import type { Mesh } from "../mesh.js";
-import { requireMesh } from "../require-mesh.js";
-import { ID_LENGTH, STORE_PREFIX } from "../session-ids.js";
+import type { Mesh } from "../node/mesh.js";
+import { requireMesh } from "../settings/require-mesh.js";
+import { ID_LENGTH, STORE_PREFIX } from "../sessions/session-ids.js";
 import {
   open,
   type OpenResult,
   type SessionHandle,
   type Sessions,
   withHandle,
-} from "../sessions.js";
+} from "../sessions/sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { Migration } from "./migration.js";
 import { ReusableKeys } from "./reusable-keys.js";

@@ -10,9 +10,9 @@
  */
 import { atomic, type Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { finding } from "../observe/finding.js";
-import type { LoadResult, SessionHandle } from "../sessions.js";
+import type { LoadResult, SessionHandle } from "../sessions/sessions.js";
 import { OldStore } from "./old-store.js";
 import type { ReusableKeys } from "./reusable-keys.js";
 import { fullError, type MigrationSettings, rawIdOf, type StoreSettings } from "./store-options.js";

@@ -1,7 +1,7 @@
 /** The store that an app moves away from, or back to, with promises and a deadline. */
 import type { Millis } from "@session-mesh/core";
 import type { SessionData, Store } from "express-session";
-import { errorText } from "../mesh-error.js";
+import { errorText } from "../messages/mesh-error.js";
 
 /** Redis clients queue commands for as long as their server is away. */
 const ANSWER_MS: Millis = 2_000;

@@ -5,7 +5,7 @@
  * before the headers go, so they can still be changed. The body stays the application's.
  */
 import type { ServerResponse } from "node:http";
-import { RETRY_AFTER } from "../mesh-error.js";
+import { RETRY_AFTER } from "../messages/mesh-error.js";
 
 /** The parts of Express' request that are needed. */
 export interface RefusedRequest {

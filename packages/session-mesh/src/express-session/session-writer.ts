@@ -6,7 +6,13 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
-import type { AckResult, OpenResult, SessionHandle, Sessions, Written } from "../sessions.js";
+import type {
+  AckResult,
+  OpenResult,
+  SessionHandle,
+  Sessions,
+  Written,
+} from "../sessions/sessions.js";
 import { destroyedError, fullError, rawIdOf, type StoreSettings } from "./store-options.js";
 import {
   attributesOf,

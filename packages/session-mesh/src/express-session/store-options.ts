@@ -1,8 +1,8 @@
 /** The options of a MeshStore, checked once when it is made; and its one error. */
 import type { Millis } from "@session-mesh/core";
-import { errorText, meshError, RETRY_AFTER } from "../mesh-error.js";
-import { requireOptions } from "../required.js";
-import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../session-ids.js";
+import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
+import { requireOptions } from "../settings/required.js";
+import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
 import type { OtherStore } from "./old-store.js";
 
 /** The options of a MeshStore; all may be left out. */

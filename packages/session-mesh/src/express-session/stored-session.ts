@@ -6,7 +6,7 @@
  * date. Otherwise it is derived from the idle time, or every response would be a write.
  */
 import type { Millis } from "@session-mesh/core";
-import { setOwn } from "../counter-handle.js";
+import { setOwn } from "../sessions/counter-handle.js";
 
 /** A session's stored attributes, `cookie` and the mark among them. */
 type StoredValue = Readonly<Record<string, unknown>>;

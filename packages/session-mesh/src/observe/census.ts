@@ -1,7 +1,7 @@
 /** Counts a node's sessions without unpacking them. */
 import { setImmediate } from "node:timers/promises";
 import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "@session-mesh/core";
-import type { SessionRecords } from "../session-records.js";
+import type { SessionRecords } from "../sessions/session-records.js";
 
 /** A census yields to requests after this long. */
 const SLICE_MS: Millis = 5;

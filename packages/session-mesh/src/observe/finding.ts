@@ -1,6 +1,6 @@
 /** The kinds of problems, and how one is put into words. */
 import { messageOf, type MessageValues, type Millis, withValues } from "@session-mesh/core";
-import { LOG_LINES } from "../log-lines.js";
+import { LOG_LINES } from "../messages/log-lines.js";
 
 /** A lost link is often back within this time. */
 const BLIP_MS: Millis = 3_000;

@@ -6,7 +6,7 @@ import {
   type Millis,
   toReadResult,
 } from "@session-mesh/core";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { PARTITION_COUNT } from "../records.js";
 
 /** A session's keyed hash, and the two halves of its digest. */

@@ -10,10 +10,10 @@ import {
   readSnapshot,
   sizeOfView,
 } from "@session-mesh/core";
-import type { SessionRecords } from "../session-records.js";
-import type { Sessions } from "../sessions.js";
+import type { SessionRecords } from "../sessions/session-records.js";
+import type { Sessions } from "../sessions/sessions.js";
 import type { MeshSignalling } from "../transports/mesh-signalling.js";
-import type { Users } from "../users.js";
+import type { Users } from "../sessions/users.js";
 import type { Absence } from "./absences.js";
 import { type Census, SessionCounter } from "./census.js";
 import { byCause, type Problem } from "./finding.js";

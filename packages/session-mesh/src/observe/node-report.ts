@@ -1,6 +1,6 @@
 /** What a node says about itself: its figures and its problems. */
 import type { Bytes, Limits, Millis, ReplicaStatus } from "@session-mesh/core";
-import type { Readiness } from "../readiness.js";
+import type { Readiness } from "../deploy/readiness.js";
 import type { Absence } from "./absences.js";
 import type { Problem } from "./finding.js";
 import type { ProblemWatch } from "./problem-watch.js";

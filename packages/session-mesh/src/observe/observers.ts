@@ -5,11 +5,11 @@
  */
 import { createHash } from "node:crypto";
 import type { Bytes, Event, Millis } from "@session-mesh/core";
-import type { Mesh } from "../mesh.js";
-import { meshError } from "../mesh-error.js";
-import { requireMesh } from "../require-mesh.js";
-import { requireOptions } from "../required.js";
-import { after } from "../timers.js";
+import type { Mesh } from "../node/mesh.js";
+import { meshError } from "../messages/mesh-error.js";
+import { requireMesh } from "../settings/require-mesh.js";
+import { requireOptions } from "../settings/required.js";
+import { after } from "../node/timers.js";
 import { toBytes } from "../transports/bytes.js";
 import type { Connection, ConnectionListener, Transport } from "../transports/transport.js";
 import { createWebRtcTransport, type WebRtcOptions } from "../webrtc/webrtc-transport.js";

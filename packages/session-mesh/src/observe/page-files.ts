@@ -9,7 +9,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";
 import { pipeline } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { meshError } from "../mesh-error.js";
+import { meshError } from "../messages/mesh-error.js";
 
 const INDEX = "index.html";
 

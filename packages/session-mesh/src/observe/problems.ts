@@ -3,7 +3,7 @@
  * page only present this list, so they cannot disagree.
  */
 import type { Limits, Millis, Refusal, ReplicaHealth } from "@session-mesh/core";
-import { REFUSAL_REMEDIES } from "../log-lines.js";
+import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import type { Absence } from "./absences.js";
 import { duration, type Finding, finding } from "./finding.js";
 import type { Symptom } from "./symptoms.js";

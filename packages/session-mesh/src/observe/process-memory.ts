@@ -2,7 +2,7 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { type Bytes, DEFAULT_LIMITS, type Limits } from "@session-mesh/core";
-import { logLine } from "../log-lines.js";
+import { logLine } from "../messages/log-lines.js";
 
 const MIB = 1_024 * 1_024;
 

@@ -4,7 +4,7 @@
  */
 import type { Limits, MemberState, ReplicaHealth } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 import { PROBLEM_IDS } from "./finding.js";
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];

@@ -5,7 +5,7 @@
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { Millis } from "@session-mesh/core";
-import { dnsNameOf, hostOf, isWildcardHost } from "../addresses.js";
+import { dnsNameOf, hostOf, isWildcardHost } from "./addresses.js";
 
 /** CoreDNS keeps an answer for 30 s. The rest is for the Service's update and the dial. */
 export const DNS_CACHE_GRACE_MS: Millis = 45_000;

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import { doctor } from "../command/doctor.js";
-import { createMesh } from "../create-mesh.js";
-import { checkOptions } from "../options.js";
+import { createMesh } from "../node/create-mesh.js";
+import { checkOptions } from "./options.js";
 import { falseSecrets } from "./false-secrets.js";
 
 test("the options of createMesh take units", () => {

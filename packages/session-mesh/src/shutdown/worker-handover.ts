@@ -6,7 +6,7 @@ import cluster from "node:cluster";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "@session-mesh/core";
-import type { Mesh } from "../mesh.js";
+import type { Mesh } from "../node/mesh.js";
 
 /** How long a new worker waits for the sessions of the others. It then fetches each on demand. */
 const JOIN_DEADLINE_MS: Millis = 10_000;

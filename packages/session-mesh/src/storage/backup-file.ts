@@ -7,7 +7,7 @@
  * that a file is whole.
  */
 import type { Millis, SessionId, StoredRecord } from "@session-mesh/core";
-import { meshError } from "../mesh-error.js";
+import { meshError } from "../messages/mesh-error.js";
 
 /** The format that this build writes. It reads this one and those before. */
 const FORMAT = 1;

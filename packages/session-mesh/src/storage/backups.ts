@@ -6,9 +6,9 @@ import {
   PARTITION_COUNT,
   type RestoreVerdict,
 } from "@session-mesh/core";
-import { meshError } from "../mesh-error.js";
-import { isStaying } from "../others.js";
-import type { SystemRuntime } from "../system-runtime.js";
+import { meshError } from "../messages/mesh-error.js";
+import { isStaying } from "../node/members.js";
+import type { SystemRuntime } from "../node/system-runtime.js";
 import { BackupReader, encodeEnd, encodeHead, encodeRecords } from "./backup-file.js";
 import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
 

@@ -8,14 +8,14 @@ import { createHash } from "node:crypto";
 import { accessSync, constants, existsSync } from "node:fs";
 import { chmod, mkdir, rm } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import { isLoopbackAddress } from "../addresses.js";
-import type { CheckedOptions } from "../options.js";
+import { isLoopbackAddress } from "../settings/addresses.js";
+import type { CheckedOptions } from "../settings/options.js";
 import { tryLock } from "./directory-lock.js";
 import { markOwnEnd, takeEndMark } from "./ended-by-itself.js";
 import { type FileContent, FileStorage, readFileContent } from "./file-storage.js";
 import { checkManifest, type StorageOwner } from "./manifest.js";
 import type { SessionStorage } from "./session-storage.js";
-import { logLine } from "../log-lines.js";
+import { logLine } from "../messages/log-lines.js";
 
 /** Opens the storage of this program; undefined where there is to be none, or none can be had. */
 export async function openDevelopmentStorage(

@@ -10,8 +10,8 @@ import { stat, unlink } from "node:fs/promises";
 import { connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { logLine } from "../log-lines.js";
-import { meshError, MeshError } from "../mesh-error.js";
+import { logLine } from "../messages/log-lines.js";
+import { meshError, MeshError } from "../messages/mesh-error.js";
 
 /** The longest path of a socket on the systems that have the shortest. */
 const SOCKET_PATH_BYTES_MAX = 103;

@@ -13,8 +13,8 @@ import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
 import { type Database, open, type RootDatabase } from "lmdb";
-import { logLine } from "../log-lines.js";
-import { meshError, MeshError } from "../mesh-error.js";
+import { logLine } from "../messages/log-lines.js";
+import { meshError, MeshError } from "../messages/mesh-error.js";
 import { lockDirectory } from "./directory-lock.js";
 import {
   type Answer,

@@ -5,7 +5,7 @@
  * `idKey` not one of them could be found: such a place is refused instead.
  */
 import { createHmac } from "node:crypto";
-import { meshError } from "../mesh-error.js";
+import { meshError } from "../messages/mesh-error.js";
 
 /** The format that this build writes; it reads this one and those before. */
 const FORMAT = 1;

@@ -1,6 +1,6 @@
 /** Storage that survives a node and not its process: for tests. */
 import type { SessionId } from "@session-mesh/core";
-import { meshError } from "../mesh-error.js";
+import { meshError } from "../messages/mesh-error.js";
 import type { OpenStorage, SessionStorage } from "./session-storage.js";
 
 /** Creates storage in memory; its content survives closing and reopening. */

@@ -10,11 +10,11 @@ import type {
   StoredOutcome,
   StoredRecord,
 } from "@session-mesh/core";
-import { meshError } from "../mesh-error.js";
-import type { SystemRuntime } from "../system-runtime.js";
+import { meshError } from "../messages/mesh-error.js";
+import type { SystemRuntime } from "../node/system-runtime.js";
 import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
 import type { OpenStorage, SessionStorage } from "./session-storage.js";
-import { logLine } from "../log-lines.js";
+import { logLine } from "../messages/log-lines.js";
 
 /** How long closing waits for a disk that writes nothing. */
 const STALL_DEADLINE_MS: Millis = 5_000;

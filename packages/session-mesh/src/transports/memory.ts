@@ -4,7 +4,7 @@
  * It keeps to the same rules as a socket: frames are copied, arrive later and in order, and are
  * bounded.
  */
-import { meshError } from "../mesh-error.js";
+import { meshError } from "../messages/mesh-error.js";
 import {
   type Closing,
   type Connection,

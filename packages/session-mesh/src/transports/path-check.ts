@@ -1,7 +1,7 @@
 /** Tests the paths between a machine that is about to join and its seeds, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFrame, type Millis } from "@session-mesh/core";
-import { checkOptions, type MeshOptions } from "../options.js";
+import { checkOptions, type MeshOptions } from "../settings/options.js";
 import { bareLinks, checkText, type Endpoint, isCheckFrame, visit } from "./dial-back.js";
 import { createCredentials } from "./handshake.js";
 import { nodeCrypto } from "./node-crypto.js";

@@ -11,7 +11,7 @@ import {
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { MeshError } from "../mesh-error.js";
+import { MeshError } from "../messages/mesh-error.js";
 import { listenOnLoopback } from "../../../../test/kit/index.js";
 import type { Closing, Connection, Transport } from "./transport.js";
 import { createWebSocketTransport } from "./ws.js";

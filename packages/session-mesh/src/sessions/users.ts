@@ -18,8 +18,8 @@ import {
   type UserLogin,
   type UserName,
 } from "@session-mesh/core";
-import { errorText, meshError } from "./mesh-error.js";
-import type { SystemRuntime } from "./system-runtime.js";
+import { errorText, meshError } from "../messages/mesh-error.js";
+import type { SystemRuntime } from "../node/system-runtime.js";
 
 export type { Revoked };
 

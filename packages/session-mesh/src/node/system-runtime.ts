@@ -21,7 +21,7 @@ import {
   type Ticket,
   type Timer,
 } from "@session-mesh/core";
-import { meshError, MeshError } from "./mesh-error.js";
+import { meshError, MeshError } from "../messages/mesh-error.js";
 import { type Clock, soon, systemClock } from "./timers.js";
 
 /** The longest delay that a timer can take. */

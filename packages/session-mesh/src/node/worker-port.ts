@@ -12,11 +12,11 @@ import { createHash } from "node:crypto";
 import { get, type Server } from "node:http";
 import { get as getByTls } from "node:https";
 import type { Millis } from "@session-mesh/core";
-import { addressOf, isWildcardHost, portOf, withPort } from "./addresses.js";
-import { meshError } from "./mesh-error.js";
-import { type CheckedOptions, NAME_LENGTH_MAX } from "./options.js";
-import { APP_HEADER, isPortTaken, openPort } from "./transports/own-port.js";
-import { logLine } from "./log-lines.js";
+import { addressOf, isWildcardHost, portOf, withPort } from "../settings/addresses.js";
+import { meshError } from "../messages/mesh-error.js";
+import { type CheckedOptions, NAME_LENGTH_MAX } from "../settings/options.js";
+import { APP_HEADER, isPortTaken, openPort } from "../transports/own-port.js";
+import { logLine } from "../messages/log-lines.js";
 
 /** How many ports the workers of an app share, from `listen.port` on. */
 const PORTS = 16;

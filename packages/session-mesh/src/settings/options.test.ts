@@ -2,8 +2,8 @@
 import cluster from "node:cluster";
 import { createServer } from "node:http";
 import { describe, expect, test } from "vitest";
-import { createMesh } from "./create-mesh.js";
-import { MeshError } from "./mesh-error.js";
+import { createMesh } from "../node/create-mesh.js";
+import { MeshError } from "../messages/mesh-error.js";
 import { checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 
 const SECRET = "a secret for the tests";

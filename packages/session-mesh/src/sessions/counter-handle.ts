@@ -3,7 +3,7 @@
  * concurrent changes add up (M8).
  */
 import { declareCounter, resetCounter, type Snapshot } from "@session-mesh/core";
-import { errorText } from "./mesh-error.js";
+import { errorText } from "../messages/mesh-error.js";
 
 /** A counter; its changes are committed with the session's. */
 export interface CounterHandle {

@@ -36,11 +36,11 @@ import {
   type WantedAcks,
 } from "@session-mesh/core";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
-import { errorText, meshError } from "./mesh-error.js";
-import { isLinkedPeer, isStaying } from "./others.js";
+import { errorText, meshError } from "../messages/mesh-error.js";
+import { isLinkedPeer, isStaying } from "../node/members.js";
 import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
 import { type HandedOut, rebase } from "./rebase.js";
-import type { SystemRuntime } from "./system-runtime.js";
+import type { SystemRuntime } from "../node/system-runtime.js";
 import type { Revoked, Users } from "./users.js";
 
 /** How many peers confirmed. */

@@ -3,8 +3,8 @@
  * of its nodes, in Node and in browsers.
  */
 import type { KeyPrints } from "@session-mesh/core";
-import { toHex } from "./transports/bytes.js";
-import type { LinkCrypto } from "./transports/link-crypto.js";
+import { toHex } from "../transports/bytes.js";
+import type { LinkCrypto } from "../transports/link-crypto.js";
 
 /** Sessions and sums are named by them. */
 export interface NamingKeys {

@@ -14,29 +14,29 @@ import {
   type ReplicaHealth,
   type ReplicaStatus,
 } from "@session-mesh/core";
-import type { Discovery } from "./discovery.js";
-import { meshError } from "./mesh-error.js";
-import { Inspector } from "./observe/inspector.js";
-import { ProblemWatch } from "./observe/problem-watch.js";
-import { limitsTooHighFor, processMemory } from "./observe/process-memory.js";
-import { OperatorLog } from "./operator-log.js";
-import type { CheckedOptions } from "./options.js";
-import { isStaying } from "./others.js";
-import { rawIdHasher, RawIds, rawIdKeys } from "./session-ids.js";
-import { judgeReadiness, type Readiness, type Verdict } from "./readiness.js";
-import { SessionRecords } from "./session-records.js";
-import { Sessions } from "./sessions.js";
-import { Backups } from "./storage/backups.js";
-import { StoredSessions } from "./storage/stored-sessions.js";
+import type { Discovery } from "../transports/discovery.js";
+import { meshError } from "../messages/mesh-error.js";
+import { Inspector } from "../observe/inspector.js";
+import { ProblemWatch } from "../observe/problem-watch.js";
+import { limitsTooHighFor, processMemory } from "../observe/process-memory.js";
+import { OperatorLog } from "../messages/operator-log.js";
+import type { CheckedOptions } from "../settings/options.js";
+import { isStaying } from "./members.js";
+import { rawIdHasher, RawIds, rawIdKeys } from "../sessions/session-ids.js";
+import { judgeReadiness, type Readiness, type Verdict } from "../deploy/readiness.js";
+import { SessionRecords } from "../sessions/session-records.js";
+import { Sessions } from "../sessions/sessions.js";
+import { Backups } from "../storage/backups.js";
+import { StoredSessions } from "../storage/stored-sessions.js";
 import { SystemRuntime } from "./system-runtime.js";
 import type { Clock } from "./timers.js";
-import { DialBack, isCheckFrame } from "./transports/dial-back.js";
-import { Links, type LinksObserver } from "./transports/links.js";
-import type { Credentials } from "./transports/handshake.js";
-import type { MeshSignalling } from "./transports/mesh-signalling.js";
-import type { Transport } from "./transports/transport.js";
-import { Users } from "./users.js";
-import { logLine } from "./log-lines.js";
+import { DialBack, isCheckFrame } from "../transports/dial-back.js";
+import { Links, type LinksObserver } from "../transports/links.js";
+import type { Credentials } from "../transports/handshake.js";
+import type { MeshSignalling } from "../transports/mesh-signalling.js";
+import type { Transport } from "../transports/transport.js";
+import { Users } from "../sessions/users.js";
+import { logLine } from "../messages/log-lines.js";
 
 /** How long a drain takes at most, unless its caller says otherwise. */
 const DRAIN_DEADLINE_MS: Millis = 25_000;

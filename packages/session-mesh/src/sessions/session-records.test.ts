@@ -1,8 +1,8 @@
 /** What front doors of other languages are given: sessions by name and by reference, at once. */
 import { expect, test } from "vitest";
-import { startCluster, startNode } from "../../../test/kit/index.js";
-import type { Mesh } from "./mesh.js";
-import { fieldKey, type Operation } from "./records.js";
+import { startCluster, startNode } from "../../../../test/kit/index.js";
+import type { Mesh } from "../node/mesh.js";
+import { fieldKey, type Operation } from "../records.js";
 
 function setting(name: string, value: Uint8Array): Operation {
   return { kind: "set", key: fieldKey("", name), content: { kind: "scalar", value } };

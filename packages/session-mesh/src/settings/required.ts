@@ -1,5 +1,5 @@
 /** Checks that options are an object without unknown keys. */
-import { meshError } from "./mesh-error.js";
+import { meshError } from "../messages/mesh-error.js";
 
 /** Throws a MeshError unless `options` is an object whose names are all among `known`. */
 export function requireOptions(options: unknown, known: readonly string[], who: string): void {

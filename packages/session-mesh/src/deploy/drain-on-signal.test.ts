@@ -4,14 +4,14 @@ import { Agent, createServer, get, type IncomingMessage, type Server } from "nod
 import { connect as connectHttp2, createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, connect } from "node:net";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { listenOnLoopback, startNode, untilLinked } from "../../../test/kit/index.js";
+import { listenOnLoopback, startNode, untilLinked } from "../../../../test/kit/index.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
 import { liveness, readiness } from "./http-probes.js";
-import type { Mesh } from "./mesh.js";
-import type { MeshOptions } from "./options.js";
-import { createMemoryStorage } from "./storage/memory.js";
-import type { ConnectionListener, Transport } from "./transports/transport.js";
-import { createMemoryNetwork, type MemoryNetwork } from "./transports/memory.js";
+import type { Mesh } from "../node/mesh.js";
+import type { MeshOptions } from "../settings/options.js";
+import { createMemoryStorage } from "../storage/memory.js";
+import type { ConnectionListener, Transport } from "../transports/transport.js";
+import { createMemoryNetwork, type MemoryNetwork } from "../transports/memory.js";
 
 const SIGNAL = "SIGUSR2";
 

@@ -10,7 +10,7 @@ import {
   type WriterId,
 } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { meshError, MeshError } from "./mesh-error.js";
+import { meshError, MeshError } from "../messages/mesh-error.js";
 import { SystemRuntime } from "./system-runtime.js";
 
 let heard: string[];

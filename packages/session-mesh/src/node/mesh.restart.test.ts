@@ -1,8 +1,8 @@
 /** A name that is used again after its session expired: what the first life held never shows again. */
 import { expect, test, vi } from "vitest";
-import { startCluster } from "../../../test/kit/index.js";
+import { startCluster } from "../../../../test/kit/index.js";
 import type { Mesh } from "./mesh.js";
-import { fieldKey, type Operation } from "./records.js";
+import { fieldKey, type Operation } from "../records.js";
 
 const setting = (name: string, value: string): Operation => ({
   kind: "set",

@@ -30,12 +30,12 @@ import type {
   WantedAcks,
 } from "@session-mesh/core";
 import { beyond, decodeFrame } from "@session-mesh/core";
-import { Decisions } from "./exclusive/decisions.js";
+import { Decisions } from "../exclusive/decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
-import type { SystemRuntime } from "./system-runtime.js";
-import { HeldFrames } from "./transports/held-frames.js";
+import type { SystemRuntime } from "../node/system-runtime.js";
+import { HeldFrames } from "../transports/held-frames.js";
 
 export interface SessionRecordsParts {
   readonly runtime: SystemRuntime;

@@ -5,7 +5,7 @@
  * does not bring them back.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Mesh } from "./mesh.js";
+import type { Mesh } from "../node/mesh.js";
 
 /** Answers a request; fits http.createServer, Express, and whatever passes Node's own objects. */
 export type ProbeHandler = (request: IncomingMessage, response: ServerResponse) => void;

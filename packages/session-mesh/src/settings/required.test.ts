@@ -1,12 +1,12 @@
 /** Whatever is left out or misspelt is told by name, with the remedy, before anything is opened. */
 import { createServer } from "node:http";
 import { afterAll, describe, expect, test } from "vitest";
-import { meshSession } from "./adapters/express.js";
-import { createMesh } from "./create-mesh.js";
-import { drainOnSignal } from "./drain-on-signal.js";
-import type { Mesh } from "./mesh.js";
-import { MeshError } from "./mesh-error.js";
-import { createAdmin } from "./observe/admin.js";
+import { meshSession } from "../adapters/express.js";
+import { createMesh } from "../node/create-mesh.js";
+import { drainOnSignal } from "../deploy/drain-on-signal.js";
+import type { Mesh } from "../node/mesh.js";
+import { MeshError } from "../messages/mesh-error.js";
+import { createAdmin } from "../observe/admin.js";
 
 const mesh = await createMesh();
 const server = createServer();

@@ -14,15 +14,15 @@
  * it is on this node's disk, or that there was nothing to hold. A second signal exits at once.
  */
 import type { Millis } from "@session-mesh/core";
-import type { CloseOutcome, Mesh } from "./mesh.js";
-import { meshError } from "./mesh-error.js";
-import { requireMesh } from "./require-mesh.js";
-import { requireOptions } from "./required.js";
+import type { CloseOutcome, Mesh } from "../node/mesh.js";
+import { meshError } from "../messages/mesh-error.js";
+import { requireMesh } from "../settings/require-mesh.js";
+import { requireOptions } from "../settings/required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";
-import { FrameworkServers } from "./shutdown/framework-servers.js";
-import { OtherListeners, ours } from "./shutdown/other-listeners.js";
-import { awaitSuccessor } from "./shutdown/worker-handover.js";
-import { logLine } from "./log-lines.js";
+import { FrameworkServers } from "../shutdown/framework-servers.js";
+import { OtherListeners, ours } from "../shutdown/other-listeners.js";
+import { awaitSuccessor } from "../shutdown/worker-handover.js";
+import { logLine } from "../messages/log-lines.js";
 
 /** A server to drain that is not a single HTTP server, such as a Redis port. */
 export interface Door {

@@ -3,26 +3,31 @@ import crypto, { randomBytes } from "node:crypto";
 import type { Server } from "node:http";
 import { hostname } from "node:os";
 import type { NodeId, WriterId } from "@session-mesh/core";
-import { controlHandler } from "./command/control-handler.js";
-import { ControlSocket } from "./command/control-socket.js";
-import { Discovery } from "./discovery.js";
-import { createNameLookup } from "./discovery-lookup.js";
+import { controlHandler } from "../command/control-handler.js";
+import { ControlSocket } from "../command/control-socket.js";
+import { Discovery } from "../transports/discovery.js";
+import { createNameLookup } from "../transports/discovery-lookup.js";
 import { Mesh } from "./mesh.js";
-import { meshError } from "./mesh-error.js";
-import { type CheckedOptions, checkOptions, checkPlacement, type MeshOptions } from "./options.js";
+import { meshError } from "../messages/mesh-error.js";
+import {
+  type CheckedOptions,
+  checkOptions,
+  checkPlacement,
+  type MeshOptions,
+} from "../settings/options.js";
 import { deriveNamingKeys } from "./naming-keys.js";
-import { falseSecrets } from "./settings/false-secrets.js";
-import { seedsNamingSelf } from "./settings/own-name.js";
-import { awaitSiblings } from "./shutdown/worker-handover.js";
-import { openDevelopmentStorage } from "./storage/development-storage.js";
+import { falseSecrets } from "../settings/false-secrets.js";
+import { seedsNamingSelf } from "../settings/own-name.js";
+import { awaitSiblings } from "../shutdown/worker-handover.js";
+import { openDevelopmentStorage } from "../storage/development-storage.js";
 import { type Clock, systemClock } from "./timers.js";
-import { createCredentials } from "./transports/handshake.js";
-import { SEAL_BYTES } from "./transports/link-crypto.js";
-import { MeshSignalling } from "./transports/mesh-signalling.js";
-import { nodeCrypto } from "./transports/node-crypto.js";
-import type { Transport } from "./transports/transport.js";
-import { composeTransports } from "./transports/two-transports.js";
-import { createWebSocketTransport } from "./transports/ws.js";
+import { createCredentials } from "../transports/handshake.js";
+import { SEAL_BYTES } from "../transports/link-crypto.js";
+import { MeshSignalling } from "../transports/mesh-signalling.js";
+import { nodeCrypto } from "../transports/node-crypto.js";
+import type { Transport } from "../transports/transport.js";
+import { composeTransports } from "../transports/two-transports.js";
+import { createWebSocketTransport } from "../transports/ws.js";
 import { appOf, takeWorkerPort } from "./worker-port.js";
 
 /** The longest host name within a node's name. */

@@ -23,13 +23,13 @@ import {
   parseAddress,
   type Scheme,
 } from "./addresses.js";
-import type { DiscoveryOptions } from "./discovery.js";
-import { defaultLimitsFor, processMemory } from "./observe/process-memory.js";
-import { meshError } from "./mesh-error.js";
+import type { DiscoveryOptions } from "../transports/discovery.js";
+import { defaultLimitsFor, processMemory } from "../observe/process-memory.js";
+import { meshError } from "../messages/mesh-error.js";
 import { requireOptions } from "./required.js";
-import { DNS_CACHE_GRACE_MS, seedsNamingSelf } from "./settings/own-name.js";
-import { type Duration, type InNumbers, inNumbers } from "./settings/units.js";
-import type { SessionStorage } from "./storage/session-storage.js";
+import { DNS_CACHE_GRACE_MS, seedsNamingSelf } from "./own-name.js";
+import { type Duration, type InNumbers, inNumbers } from "./units.js";
+import type { SessionStorage } from "../storage/session-storage.js";
 import {
   type DialTls,
   dialTlsFrom,
@@ -38,10 +38,10 @@ import {
   type ListenTls,
   listenTlsProblem,
 } from "./tls-options.js";
-import { SECRETS_MAX } from "./transports/handshake.js";
-import type { Transport } from "./transports/transport.js";
-import { userAttributeProblem, type UserPath, userPathOf } from "./users.js";
-import type { WebRtc } from "./webrtc/mesh-links.js";
+import { SECRETS_MAX } from "../transports/handshake.js";
+import type { Transport } from "../transports/transport.js";
+import { userAttributeProblem, type UserPath, userPathOf } from "../sessions/users.js";
+import type { WebRtc } from "../webrtc/mesh-links.js";
 
 /** Where a node listens: on a port of its own, or on the app's HTTP server by upgrade path. */
 export type ListenOptions =

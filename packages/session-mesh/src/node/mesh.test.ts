@@ -12,14 +12,14 @@ import {
   SECRET,
   startNode,
   untilLinked,
-} from "../../../test/kit/index.js";
-import { SessionDigester } from "../../core/src/session/digests.js";
+} from "../../../../test/kit/index.js";
+import { SessionDigester } from "../../../core/src/session/digests.js";
 import type { Mesh } from "./mesh.js";
-import type { MeshOptions } from "./options.js";
-import { createCredentials, Handshake } from "./transports/handshake.js";
-import { nodeCrypto } from "./transports/node-crypto.js";
-import type { Transport } from "./transports/transport.js";
-import { createWebSocketTransport } from "./transports/ws.js";
+import type { MeshOptions } from "../settings/options.js";
+import { createCredentials, Handshake } from "../transports/handshake.js";
+import { nodeCrypto } from "../transports/node-crypto.js";
+import type { Transport } from "../transports/transport.js";
+import { createWebSocketTransport } from "../transports/ws.js";
 
 /** Quick to notice, so that tests need not wait. */
 const LIMITS = { suspicionMs: 300, redialDelayMsMax: 300 } as const;

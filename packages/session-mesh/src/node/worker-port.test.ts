@@ -2,8 +2,8 @@
 import cluster from "node:cluster";
 import type { Server } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
-import { checkOptions } from "./options.js";
-import { openPort } from "./transports/own-port.js";
+import { checkOptions } from "../settings/options.js";
+import { openPort } from "../transports/own-port.js";
 import { takeWorkerPort } from "./worker-port.js";
 
 const HOST = "127.0.0.1";
