@@ -54,7 +54,7 @@ cpSync("../visualizer/dist", `${OUT}/visualizer`, { recursive: true });
 cpSync("../../deploy/systemd/session-mesh.service", `${OUT}/dist/session-mesh.service`);
 cpSync("../../packages/tomcat/java", `${OUT}/java`, { recursive: true });
 cpSync("../../LICENSE", `${OUT}/LICENSE`);
-cpSync("../../docs/SIDECAR.md", `${OUT}/README.md`);
+cpSync("../../docs/guides/SIDECAR.md", `${OUT}/README.md`);
 const { name, description, license, bin, type, peerDependencies, peerDependenciesMeta, engines } =
   read("package.json");
 const { version } = read("../../package.json");

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "..");
 const LIBRARY = join(ROOT, "packages/session-mesh");
-const reference = readFileSync(join(ROOT, "docs/API.md"), "utf8");
+const reference = readFileSync(join(ROOT, "docs/reference/API.md"), "utf8");
 // Names count in code and in headings, not as words of a sentence.
 const inCode = (reference.match(/`[^`\n]+`|^#+ .+/gm) ?? []).join(" ");
 const described = new Set(inCode.match(/[\w$]+/g));

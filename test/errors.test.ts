@@ -1,4 +1,4 @@
-/** docs/ERRORS.md lists every error message of the code, and the code makes no other. */
+/** docs/reference/ERRORS.md lists every error message of the code, and the code makes no other. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -52,7 +52,7 @@ function withoutId({ path, text }: Source): string[] {
 }
 
 test("ERRORS.md lists every error with its text and its remedy, and no other", () => {
-  const listed = read("docs/ERRORS.md").match(/^\| `SM_.*/gm) ?? [];
+  const listed = read("docs/reference/ERRORS.md").match(/^\| `SM_.*/gm) ?? [];
   const expected = MESSAGES.map(
     ({ id, problem, remedy }) => `| \`${id}\` | ${problem} | ${remedy}`,
   );

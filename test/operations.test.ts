@@ -10,8 +10,8 @@ import { sources } from "./tidy/sources.js";
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
-const limits = read("docs/LIMITS.md");
-const monitoring = read("docs/MONITORING.md");
+const limits = read("docs/reference/LIMITS.md");
+const monitoring = read("docs/guides/MONITORING.md");
 
 /** Limits that are still accepted, but not documented. */
 const UNLISTED: readonly string[] = [
@@ -80,12 +80,17 @@ describe("limits", () => {
   });
 
   test("every limit named in the documentation exists", () => {
-    const bounds = section(read("docs/ARCHITECTURE.md"), "Bounds");
+    const bounds = section(read("docs/internals/ARCHITECTURE.md"), "Bounds");
     const named = rows(bounds).flatMap(([, cell = ""]) => spans(cell));
     expect(named.length).toBeGreaterThan(10);
     expect(named.filter((name) => !(name in DEFAULT_LIMITS))).toEqual([]);
     const pages = ["DEPLOYING", "EXPRESS", "NETWORK", "SIZING", "STORAGE"];
-    const sources = [limits, monitoring, bounds, ...pages.map((page) => read(`docs/${page}.md`))];
+    const sources = [
+      limits,
+      monitoring,
+      bounds,
+      ...pages.map((page) => read(`docs/guides/${page}.md`)),
+    ];
     const alike = sources
       .flatMap(spans)
       .filter((name) => /^[a-z]\w*(BytesMax|EntriesMax|MsMax)$/.test(name));
@@ -110,7 +115,7 @@ describe("options", () => {
   ])("the table of %s lists exactly its options", async (name, call) => {
     const expected = await optionsOf(call);
     expect(expected.length).toBeGreaterThan(8);
-    const table = rows(section(read("docs/EXPRESS.md"), `Options of \`${name}\``));
+    const table = rows(section(read("docs/guides/EXPRESS.md"), `Options of \`${name}\``));
     const documented = table.flatMap(([names = ""]) => spans(names));
     const isPart = (option: string): boolean => option.includes(".");
     expect(documented.filter((option) => !isPart(option)).sort()).toEqual(expected.sort());

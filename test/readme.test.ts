@@ -22,12 +22,12 @@ vi.setConfig({ maxConcurrency: 3 });
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
   ["README.md", "session-mesh"],
-  ["docs/CLUSTER.md", "Write the app"],
-  ["docs/EXPRESS.md", "Without Express"],
-  ["docs/FASTIFY.md", "Sessions in Fastify"],
-  ["docs/KOA.md", "Sessions in Koa"],
-  ["docs/FETCH.md", "Sessions in Next"],
-  ["docs/ADAPTER.md", "Sessions in any other"],
+  ["docs/guides/CLUSTER.md", "Write the app"],
+  ["docs/guides/EXPRESS.md", "Without Express"],
+  ["docs/guides/FASTIFY.md", "Sessions in Fastify"],
+  ["docs/guides/KOA.md", "Sessions in Koa"],
+  ["docs/guides/FETCH.md", "Sessions in Next"],
+  ["docs/guides/ADAPTER.md", "Sessions in any other"],
 ] as const;
 
 /** The first code under a heading. */

@@ -14,7 +14,8 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** `CANARY=no-audit npm run visualizer` shows what comes of a deliberate defect. */
 const wanted = process.env["CANARY"];
 const canary = CANARIES.find(({ name }) => name === wanted);
-if (wanted && !canary) throw new Error(`there is no canary ${wanted}: see docs/SIMULATOR.md`);
+if (wanted && !canary)
+  throw new Error(`there is no canary ${wanted}: see docs/internals/SIMULATOR.md`);
 
 /** Builds a defect in while its file is loaded. */
 function defect(built: Canary): Plugin {
@@ -48,7 +49,7 @@ function guide(): Plugin {
   return {
     name: "guide",
     async generateBundle() {
-      const text = readFileSync(`${ROOT}docs/MONITORING.md`, "utf8");
+      const text = readFileSync(`${ROOT}docs/guides/MONITORING.md`, "utf8");
       // The other documents are not shipped, so links to them become their names.
       const alone = text.replaceAll(/\[([^\]]+)\]\((?!#|https?:)([^)]+)\)/g, "$1 (`$2`)");
       const source = GUIDE_HEAD + (await new Marked(gfmHeadingId()).parse(alone));

@@ -29,7 +29,9 @@ test("rules and dashboard use only metrics that a node exports", async () => {
 });
 
 test("each problem and each alert has a paragraph, and each paragraph names its alert", () => {
-  const paragraphs = [...read("docs/MONITORING.md").matchAll(/^### (.+)\n\n`(SessionMesh\w+)`/gm)];
+  const paragraphs = [
+    ...read("docs/guides/MONITORING.md").matchAll(/^### (.+)\n\n`(SessionMesh\w+)`/gm),
+  ];
   const documented = paragraphs.map(([, title, name]) => [
     title!.toLowerCase().replaceAll(" ", "-"),
     name,

@@ -1,4 +1,4 @@
-/** The code of docs/EXPRESS-LIBRARIES.md runs, and each library finds its session. */
+/** The code of docs/guides/EXPRESS-LIBRARIES.md runs, and each library finds its session. */
 import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { Browser, freePort, runNode, whenOver } from "../kit/index.js";
 /** Runs the page's code in one language in a process of its own, and returns its origin. */
 async function startPage(language: "js" | "ts"): Promise<string> {
   const origin = `http://127.0.0.1:${await freePort()}`;
-  const page = readFileSync(join(ROOT, "docs/EXPRESS-LIBRARIES.md"), "utf8");
+  const page = readFileSync(join(ROOT, "docs/guides/EXPRESS-LIBRARIES.md"), "utf8");
   const blocks = [...page.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, "g"))].map(
     ([, code = ""]) => code,
   );

@@ -1,6 +1,6 @@
 /**
  * Each call into the file system and into lmdb fails once. The node must work on, or refuse to start
- * with an error from docs/ERRORS.md and leave nothing open. lmdb's writes run in a thread, and
+ * with an error from docs/reference/ERRORS.md and leave nothing open. lmdb's writes run in a thread, and
  * test/storage gives them real disks that are full, read-only or gone.
  */
 import { execFileSync } from "node:child_process";

@@ -12,7 +12,7 @@ let folder = "";
 
 beforeAll(() => {
   folder = mkdtempSync(join(ROOT, "test/fetch/guide-"));
-  const guide = readFileSync(join(ROOT, "docs/FETCH.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/guides/FETCH.md"), "utf8");
   for (const [, path = "", code = ""] of guide.matchAll(/```js\n\/\/ (\S+)\n([\s\S]*?)```/g)) {
     write(path, code.replace(/port: 7946.*7947"\]/, "port: 0 }"));
   }
@@ -41,7 +41,7 @@ test.each(["FETCH", "HONO", "FASTIFY", "NESTJS"])(
   "the TypeScript of %s.md is that of the examples",
   (page) => {
     const examples = sources(".ts", ".tsx").filter(({ path }) => path.startsWith("examples/"));
-    const guide = readFileSync(join(ROOT, `docs/${page}.md`), "utf8");
+    const guide = readFileSync(join(ROOT, `docs/guides/${page}.md`), "utf8");
     const blocks = [...guide.matchAll(/```tsx?\n\/\/ (\S+)\n([\s\S]*?)```/g)];
     const differing = blocks.filter(
       ([, name, code]) =>

@@ -1,6 +1,6 @@
 /**
  * Express with connect-redis 7, 8 and 9, each with every client that it supports, as the recipe says
- * (docs/recipes/express.md): unmodified packages, against two sidecars and against a redis-server.
+ * (docs/guides/recipes/express.md): unmodified packages, against two sidecars and against a redis-server.
  */
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress } from "./apps.js";

@@ -1,6 +1,6 @@
 /**
  * Django's cache sessions and Flask-Session over Debian's redis-py, as the recipes say
- * (docs/recipes/django.md, flask.md): against two sidecars and against a redis-server.
+ * (docs/guides/recipes/django.md, flask.md): against two sidecars and against a redis-server.
  */
 import { describe } from "vitest";
 import { stackSuite } from "./app-stack.suite.js";

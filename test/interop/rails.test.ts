@@ -1,6 +1,6 @@
 /**
  * Rails' session store over Debian's redis-actionpack and redis-rack, as the recipe says
- * (docs/recipes/rails.md): against two sidecars and against a redis-server.
+ * (docs/guides/recipes/rails.md): against two sidecars and against a redis-server.
  */
 import { describe } from "vitest";
 import { stackSuite } from "./app-stack.suite.js";

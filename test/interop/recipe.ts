@@ -1,5 +1,5 @@
 /**
- * The code of a recipe in docs/recipes, as the document prints it, aimed at a machine of a test.
+ * The code of a recipe in docs/guides/recipes, as the document prints it, aimed at a machine of a test.
  *
  * What a test runs is what the document says: nothing is copied.
  */
@@ -14,10 +14,11 @@ export const RECIPE_ADMIN_PORT = "9464";
 
 /** The blocks of a language in a recipe, in the order of the document. */
 export function recipeBlocks(recipe: string, language: string): readonly string[] {
-  const text = readFileSync(join(ROOT, "docs/recipes", `${recipe}.md`), "utf8");
+  const text = readFileSync(join(ROOT, "docs/guides/recipes", `${recipe}.md`), "utf8");
   const fence = new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, "gm");
   const blocks = [...text.matchAll(fence)].map((match) => match[1] ?? "");
-  if (blocks.length === 0) throw new Error(`docs/recipes/${recipe}.md has no ${language} block`);
+  if (blocks.length === 0)
+    throw new Error(`docs/guides/recipes/${recipe}.md has no ${language} block`);
   return blocks;
 }
 

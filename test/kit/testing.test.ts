@@ -1,4 +1,4 @@
-/** session-mesh/testing, as docs/TESTING.md describes it. */
+/** session-mesh/testing, as docs/guides/TESTING.md describes it. */
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { text } from "node:stream/consumers";
@@ -25,7 +25,7 @@ const stateOf = (peer: Mesh, seenBy: Mesh): string | undefined =>
   seenBy.status().members.find(({ node }) => node === peer.node)?.state;
 
 test("the guide's example passes under node:test, and its process ends", async () => {
-  const guide = readFileSync(new URL("../../docs/TESTING.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../docs/guides/TESTING.md", import.meta.url), "utf8");
   const [, code = ""] = /```js\n(.*?)```/s.exec(guide) ?? [];
   const args = ["--test-reporter=tap", "--input-type=module", "--eval", code];
   const { stdout } = await promisify(execFile)(process.execPath, args, {

@@ -24,7 +24,9 @@ const whyNot =
   (await whyNoNamespaces()) ?? needed.find((path) => !existsSync(path))?.concat(" is missing");
 if (whyNot) process.stderr.write(`The .deb is not tested: ${whyNot}\n`);
 
-const [, firstScreen = ""] = readFileSync(join(ROOT, "docs/TOMCAT.md"), "utf8").split(/^## /m);
+const [, firstScreen = ""] = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8").split(
+  /^## /m,
+);
 
 /** The guide's command that begins with these words, without its comment. */
 function guide(words: string): string {

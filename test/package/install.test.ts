@@ -207,7 +207,7 @@ test(
       join(cwd, "job.test.cjs"),
       `test("job", () => expect((${job})()).resolves.toBe("tea"));`,
     );
-    const guide = readFileSync(join(ROOT, "docs/TESTING.md"), "utf8");
+    const guide = readFileSync(join(ROOT, "docs/guides/TESTING.md"), "utf8");
     const example = (/```js\n(.*?)```/s.exec(guide)?.[1] ?? "")
       .replace(/.*"node:test";/, "")
       .replace(/^import (.*) from (".*");/gm, "const $1 = require($2);");
@@ -274,7 +274,7 @@ test("the package names its repository, and has a README whose links stay inside
     homepage: "https://example.org/shop/session-mesh#readme",
   });
   const links = [...read("README.md").matchAll(/\]\(([^)#]+)/g)].map(([, path = ""]) => path);
-  expect(links).toContain("docs/ERRORS.md");
+  expect(links).toContain("docs/reference/ERRORS.md");
   expect(links.filter((path) => !existsSync(join(folder, "package", path)))).toEqual([]);
 });
 

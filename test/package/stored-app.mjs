@@ -1,4 +1,4 @@
-// An app whose PM2 workers each have a storage directory, as docs/DEPLOYING.md says.
+// An app whose PM2 workers each have a storage directory, as docs/guides/DEPLOYING.md says.
 import { createServer } from "node:http";
 import { createMesh, drainOnSignal, readiness } from "session-mesh";
 import { meshSession } from "session-mesh/express";

@@ -1,4 +1,4 @@
-/** docs/SIDECAR.md says what the daemon does: every key with its default, every metric, every bound. */
+/** docs/guides/SIDECAR.md says what the daemon does: every key with its default, every metric, every bound. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { registerDoorMetrics } from "../../apps/sidecar/src/door-metrics.js";
 import { openDoor } from "../kit/front-door.js";
 import { ROOT } from "../tidy/sources.js";
 
-const guide = readFileSync(join(ROOT, "docs/SIDECAR.md"), "utf8");
+const guide = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
 
 function section(heading: string): string {
   const found = guide.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));

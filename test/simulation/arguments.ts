@@ -70,7 +70,7 @@ export const USAGE = `npm run sim -- [what]
   --override JSON     other parts in place of what a seed draws, such as '{"workload":{"users":1}}'
   --record FILE       with --seed or --scenario: what happens, as lines of JSON
 
-docs/SIMULATOR.md explains the trace, the faults, the checkers and the recording.`;
+docs/internals/SIMULATOR.md explains the trace, the faults, the checkers and the recording.`;
 
 /** Sessions live for 30 days, and two such spans must follow before anything can be level. */
 const YEAR_DAYS_MIN = 90;

@@ -39,14 +39,16 @@ export function failureText(report: SeedResult, terms: RunTerms): string {
   const { node, session } = failureSite(failure);
   return [
     `FAILED   ${failure.checker}: ${failure.detail}`,
-    `  promise  ${meaningOf(failure.checker) ?? "(see docs/SIMULATOR.md)"}`,
+    `  promise  ${meaningOf(failure.checker) ?? "(see docs/internals/SIMULATOR.md)"}`,
     `  when     ${(failure.atMs / 1_000).toFixed(3)} s of virtual time`,
     `  node     ${node ?? "- (the whole cluster)"}`,
     `  session  ${session ?? "- (none in particular)"}`,
     `  replay   ${replayCommand(seed, terms)}`,
     ...(terms.isApps ? [] : [`  watch    ${watchText(report, terms)}`]),
     ...(terms.canary === undefined
-      ? [`  label    product fault, known limit or checker's error: see docs/SIMULATOR.md`]
+      ? [
+          `  label    product fault, known limit or checker's error: see docs/internals/SIMULATOR.md`,
+        ]
       : []),
   ].join("\n");
 }

@@ -1,4 +1,4 @@
-/** docs/SIMULATOR.md names every fault, every checker and every happening that there is. */
+/** docs/internals/SIMULATOR.md names every fault, every checker and every happening that there is. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,7 +8,7 @@ import { meaningOf } from "./meaning.js";
 import { SOMETIMES } from "./paths.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const GUIDE = readFileSync(join(ROOT, "docs/SIMULATOR.md"), "utf8");
+const GUIDE = readFileSync(join(ROOT, "docs/internals/SIMULATOR.md"), "utf8");
 
 const SOURCES = join(ROOT, "packages/sim/src");
 

@@ -1,8 +1,8 @@
-/** Reads each checker's description from docs/SIMULATOR.md, for failure reports. */
+/** Reads each checker's description from docs/internals/SIMULATOR.md, for failure reports. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const GUIDE = fileURLToPath(new URL("../../docs/SIMULATOR.md", import.meta.url));
+const GUIDE = fileURLToPath(new URL("../../docs/internals/SIMULATOR.md", import.meta.url));
 
 /** What the guide says that each checker holds. */
 export function meanings(): Readonly<Record<string, string>> {

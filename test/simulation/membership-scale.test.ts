@@ -1,4 +1,4 @@
-/** What docs/SIMULATOR.md says of membership at scale, held at a size that takes a moment. */
+/** What docs/internals/SIMULATOR.md says of membership at scale, held at a size that takes a moment. */
 import { MembershipScale } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 

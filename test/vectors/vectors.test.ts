@@ -58,7 +58,7 @@ describe("each vector", () => {
 });
 
 describe("the vectors together", () => {
-  const protocol = readFileSync(join(DIRECTORY, "../../docs/PROTOCOL.md"), "utf8");
+  const protocol = readFileSync(join(DIRECTORY, "../../docs/internals/PROTOCOL.md"), "utf8");
   const grammar = [...protocol.matchAll(/^(?:message +=| +\|) \[(\d+)[^;]*; ([a-z-]+)$/gm)].map(
     ([, code, type]) => ({ code: Number(code), type: type as Message["type"] }),
   );

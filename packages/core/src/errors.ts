@@ -1,6 +1,6 @@
 /**
  * Every error message of the library, the command and the sidecar, by id. The module is in core
- * because all of them depend on core. A test compares it with docs/ERRORS.md.
+ * because all of them depend on core. A test compares it with docs/reference/ERRORS.md.
  */
 
 /**

@@ -252,7 +252,7 @@ function outages(started: () => MeshSite): void {
 }
 
 function guide(name: string): string {
-  return readFileSync(join(ROOT, `docs/${name}.md`), "utf8");
+  return readFileSync(join(ROOT, `docs/guides/${name}.md`), "utf8");
 }
 
 /** Apache with the modules and the lines of the guide. */

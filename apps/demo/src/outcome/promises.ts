@@ -1,4 +1,4 @@
-/** Checks a run's counts against the promises of docs/PROMISES.md. */
+/** Checks a run's counts against the promises of docs/reference/PROMISES.md. */
 import type { Report } from "./report.js";
 import type { Tally } from "./tally.js";
 

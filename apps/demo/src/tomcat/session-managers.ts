@@ -29,7 +29,7 @@ const SIDECAR_TIMEOUT_MS = 20_000;
 /** Channel options: 8 asynchronous; 6 = 2 acknowledged + 4 synchronised, as Tomcat numbers them. */
 const SEND_OPTIONS = { delta: 8, "delta-sync": 6 } as const;
 
-/** The configuration from docs/TOMCAT.md. */
+/** The configuration from docs/guides/TOMCAT.md. */
 export function meshXml({ ports }: Machine): ManagerXml {
   return {
     engine: "",

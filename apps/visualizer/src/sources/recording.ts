@@ -1,6 +1,6 @@
 /**
  * Reads what `npm run sim -- --record FILE` wrote: a header, then a fact a line
- * (docs/SIMULATOR.md, "A recording").
+ * (docs/internals/SIMULATOR.md, "A recording").
  */
 import type { Fact } from "../model/fact.js";
 import { BUILD } from "../build.js";

@@ -1,4 +1,4 @@
-/** Descriptions of the checkers. vite.config.ts extracts them from docs/SIMULATOR.md. */
+/** Descriptions of the checkers. vite.config.ts extracts them from docs/internals/SIMULATOR.md. */
 declare const __PROMISES__: Readonly<Record<string, string>> | undefined;
 
 /** A checker's description, if known. */

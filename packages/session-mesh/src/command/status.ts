@@ -28,7 +28,7 @@ export async function status(target: Target): Promise<Outcome> {
   const vanished = cluster.vanished ?? [];
   const [worst, ...rest] = cluster.problems.map(problemLine);
   const headline = worst ?? calmHeadline(members);
-  const guides = new Set(cluster.problems.map(({ id }) => `See docs/MONITORING.md#${id}`));
+  const guides = new Set(cluster.problems.map(({ id }) => `See docs/guides/MONITORING.md#${id}`));
   return {
     code: worst === undefined ? EXIT.ok : EXIT.problem,
     json: { headline, ...cluster, members },

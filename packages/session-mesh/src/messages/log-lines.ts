@@ -1,6 +1,6 @@
 /**
  * Every log line on which an operator must act, by id: what happened, then what to do.
- * docs/MONITORING.md explains them, and a test holds the two together.
+ * docs/guides/MONITORING.md explains them, and a test holds the two together.
  */
 import { messageOf, type MessageValues, type RefusalCode } from "@session-mesh/core";
 

@@ -8,7 +8,7 @@ import org.apache.catalina.session.ManagerBase;
 /**
  * The options of {@link MeshManager}, as Tomcat sets them from the attributes in context.xml.
  *
- * Public for Tomcat's sake only. What each means is in docs/TOMCAT.md.
+ * Public for Tomcat's sake only. What each means is in docs/guides/TOMCAT.md.
  */
 public abstract class ManagerOptions extends ManagerBase {
   private static final int KEY_LENGTH_MIN = 16;

@@ -2,7 +2,7 @@ package sessionmesh.tomcat;
 
 import java.util.regex.Pattern;
 
-/** Every error message of the manager. A test compares them with docs/ERRORS.md. */
+/** Every error message of the manager. A test compares them with docs/reference/ERRORS.md. */
 enum Problem {
   SM_TOMCAT_OPTION(
       "Invalid option {option}=\"{value}\" in context.xml.",
