@@ -19,9 +19,9 @@ import { meshError } from "../messages/mesh-error.js";
 import { requireMesh } from "../settings/require-mesh.js";
 import { requireOptions } from "../settings/required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";
-import { FrameworkServers } from "../shutdown/framework-servers.js";
-import { OtherListeners, ours } from "../shutdown/other-listeners.js";
-import { awaitSuccessor } from "../shutdown/worker-handover.js";
+import { FrameworkServers } from "./framework-servers.js";
+import { OtherListeners, ours } from "./other-listeners.js";
+import { awaitSuccessor } from "./worker-handover.js";
 import { logLine } from "../messages/log-lines.js";
 
 /** A server to drain that is not a single HTTP server, such as a Redis port. */

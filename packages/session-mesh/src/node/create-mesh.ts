@@ -18,7 +18,7 @@ import {
 import { deriveNamingKeys } from "./naming-keys.js";
 import { falseSecrets } from "../settings/false-secrets.js";
 import { seedsNamingSelf } from "../settings/own-name.js";
-import { awaitSiblings } from "../shutdown/worker-handover.js";
+import { awaitSiblings } from "../deploy/worker-handover.js";
 import { openDevelopmentStorage } from "../storage/development-storage.js";
 import { type Clock, systemClock } from "./timers.js";
 import { createCredentials } from "../transports/handshake.js";

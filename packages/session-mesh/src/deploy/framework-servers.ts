@@ -2,7 +2,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { Server } from "node:http";
 import type { Millis } from "@session-mesh/core";
-import { ServerCloser } from "../deploy/server-closer.js";
+import { ServerCloser } from "./server-closer.js";
 
 const CHANNEL = "http.server.request.start";
 
