@@ -8,29 +8,33 @@ const DETERMINISTIC = [
   "packages/sim/src/**/*.test.ts",
   "test/simulation/**/*.test.ts",
   "test/visualizer/{promise-checker,metrics}.test.ts",
-  "test/token/{freshness,read-your-writes.property}.test.ts",
+  "test/session-mesh/version-cookies/{freshness,read-your-writes.property}.test.ts",
 ];
 
 /** These write the same packed files or use every core, so they run one after the other. */
-const ALONE = ["test/package/*.test.ts", "test/interop/install.test.ts", "test/demo/*.test.ts"];
+const ALONE = [
+  "test/repo/package/*.test.ts",
+  "test/sidecar/interop/install.test.ts",
+  "test/cluster/demo/*.test.ts",
+];
 
 /** Installation routes, foreign clients, further Tomcats, and long runs on networks of their own. */
 const EXTENDED = [
-  "test/package/*.test.ts",
-  "test/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
-  "test/interop/{applications,memcached-clients,memcached-suite,redis-suite}.test.ts",
+  "test/repo/package/*.test.ts",
+  "test/sidecar/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
+  "test/sidecar/interop/{applications,memcached-clients,memcached-suite,redis-suite}.test.ts",
   "test/tomcat/{tomcat9,tomcat11,jars,differential,releases,previous}.test.ts",
-  "test/demo-tomcat/*.test.ts",
-  "test/demo/sabotage.test.ts",
-  "test/processes/{nat,networks}.test.ts",
-  "test/browser/room-soak.test.ts",
+  "test/cluster/demo-tomcat/*.test.ts",
+  "test/cluster/demo/sabotage.test.ts",
+  "test/cluster/processes/{nat,networks}.test.ts",
+  "test/visualizer/browser/room-soak.test.ts",
 ];
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const isExtended = namesTests || process.env["SESSION_MESH_TESTS"] === "all";
 
 const REAL_TIME = {
-  setupFiles: ["test/patience.ts"],
+  setupFiles: ["test/kit/patience.ts"],
   // A busy machine can starve a test that depends on the clock. The report shows each retry.
   retry: process.env["SESSION_MESH_TEST_RETRIES"] === "1" ? 1 : 0,
 };
@@ -40,7 +44,7 @@ export default defineConfig({
   ssr: { resolve: { conditions: ["session-mesh-source"] } },
   test: {
     exclude: ["**/node_modules/**", ...(isExtended ? [] : EXTENDED)],
-    setupFiles: ["test/property-seed.ts"],
+    setupFiles: ["test/kit/property-seed.ts"],
     // Node loads finished bundles itself. Vite would take seconds to transform each one.
     server: { deps: { external: [/session-mesh-sim-.*\.mjs$/, /\/versions\/releases\/.*\.mjs$/] } },
     // Long enough for a property test on a machine that is busy with others.

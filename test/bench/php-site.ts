@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { aimedAt, recipeBlocks } from "../interop/recipe.js";
+import { aimedAt, recipeBlocks } from "../sidecar/interop/recipe.js";
 import { type AppProcess, startApp } from "../kit/app-process.js";
 import { scratchDirectory } from "../kit/folders.js";
 import { compareLoads, type Load, type Result } from "./result.js";

@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { binaryRequests } from "../../apps/sidecar/src/memcached/binary.js";
 import { Input } from "../../apps/sidecar/src/memcached/input.js";
 import { textRequests } from "../../apps/sidecar/src/memcached/text.js";
-import { BINARY, META, TEXT } from "../interop/memcached/commands.js";
+import { BINARY, META, TEXT } from "./interop/memcached/commands.js";
 import { openDoor } from "../kit/front-door.js";
 import { exchange, openMemcached } from "./memcached-door.js";
 

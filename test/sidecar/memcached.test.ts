@@ -4,7 +4,7 @@ import type {
   MemcachedServer,
   MemcachedSettings,
 } from "../../apps/sidecar/src/memcached/server.js";
-import { packet } from "../interop/memcached/commands.js";
+import { packet } from "./interop/memcached/commands.js";
 import { scratchDirectory } from "../kit/folders.js";
 import { type FrontDoor, openTwoDoors } from "../kit/front-door.js";
 import { CuttableNetwork } from "../kit/index.js";

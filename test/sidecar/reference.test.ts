@@ -8,7 +8,7 @@ import { CONFIG_KEYS } from "../../apps/sidecar/src/config/keys.js";
 import { loadConfig } from "../../apps/sidecar/src/config/load.js";
 import { registerDoorMetrics } from "../../apps/sidecar/src/door-metrics.js";
 import { openDoor } from "../kit/front-door.js";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT } from "../repo/tidy/sources.js";
 
 const guide = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Redis } from "ioredis-5";
 import { describe, expect, test } from "vitest";
 import { startRedis } from "../bench/redis.js";
-import { missing } from "../interop/debian.js";
+import { missing } from "./interop/debian.js";
 import { runNode, tempFolder, whenOver } from "../kit/index.js";
 import { BUILT, startSidecars } from "../kit/sidecars.js";
 

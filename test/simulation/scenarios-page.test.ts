@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { TABLE } from "../scenarios/table.js";
+import { TABLE } from "../cluster/scenarios/table.js";
 import { SCENARIOS } from "./scenarios/list.js";
 
 const GUIDE = fileURLToPath(new URL("../../docs/internals/SCENARIOS.md", import.meta.url));

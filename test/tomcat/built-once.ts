@@ -11,7 +11,7 @@ import {
   rmSync,
 } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT } from "../repo/tidy/sources.js";
 
 const CACHE = join(ROOT, "test/node_modules/.cache/java");
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePort } from "../kit/index.js";
 import type { Sidecar } from "../kit/sidecars.js";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT } from "../repo/tidy/sources.js";
 import { Browser } from "./browser.js";
 import { DEBIAN_SCENARIOS } from "./differential/debian.suite.js";
 import { meshOnly, ownManagers } from "./differential/mesh-only.suite.js";

@@ -11,7 +11,7 @@ import {
   TomcatJarError,
   tomcatLibraries,
 } from "@session-mesh/tomcat";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT } from "../repo/tidy/sources.js";
 import { missingFor } from "./tomcats.js";
 
 const missing = missingFor("9") ?? missingFor("10");

@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_REDIS_SETTINGS } from "../../apps/sidecar/src/resp/redis-settings.js";
 import { openDoorOf } from "../kit/front-door.js";
 import { scratchDirectory } from "../kit/index.js";
-import { ROOT } from "../tidy/sources.js";
-import { buildPrevious, PREVIOUS } from "../versions/build-release.js";
-import { openTwoVersions } from "../versions/two-versions.js";
+import { ROOT } from "../repo/tidy/sources.js";
+import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";
+import { openTwoVersions } from "../compat/versions/two-versions.js";
 import { Browser } from "./browser.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 

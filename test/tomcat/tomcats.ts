@@ -18,7 +18,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
 import { Program } from "../kit/program.js";
-import { ROOT } from "../tidy/sources.js";
+import { ROOT } from "../repo/tidy/sources.js";
 import { builtOnce } from "./built-once.js";
 
 const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "java");

@@ -6,7 +6,7 @@ import { bundled } from "../../kit/bundled.js";
 import { freePort, Program, tempFolder } from "../../kit/index.js";
 import { RespConnection } from "../../kit/resp-connection.js";
 import type { Sidecar } from "../../kit/sidecars.js";
-import { ROOT } from "../../tidy/sources.js";
+import { ROOT } from "../../repo/tidy/sources.js";
 import { Browser } from "../browser.js";
 import { portOf, whilePaused } from "../cluster.js";
 import type { Tomcat, TomcatFactory } from "../tomcats.js";

@@ -1,6 +1,6 @@
 /**
  * The interface through which users and checkers reach nodes. The simulator implements it, and so
- * do real processes (test/processes).
+ * do real processes (test/cluster/processes).
  *
  * A callback of {@link Course.after}, of a ticket or of an event is one step. Nothing else happens
  * to the nodes that it reaches until it ends.

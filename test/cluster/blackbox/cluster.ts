@@ -1,0 +1,302 @@
+/**
+ * Starts, stops, kills and probes app servers. Each is a process with fixed ports, and has the
+ * first node as its only seed.
+ */
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { exitCodeOf, startChild } from "../../kit/children.js";
+import { PortBlock } from "../../kit/port-block.js";
+import { until } from "../../kit/until.js";
+import { ask } from "./browser.js";
+import { type CutKind, Network } from "./network.js";
+
+export interface ClusterOptions {
+  readonly nodes: number;
+  readonly idleMs: number;
+  /** With `session-mesh/lmdb`. */
+  readonly hasStorage?: boolean;
+  /** express-session with `MeshStore` instead of `meshSession`. */
+  readonly isStore?: boolean;
+  /** Sends the cookie with every response. */
+  readonly isRolling?: boolean;
+  /** The checkout whose build the processes run. */
+  readonly project?: string | undefined;
+  readonly log?: (line: string) => void;
+}
+
+/** What a process held: it is gone with the process, or stays on the disk of its machine. */
+export interface Copy {
+  isGone: boolean;
+}
+
+/** Hears what happens to processes. */
+export interface ClusterListener {
+  ready(server: AppServer): void;
+  /** `code` is null for a process that was killed. */
+  ended(server: AppServer, code: number | null): void;
+}
+
+const APP = fileURLToPath(new URL("app.js", import.meta.url));
+const THIS_PROJECT = fileURLToPath(new URL("../../..", import.meta.url));
+
+/** How often a balancer asks for `/readyz`, and how long a node that leaves gives it to notice. */
+const PROBE_INTERVAL_MS = 100;
+const READINESS_DELAY_MS = 800;
+
+interface Place {
+  readonly node: number;
+  readonly port: number;
+  readonly disk: Copy | undefined;
+}
+
+/** One process, from its start to its end. */
+export class AppServer {
+  readonly node: number;
+  readonly port: number;
+  readonly memory: Copy = { isGone: false };
+  /** The disk, if there is one. */
+  readonly copy: Copy;
+  readonly startedAtMs = Date.now();
+  isListening = false;
+  /** As its balancer knows it. */
+  isReady = false;
+  /** When it was told to stop, if it was. */
+  leavingSinceMs: number | undefined;
+  isKilled = false;
+  isEnded = false;
+  readonly #child: ChildProcess;
+
+  constructor(child: ChildProcess, { node, port, disk }: Place) {
+    this.#child = child;
+    this.node = node;
+    this.port = port;
+    this.copy = disk ?? this.memory;
+  }
+
+  get name(): string {
+    return `node ${this.node + 1}`;
+  }
+
+  signal(name: NodeJS.Signals): void {
+    this.#child.kill(name);
+  }
+
+  exitCode(): Promise<number | null> {
+    return exitCodeOf(this.#child);
+  }
+}
+
+/** Nodes are numbered from 0. */
+export class Cluster {
+  readonly options: ClusterOptions;
+  readonly network: Network;
+  /** When something last happened to a node or to the network, and the same without orderly stops. */
+  disturbedAtMs = Date.now();
+  troubledAtMs = Date.now();
+  healedAtMs = 0;
+  listener: ClusterListener | undefined;
+  readonly #ports: PortBlock;
+  readonly #webPorts: readonly number[];
+  readonly #meshPorts: readonly number[];
+  readonly #servers = new Map<number, AppServer>();
+  readonly #disks: readonly Copy[];
+  readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-blackbox-"));
+  readonly #bornAtMs = Date.now();
+  #isClosed = false;
+
+  private constructor(options: ClusterOptions, ports: PortBlock) {
+    const each = Array.from({ length: options.nodes });
+    this.options = options;
+    this.#ports = ports;
+    this.#meshPorts = each.map(() => ports.next());
+    this.#webPorts = each.map(() => ports.next());
+    this.network = new Network(this.#meshPorts, ports);
+    this.#disks = this.nodes.map(() => ({ isGone: false }));
+  }
+
+  /** Prepares a cluster of which nothing runs yet. */
+  static async create(options: ClusterOptions): Promise<Cluster> {
+    return new Cluster(options, await PortBlock.take());
+  }
+
+  /** The processes that run, those that leave among them. */
+  get servers(): AppServer[] {
+    return [...this.#servers.values()];
+  }
+
+  get nodes(): number[] {
+    return [...this.#meshPorts.keys()];
+  }
+
+  serverOf(node: number): AppServer | undefined {
+    return this.#servers.get(node);
+  }
+
+  /** Nothing has happened for `ms`, every node runs and is ready, and all reach one another. */
+  isCalm(ms: number): boolean {
+    const { servers, network } = this;
+    const areReady = servers.length === this.nodes.length && servers.every((each) => each.isReady);
+    return areReady && !network.isCut && Date.now() - this.disturbedAtMs >= ms;
+  }
+
+  /** Tells of something that happens to a node or to the network. */
+  happens(line: string, { isOrderly = false } = {}): void {
+    this.disturbedAtMs = Date.now();
+    if (!isOrderly) this.troubledAtMs = this.disturbedAtMs;
+    this.say(line);
+  }
+
+  async cut(side: readonly number[], kind: CutKind, { isOneWay = false } = {}): Promise<void> {
+    const others = this.nodes.filter((node) => !side.includes(node));
+    const arrow = isOneWay ? "→" : "|";
+    const [left, right] = [side, others].map((nodes) => nodes.map((node) => node + 1).join(" "));
+    this.happens(`the network ${kind}s: ${left} ${arrow} ${right}`);
+    await this.network.cut(side, others, { kind, isOneWay });
+  }
+
+  async heal({ isFresh }: { isFresh: boolean }): Promise<void> {
+    this.happens(`the network heals${isFresh ? ", old connections are gone" : ""}`);
+    this.healedAtMs = Date.now();
+    await this.network.heal({ isFresh });
+  }
+
+  say(line: string): void {
+    this.options.log?.(`${this.timeOf(Date.now())}  ${line}`);
+  }
+
+  /** Seconds since the beginning. */
+  timeOf(atMs: number): string {
+    return ((atMs - this.#bornAtMs) / 1_000).toFixed(2).padStart(7);
+  }
+
+  /** Starts a process; resolves when it accepts requests, ready or not, or has ended. */
+  async start(node: number): Promise<AppServer> {
+    const { idleMs, isStore = false, isRolling = false, project = THIS_PROJECT } = this.options;
+    const { hasStorage = false } = this.options;
+    const port = this.#webPorts[node] as number;
+    const child = this.#fork({
+      project,
+      port,
+      idleMs,
+      isStore,
+      isRolling,
+      readinessDelayMs: READINESS_DELAY_MS,
+      mesh: { listen: { port: this.#meshPorts[node] }, seeds: [`127.0.0.1:${this.#meshPorts[0]}`] },
+      detours: this.network.detoursOf(node),
+      dataDir: hasStorage ? join(this.#directory, `node-${node + 1}`) : undefined,
+    });
+    const disk = hasStorage ? this.#disks[node] : undefined;
+    const server = new AppServer(child, { node, port, disk });
+    this.#servers.set(node, server);
+    this.happens(`${server.name} starts`);
+    this.#hear(server, child);
+    const ended = server.exitCode().then((code) => this.#ended(server, code));
+    child.on("message", (message) => {
+      if (message === "joining") void this.network.setListening(node, true);
+      server.isListening = message === "listening";
+    });
+    while (!server.isListening) {
+      await Promise.race([once(child, "message"), ended]);
+      if (server.isKilled) return server;
+      if (server.isEnded) throw new Error(`${server.name} ended before it listened`);
+    }
+    void this.#probe(server);
+    return server;
+  }
+
+  /** SIGKILL. */
+  async kill(node: number): Promise<void> {
+    const server = this.#servers.get(node);
+    if (!server) return;
+    this.happens(`${server.name} is killed`);
+    server.isKilled = true;
+    server.signal("SIGKILL");
+    await server.exitCode();
+  }
+
+  /** SIGTERM; resolves to the exit code. */
+  async stop(node: number): Promise<number | null> {
+    const server = this.#servers.get(node);
+    if (!server) return null;
+    this.happens(`${server.name} is told to stop`, { isOrderly: true });
+    server.leavingSinceMs = Date.now();
+    server.signal("SIGTERM");
+    return server.exitCode();
+  }
+
+  /** Resolves when the balancer would send requests to `node`; to how long that took, from listening on. */
+  async ready(node: number): Promise<number> {
+    const fromMs = Date.now();
+    await until(`node ${node + 1} is ready`, () => this.#servers.get(node)?.isReady);
+    return Date.now() - fromMs;
+  }
+
+  /** Starts every node at once and waits until all are ready. */
+  async startAll(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => this.start(node)));
+    await Promise.all(this.nodes.map((node) => this.ready(node)));
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const ends = this.servers.map((server) => {
+      server.signal("SIGKILL");
+      return server.exitCode();
+    });
+    await Promise.all(ends);
+    await this.network.close();
+    this.#ports.release();
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #fork(options: object): ChildProcess {
+    return startChild(APP, options, { stdio: ["ignore", "pipe", "pipe", "ipc"] });
+  }
+
+  #hear(server: AppServer, child: ChildProcess): void {
+    for (const stream of [child.stdout, child.stderr]) {
+      stream?.on("data", (text: Buffer) => {
+        for (const line of text.toString().trimEnd().split("\n"))
+          this.say(`  ${server.name}: ${line}`);
+      });
+    }
+  }
+
+  async #probe(server: AppServer): Promise<void> {
+    let said = "";
+    while (!server.isEnded) {
+      const wasReady = server.isReady;
+      const answer = await ask(server.port, "/readyz").catch(() => undefined);
+      if (server.isEnded) return;
+      server.isReady = answer?.status === 200;
+      const why = server.isReady ? "" : `: ${reasonsIn(answer?.body)}`;
+      const saying = `${server.name} is ${server.isReady ? "" : "not "}ready`;
+      if (saying !== said) this.say(saying + why);
+      said = saying;
+      if (server.isReady && !wasReady) this.listener?.ready(server);
+      await sleep(PROBE_INTERVAL_MS);
+    }
+  }
+
+  #ended(server: AppServer, code: number | null): void {
+    server.isEnded = true;
+    server.isReady = false;
+    this.#servers.delete(server.node);
+    if (this.#isClosed) return;
+    void this.network.setListening(server.node, false);
+    const isOrderly = server.leavingSinceMs !== undefined && code !== null;
+    const how = code === null ? "" : ` with exit code ${code}`;
+    this.happens(`${server.name} ended${how}`, { isOrderly });
+    this.listener?.ended(server, code);
+  }
+}
+
+function reasonsIn(body: string | undefined): string {
+  if (body === undefined) return "no answer";
+  return (JSON.parse(body) as { reasons: string[] }).reasons.join("; ");
+}

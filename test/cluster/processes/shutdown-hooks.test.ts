@@ -1,0 +1,24 @@
+/** P7: one SIGTERM ends in a handover, whatever the other listeners of the signal do. */
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { runNode, startNode } from "../../kit/index.js";
+
+const APP = fileURLToPath(new URL("hooked-app.js", import.meta.url));
+
+test.each([
+  ["only closes its server", 0],
+  ["exits at once", 0],
+  ["sends the signal again", 0],
+  ["exits with a failure", 3],
+  ["throws", 0],
+])("a hook that %s", async (hook, code) => {
+  const peer = await startNode();
+  const program = runNode([APP, peer.address, hook]);
+  await program.untilPrinted(/ready/);
+  expect(await program.stop("SIGTERM"), program.output).toBe(code);
+  expect(program.stdout).toBe("ready\nhook, port open: true\nlater hook\ndrained: true\n");
+  expect(program.stderr).toEqual(
+    hook === "throws" ? expect.stringContaining("SM_SIGNAL_LISTENER_FAILED") : "",
+  );
+  expect(peer.sessions.names()).toHaveLength(1);
+});

@@ -1,0 +1,109 @@
+/**
+ * Runs tests against a saved defect. The source is patched while Vitest loads it, so the checkout
+ * never changes, and only tests that run the source in their own process can see the defect.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createVitest, type Vitest } from "vitest/node";
+import config from "../../../vitest.config.js";
+import { type Edit, patched } from "../../simulation/canaries/patch.js";
+import { ROOT } from "../tidy/sources.js";
+
+/** How often a file is run when its first failure has nothing to do with the defect. */
+const ATTEMPTS_MAX = 3;
+
+export interface Mutant extends Edit {
+  /** What goes wrong with the defect. */
+  readonly name: string;
+  /** Test files, from the root of the repository. One of them must fail. */
+  readonly tests: readonly string[];
+}
+
+export interface Verdict {
+  readonly status: "killed" | "SURVIVED" | "OUTDATED" | "UNPROVEN";
+  readonly detail: string;
+}
+
+/** Why a mutant no longer fits the checkout, if it does not. */
+export function whyOutdated({ file, find, tests }: Mutant): string | undefined {
+  const missing = [file, ...tests].find((path) => !existsSync(join(ROOT, path)));
+  if (missing) return `${missing} does not exist. Update the path in test/repo/mutants.`;
+  const count = readFileSync(join(ROOT, file), "utf8").split(find).length - 1;
+  if (count === 1) return undefined;
+  return `\`${find}\` occurs ${count} times in ${file}, not once. Update it in test/repo/mutants.`;
+}
+
+/** One Vitest for all mutants, so that unchanged files are compiled once. */
+export class MutantRunner {
+  #vitest: Vitest | undefined;
+  #active: Mutant | undefined;
+
+  /** A mutant is killed by a test that fails with it twice, and passes without it. */
+  async judge(mutant: Mutant): Promise<Verdict> {
+    const problem = whyOutdated(mutant);
+    if (problem) return { status: "OUTDATED", detail: problem };
+    for (const file of mutant.tests) {
+      const verdict = await this.#judgeBy(file, mutant);
+      if (verdict) return verdict;
+    }
+    return { status: "SURVIVED", detail: `All tests pass in ${mutant.tests.join(", ")}.` };
+  }
+
+  async #judgeBy(file: string, mutant: Mutant): Promise<Verdict | undefined> {
+    let detail = "";
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      const { failed, passed } = await this.#run(file, mutant);
+      if (!failed)
+        return passed ? undefined : { status: "UNPROVEN", detail: `No test of ${file} ran.` };
+      const test = `${file} > ${failed.fullName}`;
+      detail = `Fails for another reason: ${test}: ${failed.result().errors?.[0]?.message}`;
+      const only = { testIds: [failed.id] };
+      if (!(await this.#run(file, mutant, only)).failed) continue;
+      if ((await this.#run(file, undefined, only)).passed)
+        return { status: "killed", detail: test };
+    }
+    return { status: "UNPROVEN", detail };
+  }
+
+  /** Returns the first test that failed, and the first that passed. */
+  async #run(file: string, mutant: Mutant | undefined, only?: { testIds: string[] }) {
+    const vitest = (this.#vitest ??= await this.#start());
+    for (const each of [this.#active, mutant])
+      if (each) vitest.invalidateFile(join(ROOT, each.file));
+    this.#active = mutant;
+    const path = join(ROOT, file);
+    const specification = vitest.getRootProject().createSpecification(path, only);
+    const { testModules } = await vitest.runTestSpecifications([specification]);
+    const tests = testModules.find(({ moduleId }) => moduleId === path)?.children;
+    const [failed] = tests?.allTests("failed") ?? [];
+    const [passed] = tests?.allTests("passed") ?? [];
+    return { failed, passed };
+  }
+
+  async close(): Promise<void> {
+    await this.#vitest?.close();
+  }
+
+  async #start(): Promise<Vitest> {
+    // Vite would choose "development", in which nodes keep their sessions from one test to the next.
+    process.env["NODE_ENV"] = "test";
+    const transform = (source: string, path: string): string | undefined => {
+      const mutant = this.#active;
+      if (!mutant || path !== join(ROOT, mutant.file)) return undefined;
+      return patched(source, mutant.file, { name: mutant.name, edits: [mutant] });
+    };
+    return createVitest(
+      "test",
+      { root: ROOT, config: false, watch: false, bail: 1, maxWorkers: 1, reporters: [{}] },
+      {
+        ...config,
+        test: {
+          testTimeout: 60_000,
+          execArgv: ["--no-warnings"],
+          setupFiles: ["test/kit/patience.ts"],
+        },
+        plugins: [{ name: "mutant", enforce: "pre", transform }],
+      },
+    );
+  }
+}

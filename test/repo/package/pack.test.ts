@@ -1,0 +1,61 @@
+/** `npm run pack` on machines that lack something. */
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { expect, test } from "vitest";
+import { checkRuntime, endOfLifeWarning } from "../../../scripts/runtime.js";
+import { tempFolder } from "../../kit/index.js";
+import { ROOT } from "../tidy/sources.js";
+
+test(
+  "without Java, the npm packages are written, and the rest is named with what to install",
+  { timeout: 300_000 },
+  () => {
+    const [bin, out] = [tempFolder(), tempFolder()];
+    for (const program of ["node", "npm", "sh", "git", "ldd"]) {
+      const places = (process.env["PATH"] ?? "")
+        .split(delimiter)
+        .map((folder) => join(folder, program));
+      symlinkSync(places.find(existsSync) ?? program, join(bin, program));
+    }
+    const pack = ["--import", "tsx", "scripts/pack.ts", "--out", out];
+    const env = { ...process.env, PATH: bin };
+    const { status, stderr } = spawnSync(process.execPath, pack, {
+      cwd: ROOT,
+      env,
+      encoding: "utf8",
+    });
+    expect(stderr).toMatch(
+      /Not built: \S+\.deb\. .*apt install default-jdk-headless libtomcat10-java/,
+    );
+    expect(status).toBe(0);
+    const files = readdirSync(out);
+    expect(files).toEqual([
+      expect.stringMatching(/^session-mesh-\d.*tgz$/),
+      expect.stringMatching(/cli.*tgz$/),
+    ]);
+    for (const file of files) {
+      expect(spawnSync("tar", ["-tf", join(out, file)]).stdout.toString()).toContain(
+        "visualizer/index.html",
+      );
+    }
+  },
+);
+
+test.skipIf(!existsSync("/usr/bin/curl"))(
+  "a runtime that needs further libraries is refused",
+  () => {
+    // It says that it is a Node, and that its program is one with many libraries.
+    const node = join(tempFolder(), "node");
+    writeFileSync(node, `#!/bin/sh\nprintf '24.0.0\\nlinux\\n${process.arch}\\n/usr/bin/curl'`, {
+      mode: 0o755,
+    });
+    expect(() => checkRuntime(node, undefined)).toThrow(/needs libraries .*libcurl.*--runtime/);
+    expect(() => checkRuntime("/nowhere/node", undefined)).toThrow("does not run as Node");
+  },
+);
+
+test("a runtime gets a warning from its end of life on", () => {
+  expect(endOfLifeWarning("22.12.0", new Date("2027-04-01"))).toBeUndefined();
+  expect(endOfLifeWarning("22.12.0", new Date("2027-05-01"))).toContain("past its end of life");
+});

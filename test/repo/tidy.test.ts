@@ -1,0 +1,180 @@
+/** The repository's own rules, checked over its files, and each rule checked on a bad sample. */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { kitCopies } from "./tidy/kit-copies.js";
+import * as rules from "./tidy/rules.js";
+import { ROOT, sources } from "./tidy/sources.js";
+
+// The examples follow the conventions of their frameworks.
+const code = sources(".ts", ".tsx").filter(({ path }) => !path.startsWith("examples/"));
+
+/** Files that something other than an import starts: package exports and binaries. */
+const ENTRIES = new Set([
+  "packages/core/src/index.ts",
+  "packages/sim/src/index.ts",
+  "packages/session-mesh/src/index.ts",
+  "packages/session-mesh/src/browser/index.ts",
+  "packages/session-mesh/src/webrtc/index.ts",
+  "packages/session-mesh/src/testing/index.ts",
+  "packages/session-mesh/src/adapters/express.ts",
+  "packages/session-mesh/src/adapters/express-types.ts",
+  "packages/session-mesh/src/adapters/fetch.ts",
+  "packages/session-mesh/src/adapters/koa.ts",
+  "packages/session-mesh/src/adapters/hono.ts",
+  "packages/session-mesh/src/adapters/fastify.ts",
+  "packages/session-mesh/src/express-session/mesh-store.ts",
+  "packages/session-mesh/src/observe/admin.ts",
+  "packages/session-mesh/src/observe/observers.ts",
+  "packages/session-mesh/src/storage/lmdb.ts",
+  "packages/tomcat/src/index.ts",
+  "packages/tomcat/src/build.ts",
+  "packages/session-mesh/src/records.ts",
+  "packages/session-mesh/src/command/bin.ts",
+  "packages/session-mesh/src/command/run.ts",
+  "apps/demo/src/main.ts",
+  "apps/visualizer/src/simulation/worker.ts",
+  "apps/visualizer/src/room/worker.ts",
+  "apps/demo/src/app-server.ts",
+  "apps/sidecar/src/main.ts",
+  "apps/sidecar/src/lua/lua-worker.ts",
+  "apps/visualizer/src/main.tsx",
+  "apps/demo/src/tomcat/main.ts",
+  "apps/demo/src/tomcat/reaper-process.ts",
+]);
+
+const isPublic = (path: string): boolean => ENTRIES.has(path);
+
+describe("architecture", () => {
+  test("invariant 1: core and sim are handed their clock, randomness, network and disk", () => {
+    expect(rules.pureCore(code)).toEqual([]);
+  });
+  test("invariant 2: a module of core imports only those below it", () => {
+    expect(rules.coreLayers(code)).toEqual([]);
+  });
+  test("invariants 3, 6, 7: yjs, msgpackr, decoding and apps have one owner", () => {
+    expect(rules.ownedModules(code)).toEqual([]);
+  });
+  test("invariant 4: sim and session-mesh do not know each other", () => {
+    expect(rules.simApart(code)).toEqual([]);
+  });
+  test("invariant 5: an adapter imports only types from its framework", () => {
+    expect(rules.frameworkTypesOnly(code)).toEqual([]);
+    const path = "packages/session-mesh/src/adapters/koa.ts";
+    expect(rules.frameworkTypesOnly([{ path, text: 'import Koa from "koa";' }])).toHaveLength(1);
+  });
+  test("invariant 8: no file is unimported, no export unused", () => {
+    expect(rules.noDeadFiles(code, ENTRIES)).toEqual([]);
+    expect(rules.noDeadExports(code, isPublic)).toEqual([]);
+  });
+});
+
+describe("style", () => {
+  test("tests use the kit and keep no copies of it", () => {
+    expect(kitCopies(code)).toEqual([]);
+  });
+  test("files, functions and lines keep their budgets", () => {
+    expect(rules.budgets(code)).toEqual([]);
+  });
+  test("the source has no leftover markers", () => {
+    expect(rules.leftovers(code.filter(({ path }) => !path.startsWith("test/repo/tidy")))).toEqual(
+      [],
+    );
+  });
+  test("files are named after what is in them", () => {
+    expect(rules.fileNames(code)).toEqual([]);
+  });
+  test("files and public exports have a doc comment", () => {
+    expect(rules.documented(code, isPublic)).toEqual([]);
+  });
+});
+
+describe("documents", () => {
+  test("link only to files that exist", () => {
+    const broken = sources(".md").flatMap(({ path, text }) =>
+      [...text.matchAll(/\]\((?!https?:|#|mailto:)([^)#\s]+)[^)]*\)/g)]
+        .map((match) => match[1] ?? "")
+        .filter((target) => !existsSync(join(ROOT, dirname(path), target)))
+        .map((target) => `${path}: ${target}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  test("link only to headings that exist", () => {
+    const anchors = (text: string): string[] =>
+      [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
+        heading
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N} _-]/gu, "")
+          .replaceAll(" ", "-"),
+      );
+    const broken = sources(".md").flatMap(({ path, text }) =>
+      [...text.matchAll(/\]\((?!https?:)([^)#\s]*)#([^)\s]+)\)/g)]
+        .filter(([, file = "", anchor = ""]) => {
+          const target = file === "" ? text : readFileSync(join(ROOT, dirname(path), file), "utf8");
+          return !anchors(target).includes(anchor);
+        })
+        .map(([link]) => `${path}: ${link}`),
+    );
+    expect(broken).toEqual([]);
+  });
+
+  test("every command that documents print is an npm script", () => {
+    const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+    const unknown = sources(".md").flatMap(({ path, text }) =>
+      [...text.matchAll(/npm run ([\w:-]+)/g)]
+        .map((match) => match[1] ?? "")
+        .filter((script) => !(script in scripts))
+        .map((script) => `${path}: npm run ${script}`),
+    );
+    expect(unknown).toEqual([]);
+  });
+});
+
+describe("the repository's rules", () => {
+  const at = (path: string, text: string): { path: string; text: string } => ({ path, text });
+
+  test.each([
+    ["until", "async function eventually(check) {}"],
+    ["until", "while (!isReady()) await sleep(20);"],
+    ["freePort", 'createServer().listen(0, "127.0.0.1");'],
+    ["startNode", "const mesh = await createMesh();"],
+    ["startChild", "fork(APP, [JSON.stringify(options)]);"],
+    ["Program", 'spawn("java", args);'],
+    ["Browser", "readonly #cookies = new Map<string, string>();"],
+    ["TcpLink", "createServer((near) => { const far = connect(port); });"],
+  ])("a private copy of %s is reported outside the kit: %s", (name, text) => {
+    expect(kitCopies([at("test/bad.test.ts", text)])).toEqual([expect.stringContaining(name)]);
+    expect(kitCopies([at("test/kit/good.ts", text)])).toEqual([]);
+  });
+  test("report a clock in core", () => {
+    const bad = at("packages/core/src/bad.ts", "const now = Date.now();\n");
+    expect(rules.pureCore([bad])).toHaveLength(1);
+    expect(rules.pureCore([at("packages/core/src/ok.ts", "// Date.now()\n")])).toEqual([]);
+  });
+  test("report an import from a higher module", () => {
+    const text = 'import { x } from "../replication.js";\n';
+    expect(rules.coreLayers([at("packages/core/src/session/bad.ts", text)])).toHaveLength(1);
+  });
+  test("report yjs outside the session", () => {
+    const bad = at("packages/core/src/bad.ts", 'import * as Y from "yjs";\n');
+    expect(rules.ownedModules([bad])).toHaveLength(1);
+  });
+  test("report a long function and a wide line", () => {
+    const long = `/** It. */\nfunction f(): void {\n${"  f();\n".repeat(80)}}\n`;
+    expect(rules.budgets([at("packages/core/src/bad.ts", long)])).toHaveLength(1);
+    expect(rules.budgets([at("packages/core/src/bad.ts", `${"x".repeat(111)}\n`)])).toHaveLength(1);
+  });
+  test("report an unimported file, an unused and an undocumented export", () => {
+    const bad = at("packages/core/src/bad.ts", "export const unused = 1;\n");
+    expect(rules.noDeadFiles([bad], new Set())).toHaveLength(1);
+    expect(rules.noDeadExports([bad], () => false)).toHaveLength(1);
+    expect(rules.documented([bad], () => true)).toHaveLength(2);
+  });
+  test("report leftovers and catch-all names", () => {
+    const marker = ["FIX", "ME"].join("");
+    expect(rules.leftovers([at("packages/core/src/bad.ts", `// ${marker}\n`)])).toHaveLength(1);
+    expect(rules.fileNames([at("packages/core/src/utils.ts", "")])).toHaveLength(1);
+    expect(rules.fileNames([at("packages/core/src/BadName.ts", "")])).toHaveLength(1);
+  });
+});

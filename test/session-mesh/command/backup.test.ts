@@ -1,0 +1,78 @@
+/** `session-mesh backup` and `restore` against real nodes. */
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import type { Mesh } from "session-mesh";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { PATIENT, runNode, startNodes, stored, tempFolder } from "../../kit/index.js";
+import { ROOT } from "../../repo/tidy/sources.js";
+
+const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
+let folder: string;
+let file: string;
+
+beforeEach(() => {
+  folder = tempFolder();
+  file = join(folder, "sessions.backup");
+  vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(folder, "control"));
+});
+afterEach(() => vi.unstubAllEnvs());
+
+async function run(...args: string[]): Promise<string> {
+  const program = runNode([BIN, ...args], { stdio: ["ignore", "pipe", "pipe"] });
+  return `${await program.exited} ${program.output}`;
+}
+
+function valueOn(mesh: Mesh, id: string): unknown {
+  const opened = mesh.sessions.open(id);
+  return opened.status === "found" ? opened.session.value : opened.status;
+}
+
+test("a restore gives a new cluster the sessions and logouts of a lost one", async () => {
+  const [lost] = (await startNodes(1)) as [Mesh];
+  const ids = await Promise.all(
+    Array.from({ length: 3_000 }, (_, n) => stored(lost, { n, cart: ["tea"] })),
+  );
+  await lost.sessions.destroy(ids[0]!);
+  expect(await run("backup", file)).toMatch(/^0 Wrote 3000 records/);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  await lost.close({ drain: false });
+
+  const nodes = await startNodes(2, PATIENT);
+  for (const _ of ["once", "again"]) {
+    expect(await run("restore", file)).toMatch(/^0 Merged 2999 sessions and 1 logout /);
+  }
+  for (const mesh of nodes) {
+    expect(valueOn(mesh, ids[0]!)).toBe("destroyed");
+    expect(valueOn(mesh, ids[2_999]!)).toEqual({ n: 2_999, cart: ["tea"] });
+  }
+}, 120_000);
+
+test("a restore keeps later writes and later logouts", async () => {
+  const [mesh] = (await startNodes(1)) as [Mesh];
+  const [changed, ended] = [await stored(mesh, { n: 1 }), await stored(mesh, { n: 1 })];
+  await run("backup", file);
+  const opened = mesh.sessions.open(changed);
+  if (opened.status !== "found") throw new Error(opened.status);
+  opened.session.value["n"] = 2;
+  await opened.session.commit();
+  await mesh.sessions.destroy(ended);
+  expect(await run("restore", file)).toMatch(/^0 Merged 1 session .*\nLeft out 1 /);
+  expect([valueOn(mesh, changed), valueOn(mesh, ended)]).toEqual([{ n: 2 }, "destroyed"]);
+});
+
+test("a torn file, another file and a backup of another cluster are refused", async () => {
+  const [mesh] = (await startNodes(1)) as [Mesh];
+  await stored(mesh, { n: 1 });
+  await run("backup", file);
+  expect(await run("backup", join(folder, "missing/file"))).toMatch(/^78 .*SM_CLI_BACKUP_WRITE/);
+  await mesh.close({ drain: false });
+  const [other] = (await startNodes(1, { cluster: "other" })) as [Mesh];
+  expect(await run("restore", file)).toMatch(/^78 .*SM_STORAGE_OTHER_CLUSTER/);
+  for (const bytes of [readFileSync(file).subarray(0, -3), gzipSync("x".repeat(99)), "text"]) {
+    writeFileSync(file, bytes);
+    expect(await run("restore", file)).toMatch(/^78 .*SM_BACKUP_DAMAGED/);
+  }
+  expect(other.sessions.names()).toEqual([]);
+  expect(readdirSync(folder).sort()).toEqual(["control", "sessions.backup"]);
+});
