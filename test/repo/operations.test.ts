@@ -8,7 +8,8 @@ import { startNode } from "../kit/index.js";
 import { startAdmin, ask } from "../session-mesh/admin/reader.js";
 import { sources } from "./tidy/sources.js";
 
-const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
+const read = (path: string): string =>
+  readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
 const limits = read("docs/reference/LIMITS.md");
 const monitoring = read("docs/guides/MONITORING.md");

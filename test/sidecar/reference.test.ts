@@ -1,4 +1,7 @@
-/** docs/guides/SIDECAR.md says what the daemon does: every key with its default, every metric, every bound. */
+/**
+ * docs/guides/SIDECAR.md says what the daemon does: every key with its default, every metric, every
+ * bound.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,7 @@
-/** Measures membership and dissemination alone, and prints the table that docs/internals/SIMULATOR.md keeps. */
+/**
+ * Measures membership and dissemination alone, and prints the table that
+ * docs/internals/SIMULATOR.md keeps.
+ */
 import type { ColdStart, Idle, MembershipScale, Spread } from "@session-mesh/sim";
 import { bundleSimulation, type Simulation } from "./bundle.js";
 

@@ -1,4 +1,7 @@
-/** docs/internals/SCENARIOS.md names every scenario under every promise and law that it holds, and no other. */
+/**
+ * docs/internals/SCENARIOS.md names every scenario under every promise and law that it holds, and
+ * no other.
+ */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";

@@ -1,4 +1,7 @@
-/** What nodes send each other: messages, and the items about sessions in them. See docs/internals/PROTOCOL.md. */
+/**
+ * What nodes send each other: messages, and the items about sessions in them. See
+ * docs/internals/PROTOCOL.md.
+ */
 import type { KeyPrints } from "./config.js";
 import type { MemberState, RefusalCode } from "./events.js";
 import type { Bytes, Hlc, Millis, NodeId, SessionId, Stamp, WriterId } from "./ids.js";

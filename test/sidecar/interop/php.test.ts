@@ -1,5 +1,6 @@
 /**
- * PHP with phpredis' session handler, as the recipe says (docs/guides/recipes/php.md), with and without locks:
+ * PHP with phpredis' session handler, as the recipe says (docs/guides/recipes/php.md), with and
+ * without locks:
  * against two sidecars and against a redis-server.
  */
 import { writeFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** What a worker does that gets no port of its own. What workers share: test/cluster/processes/workers.test.ts. */
+/**
+ * What a worker does that gets no port of its own. What workers share:
+ * test/cluster/processes/workers.test.ts.
+ */
 import cluster from "node:cluster";
 import type { Server } from "node:http";
 import { afterEach, expect, test, vi } from "vitest";
