@@ -193,7 +193,10 @@ export class SwarmRun {
     this.simulator.runFor(this.#quietMs());
     // Each node drops what has expired in its own time, once it has audited all others.
     // But not as long as it misses one that may still come back and revive it (P4).
-    const arePrintsCompared = this.#shortLifeMs === 0 || !this.#isAnyoneMissed();
+    const arePrintsCompared = !this.#checked.ledger.excuses.use(
+      "fingerprints: expired copies are kept for a missing member",
+      this.#shortLifeMs > 0 && this.#isAnyoneMissed(),
+    );
     this.#untilEqual(CONVERGENCE_MS_MAX * 2 + this.#shortLifeMs, { arePrintsCompared });
     this.#checked.atRest();
     this.#checkReadiness();

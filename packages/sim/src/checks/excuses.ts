@@ -17,6 +17,7 @@ export const EXCUSES = {
   "older read: two processes had one name": "forgotten-readers",
   "older read: the node was no member when the write was shared": "forgotten-readers",
   "older read: a cookie has run out": "forgotten-readers",
+  "fingerprints: expired copies are kept for a missing member": "no-audit",
   "write: the copy that it read has expired since": "forgotten-readers",
 } as const;
 
