@@ -2,7 +2,7 @@
 import type { Context, StoredRecord } from "./context.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
-import { expiresAtMs } from "./session/envelope.js";
+import { expiresAtMs } from "./session/expiry.js";
 import type { Storage } from "./storage.js";
 import { decodeRecord, encodeRecord } from "./wire.js";
 

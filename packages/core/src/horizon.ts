@@ -143,17 +143,17 @@ export class Horizon {
 
   /** `witness` is the one of this node and the peer that lacks the session. */
   #mayBeLoggedOut(
-    { createdAtMs, unknown }: Envelope,
+    { createdAtMs, named }: Envelope,
     peer: Peer,
     { horizons, beganAtMs }: Pick<Peer, "horizons" | "beganAtMs">,
   ): boolean {
     // A node that started apart from the cluster never had its earlier sessions.
     if (createdAtMs < beganAtMs - this.#context.limits.clockMarginMs) return false;
-    const generations = generationsIn(unknown);
+    const generations = generationsIn(named);
     const horizonMs = generations ? latestOf(horizons) : horizons.horizonMs;
     const startMs = generations ? (generations.all[0]?.startMs ?? Infinity) : 0;
     const isOlder = Math.max(createdAtMs, startMs) < horizonMs;
-    return isOlder && this.#isBefore(peer, horizonMs) && !unknown.has(CUTOFF_FIELD);
+    return isOlder && this.#isBefore(peer, horizonMs) && !named.has(CUTOFF_FIELD);
   }
 
   /**
@@ -190,14 +190,14 @@ export class Horizon {
   peerUp(node: NodeId, writer: WriterId): void {
     // Version 0.5 does not say when it began, so it may have had every session.
     const beganAtMs = this.#parts.membership.isCurrent(node) ? Infinity : 0;
-    const unknown = {
+    const unheard = {
       horizons: NO_HORIZONS,
       beganAtMs,
       contacts: [],
       sharedMs: 0,
       isInStep: false,
     };
-    this.#peers.set(node, { writer, ...unknown, ...NO_OFFERS, isOfferOwed: false });
+    this.#peers.set(node, { writer, ...unheard, ...NO_OFFERS, isOfferOwed: false });
     const { sessions, audits } = this.#parts;
     const { vanished } = this.#history;
     const hasHistory =

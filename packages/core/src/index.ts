@@ -114,7 +114,8 @@ export {
   resetCounter,
 } from "./session/diff.js";
 export { DIGEST_VERSION } from "./session/digests.js";
-export { beyond, dominates, joinVectors, shownSince } from "./session/envelope.js";
+export { shownSince } from "./session/lives.js";
+export { beyond, dominates, joinVectors } from "./session/version-vector.js";
 export { EXACT_END } from "./session/field-names.js";
 export type { GenerationChange } from "./session/generation-commit.js";
 export { fieldKey } from "./session/keys.js";

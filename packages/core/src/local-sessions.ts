@@ -16,23 +16,8 @@ import { Room, type RoomLimit } from "./room.js";
 import { fieldsToForget } from "./session/deleted-names.js";
 import type { Operation } from "./session/diff.js";
 import { withLazyDigest } from "./session/digests.js";
-import {
-  authorIn,
-  beginningOf,
-  continuationOf,
-  counterWriterIn,
-  createEnvelope,
-  expiresAtMs,
-  hasLifeAfter,
-  type Lifetime,
-  lifetimeAt,
-  NO_FIELDS,
-  NO_STAMP,
-  replaced,
-  shownSince,
-  versionOf,
-  writerIn,
-} from "./session/envelope.js";
+import { createEnvelope } from "./session/envelope.js";
+import { expiresAtMs, type Lifetime, lifetimeAt } from "./session/expiry.js";
 import { EXACT_END } from "./session/field-names.js";
 import { type GenerationChange, intoGeneration } from "./session/generation-commit.js";
 import {
@@ -42,7 +27,18 @@ import {
   hasGenerations,
   isDeleted,
 } from "./session/generations.js";
+import {
+  authorIn,
+  beginningOf,
+  continuationOf,
+  counterWriterIn,
+  hasLifeAfter,
+  shownSince,
+  writerIn,
+} from "./session/lives.js";
+import { NO_FIELDS, NO_STAMP, replaced } from "./session/named-fields.js";
 import { type Session, SessionDocument } from "./session/session.js";
+import { versionOf } from "./session/version-vector.js";
 import { readSnapshot, type Snapshot, type View } from "./session/view.js";
 import type { Storage } from "./storage.js";
 import type { Upgrade } from "./upgrade.js";
@@ -79,7 +75,7 @@ export interface SessionDescription {
   /** How many commits of each writer are in it. */
   readonly revisions: VersionVector;
   /** The named fields of the shell and of newer versions. They can come from peers: validate them. */
-  readonly fields: Envelope["unknown"];
+  readonly fields: Envelope["named"];
 }
 
 /** A session by reference, expired or not. */
@@ -106,7 +102,7 @@ export class SessionState {
   readonly status = "held" as const;
   readonly lifetime: Lifetime;
   readonly revisions: VersionVector;
-  readonly fields: Envelope["unknown"];
+  readonly fields: Envelope["named"];
   /** The visible content, if it was read and there is any. Do not change it or its bytes. */
   readonly root: View | undefined;
   readonly #session: Session;
@@ -118,7 +114,7 @@ export class SessionState {
   constructor(session: Session, lifetime: Lifetime, root: View | undefined) {
     this.lifetime = lifetime;
     this.revisions = session.revisions;
-    this.fields = session.unknown;
+    this.fields = session.named;
     this.root = root;
     this.#session = session;
     this.#envelope = session.envelope;
@@ -318,7 +314,7 @@ export class LocalSessions {
     const hlc = this.#sessions.nextHlc(session.hlcMax);
     const seen = known ? known.hlcMax : HLC_ZERO;
     const wanted = { operations, idleMs, fields: change.fields, generation };
-    const writes = intoGeneration(wanted, session.unknown, { hlc, seen, nowMs });
+    const writes = intoGeneration(wanted, session.named, { hlc, seen, nowMs });
     // A generation hides an expired one by itself.
     const isNewLife = isStandIn && !generation;
     const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
@@ -354,7 +350,7 @@ export class LocalSessions {
   tick(): void {
     const { table, history } = this.#sessions;
     for (const id of this.room.tick()) {
-      const ended = endedIn(table.get(id)?.unknown ?? NO_FIELDS) ?? HLC_ZERO;
+      const ended = endedIn(table.get(id)?.named ?? NO_FIELDS) ?? HLC_ZERO;
       history.releasedMs = Math.max(history.releasedMs, hlcToMillis(ended) + 1);
       this.commit(id, { operations: [], generation: { kind: "release" } });
     }
@@ -395,7 +391,7 @@ export class LocalSessions {
    */
   endAgain(id: SessionId, envelope: Envelope): void {
     const { absoluteExpiresAtMs } = envelope;
-    if (hasGenerations(envelope.unknown)) {
+    if (hasGenerations(envelope.named)) {
       const generation = { kind: "delete", keptUntilMs: expiresAtMs(envelope) } as const;
       const birth = { absoluteExpiresAtMs, isStandIn: true };
       this.commit(id, { operations: [], generation, birth });
@@ -408,9 +404,9 @@ export class LocalSessions {
   restamp(session: Session, limit: Hlc): void {
     const { table } = this.#sessions;
     // Stand-ins and generations are named after their clocks. They give way to the peers' copies.
-    if (hasLifeAfter(session, limit) || hasGenerationAfter(session.unknown, limit)) {
+    if (hasLifeAfter(session, limit) || hasGenerationAfter(session.named, limit)) {
       table.drop(session.id, "idle");
-      if (isDeleted(session.unknown)) this.endAgain(session.id, session);
+      if (isDeleted(session.named)) this.endAgain(session.id, session);
       return;
     }
     const operations = table.restamp(session, limit, this.#sessions.nextHlc());
@@ -451,7 +447,7 @@ export class LocalSessions {
     if (change.isVital === true || kind === "delete") return undefined;
     if (!known) return change.birth?.isAdmitted ? undefined : this.room.refusal("session", id);
     // Users who are logged in take and release their locks.
-    if (kind === "begin" && isDeleted(known.unknown)) return this.room.refusal("replacement", id);
+    if (kind === "begin" && isDeleted(known.named)) return this.room.refusal("replacement", id);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
     return isGrowth ? this.room.refusal("growth", id) : undefined;
   }

@@ -1,15 +1,16 @@
 /** What goes into a frame is measured before it is encoded, so the guess must not miss what is large. */
 import { expect, test } from "vitest";
 import type { Hlc, SessionId } from "./ids.js";
-import { type Item, itemBytes, type UnknownField } from "./messages.js";
-import { createEnvelope, NO_STAMP } from "./session/envelope.js";
+import { type Item, itemBytes, type NamedField } from "./messages.js";
+import { createEnvelope } from "./session/envelope.js";
+import { NO_STAMP } from "./session/named-fields.js";
 import { encodeMessage } from "./wire.js";
 
 const session = "s".repeat(22) as SessionId;
 const bytes = new Uint8Array(10_000);
 const envelope = createEnvelope({ nowMs: 1, idleMs: 60, absoluteMs: 600, stamp: NO_STAMP });
-const name: UnknownField = { join: "max", value: "n".repeat(10_000), stamp: NO_STAMP };
-const named = { ...envelope, unknown: new Map([["n", name]]) };
+const name: NamedField = { join: "max", value: "n".repeat(10_000), stamp: NO_STAMP };
+const named = { ...envelope, named: new Map([["n", name]]) };
 const state = { kind: "state", session, hlcMax: 0 as Hlc } as const;
 const unreadable = { kind: "unreadable", session, isChange: false, isPassedOn: false } as const;
 

@@ -430,14 +430,14 @@ export type VersionVector = readonly number[];
 export type Join = "max" | "min" | "or" | "last";
 
 /** A field of a newer version, or the shell's. `stamp` decides `last` and is zero for the other joins. */
-export interface UnknownField {
+export interface NamedField {
   readonly join: Join;
   readonly value: unknown;
   readonly stamp: Stamp;
 }
 
 /** Fields that the shell writes with a commit, by name: core stamps and joins them, and no more. */
-export type ShellFields = ReadonlyMap<string, Pick<UnknownField, "join" | "value">>;
+export type ShellFields = ReadonlyMap<string, Pick<NamedField, "join" | "value">>;
 
 /** The lattice beside a session's document. */
 export interface Envelope {
@@ -453,7 +453,7 @@ export interface Envelope {
   /** How many commits each writer has made. */
   readonly revisions: VersionVector;
   /** Fields of a newer version and the shell's, by name. */
-  readonly unknown: ReadonlyMap<string, UnknownField>;
+  readonly named: ReadonlyMap<string, NamedField>;
 }
 
 /** Proof that a session was destroyed. */
@@ -547,7 +547,7 @@ export function itemBytes(item: Item): Bytes {
   if (item.kind === "tombstone") return ITEM_OVERHEAD_BYTES;
   if (item.kind === "unreadable") return ITEM_OVERHEAD_BYTES + item.bytes.length;
   const isState = item.kind === "state";
-  const fields = isState ? item.envelope.unknown : item.fields.unknown;
+  const fields = isState ? item.envelope.named : item.fields.named;
   const update = isState ? item.update : item.commit?.update;
   let bytes = ITEM_OVERHEAD_BYTES + (update?.length ?? 0);
   if (!fields) return bytes;

@@ -15,7 +15,7 @@ import type { LocalSessions, ReadDepth, SessionLookup, SessionState } from "./lo
 import type { Membership } from "./membership.js";
 import type { VersionVector } from "./messages.js";
 import type { Freshness, PullEnd, Pulls } from "./reads.js";
-import { beyond } from "./session/envelope.js";
+import { beyond } from "./session/version-vector.js";
 
 /** What a request says about the session that it opens. */
 export interface Reader {

@@ -20,15 +20,10 @@ import type { Retention } from "./repair/retention.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { isRemembered } from "./roster.js";
-import {
-  authorIn,
-  beyond,
-  dominates,
-  type Lifetime,
-  lifetimeAt,
-  processOf,
-} from "./session/envelope.js";
+import { type Lifetime, lifetimeAt } from "./session/expiry.js";
+import { authorIn, processOf } from "./session/lives.js";
 import type { Session } from "./session/session.js";
+import { beyond, dominates } from "./session/version-vector.js";
 
 /** `unknown`: a member that could not be asked may hold the session. */
 export type Existence = "found" | "absent" | "unknown";

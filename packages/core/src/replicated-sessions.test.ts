@@ -230,8 +230,8 @@ describe("a clock more than 24 h ahead", () => {
     expect(take({ ...item, commit: undefined, fields: { idleMs: 5, idleStamp } })).toBe(
       "clock-ahead",
     );
-    const unknown = new Map([["user", { join: "last", value: 1, stamp: idleStamp }]] as const);
-    expect(take({ ...item, fields: { ...item.fields, unknown } })).toBe("clock-ahead");
+    const named = new Map([["user", { join: "last", value: 1, stamp: idleStamp }]] as const);
+    expect(take({ ...item, fields: { ...item.fields, named } })).toBe("clock-ahead");
   });
 
   test("P12: cannot enter a session through a copy that declares a lower clock", () => {

@@ -25,14 +25,9 @@ import type {
   UnreadableItem,
   WholeItem,
 } from "./messages.js";
-import {
-  envelopeHlcMax,
-  envelopeOfBirth,
-  expiresAtMs,
-  hasLives,
-  joinEnvelopes,
-  outlived,
-} from "./session/envelope.js";
+import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes } from "./session/envelope.js";
+import { expiresAtMs } from "./session/expiry.js";
+import { hasLives, outlived } from "./session/lives.js";
 import { SessionTable } from "./session/table.js";
 import type { Storage } from "./storage.js";
 import { nameOfReplaced, nameOfUnreadable, packItem } from "./wire.js";
@@ -202,7 +197,7 @@ export class ReplicatedSessions {
     const local = other && this.table.get(item.session);
     const former = local && outlived(local, other, deadMs);
     if (former === "own") {
-      const copy = other && hasLives(other.unknown) ? this.table.toItem(item.session) : undefined;
+      const copy = other && hasLives(other.named) ? this.table.toItem(item.session) : undefined;
       if (copy?.kind === "state") this.replaced.keep(copy);
       this.table.drop(item.session, "idle");
     }

@@ -14,7 +14,7 @@ import { type Millis, PARTITION_COUNT, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
-import { expiresAtMs, lifetimeAt } from "./session/envelope.js";
+import { expiresAtMs, lifetimeAt } from "./session/expiry.js";
 import { isDeleted } from "./session/generations.js";
 import type { Session } from "./session/session.js";
 
@@ -121,7 +121,7 @@ export class Room {
       for (const id of table.ids(partition)) {
         checks += 1;
         const session = table.get(id);
-        if (!session || !isDeleted(session.unknown)) continue;
+        if (!session || !isDeleted(session.named)) continue;
         if (lifetimeAt(session, nowMs) === "live") kept.push(session);
         else this.#dropIfDelivered(id);
       }

@@ -8,7 +8,7 @@
 import type { Millis } from "./ids.js";
 import type { VersionVector } from "./messages.js";
 import type { Unshared } from "./reads.js";
-import { beyond, joinVectors } from "./session/envelope.js";
+import { beyond, joinVectors } from "./session/version-vector.js";
 
 /** A token that a request brought. It is not verified yet. */
 export interface VersionToken {

@@ -69,7 +69,7 @@ describe("a message", () => {
   });
 
   test("keeps no reference to its frame", () => {
-    const unknown = new Map([
+    const named = new Map([
       ["f", { join: "last", value: [Uint8Array.of(1, 2)], stamp: { hlc: 1, writer: 1 } }],
     ]);
     const property = fc.property(ENVELOPE, SESSION, (envelope, session) => {
@@ -77,7 +77,7 @@ describe("a message", () => {
       const item = {
         kind: "state",
         session,
-        envelope: { ...envelope, unknown },
+        envelope: { ...envelope, named },
         hlcMax: 1,
         update,
       };
@@ -153,8 +153,8 @@ describe("P11: frames from a newer version", () => {
   test("unknown fields of an envelope come out as they went in, with values of any shape", () => {
     const property = fc.property(ENVELOPE, PLAIN, SESSION, (envelope, value, session) => {
       const stamp = { hlc: 7, writer: 9 };
-      const unknown = new Map([...envelope.unknown, ["newer", { join: "last", value, stamp }]]);
-      const item = { kind: "state", session, envelope: { ...envelope, unknown } };
+      const named = new Map([...envelope.named, ["newer", { join: "last", value, stamp }]]);
+      const item = { kind: "state", session, envelope: { ...envelope, named } };
       const whole = { ...item, hlcMax: 7, update: Uint8Array.of(0, 0) };
       const message = { type: "sync", request: 1, items: [whole] } as unknown as Message;
       expect(decodeFrame(encodeMessage(message))).toEqual(message);

@@ -50,7 +50,7 @@ import {
   SIGNAL_LENGTH_MAX,
   type StateItem,
   type TombstoneItem,
-  type UnknownField,
+  type NamedField,
   type UnreadableItem,
   type UpgradeFacts,
   type WholeItem,
@@ -281,7 +281,7 @@ function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "re
     fields.idleStamp?.writer ?? null,
     fields.touchedAtMs ?? null,
     fields.revisions ?? null,
-    fields.unknown && fields.unknown.size > 0 ? unknownToWire(fields.unknown) : null,
+    fields.named && fields.named.size > 0 ? namedToWire(fields.named) : null,
   ]);
 }
 
@@ -291,9 +291,9 @@ function withoutTail(wire: unknown[]): Wire {
   return wire;
 }
 
-function unknownToWire(unknown: Envelope["unknown"]): Wire {
+function namedToWire(named: Envelope["named"]): Wire {
   const wire = [];
-  for (const [name, { join, value, stamp }] of unknown) {
+  for (const [name, { join, value, stamp }] of named) {
     wire.push([name, join, value, stamp.hlc, stamp.writer]);
   }
   return wire;
@@ -870,7 +870,7 @@ const NO_FIELDS: DeltaItem["fields"] = {};
 function readEnvelopeFields(value: unknown): DeltaItem["fields"] {
   const w = readArray(value, "envelope");
   if (w.length === 0) return NO_FIELDS;
-  const [createdAt, absoluteExpiresAt, idle, idleHlc, idleWriter, touchedAt, , unknown] = w;
+  const [createdAt, absoluteExpiresAt, idle, idleHlc, idleWriter, touchedAt, , named] = w;
   // One after the other: objects that were spread are each of a kind of their own to V8.
   const fields: ChangedFields = {};
   if (isPresent(createdAt)) fields.createdAtMs = readTime(createdAt, "createdAt");
@@ -882,7 +882,7 @@ function readEnvelopeFields(value: unknown): DeltaItem["fields"] {
     fields.idleStamp = readStamp(idleHlc, idleWriter);
   }
   if (isPresent(touchedAt)) fields.touchedAtMs = readTime(touchedAt, "touchedAt");
-  if (isPresent(unknown)) fields.unknown = readUnknownFields(unknown);
+  if (isPresent(named)) fields.named = readNamedFields(named);
   return fields;
 }
 
@@ -895,7 +895,7 @@ function readWholeEnvelope(value: unknown): Envelope {
     idleStamp: readStamp(w[3], w[4]),
     touchedAtMs: readTime(w[5], "touchedAt"),
     revisions: readVector(w[6]),
-    unknown: isPresent(w[7]) ? readUnknownFields(w[7]) : new Map(),
+    named: isPresent(w[7]) ? readNamedFields(w[7]) : new Map(),
   };
 }
 
@@ -906,8 +906,8 @@ function readIdleTime(value: unknown): number {
 
 const JOINS: readonly Join[] = ["max", "min", "or", "last"];
 
-function readUnknownFields(value: unknown): ReadonlyMap<string, UnknownField> {
-  const fields = new Map<string, UnknownField>();
+function readNamedFields(value: unknown): ReadonlyMap<string, NamedField> {
+  const fields = new Map<string, NamedField>();
   for (const field of readArray(value, "unknown fields")) {
     const w = readArray(field, "unknown field");
     const join = JOINS[JOINS.indexOf(w[1] as Join)];

@@ -25,7 +25,6 @@ export {
   type Reader,
   type SessionLookup,
   type SessionState,
-  shownSince,
   sizeOfView,
   toReadResult,
   type View,
@@ -38,7 +37,7 @@ export { packagedPage } from "./observe/page-files.js";
 export { VERSION } from "./observe/version.js";
 export { beginLine, type Finding, finding } from "./observe/finding.js";
 export { RecentMap } from "./sessions/recent-map.js";
-export type { SessionRecords } from "./sessions/session-records.js";
+export { type SessionRecords, shownSince } from "./sessions/session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";
 export { quantityOf, withoutUnit } from "./settings/units.js";
 export { checkPaths, type PathCheck } from "./transports/path-check.js";

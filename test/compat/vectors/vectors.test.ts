@@ -33,7 +33,7 @@ function messageOf({ message }: Vector): Message {
   const revive = (name: string, value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;
     if ("hex" in value) return bytesOf(String(value.hex));
-    return name === "unknown" ? new Map(Object.entries(value)) : value;
+    return name === "named" ? new Map(Object.entries(value)) : value;
   };
   return JSON.parse(JSON.stringify(message), revive) as Message;
 }

@@ -130,14 +130,14 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a session outlives its absolute lifetime by a millisecond",
-    file: "packages/core/src/session/envelope.ts",
+    file: "packages/core/src/session/expiry.ts",
     find: "nowMs >= envelope.absoluteExpiresAtMs",
     replace: "nowMs > envelope.absoluteExpiresAtMs",
     tests: ["packages/core/src/session/expiry.test.ts"],
   },
   {
     name: "a touch is rounded down, so a session expires early",
-    file: "packages/core/src/session/envelope.ts",
+    file: "packages/core/src/session/expiry.ts",
     find: "Math.ceil(nowMs / quantumMs)",
     replace: "Math.floor(nowMs / quantumMs)",
     tests: ["packages/core/src/session/expiry.test.ts"],
@@ -151,7 +151,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "the earlier of two envelope fields wins",
-    file: "packages/core/src/session/envelope.ts",
+    file: "packages/core/src/session/named-fields.ts",
     find: "return byStamp > 0",
     replace: "return byStamp < 0",
     tests: ["packages/core/src/session/envelope.test.ts"],

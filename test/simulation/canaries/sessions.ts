@@ -12,7 +12,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     edits: [
       {
-        file: `${CORE}/session/envelope.ts`,
+        file: `${CORE}/session/expiry.ts`,
         find: "return absoluteExpiresAtMs + 2 * clockMarginMs;",
         replace: "return absoluteExpiresAtMs - 30 * 86_400_000 + 3_000 + 0 * clockMarginMs;",
       },
@@ -210,7 +210,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/session/envelope.ts`,
+        file: `${CORE}/session/named-fields.ts`,
         find: 'compareValues(a.value, b.value) * (a.join === "min" ? -1 : 1);',
         replace: "compareValues(a.value, b.value);",
       },

@@ -19,7 +19,7 @@ import type {
   Message,
   StateItem,
   TombstoneItem,
-  UnknownField,
+  NamedField,
 } from "../messages.js";
 
 const COUNT = fc.oneof(fc.nat(300), fc.maxSafeNat());
@@ -77,7 +77,7 @@ export const PLAIN: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
 })).value;
 
 /** Fields of a newer version. */
-export const UNKNOWN: fc.Arbitrary<ReadonlyMap<string, UnknownField>> = fc
+export const NAMED_FIELDS: fc.Arbitrary<ReadonlyMap<string, NamedField>> = fc
   .array(
     fc.tuple(
       fc.constantFrom("cutoff", "user", "tier", "region"),
@@ -99,7 +99,7 @@ export const ENVELOPE: fc.Arbitrary<Envelope> = fc.record({
   idleStamp: STAMP,
   touchedAtMs: TIME,
   revisions: VECTOR,
-  unknown: UNKNOWN,
+  named: NAMED_FIELDS,
 });
 
 const COMMIT: fc.Arbitrary<Commit> = fc.record({
@@ -119,12 +119,9 @@ const FIELDS: fc.Arbitrary<DeltaItem["fields"]> = fc
       },
     ),
     fc.oneof(fc.constant({}), fc.record({ idleMs: TIME, idleStamp: STAMP })),
-    fc.oneof(
-      fc.constant({}),
-      fc.record({ unknown: UNKNOWN.filter((unknown) => unknown.size > 0) }),
-    ),
+    fc.oneof(fc.constant({}), fc.record({ named: NAMED_FIELDS.filter((named) => named.size > 0) })),
   )
-  .map(([times, idle, unknown]) => ({ ...times, ...idle, ...unknown }));
+  .map(([times, idle, named]) => ({ ...times, ...idle, ...named }));
 
 const TOMBSTONE: fc.Arbitrary<TombstoneItem> = fc.record({
   kind: fc.constant("tombstone"),

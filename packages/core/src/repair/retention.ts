@@ -4,7 +4,7 @@ import { type Millis, type NodeId, PARTITION_COUNT, partitionOf, type SessionId 
 import type { Membership } from "../membership.js";
 import type { ReplicatedSessions } from "../replicated-sessions.js";
 import type { AuditElement } from "../session/digests.js";
-import { lifetimeAt } from "../session/envelope.js";
+import { lifetimeAt } from "../session/expiry.js";
 import type { SessionSummary } from "../session/table.js";
 
 /** How many settled sessions one collection checks for having been dropped. */

@@ -14,10 +14,10 @@ import {
   type StoredEntry,
   utf8Bytes,
 } from "./codec.js";
-import { EMPTY_VECTOR, withVersion } from "./envelope.js";
 import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "./model/requests.suite.js";
 import { SessionDocument } from "./session.js";
+import { EMPTY_VECTOR, withVersion } from "./version-vector.js";
 
 const payload = fc.oneof(
   fc.constant(undefined),

@@ -25,18 +25,12 @@ import {
   type Millis,
   type WriterId,
 } from "../ids.js";
-import type { Envelope, Join, UnknownField, VersionVector } from "../messages.js";
+import type { Envelope, Join, NamedField, VersionVector } from "../messages.js";
 import type { Digest, FieldsDigest } from "./digests.js";
-import {
-  EMPTY_VECTOR,
-  hasOwnUse,
-  joinVectors,
-  type Lifetimes,
-  NO_FIELDS,
-  usedAtMs,
-  versionOf,
-} from "./envelope.js";
+import { hasOwnUse, type Lifetimes, usedAtMs } from "./expiry.js";
 import { hasLoneSurrogate } from "./keys.js";
+import { NO_FIELDS } from "./named-fields.js";
+import { EMPTY_VECTOR, joinVectors, versionOf } from "./version-vector.js";
 
 /** Yjs format 1 carries single commits, and format 2 whole documents. */
 export type UpdateFormat = 1 | 2;
@@ -1167,7 +1161,7 @@ export function packSession(
   fields: RecordedFields,
 ): Uint8Array | undefined {
   const { idleStamp, revisions, stateVector } = session;
-  const fieldBytes = fields.bytes ?? encodeFields(session.unknown);
+  const fieldBytes = fields.bytes ?? encodeFields(session.named);
   if (!fieldBytes) return undefined;
 
   const out = recordWriter.reset().uint32(digest.a).uint32(digest.b).float(session.changedAtMs);
@@ -1185,7 +1179,7 @@ export function packSession(
   if (idleWriterNumber === 0) out.number(idleStamp.writer);
   out.number(fieldBytes.length);
   if (fieldBytes.length > 0) out.uint32(fields.a).uint32(fields.b).raw(fieldBytes);
-  if (hasOwnUse(session.unknown)) out.float(session.touchedAtMs);
+  if (hasOwnUse(session.named)) out.float(session.touchedAtMs);
   out.number(session.documentHlcMax - idleStamp.hlc).number(session.heardAtMs);
   out.number(session.pushedSeq).below(session.pushedSeq, session.firstSeq);
   out.number(session.measuredBytes).number(session.addedBytes);
@@ -1215,8 +1209,8 @@ export function unpackSession(record: RecordView, session: RecordContent): void 
   const writer = idleWriterNumber === 0 ? reader.number() : writers[idleWriterNumber - 1];
   session.idleStamp = { hlc, writer: writer as WriterId };
   session.fieldsDigest = readFields(reader);
-  session.unknown = session.fieldsDigest?.of ?? NO_FIELDS;
-  session.touchedAtMs = hasOwnUse(session.unknown) ? reader.float() : lastUseMs;
+  session.named = session.fieldsDigest?.of ?? NO_FIELDS;
+  session.touchedAtMs = hasOwnUse(session.named) ? reader.float() : lastUseMs;
   session.documentHlcMax = (hlc + reader.number()) as Hlc;
   session.heardAtMs = reader.number();
   session.pushedSeq = reader.number();
@@ -1264,7 +1258,7 @@ export interface RecordedFields extends FieldsDigest {
 const JOINS: readonly Join[] = ["max", "min", "or", "last"];
 
 /** Named fields as one flat array in Yjs' encoding, or undefined if that would alter a value. */
-function encodeFields(fields: Envelope["unknown"]): Uint8Array | undefined {
+function encodeFields(fields: Envelope["named"]): Uint8Array | undefined {
   if (fields.size === 0) return NO_BYTES;
   const flat: unknown[] = [];
   for (const [name, { join, value, stamp }] of fields) {
@@ -1284,7 +1278,7 @@ function readFields(reader: RecordReader): RecordedFields | undefined {
   const bytes = new Uint8Array(length);
   reader.copyTo(bytes, 0, length);
   const flat = new Y.UpdateDecoderV1({ arr: bytes, pos: 0 }).readAny() as unknown[];
-  const fields = new Map<string, UnknownField>();
+  const fields = new Map<string, NamedField>();
   for (let i = 0; i < flat.length; i += 5) {
     fields.set(flat[i] as string, {
       join: JOINS[flat[i + 1] as number] as Join,

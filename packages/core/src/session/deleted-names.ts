@@ -14,7 +14,7 @@
 import type { Limits } from "../config.js";
 import { type Hlc, hlcFromMillis, isHlc, type Millis } from "../ids.js";
 import type { Envelope, ShellFields } from "../messages.js";
-import { NO_FIELDS } from "./envelope.js";
+import { NO_FIELDS } from "./named-fields.js";
 
 const FORGOT = "forgot";
 
@@ -29,8 +29,8 @@ export interface DeletedNames {
 }
 
 /** The clock up to which a session has forgotten its deletions; undefined if it never has. */
-export function forgottenUpTo({ unknown }: Pick<Envelope, "unknown">): Hlc | undefined {
-  const value = unknown === NO_FIELDS ? undefined : unknown.get(FORGOT)?.value;
+export function forgottenUpTo({ named }: Pick<Envelope, "named">): Hlc | undefined {
+  const value = named === NO_FIELDS ? undefined : named.get(FORGOT)?.value;
   return isHlc(value) ? value : undefined;
 }
 

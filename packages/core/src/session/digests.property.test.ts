@@ -2,10 +2,11 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import type { Envelope, UnknownField } from "../messages.js";
+import type { Envelope, NamedField } from "../messages.js";
 import { ENVELOPE, PLAIN, SESSION, VECTOR } from "../model/arbitraries.suite.js";
 import { canonicalField, PartitionSums, SessionDigester } from "./digests.js";
-import { canonical, withVersion } from "./envelope.js";
+import { canonical } from "./named-fields.js";
+import { withVersion } from "./version-vector.js";
 
 const digester = new SessionDigester([1, 2]);
 
@@ -25,26 +26,26 @@ const CHANGES: Readonly<Record<string, (envelope: Envelope) => Envelope>> = {
     const count = (e.revisions[1] ?? 0) + 1;
     return { ...e, revisions: withVersion(e.revisions, (e.revisions[0] ?? 5) as WriterId, count) };
   },
-  "unknown field": (e) => ({ ...e, unknown: withField(e, { join: "max", value: 1 }) }),
+  "unknown field": (e) => ({ ...e, named: withField(e, { join: "max", value: 1 }) }),
   "value of an unknown field": (e) => ({
     ...e,
-    unknown: withField(e, { join: "max", value: [1] }),
+    named: withField(e, { join: "max", value: [1] }),
   }),
 };
 
 function withField(
-  { unknown }: Envelope,
-  field: Pick<UnknownField, "join" | "value">,
-): Envelope["unknown"] {
+  { named }: Envelope,
+  field: Pick<NamedField, "join" | "value">,
+): Envelope["named"] {
   const stamp = { hlc: 0 as Hlc, writer: 0 as WriterId };
-  return new Map([...unknown, ["of-the-test", { ...field, stamp }]]);
+  return new Map([...named, ["of-the-test", { ...field, stamp }]]);
 }
 
 describe("the digest of a session", () => {
   test("is a function of its state alone", () => {
     const property = fc.property(SESSION, VECTOR, ENVELOPE, (session, vector, envelope) => {
-      const unknown = new Map([...envelope.unknown].reverse());
-      const copy = structuredClone({ ...envelope, unknown });
+      const named = new Map([...envelope.named].reverse());
+      const copy = structuredClone({ ...envelope, named });
       expect(new SessionDigester([1, 2]).ofSession(session, [...vector], copy)).toEqual(
         digester.ofSession(session, vector, envelope),
       );
@@ -150,7 +151,7 @@ test("an incremental digest of fields equals a fresh one", () => {
     ENVELOPE,
     ENVELOPE,
     fc.nat(3),
-    ({ unknown: a }, { unknown: b }, kept) => {
+    ({ named: a }, { named: b }, kept) => {
       const changed = new Map([...[...a].slice(0, kept), ...b]);
       for (const later of [changed, b]) {
         const { of, ...digest } = digester.ofFields(later);

@@ -17,10 +17,10 @@ import {
   CELLS_MAX,
   type Envelope,
   type Tombstone,
-  type UnknownField,
+  type NamedField,
   type VersionVector,
 } from "../messages.js";
-import { canonical, NO_FIELDS } from "./envelope.js";
+import { canonical, NO_FIELDS } from "./named-fields.js";
 
 /** Nodes compare digests only if they have the same version. */
 export const DIGEST_VERSION = 2;
@@ -33,7 +33,7 @@ export interface Digest {
 
 /** The digest of an envelope's named fields. Most commits leave it as it is. */
 export interface FieldsDigest extends Digest {
-  readonly of: Envelope["unknown"];
+  readonly of: Envelope["named"];
 }
 
 /** One session or tombstone as an audit sees it. */
@@ -93,13 +93,13 @@ class Mixer {
   }
 }
 
-function hasAll(unknown: Envelope["unknown"], names: Envelope["unknown"]): boolean {
-  for (const name of names.keys()) if (!unknown.has(name)) return false;
+function hasAll(named: Envelope["named"], names: Envelope["named"]): boolean {
+  for (const name of names.keys()) if (!named.has(name)) return false;
   return true;
 }
 
 /** The same text as `canonical(field)`, several times faster. */
-export function canonicalField({ join, value, stamp }: UnknownField): string {
+export function canonicalField({ join, value, stamp }: NamedField): string {
   const stampText = `{"hlc":number${stamp.hlc},"writer":number${stamp.writer}}`;
   return `{"join":"${join}","stamp":${stampText},"value":${canonical(value)}}`;
 }
@@ -117,7 +117,7 @@ export class SessionDigester {
     session: SessionId,
     vector: VersionVector,
     envelope: Envelope,
-    fields: FieldsDigest = this.ofFields(envelope.unknown),
+    fields: FieldsDigest = this.ofFields(envelope.named),
   ): Digest {
     const mixer = new Mixer(this.#key, 1).text(session);
     for (const value of vector) mixer.number(value);
@@ -129,12 +129,12 @@ export class SessionDigester {
   }
 
   /** A sum over the fields, so their order is free. It reuses what it can of an earlier digest. */
-  ofFields(unknown: Envelope["unknown"], known?: FieldsDigest): FieldsDigest {
-    if (known?.of === unknown) return known;
-    if (unknown === NO_FIELDS) return NO_FIELDS_DIGEST;
-    const isUpdate = known !== undefined && hasAll(unknown, known.of);
+  ofFields(named: Envelope["named"], known?: FieldsDigest): FieldsDigest {
+    if (known?.of === named) return known;
+    if (named === NO_FIELDS) return NO_FIELDS_DIGEST;
+    const isUpdate = known !== undefined && hasAll(named, known.of);
     let [a, b] = isUpdate ? [known.a, known.b] : [0, 0];
-    for (const [name, field] of unknown) {
+    for (const [name, field] of named) {
       const before = isUpdate ? known.of.get(name) : undefined;
       if (before === field) continue;
       const digest = this.#ofField(name, field);
@@ -142,10 +142,10 @@ export class SessionDigester {
       a = (a + digest.a - former.a) | 0;
       b = (b + digest.b - former.b) | 0;
     }
-    return { of: unknown, a, b };
+    return { of: named, a, b };
   }
 
-  #ofField(name: string, field: UnknownField): Digest {
+  #ofField(name: string, field: NamedField): Digest {
     return new Mixer(this.#key, 5).text(name).text(canonicalField(field)).digest();
   }
 

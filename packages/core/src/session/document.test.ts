@@ -8,9 +8,9 @@ import type { Hlc, WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import { declareCounter, diff, resetCounter } from "./diff.js";
 import type { Merge } from "./entries.js";
-import { EMPTY_VECTOR, withVersion } from "./envelope.js";
 import { SessionDocument } from "./session.js";
 import { atomic, type JsonObject } from "./values.js";
+import { EMPTY_VECTOR, withVersion } from "./version-vector.js";
 import type { Snapshot } from "./view.js";
 import * as Y from "yjs";
 

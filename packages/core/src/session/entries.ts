@@ -16,7 +16,6 @@ import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import { HLC_LIMIT, type StoredEntry, type WriterRange } from "./codec.js";
 import type { DeletedNames } from "./deleted-names.js";
-import { isCounterWriter, versionOf } from "./envelope.js";
 import {
   parseKey,
   parseSlotId,
@@ -27,7 +26,9 @@ import {
   SlotRanges,
   type Step,
 } from "./keys.js";
+import { isCounterWriter } from "./lives.js";
 import { equalWholes, type Leaf, leafOf, leafPayload, rangesOfPayload } from "./values.js";
+import { versionOf } from "./version-vector.js";
 import {
   type CellView,
   compareEntries,

@@ -2,8 +2,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import type { Envelope, Join, UnknownField } from "../messages.js";
-import { createEnvelope, joinEnvelopes, touchQuantum, withIdle, withTouch } from "./envelope.js";
+import type { Envelope, Join, NamedField } from "../messages.js";
+import { createEnvelope, joinEnvelopes, withIdle, withTouch } from "./envelope.js";
+import { touchQuantum } from "./expiry.js";
 
 const small = fc.nat({ max: 5 });
 const stamp = fc.record({
@@ -15,7 +16,7 @@ const revisions = fc
     selector: ([writer]) => writer,
   })
   .map((pairs) => pairs.sort(([a], [b]) => a - b).flat());
-const field: fc.Arbitrary<UnknownField> = fc.record({
+const field: fc.Arbitrary<NamedField> = fc.record({
   join: fc.constantFrom<Join>("max", "min", "or", "last"),
   value: fc.oneof(
     small,
@@ -25,9 +26,9 @@ const field: fc.Arbitrary<UnknownField> = fc.record({
   ),
   stamp,
 });
-const unknown = fc
+const named = fc
   .array(fc.tuple(fc.constantFrom("x", "y"), field), { maxLength: 2 })
-  .map((entries): ReadonlyMap<string, UnknownField> => new Map(entries));
+  .map((entries): ReadonlyMap<string, NamedField> => new Map(entries));
 const envelope: fc.Arbitrary<Envelope> = fc.record({
   createdAtMs: small,
   absoluteExpiresAtMs: small,
@@ -35,7 +36,7 @@ const envelope: fc.Arbitrary<Envelope> = fc.record({
   idleStamp: stamp,
   touchedAtMs: small,
   revisions,
-  unknown,
+  named,
 });
 
 describe("joining copies", () => {

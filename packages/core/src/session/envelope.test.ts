@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, SessionId, WriterId } from "../ids.js";
-import type { Envelope, Join, UnknownField } from "../messages.js";
+import type { Envelope, Join, NamedField } from "../messages.js";
 import { ENVELOPE } from "../model/arbitraries.suite.js";
 import { createEnvelope, joinEnvelopes } from "./envelope.js";
 import { decodeFrame, encodeMessage } from "../wire.js";
@@ -40,13 +40,13 @@ describe("copies from the wire", () => {
 describe("fields of a newer version", () => {
   const born = createEnvelope({ nowMs: 1, idleMs: 60, absoluteMs: 600, stamp: stamp(1, 1) });
   const having = (join: Join, value: unknown, at = stamp(0, 0)): Envelope => {
-    const field: UnknownField = { join, value, stamp: at };
-    return { ...born, unknown: new Map([["newer", field]]) };
+    const field: NamedField = { join, value, stamp: at };
+    return { ...born, named: new Map([["newer", field]]) };
   };
   const valueOf = (a: Envelope, b: Envelope): unknown => {
     const [there, back] = [joinEnvelopes(a, b), joinEnvelopes(b, a)];
     expect(back).toEqual(there);
-    return there.unknown.get("newer")?.value;
+    return there.named.get("newer")?.value;
   };
 
   test("join by their declared rule: max, min, or, last", () => {
@@ -59,7 +59,7 @@ describe("fields of a newer version", () => {
 
   test("are kept where the other copy has none", () => {
     expect(valueOf(having("min", 3), born)).toBe(3);
-    expect(joinEnvelopes(born, born).unknown.size).toBe(0);
+    expect(joinEnvelopes(born, born).named.size).toBe(0);
   });
 
   test("join deterministically with odd values and stamps", () => {

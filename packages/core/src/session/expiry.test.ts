@@ -2,13 +2,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ENVELOPE } from "../model/arbitraries.suite.js";
-import {
-  expiresAtMs,
-  joinEnvelopes,
-  lifetimeAt,
-  tombstoneForgottenAtMs,
-  withTouch,
-} from "./envelope.js";
+import { joinEnvelopes, withTouch } from "./envelope.js";
+import { expiresAtMs, lifetimeAt, tombstoneForgottenAtMs } from "./expiry.js";
 
 const DEATHS = { live: 0, "idle-expired": 1, over: 2 } as const;
 

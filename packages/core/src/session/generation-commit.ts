@@ -1,6 +1,6 @@
 /** How a local commit begins, continues or deletes a generation. */
 import { type Hlc, HLC_ZERO, type Millis } from "../ids.js";
-import type { Envelope, ShellFields, UnknownField } from "../messages.js";
+import type { Envelope, ShellFields, NamedField } from "../messages.js";
 import type { Operation } from "./diff.js";
 import { EXACT_END } from "./field-names.js";
 import {
@@ -49,7 +49,7 @@ interface Moment {
  */
 export function intoGeneration(
   writes: Writes,
-  fields: Envelope["unknown"],
+  fields: Envelope["named"],
   moment: Moment,
 ): Writes & { readonly born?: Hlc } {
   const { generation: change, idleMs } = writes;
@@ -90,7 +90,7 @@ function begin(
   endsEarlier: boolean,
   known: Generations | undefined,
   { hlc, seen, nowMs }: Moment,
-  written: Map<string, Pick<UnknownField, "join" | "value">>,
+  written: Map<string, Pick<NamedField, "join" | "value">>,
 ): Pick<Generation, "born" | "prefix" | "startMs"> {
   const hasEarlier = seen > HLC_ZERO && known?.all.length !== 0;
   const ended = endsEarlier && hasEarlier ? seen : known?.all[GENERATIONS_MAX - 1]?.born;

@@ -19,7 +19,7 @@ import { compareStamps, type Hlc, HLC_ZERO, isHlc, type Millis, type Stamp } fro
 import type { Envelope } from "../messages.js";
 import { EXACT_END, LIFE_START } from "./field-names.js";
 
-type Fields = Envelope["unknown"];
+type Fields = Envelope["named"];
 
 /** `[start, end, time to live]`. An end of 0 is never; a time to live of 0 says that none was set. */
 export const GENERATION = "g.";

@@ -2,14 +2,8 @@
 import { expect, test } from "vitest";
 import { hlcFromMillis, type WriterId } from "../ids.js";
 import type { Envelope } from "../messages.js";
-import {
-  createEnvelope,
-  expiresAtMs,
-  joinEnvelopes,
-  withChange,
-  withTouch,
-  withVagueUse,
-} from "./envelope.js";
+import { createEnvelope, joinEnvelopes, withChange, withTouch } from "./envelope.js";
+import { expiresAtMs, withVagueUse } from "./expiry.js";
 
 const START_MS = Date.UTC(2026, 0, 1) + 1;
 const DAY_MS = 86_400_000;

@@ -2,11 +2,12 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import type { UnknownField } from "../messages.js";
+import type { NamedField } from "../messages.js";
 import { changedAtIn, digestIn, lifetimesIn, type RecordView } from "./codec.js";
 import { SessionDigester } from "./digests.js";
-import { createEnvelope, NO_STAMP } from "./envelope.js";
+import { createEnvelope } from "./envelope.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
+import { NO_STAMP } from "./named-fields.js";
 import { Session } from "./session.js";
 
 const S = sessionId(1);
@@ -37,9 +38,9 @@ const value = fc.oneof(
   fc.dictionary(fc.string(), fc.nat(), { maxKeys: 3, noNullPrototype: true }),
 );
 const join = fc.constantFrom("max", "min", "or", "last" as const);
-const unknown = fc
+const named = fc
   .array(fc.tuple(fc.string(), fc.record({ join, value, stamp })), { maxLength: 3 })
-  .map((fields) => new Map<string, UnknownField>(fields));
+  .map((fields) => new Map<string, NamedField>(fields));
 const envelope = fc.record({
   createdAtMs: time,
   absoluteExpiresAtMs: time,
@@ -47,7 +48,7 @@ const envelope = fc.record({
   idleStamp: stamp,
   touchedAtMs: time,
   revisions: vector,
-  unknown,
+  named,
 });
 const notes = fc.record({
   changedAtMs: time,
@@ -87,8 +88,8 @@ test("a record returns every field, and shows digest and times without unpacking
 test("a session is not packed into a record when a field would be altered", () => {
   const born = createEnvelope({ nowMs: 1, idleMs: 1, absoluteMs: 1, stamp: NO_STAMP });
   const hasRecord = (value: unknown): boolean => {
-    const unknown = new Map([["f", { join: "last" as const, value, stamp: NO_STAMP }]]);
-    return new Session(S, { ...born, unknown }, digester).toRecord() !== undefined;
+    const named = new Map([["f", { join: "last" as const, value, stamp: NO_STAMP }]]);
+    return new Session(S, { ...born, named }, digester).toRecord() !== undefined;
   };
   const odd = [Number.NaN, "\ud800", 5n, undefined, new Date(0), new Map(), [new Set()], { a: 1n }];
   expect([...odd, "plain"].filter(hasRecord)).toEqual(["plain"]);

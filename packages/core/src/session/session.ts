@@ -44,24 +44,12 @@ import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js"
 import { counterWriterOf, Entries, type Merge } from "./entries.js";
 import {
   createEnvelope,
-  dominates,
-  EMPTY_VECTOR,
   type EnvelopeChange,
   envelopeHlcMax,
   fieldsOfTouch,
-  joinVectors,
-  NO_FIELDS,
-  NO_STAMP,
-  overlay,
-  replaced,
-  isCountedSince,
-  shownSince,
-  sizeOfFields,
-  versionOf,
   withChange,
   withoutStampsAfter,
   withTouch,
-  withVersion,
 } from "./envelope.js";
 import { MergedGenerations, soleView } from "./generation-view.js";
 import { endedIn, type Generation, generationsIn, isDeleted, isEndedEntry } from "./generations.js";
@@ -76,6 +64,8 @@ import {
   slotKey,
   startKey,
 } from "./keys.js";
+import { isCountedSince, shownSince } from "./lives.js";
+import { NO_FIELDS, NO_STAMP, overlay, replaced, sizeOfFields } from "./named-fields.js";
 import {
   type Content,
   contentPayload,
@@ -84,6 +74,7 @@ import {
   slotPayload,
   totalsPayload,
 } from "./values.js";
+import { dominates, EMPTY_VECTOR, joinVectors, versionOf, withVersion } from "./version-vector.js";
 import {
   compareEntries,
   type Snapshot,
@@ -125,7 +116,7 @@ export class SessionDocument {
   /** The results of `root`, `encode` and `rootSince`, until the next change. */
   #root: View | undefined;
   #encoded: Uint8Array | undefined;
-  #recent: { readonly fields: Envelope["unknown"]; readonly root: View | undefined } | undefined;
+  #recent: { readonly fields: Envelope["named"]; readonly root: View | undefined } | undefined;
 
   /** Only while several generations have content. */
   #merged: MergedGenerations | undefined;
@@ -185,7 +176,7 @@ export class SessionDocument {
   }
 
   /** What the digest covers of the document. If it forgets names, the vector alone says too little. */
-  digestedUnder(envelope: Pick<Envelope, "unknown">): readonly number[] {
+  digestedUnder(envelope: Pick<Envelope, "named">): readonly number[] {
     if (forgottenUpTo(envelope) === undefined) return this.stateVector;
     return [...this.stateVector, this.#entries?.idSum ?? this.#unloadedIdSum];
   }
@@ -239,7 +230,7 @@ export class SessionDocument {
   }
 
   /** What the session shows of the lives from `since` on, which `fields` describe. */
-  rootSince(since: Hlc, fields: Envelope["unknown"]): View | undefined {
+  rootSince(since: Hlc, fields: Envelope["named"]): View | undefined {
     if (this.#recent?.fields !== fields) {
       const recent = new Entries();
       for (const entry of this.#loaded.list()) {
@@ -415,7 +406,7 @@ export class Session extends SessionDocument {
   touchedAtMs: Millis = 0;
   idleStamp: Envelope["idleStamp"];
   revisions: VersionVector;
-  unknown: Envelope["unknown"];
+  named: Envelope["named"];
   /** When anything last changed, on the monotonic clock. */
   changedAtMs: Millis = 0;
   /** When a revision last arrived from a peer, on the monotonic clock. */
@@ -464,7 +455,7 @@ export class Session extends SessionDocument {
     this.idleStamp = envelope.idleStamp;
     this.touchedAtMs = envelope.touchedAtMs;
     this.revisions = envelope.revisions;
-    this.unknown = envelope.unknown.size > 0 ? envelope.unknown : NO_FIELDS;
+    this.named = envelope.named.size > 0 ? envelope.named : NO_FIELDS;
     this.#digester = digester;
   }
 
@@ -477,20 +468,20 @@ export class Session extends SessionDocument {
       idleStamp: this.idleStamp,
       touchedAtMs: this.touchedAtMs,
       revisions: this.revisions,
-      unknown: this.unknown,
+      named: this.named,
     };
   }
 
   /** The visible content. A stand-in shows only what was written since it began. */
   get shown(): View | undefined {
     const since = shownSince(this);
-    const generations = generationsIn(this.unknown);
+    const generations = generationsIn(this.named);
     if (generations) return this.open().rootOf(generations.shown, since ?? HLC_ZERO);
-    return since === undefined ? this.open().root : this.open().rootSince(since, this.unknown);
+    return since === undefined ? this.open().root : this.open().rootSince(since, this.named);
   }
 
   protected override get ended(): Hlc | undefined {
-    return endedIn(this.unknown);
+    return endedIn(this.named);
   }
 
   /** The highest clock in the document and the envelope. The next commit must be above it. */
@@ -500,9 +491,7 @@ export class Session extends SessionDocument {
 
   /** The memory that the session takes when cold. Overwritten short values count for a while. */
   get takenBytes(): Bytes {
-    return (
-      RECORD_OVERHEAD_BYTES + sizeOfFields(this.unknown) + this.measuredBytes + this.addedBytes
-    );
+    return RECORD_OVERHEAD_BYTES + sizeOfFields(this.named) + this.measuredBytes + this.addedBytes;
   }
 
   // Local changes
@@ -547,7 +536,7 @@ export class Session extends SessionDocument {
     this.touchedAtMs = envelope.touchedAtMs;
     this.revisions = joinVectors(this.revisions, envelope.revisions);
     const { ended } = this;
-    this.unknown = envelope.unknown;
+    this.named = envelope.named;
     if (this.ended !== ended) this.#freeEnded();
   }
 
@@ -562,8 +551,8 @@ export class Session extends SessionDocument {
   }
 
   #fieldsOfBirth(): DeltaItem["fields"] {
-    const { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, unknown } = this;
-    return { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, unknown };
+    const { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named } = this;
+    return { createdAtMs, absoluteExpiresAtMs, idleMs, idleStamp, touchedAtMs, named };
   }
 
   /**
@@ -574,9 +563,9 @@ export class Session extends SessionDocument {
     if (this.#sentTouchMs === this.touchedAtMs) return fields;
     this.#sentTouchMs = this.touchedAtMs;
     const sent = fieldsOfTouch(this);
-    const unknown = overlay(sent.unknown, fields.unknown);
+    const named = overlay(sent.named, fields.named);
     Object.assign(sent, fields);
-    if (unknown) sent.unknown = unknown;
+    if (named) sent.named = named;
     return sent;
   }
 
@@ -722,7 +711,7 @@ export class Session extends SessionDocument {
 
   /** The digest of this session when it had this vector and envelope. */
   digestOf(stateVector: VersionVector, envelope: Envelope): Digest {
-    this.fieldsDigest = this.#digester.ofFields(envelope.unknown, this.fieldsDigest);
+    this.fieldsDigest = this.#digester.ofFields(envelope.named, this.fieldsDigest);
     return this.#digester.ofSession(this.id, stateVector, envelope, this.fieldsDigest);
   }
 
@@ -793,7 +782,7 @@ export class Session extends SessionDocument {
   toRecord(): Uint8Array | undefined {
     assert(!this.isHot, "a hot session cannot become a record", this.id);
     if (this.measuredBytes + this.addedBytes > RECORD_DOCUMENT_BYTES_MAX) return undefined;
-    return packSession(this, this.digest, this.#digester.ofFields(this.unknown, this.fieldsDigest));
+    return packSession(this, this.digest, this.#digester.ofFields(this.named, this.fieldsDigest));
   }
 
   static fromRecord(id: SessionId, record: RecordView, digester: SessionDigester): Session {
@@ -801,7 +790,7 @@ export class Session extends SessionDocument {
     unpackSession(record, session);
     session.summedDigest = session.knownDigest = digestIn(record);
     session.countedBytes = session.takenBytes;
-    session.isCountedAsDeleted = isDeleted(session.unknown);
+    session.isCountedAsDeleted = isDeleted(session.named);
     session.isRecorded = true;
     return session;
   }

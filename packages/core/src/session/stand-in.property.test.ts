@@ -4,19 +4,15 @@ import { expect, test } from "vitest";
 import { type Hlc, hlcFromMillis, type WriterId } from "../ids.js";
 import type { Envelope } from "../messages.js";
 import {
-  authorIn,
-  beginningOf,
   createEnvelope,
   fieldsOfTouch,
   joinEnvelopes,
-  processOf,
-  shownSince,
   withChange,
   withFields,
   withTouch,
-  writerIn,
 } from "./envelope.js";
 import { EXACT_END } from "./field-names.js";
+import { authorIn, beginningOf, processOf, shownSince, writerIn } from "./lives.js";
 
 const START_MS = Date.UTC(2026, 0, 1);
 const IDLE_MS = 1_000;
@@ -125,7 +121,7 @@ test("copies with stand-ins join to the same result in any order", () => {
       return touched(begun, ...uses.sort((a, b) => a - b));
     });
   const property = fc.property(copy, copy, copy, (a, b, c) => {
-    const plain = ({ unknown, ...rest }: Envelope) => ({ ...rest, lives: [...unknown].sort() });
+    const plain = ({ named, ...rest }: Envelope) => ({ ...rest, lives: [...named].sort() });
     const left = joinEnvelopes(joinEnvelopes(a, b), c);
     const right = joinEnvelopes(c, joinEnvelopes(b, a));
     expect(plain(left)).toEqual(plain(right));
@@ -160,7 +156,7 @@ test("a peer that receives every delta has the same envelope", () => {
         own = made.envelope;
         heard = withFields(heard, made.changed);
       }
-      const plain = ({ unknown, ...rest }: Envelope) => ({ ...rest, unknown: [...unknown].sort() });
+      const plain = ({ named, ...rest }: Envelope) => ({ ...rest, named: [...named].sort() });
       expect(plain(heard)).toEqual(plain(own));
       expect(shownSince(heard)).toBe(hlcAt(5_000));
     }

@@ -44,26 +44,23 @@ import {
   rootWith,
   SessionDigester,
 } from "./digests.js";
+import { envelopeOfBirth, joinEnvelopes, withFields } from "./envelope.js";
 import {
-  EMPTY_VECTOR,
-  envelopeOfBirth,
   expiresAtMs,
   hasExactUse,
-  isSurelyOf,
-  joinEnvelopes,
   knewIdle,
   lifetimeAt,
   type Lifetimes,
-  replaced,
   usedAtMs,
-  versionOf,
-  withFields,
   withVagueUse,
-} from "./envelope.js";
+} from "./expiry.js";
 import { isDeleted } from "./generations.js";
+import { isSurelyOf } from "./lives.js";
+import { replaced } from "./named-fields.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
 import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
 import { Tombstones } from "./tombstones.js";
+import { EMPTY_VECTOR, versionOf } from "./version-vector.js";
 
 /** Bounds the work when the sums are read. Beyond it, changes are flushed at once. */
 export const DIRTY_SESSIONS_MAX = 16_384;
@@ -307,7 +304,7 @@ export class SessionTable {
     let envelope = withFields(session, item.fields);
     const isNewCommit = commit && commit.rev > versionOf(session.revisions, commit.author);
     if (!isNewCommit && envelope === session) return OUTCOMES.known;
-    if (hasExactUse(envelope.unknown)) {
+    if (hasExactUse(envelope.named)) {
       const unaware = session.idleStamp === envelope.idleStamp ? [] : [session.hlcMax];
       if (commit && !knewIdle(envelope, commit.seen)) unaware.push(commit.hlc);
       envelope = this.#withVagueUses(envelope, unaware, deadMs);
@@ -339,7 +336,7 @@ export class SessionTable {
       this.#save(session);
       return result;
     }
-    if (hasExactUse(envelope.unknown)) {
+    if (hasExactUse(envelope.named)) {
       const unaware = compareStamps(session.idleStamp, envelope.idleStamp) === 0 ? [] : [ownHlc];
       if (compareStamps(theirs.idleStamp, envelope.idleStamp) !== 0) unaware.push(item.hlcMax);
       envelope = this.#withVagueUses(envelope, unaware, deadMs);
@@ -649,7 +646,7 @@ export class SessionTable {
   #count(session: Session): void {
     this.#tally(session, -1);
     session.countedBytes = session.takenBytes;
-    session.isCountedAsDeleted = isDeleted(session.unknown);
+    session.isCountedAsDeleted = isDeleted(session.named);
     this.#tally(session, 1);
   }
 
@@ -806,7 +803,7 @@ export class SessionTable {
     let counted = 0;
     for (const session of this.sessions()) counted += session.countedBytes;
     if (counted !== this.#bytes) faults.push(`the bytes, ${this.#bytes} for ${counted}`);
-    const deletedCount = [...this.sessions()].filter(({ unknown }) => isDeleted(unknown)).length;
+    const deletedCount = [...this.sessions()].filter(({ named }) => isDeleted(named)).length;
     if (deletedCount !== this.#deleted.count) faults.push("the count of deleted sessions");
     return { copies, faults };
   }

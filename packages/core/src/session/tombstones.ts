@@ -16,7 +16,7 @@ import {
   wordsOfSessionId,
 } from "../ids.js";
 import type { Tombstone } from "../messages.js";
-import { tombstoneForgottenAtMs } from "./envelope.js";
+import { tombstoneForgottenAtMs } from "./expiry.js";
 
 /** A tombstone with the time of its destruction. */
 export type DatedTombstone = Tombstone & { readonly destroyedAtMs: Millis };

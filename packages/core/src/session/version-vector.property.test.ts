@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
-import { dominates, EMPTY_VECTOR, joinVectors, versionOf, withVersion } from "./envelope.js";
+import { dominates, EMPTY_VECTOR, joinVectors, versionOf, withVersion } from "./version-vector.js";
 
 const writer = fc.integer({ min: 1, max: 6 }).map((id) => id as WriterId);
 const map = fc

@@ -10,6 +10,7 @@ import type {
   CommitResult,
   EventBody,
   FreshnessOutcome,
+  Hlc,
   Item,
   LinkId,
   LocalCommit,
@@ -25,11 +26,12 @@ import type {
   SessionDescription,
   SessionId,
   SessionLookup,
+  SessionState,
   Unshared,
   VersionVector,
   WantedAcks,
 } from "@session-mesh/core";
-import { beyond, decodeFrame } from "@session-mesh/core";
+import { beyond, decodeFrame, shownSince as shownSinceOf } from "@session-mesh/core";
 import { Decisions } from "../exclusive/decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
@@ -311,4 +313,13 @@ class SessionChanges {
   at(counter: number): number {
     return this.#counters[counter] as number;
   }
+}
+
+/** The clock from which a session with these fields shows its entries, if it is a stand-in. */
+export function shownSince({
+  unknown,
+}: {
+  readonly unknown: SessionState["fields"];
+}): Hlc | undefined {
+  return shownSinceOf({ named: unknown });
 }

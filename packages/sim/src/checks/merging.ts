@@ -120,8 +120,8 @@ export class MergeChecker {
 
 /** The clock from which a node shows a session, if that is a stand-in. */
 export function sinceOn(run: NodePort, session: SessionId): Hlc | undefined {
-  const unknown = run.replica.describe(session)?.fields;
-  return unknown && shownSince({ unknown });
+  const named = run.replica.describe(session)?.fields;
+  return named && shownSince({ named });
 }
 
 /** Where two texts part. */

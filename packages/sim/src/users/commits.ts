@@ -277,7 +277,5 @@ function hasJoined(
 ): boolean {
   if (standIns.length === 0 || !before) return false;
   const wasStandIn = "isStandIn" in snapshot && snapshot.isStandIn === true;
-  return (
-    standIns.length > 1 || wasStandIn !== (shownSince({ unknown: before.fields }) !== undefined)
-  );
+  return standIns.length > 1 || wasStandIn !== (shownSince({ named: before.fields }) !== undefined);
 }
