@@ -7,6 +7,7 @@ import {
   RawIds,
   rawIdKeys,
 } from "../../../packages/session-mesh/src/sessions/session-ids.js";
+import { PeerFrames } from "../../../packages/session-mesh/src/node/peer-frames.js";
 import { SessionRecords } from "../../../packages/session-mesh/src/sessions/session-records.js";
 import { Sessions } from "../../../packages/session-mesh/src/sessions/sessions.js";
 import {
@@ -85,7 +86,7 @@ export class Server {
     this.#run = run;
     this.#processes = processes;
     this.#users = new Users({ ...own, path: ["user"] });
-    this.#records = new SessionRecords({ ...own, ids });
+    this.#records = new SessionRecords({ ...own, ids, frames: new PeerFrames(runtime) });
     const sessions = new Sessions({
       ...own,
       ids,

@@ -30,6 +30,7 @@ import { Backups } from "../storage/backups.js";
 import { StoredSessions } from "../storage/stored-sessions.js";
 import { SystemRuntime } from "./system-runtime.js";
 import type { Clock } from "./timers.js";
+import { PeerFrames } from "./peer-frames.js";
 import { DialBack, isCheckFrame } from "../transports/dial-back.js";
 import { Links, type LinksObserver } from "../transports/links.js";
 import type { Credentials } from "../transports/handshake.js";
@@ -105,6 +106,7 @@ export class Mesh {
   readonly #runtime: SystemRuntime;
   readonly #users: Users | undefined;
   readonly #links: Links;
+  readonly #frames: PeerFrames;
   readonly #stored: StoredSessions;
   readonly #log: OperatorLog;
   #replica: Replica | undefined;
@@ -162,7 +164,8 @@ export class Mesh {
     this.backups = new Backups(this.#runtime, { cluster: config.cluster, idKey });
     const own = { runtime: this.#runtime, idKey, limits: config.limits, emit: this.#emitNow };
     this.#users = options.userPath && new Users({ ...own, path: options.userPath });
-    this.records = new SessionRecords({ ...own, ids });
+    this.#frames = new PeerFrames(this.#runtime);
+    this.records = new SessionRecords({ ...own, ids, frames: this.#frames });
     this.sessions = new Sessions({
       ...own,
       ids,
@@ -385,10 +388,10 @@ export class Mesh {
       opened: (link, address) => runtime.feed((replica) => replica.linkOpened(link, { address })),
       received: (link, frame) => {
         if (isCheckFrame(frame)) dialBack.answer(frame, (answer) => this.#links.send(link, answer));
-        else this.records.receive(link, frame);
+        else this.#frames.receive(link, frame);
       },
       closed: (link, reason) => {
-        this.records.linkClosing(link);
+        this.#frames.linkClosing(link);
         runtime.feed((replica) => replica.linkClosed(link, reason));
       },
       dialFailed: (address, failure) => {

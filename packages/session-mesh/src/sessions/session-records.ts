@@ -11,7 +11,6 @@ import type {
   EventBody,
   FreshnessOutcome,
   Hlc,
-  Item,
   LinkId,
   LocalCommit,
   LocalDestroy,
@@ -31,16 +30,17 @@ import type {
   VersionVector,
   WantedAcks,
 } from "@session-mesh/core";
-import { beyond, decodeFrame, shownSince as shownSinceOf } from "@session-mesh/core";
+import { shownSince as shownSinceOf } from "@session-mesh/core";
 import { Decisions } from "../exclusive/decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
+import type { PeerFrames } from "../node/peer-frames.js";
 import type { SystemRuntime } from "../node/system-runtime.js";
-import { HeldFrames } from "../transports/held-frames.js";
 
 export interface SessionRecordsParts {
   readonly runtime: SystemRuntime;
+  readonly frames: PeerFrames;
   readonly idKey: Uint8Array;
   readonly ids: RawIds;
   emit(event: EventBody): void;
@@ -52,26 +52,31 @@ export class SessionRecords {
   readonly changes: SessionChanges = new SessionChanges();
   /** Makes ids that say when they were made, and recognizes them. */
   readonly ids: RawIds;
-  /**
-   * Called before a peer's change to a session is merged. If it returns a promise, the change waits
-   * for that, unless this node has asked for it. While it is set, frames cost more.
-   */
-  beforeMerge: ((session: SessionId) => unknown) | undefined;
   /** Has the exclusive commands of a key run on one node. */
   readonly decisions: Decisions;
-  readonly #held = new HeldFrames();
+  readonly #frames: PeerFrames;
   readonly #runtime: SystemRuntime;
   readonly #idKey: Uint8Array;
   readonly #idHash: KeyedHash;
   readonly #emit: SessionRecordsParts["emit"];
 
-  constructor({ runtime, idKey, ids, emit }: SessionRecordsParts) {
+  constructor({ runtime, frames, idKey, ids, emit }: SessionRecordsParts) {
     this.ids = ids;
     this.decisions = new Decisions(runtime);
     this.#emit = emit;
+    this.#frames = frames;
     this.#runtime = runtime;
     this.#idKey = idKey;
     this.#idHash = new KeyedHash(idKey);
+  }
+
+  /** See {@link PeerFrames.beforeMerge}. */
+  get beforeMerge(): PeerFrames["beforeMerge"] {
+    return this.#frames.beforeMerge;
+  }
+
+  set beforeMerge(hook: PeerFrames["beforeMerge"]) {
+    this.#frames.beforeMerge = hook;
   }
 
   /** The name of the session of a raw id, as `Sessions` would call it; hashed anew by every call. */
@@ -216,47 +221,13 @@ export class SessionRecords {
 
   /** Passes a peer's frame to the replica. */
   receive(link: LinkId, frame: Uint8Array): void {
-    if ((this.beforeMerge || !this.#held.isEmpty) && this.#holds(link, frame)) return;
-    this.#runtime.feed((replica) => replica.receive(link, frame));
-  }
-
-  /** Merges what a link has delivered before it closed. */
-  linkClosing(link: LinkId): void {
-    for (const frame of this.#held.take(link)) {
-      this.#runtime.feed((replica) => replica.receive(link, frame));
-    }
-  }
-
-  #holds(link: LinkId, frame: Uint8Array): boolean {
-    const message = decodeFrame(frame);
-    let news: Item[] = [];
-    this.#runtime.feed((replica) => {
-      news = itemsIn(message).filter((item) => mayChange(item, replica));
-    });
-    const results = news.map(({ session }) => this.beforeMerge?.(session));
-    const blocker = results.find((result) => result instanceof Promise);
-    const retry = (): void => this.#held.take(link).forEach((held) => this.receive(link, held));
-    void blocker?.then(retry, retry);
-    return this.#held.keep(link, frame, message.type, blocker !== undefined);
+    this.#frames.receive(link, frame);
   }
 
   /** The sessions held here in one of `PARTITION_COUNT` partitions, expired ones included. */
   held(partition?: number): SessionId[] {
     return this.#runtime.run((replica) => replica.held(partition));
   }
-}
-
-function itemsIn(message: ReturnType<typeof decodeFrame>): readonly Item[] {
-  if ("items" in message) return message.items;
-  if (message.type === "pulls-answered") return message.answers.flatMap(itemsIn);
-  return message.type === "pulled" && message.item ? [message.item] : [];
-}
-
-/** False for the outdated copies that a peer sends in an audit while it is behind. */
-function mayChange(item: Item, replica: Replica): boolean {
-  const copy = replica.get(item.session, "envelope");
-  if (copy.status !== "held") return copy.status === "absent";
-  return item.kind !== "state" || beyond(item.envelope.revisions, copy.revisions).length > 0;
 }
 
 /** As many as 16 bits tell apart: 256 KiB, whatever the number of sessions. */

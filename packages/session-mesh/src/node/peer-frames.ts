@@ -1,0 +1,93 @@
+/**
+ * Passes the frames of peers to the replica.
+ *
+ * A frame waits while a transaction uses a session that it changes. Later frames of the same link
+ * wait behind it, except those that keep the link alive or do not depend on their order. The
+ * sender's windows for unconfirmed data bound what waits.
+ */
+import {
+  beyond,
+  decodeFrame,
+  type Item,
+  type LinkId,
+  type Replica,
+  type SessionId,
+} from "@session-mesh/core";
+import type { SystemRuntime } from "./system-runtime.js";
+
+const MAY_OVERTAKE: ReadonlySet<string> = new Set([
+  "heartbeat",
+  "probe",
+  "probe-result",
+  "ack",
+  "integrated",
+  "pull",
+  "pulled",
+  "pulls",
+  "pulls-answered",
+]);
+
+export class PeerFrames {
+  /**
+   * Called before a peer's change to a session is merged. If it returns a promise, the change waits
+   * for that, unless this node has asked for it. While it is set, frames cost more.
+   */
+  beforeMerge: ((session: SessionId) => unknown) | undefined;
+  readonly #waiting = new Map<LinkId, Uint8Array[]>();
+  readonly #runtime: SystemRuntime;
+
+  constructor(runtime: SystemRuntime) {
+    this.#runtime = runtime;
+  }
+
+  receive(link: LinkId, frame: Uint8Array): void {
+    if ((this.beforeMerge || this.#waiting.size > 0) && this.#keeps(link, frame)) return;
+    this.#runtime.feed((replica) => replica.receive(link, frame));
+  }
+
+  /** Merges what a link has delivered before it closed. */
+  linkClosing(link: LinkId): void {
+    for (const frame of this.#take(link)) {
+      this.#runtime.feed((replica) => replica.receive(link, frame));
+    }
+  }
+
+  /** Keeps a frame that is blocked or is behind one that is. Returns whether it did. */
+  #keeps(link: LinkId, frame: Uint8Array): boolean {
+    const message = decodeFrame(frame);
+    let news: Item[] = [];
+    this.#runtime.feed((replica) => {
+      news = itemsIn(message).filter((item) => mayChange(item, replica));
+    });
+    const results = news.map(({ session }) => this.beforeMerge?.(session));
+    const blocker = results.find((result) => result instanceof Promise);
+    const retry = (): void => this.#take(link).forEach((kept) => this.receive(link, kept));
+    void blocker?.then(retry, retry);
+
+    const ahead = this.#waiting.get(link);
+    if (MAY_OVERTAKE.has(message.type) || (!ahead && !blocker)) return false;
+    const copy = new Uint8Array(frame);
+    if (ahead) ahead.push(copy);
+    else this.#waiting.set(link, [copy]);
+    return true;
+  }
+
+  #take(link: LinkId): Uint8Array[] {
+    const frames = this.#waiting.get(link) ?? [];
+    this.#waiting.delete(link);
+    return frames;
+  }
+}
+
+function itemsIn(message: ReturnType<typeof decodeFrame>): readonly Item[] {
+  if ("items" in message) return message.items;
+  if (message.type === "pulls-answered") return message.answers.flatMap(itemsIn);
+  return message.type === "pulled" && message.item ? [message.item] : [];
+}
+
+/** False for the outdated copies that a peer sends in an audit while it is behind. */
+function mayChange(item: Item, replica: Replica): boolean {
+  const copy = replica.get(item.session, "envelope");
+  if (copy.status !== "held") return copy.status === "absent";
+  return item.kind !== "state" || beyond(item.envelope.revisions, copy.revisions).length > 0;
+}
