@@ -14,6 +14,7 @@ export const EXCUSES = {
   "dropped: the write is on the disk of a node that left": "hasty-collection",
   "acknowledged: the session may have ended": "early-ack",
   "older read: no member has the write": "forgotten-readers",
+  "older read: a full jar, and a holder was given up": "forgotten-readers",
   "older read: two processes had one name": "forgotten-readers",
   "older read: the node was no member when the write was shared": "forgotten-readers",
   "older read: a cookie has run out": "forgotten-readers",

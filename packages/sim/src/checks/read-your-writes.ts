@@ -2,7 +2,13 @@
  * Checks P5: on any node, users read what they wrote and never less than they read before, and their
  * writes follow both.
  */
-import { beyond, type Millis, type SessionId, type VersionVector } from "@session-mesh/core";
+import {
+  beyond,
+  type MemberState,
+  type Millis,
+  type SessionId,
+  type VersionVector,
+} from "@session-mesh/core";
 import { type Jar, pairsOf } from "../users/jar.js";
 import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
 import type { Excuses } from "./excuses.js";
@@ -83,8 +89,13 @@ export class ReadYourWritesChecker {
     const dot: VersionVector = [writer, rev];
     const has = (vector: VersionVector): boolean => beyond(dot, vector).length === 0;
     // A full jar names no revisions, so its user is not told when one of them is lost.
-    const isLost = has(lost) || has(jar.lost) || (hasSeenMore && !this.#isOnMember(visited, dot));
+    const holders = hasSeenMore ? this.#holders(visited, dot) : undefined;
+    const isOnNoMember = holders?.every((state) => state === "left" || state === "gone") === true;
+    const isLost = has(lost) || has(jar.lost) || isOnNoMember;
     if (excuses.use("older read: no member has the write", isLost)) return;
+    // That node can pass the write to a member just after the member has answered.
+    const isGivenUp = holders?.includes("gone") === true;
+    if (excuses.use("older read: a full jar, and a holder was given up", isGivenUp)) return;
     if (excuses.use("older read: two processes had one name", isNameShared)) return;
     if (has(brought)) this.#fail(jar, visited, `${writer}:${rev}, which was asked for`);
     if (jar.isSaidToHold(run, writer, rev)) {
@@ -97,14 +108,14 @@ export class ReadYourWritesChecker {
     this.#fail(jar, visited, `${writer}:${rev}, for which no cookie was set`);
   }
 
-  /** Whether a process that the reading node counts as a member holds a revision. */
-  #isOnMember({ run, session }: Visited, dot: VersionVector): boolean {
+  /** The states in which the reading node sees the running processes that hold a revision. */
+  #holders({ run, session }: Visited, dot: VersionVector): MemberState[] {
     const { members } = run.replica.status();
-    return this.#cluster.runs().some((other) => {
+    return this.#cluster.runs().flatMap((other) => {
       const known = members.find(({ writer }) => writer === other.config.writer);
-      if (!known || known.state === "left" || known.state === "gone" || other.isPaused)
-        return false;
-      return beyond(dot, other.replica.describe(session)?.revisions ?? []).length === 0;
+      if (!known || other.isPaused) return [];
+      const held = other.replica.describe(session)?.revisions ?? [];
+      return beyond(dot, held).length === 0 ? [known.state] : [];
     });
   }
 
