@@ -47,7 +47,9 @@ export class Scene {
     const { atMs, node, event } = fact;
     this.sessions.hear(atMs, node, event);
     if (event.type !== "audit-finished" || event.outcome !== "equal") return;
-    this.sessions.equal(atMs, node, this.mesh.nameOf(event.peer));
+    // Where two processes shared a name, it may stand for the one that has ended.
+    const peer = this.mesh.nameOf(event.peer);
+    if (this.#up.includes(peer)) this.sessions.equal(atMs, node, peer);
   }
 
   /** The picture at `nowMs`. All earlier facts must have been applied. */
