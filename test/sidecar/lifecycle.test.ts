@@ -110,7 +110,7 @@ describe("a misconfigured sidecar", PATIENCE, () => {
       expect.stringMatching(
         /^session-mesh: `redis.clientsMax` .* must be a whole number of at least 1\./,
       ),
-      expect.stringMatching(/^session-mesh: Unknown key `foo` .*Valid keys: node, cluster/),
+      expect.stringMatching(/^session-mesh: Unknown key `foo` .*Valid keys: node, zone, cluster/),
     ]);
   });
 

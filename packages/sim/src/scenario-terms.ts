@@ -98,4 +98,6 @@ export interface Draft {
   readonly node: string;
   readonly session: string;
   readonly snapshot: Parameters<typeof declareCounter>[0];
+  /** The node had only an expired copy. */
+  readonly isOverExpired: boolean;
 }

@@ -114,12 +114,18 @@ export class Scenario {
     const run = this.#run(node);
     const read = run.input((replica) => replica.read(sessionIdOf(session)));
     const snapshot = read.status === "found" ? read : run.input((replica) => replica.blank());
-    return { node, session, snapshot };
+    return { node, session, snapshot, isOverExpired: read.status === "expired" };
   }
 
   /** Commits what a request made of its draft. */
   commit(draft: Draft, change: Change, idle?: Duration): this {
-    return this.#commit(draft, change, idle === undefined ? {} : { idleMs: millis(idle) });
+    // As in the sidecar, a key that is used again hides its expired copy.
+    const birth = { isStandIn: draft.isOverExpired };
+    return this.#commit(
+      draft,
+      change,
+      idle === undefined ? birth : { ...birth, idleMs: millis(idle) },
+    );
   }
 
   /**

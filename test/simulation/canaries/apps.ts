@@ -138,7 +138,7 @@ export const APP_CANARIES: readonly Canary[] = [
     NEW_ID,
     { ...CUTS, door: "adapter" },
     {
-      file: `${LIBRARY}/sessions.ts`,
+      file: `${LIBRARY}/sessions/sessions.ts`,
       find: "isUnknown ? UNKNOWN : ",
       replace: "",
     },

@@ -88,6 +88,7 @@ class Side {
         for (const { name, args } of due) this.invoke(name, args);
         this.emitting = outer;
       },
+      readStored: (from, countMax) => runtime.readStored?.(from, countMax),
       persist: recorded("persist", "batches"),
       signalled: recorded("signalled", "signals"),
     });

@@ -50,14 +50,14 @@ export const CLOCKS: readonly Script[] = [
     },
   },
   {
-    name: "M2: a node whose clock jumps 25 h ahead is refused as soon as it writes",
+    name: "M2: a node whose clock jumps 25 h ahead writes with the time of the others",
     play: (begin) => {
       const mesh = begin({ nodes: 3 });
-      mesh.clock("n1", "25h").write("n1", "ada", {}).run("10s").expect("n2", "ada", "absent");
-      const [refusal] = mesh.status("n1").refusals;
-      mesh.that("its clock is why", refusal?.code === "clock" && refusal.byPeer);
-      // What it wrote is from the future as long as it lives; a new process is welcome.
+      mesh.clock("n1", "25h").write("n1", "ada", { by: "n1" }).run("10s");
+      mesh.expect("n2", "ada", { by: "n1" }).write("n2", "ada", { by: "n2" }).run("10s");
+      mesh.expect("n3", "ada", { by: "n2" });
       mesh.crash("n1").clock("n1", "0ms").restart("n1").settle();
+      mesh.expectEverywhere("ada", { by: "n2" });
       mesh.that("nobody refuses n1", mesh.status("n1").refusals.length === 0);
       mesh.that("n2 refuses nobody", mesh.status("n2").refusals.length === 0);
     },

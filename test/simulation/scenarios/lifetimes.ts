@@ -61,10 +61,16 @@ export const LIFETIMES: readonly Script[] = [
   {
     name: "P4: a node that was suspended does not bring back an expired session under a reused id",
     play: (begin) => {
-      const mesh = begin({ nodes: 3 }).write("n1", "ada", { user: "ada" }, "60s").settle();
-      mesh.pause("n3").run("15m").expect("n1", "ada", "absent");
-      mesh.write("n1", "ada", { guest: 1 }).write("n2", "ada", { visits: 1 }).resume("n3");
-      mesh.settle({ within: "60s" }).expectEverywhere("ada", { guest: 1, visits: 1 });
+      // The others keep their expired copies if n3 may lack the last write, and drop them if not.
+      for (const [quiet, copy] of [
+        ["0s", "expired"],
+        ["100s", "absent"],
+      ] as const) {
+        const mesh = begin({ nodes: 3 }).write("n1", "ada", { user: "ada" }, "120s").settle();
+        mesh.run(quiet).pause("n3").run("15m").expect("n1", "ada", copy);
+        mesh.write("n1", "ada", { guest: 1 }).write("n2", "ada", { visits: 1 }).resume("n3");
+        mesh.settle({ within: "60s" }).expectEverywhere("ada", { guest: 1, visits: 1 });
+      }
     },
   },
   {
