@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { parseCLI } from "vitest/node";
+import { retriesReporter } from "./test/kit/retries-reporter.js";
 
 /** Tests that give the same answer whatever the machine is doing: a failure is a failure. */
 const DETERMINISTIC = [
@@ -18,8 +19,9 @@ const ALONE = [
   "test/cluster/demo/*.test.ts",
 ];
 
-/** Installation routes, foreign clients, further Tomcats, and long runs on networks of their own. */
+/** Canaries, installation routes, foreign clients, further Tomcats, and runs on networks of their own. */
 const EXTENDED = [
+  "test/simulation/canaries.test.ts",
   "test/repo/package/*.test.ts",
   "test/sidecar/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
   "test/sidecar/interop/{applications,memcached-clients,memcached-suite,redis-suite}.test.ts",
@@ -45,6 +47,10 @@ export default defineConfig({
   test: {
     exclude: ["**/node_modules/**", ...(isExtended ? [] : EXTENDED)],
     setupFiles: ["test/kit/property-seed.ts"],
+    // The long run has a line for each file, to show where its time goes.
+    reporters: [isExtended ? "default" : "dot", retriesReporter],
+    slowTestThreshold: 30_000,
+    silent: "passed-only",
     // Node loads finished bundles itself. Vite would take seconds to transform each one.
     server: { deps: { external: [/session-mesh-sim-.*\.mjs$/, /\/versions\/releases\/.*\.mjs$/] } },
     // Long enough for a property test on a machine that is busy with others.
