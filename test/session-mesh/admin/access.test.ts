@@ -180,7 +180,7 @@ describe("options", () => {
     [
       "an option that there is not",
       { tokens: TOKEN },
-      "token, hosts, origins, visualizer, rooms, reveal, streamBytesMax",
+      "token, hosts, origins, visualizer, openProbes, rooms, reveal, streamBytesMax",
     ],
   ])("%s is refused with the remedy", async (_name, options, said) => {
     const mesh = await startNode();
