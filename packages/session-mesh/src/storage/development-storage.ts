@@ -48,8 +48,11 @@ export async function openDevelopmentStorage(
   }
   const path = join(folder, "sessions");
   const mark = join(folder, "ended");
-  if (await takeEndMark(mark)) await rm(path, { force: true });
-  const content = await readOwn(path, owner).catch(() => {
+  const read = async (): ReturnType<typeof readOwn> => {
+    if (await takeEndMark(mark)) await rm(path, { force: true });
+    return readOwn(path, owner);
+  };
+  const content = await read().catch(() => {
     log(`[session-mesh] ${logLine("SM_DEVELOPMENT_SESSIONS_UNREADABLE", { place })}`);
     return undefined;
   });

@@ -207,7 +207,7 @@ class LmdbDirectory implements OpenStorage {
     let leftCount: number;
     try {
       this.#root.resetReadTxn();
-      leftCount = (this.#sessions.getStats() as { entryCount: number }).entryCount;
+      leftCount = this.#count();
       for (const { key, value } of this.#sessions.getRange()) {
         leftCount -= 1;
         yield { session: key as SessionId, bytes: value };
@@ -219,8 +219,16 @@ class LmdbDirectory implements OpenStorage {
     if (leftCount > 0) throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place });
   }
 
+  #count(): number {
+    try {
+      return (this.#sessions.getStats() as { entryCount: number }).entryCount;
+    } catch (cause) {
+      throw meshError("SM_STORAGE_UNKNOWN", { place: this.#place }, { cause });
+    }
+  }
+
   readonly sorted: SortedRecords = {
-    count: () => (this.#sessions.getStats() as { entryCount: number }).entryCount,
+    count: () => this.#count(),
     from: (start, limit) => {
       const records = Array.from(this.#sessions.getRange({ start, limit }), ({ key, value }) => ({
         session: key as SessionId,
