@@ -8,7 +8,8 @@ import { ask, follow, samples, startAdmin } from "./reader.js";
 
 /** Each causes one event and no other work. */
 async function makeEvents(mesh: Mesh, count: number): Promise<void> {
-  for (let n = 0; n < count; n += 1) await mesh.sessions.load("an-id-that-nobody-has");
+  const name = mesh.records.nameOf("an-id-that-nobody-has");
+  for (let n = 0; n < count; n += 1) await mesh.records.pull(name);
 }
 
 /** A reader that asks for the stream and then reads nothing any more. */

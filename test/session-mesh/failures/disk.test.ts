@@ -4,7 +4,15 @@
  * test/session-mesh/storage gives them real disks that are full, read-only or gone.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,6 +21,7 @@ import { createAdmin } from "session-mesh/admin";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
+import { KnownPeers } from "../../../apps/sidecar/src/known-peers.js";
 import { readTls } from "../../../apps/sidecar/src/mesh-tls.js";
 import { readLimits } from "../../../apps/sidecar/src/open-files.js";
 import { listenOnPath } from "../../../apps/sidecar/src/socket-file.js";
@@ -127,10 +136,15 @@ test("a node starts on a read-only disk when any one read fails as well", async 
 
 test("a node in development starts and serves when any one call fails", async () => {
   vi.stubEnv("NODE_ENV", "development");
-  const problems = await failEachCall(/(development|file)-storage/, async () => {
+  const problems = await failEachCall(/(development|file)-storage|ended-by-itself/, async () => {
     process.chdir(newFolder());
     mkdirSync("node_modules");
     await writeAndStop(await createMesh({ log: () => {} }));
+    await writeAndStop(await createMesh({ log: () => {} }));
+    const cache = "node_modules/.cache/session-mesh";
+    for (const program of existsSync(cache) ? readdirSync(cache) : []) {
+      writeFileSync(join(cache, program, "ended"), "an earlier run");
+    }
     await writeAndStop(await createMesh({ log: () => {} }));
   });
   expect(problems).toEqual([]);
@@ -166,10 +180,14 @@ test("the sidecar reports a file that it cannot use, and starts at the next atte
   const problems = await failEachCall(/sidecar/, async () => {
     process.chdir(newFolder());
     writeFileSync("secret", "a secret that all nodes share, and no one else");
-    writeFileSync("config.json", JSON.stringify({ secretFile: "secret" }));
+    writeFileSync(
+      "config.json",
+      JSON.stringify({ secretFile: "secret", storage: { dataDir: "data" } }),
+    );
     await retryRefusal(() => loadConfig({ file: "config.json", environment: {}, flags: {} }));
     await retryRefusal(() => readTls({ keyFile: "secret", certFile: "secret", requestCert: true }));
     readLimits();
+    await new KnownPeers("peers.json", () => {}).saw(["127.0.0.1:7946"], Date.now());
     leaveDeadSocket("door");
     const server = createServer();
     await listenOnPath(server, "door", 0o600).catch(() => listenOnPath(server, "door", 0o600));
@@ -181,8 +199,10 @@ test("the sidecar reports a file that it cannot use, and starts at the next atte
 test("the tests above made every function fail that a node imports from node:fs", () => {
   const search = ["grep", "-l", "node:fs", "packages/session-mesh/src", "apps/sidecar/src"];
   const files = execFileSync("git", search, { encoding: "utf8" }).trim().split("\n");
-  // The package has its version compiled in, and the command is not part of a node.
-  const ofNodes = files.filter((file) => !/(\.test|\/version|command\/run)\.ts$/.test(file));
+  // The package has its version compiled in, commands are not part of a node, and the handover of a
+  // worker needs PM2.
+  const others = /(\.test|\/version|worker-handover)\.ts$|\/(command|setup|transfer)\//;
+  const ofNodes = files.filter((file) => !others.test(file));
   const imported = ofNodes.flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/^import \{([^}]+)\} from "node:fs/gm)]
       .flatMap(([, names = ""]) => names.split(",").map((name) => name.trim()))

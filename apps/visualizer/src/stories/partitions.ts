@@ -95,7 +95,8 @@ export const LOGOUT: Story = {
 export const KINDS: Story = {
   id: "kinds",
   title: "A string and an object under one name",
-  nodes: 4,
+  // With more, an audit may bring the other value first, and audits do not report their merges.
+  nodes: 2,
   session: "edsger",
   steps: [
     {
@@ -103,7 +104,11 @@ export const KINDS: Story = {
       action: { do: "write", node: "n1", session: "edsger", patch: { user: "edsger" } },
       says: "Edsger is about to choose how his order is delivered.",
     },
-    { atMs: 6_500, action: IN_TWO, says: "Just then the network splits in two." },
+    {
+      atMs: 6_500,
+      action: { do: "part", groups: [["n1"], ["n2"]] },
+      says: "Just then the network splits in two.",
+    },
     {
       atMs: 10_000,
       action: { do: "write", node: "n1", session: "edsger", patch: { delivery: "pick up" } },
@@ -113,7 +118,7 @@ export const KINDS: Story = {
       atMs: 14_000,
       action: {
         do: "write",
-        node: "n3",
+        node: "n2",
         session: "edsger",
         patch: { delivery: { city: "Nuenen", street: "Plantaanstraat 5" } },
       },
@@ -122,7 +127,7 @@ export const KINDS: Story = {
     { atMs: 20_000, action: { do: "heal" }, says: "The network heals." },
     {
       atMs: 24_000,
-      says: "Every server shows the type that was written last: the complete object.",
+      says: "Both servers show the type that was written last: the complete object.",
     },
   ],
   endsAtMs: 29_000,

@@ -65,8 +65,8 @@ test("every node shows the later of two values of different kinds (M12)", () => 
   const [[apart, end], facts] = played(KINDS, 19_000);
   const text = { user: "edsger", delivery: "pick up" };
   const place = { user: "edsger", delivery: { city: "Nuenen", street: "Plantaanstraat 5" } };
-  expect(apart).toEqual([text, text, place, place]);
-  expect(end).toEqual([place, place, place, place]);
+  expect(apart).toEqual([text, place]);
+  expect(end).toEqual([place, place]);
   const laws = facts.flatMap((fact) =>
     fact.type === "event" && fact.event.type === "merged" ? [fact.event.law] : [],
   );
