@@ -41,7 +41,7 @@ interface Listening {
 }
 
 /** The program. */
-export const APP_NODE = bundled("test", "processes/app-node.js");
+export const APP_NODE = bundled("test", "cluster/processes/app-node.js");
 
 /** A running app server. */
 export class AppNode {

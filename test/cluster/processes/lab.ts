@@ -151,7 +151,7 @@ export class Lab {
     const ways = machines.map(({ address }, index) => {
       return { port: MESH_PORT + index, behind: { host: address, port: MESH_PORT } };
     });
-    await this.#processes.run(hub, bundled("test", "processes/delay-proxy.ts"), {
+    await this.#processes.run(hub, bundled("test", "cluster/processes/delay-proxy.ts"), {
       host: hub.address,
       delayMs,
       ways,

@@ -5,7 +5,7 @@ import { httpRequests } from "./drivers/http.js";
 import { processMachines } from "./drivers/processes.js";
 import { playTable } from "./play.js";
 
-const program = bundled("test", "scenarios/drivers/app-process.ts");
+const program = bundled("test", "cluster/scenarios/drivers/app-process.ts");
 
 // A row spends half of its time waiting for new nodes to finish their join.
 vi.setConfig({ maxConcurrency: 2 });
