@@ -69,7 +69,8 @@ describe("a write to a key that this node does not have", () => {
   test.each([
     ["SET k v", 0, "all"],
     ["SETEX k 60 v", 0, "all"],
-    ["SET k v NX", 1, "all"],
+    ["SET k v NX", 0, "all"],
+    ["SET k v NX", 1, 1],
     ["SET k v GET", 1, "all"],
     ["SET k v KEEPTTL", 1, "all"],
     ["SET k v", 1, 1],
@@ -79,7 +80,9 @@ describe("a write to a key that this node does not have", () => {
       expect(rig.meshes[0]?.records.isCaughtUp).toBe(true);
       return rig.client(0)(...line.split(" "));
     });
-    expect(rig.keyspaces[0]?.counts.missAskedCount).toBe(asked);
+    // With NX the key's decider asks, which may be the other node.
+    const counts = rig.keyspaces.map((keyspace) => keyspace.counts.missAskedCount);
+    expect(counts.toSorted()).toEqual([0, asked]);
     expect(await rig.client(1)("GET", "k")).toBe("v");
   });
 
