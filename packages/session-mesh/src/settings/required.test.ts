@@ -56,10 +56,10 @@ describe("invalid options", () => {
   });
 });
 
-test("drainOnSignal without a server says which one it needs", () => {
-  for (const given of [undefined, {}, mesh]) {
+test("drainOnSignal with something else than a server says which one it needs", () => {
+  for (const given of [null, 3_000, mesh]) {
     expect(refusalOf(drainOnSignal, mesh, given)).toMatch(
-      /drainOnSignal was called without the app's server. .*app\.listen/,
+      /drainOnSignal is not a server. .*app\.listen/,
     );
   }
 });
