@@ -61,7 +61,7 @@ export async function soakRoom(context: BrowserContext, soak: Soak): Promise<Rem
   while (tabs.length < TABS_MAX) tabs.push(await open());
   await seeAll(tabs, `${TABS_MAX} nodes`);
   await press(first, /^Heal$/);
-  await seeAll(tabs, "all converged");
+  await seeAll(tabs, ", equal on ");
   const copies = await compare(tabs);
   for (const tab of tabs.slice(1)) await tab.close();
   await settle(first);
