@@ -84,7 +84,8 @@ export function* metaRequest(
     const mode = MODES.get(flags.get("M") ?? "S");
     if (!mode) return clientError("invalid mode for ms M token");
     const request = onItem(keyName, (item) => set(item, flags, mode, value));
-    if (mode !== "add" && !flags.has("C")) return request;
+    // With `I` an outdated write is stored too, and must see this sidecar's claim to recache.
+    if (mode !== "add" && (!flags.has("C") || flags.has("I"))) return request;
     return asExclusive(request, [withBlock([name, key, length, ...words].join(" "), value)]);
   }
   const sign = SIGNS.get(flags.get("M") ?? "I");
