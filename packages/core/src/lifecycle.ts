@@ -219,8 +219,8 @@ export class Drain {
     const staying = this.#stayingMembers();
     const peers = staying.length;
     const complete = staying.filter((member) => this.#hasEverything(member)).length;
-    const { hot, cold } = this.#sessions.table.counts;
-    const soleHeldCount = complete > 0 ? 0 : hot + cold;
+    const { counts, deleted } = this.#sessions.table;
+    const soleHeldCount = complete > 0 ? 0 : counts.hot + counts.cold - deleted.count;
     const confirmed = peers > 0 && complete === peers;
     this.#context.settle(ticket, { kind: "drain", confirmed, peers, soleHeldCount });
     this.#context.emit({ type: "drain-finished", confirmed, peers, soleHeldCount });

@@ -40,6 +40,13 @@ describe("a key that is deleted and set again", () => {
     expect(second.bytes).toBeLessThan(first.bytes + 20);
   });
 
+  test("is not reported as a session at risk by a lone node that stops", async () => {
+    const rig = await upgradedRig(1);
+    for (const key of ["kept", "deleted"]) await rig.client()("SET", key, "v");
+    await rig.client()("DEL", "deleted");
+    expect(await rig.meshes[0]!.drain({ deadlineMs: 100 })).toMatchObject({ soleHeldCount: 1 });
+  });
+
   test("M9: does not get a late write to its former value, nor that write's expiry", async () => {
     const rig = await upgradedRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
