@@ -130,7 +130,11 @@ function ends(cluster: () => Cluster): void {
     await pause(150);
     await user.get(second, "logout");
     await slow;
-    await gone(other, [first, second]);
+    await gone(user, [first, second]);
+    // If its Tomcat has heard of the logout, the request fails, and the error page begins a session.
+    for (const tomcat of [first, second]) {
+      expect((await other.get(tomcat, "get?name=x")).text).toMatch(/^(no session|null)$/);
+    }
   });
 
   test("M13: a changed id takes the session along; the old one is empty and sets no cookie", async () => {
