@@ -5,7 +5,7 @@ import { BUILT, startSidecars } from "../kit/sidecars.js";
 import type { RedisServer } from "./redis.js";
 import { informative, type Result } from "./result.js";
 
-const KEYS = 100_000;
+const KEYS = 10_000;
 const BATCH_KEYS = 1_000;
 const VALUE = "x".repeat(300);
 
@@ -41,7 +41,7 @@ export async function transferBench(redis: RedisServer | undefined): Promise<Res
     const exported = await run("export");
     return [
       informative({
-        name: "import of 100,000 keys into two sidecars",
+        name: "import of 10,000 keys into two sidecars",
         unit: "s",
         ours: imported,
         peer,
