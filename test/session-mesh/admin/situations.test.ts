@@ -21,7 +21,7 @@ interface Situation {
   readonly end: (() => Promise<unknown>) | undefined;
   /** The id of its log line. */
   readonly logged: string;
-  /** The last line of the log when it is over. */
+  /** What the log says after its last alarm, when it is over. */
   readonly over?: RegExp;
   /** The headline and the alarms of the live page. */
   readonly page: RegExp;
@@ -238,6 +238,6 @@ test.each(SITUATIONS)("$name: $id", { timeout: 120_000 }, async (situation) => {
   if (!situation.end) return;
   await situation.end();
   await untilHealthy();
-  if (situation.over)
-    await expect.poll(() => log().trim().split("\n").at(-1), SOON).toMatch(situation.over);
+  const sinceLastAlarm = (): string => log().slice(log().lastIndexOf(situation.logged));
+  if (situation.over) await expect.poll(sinceLastAlarm, SOON).toMatch(situation.over);
 });
