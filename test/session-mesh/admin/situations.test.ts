@@ -41,7 +41,7 @@ const KILLED = {
   begin: () => cluster.kill("c"),
   end: restart,
   logged: "SM_NODE_DOWN",
-  over: /c is back/,
+  over: /c is (back|connected again)/,
   page: /^Down: c\.[^]*c answers neither/,
 } as const;
 
@@ -68,7 +68,8 @@ const SITUATIONS: readonly Situation[] = [
     },
     end: heal,
     logged: "SM_NODE_DOWN",
-    over: /c is back/,
+    // If it reaches b first, the problem is a missing link for a moment.
+    over: /c is (back|connected again)/,
     page: /^Down: c\.(?![^]*everywhere)/,
   },
   {
