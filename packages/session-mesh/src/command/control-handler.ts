@@ -47,7 +47,7 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
     case "GET /backup":
       return mesh.backups.write();
     case "POST /restore":
-      return mesh.backups.restore(request).finally(() => request.resume());
+      return mesh.backups.restore(request).finally(() => discardRest(request));
     case "POST /forget":
       return forget(mesh, new URLSearchParams(query).get("name") ?? "");
     case "POST /drain": {
@@ -95,4 +95,13 @@ async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): P
     }
   }
   return ended.size;
+}
+
+/** An answer closes the connection, and a client that is still sending would not read it. */
+async function discardRest(request: IncomingMessage): Promise<void> {
+  try {
+    for await (const _ of request);
+  } catch {
+    // The client has gone.
+  }
 }
