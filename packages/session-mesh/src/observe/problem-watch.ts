@@ -177,13 +177,18 @@ export class ProblemWatch {
     const { clock } = this.#node;
     const before = this.#standing;
     const begun: Finding[] = [];
+    const logged = [...before.values()].filter(({ isLogged }) => isLogged);
+    const loggedSubjects = new Set(logged.map(({ found }) => found.subject));
     this.#standing = new Map();
     for (const found of findings) {
       const key = `${found.id} ${found.subject}`;
       if (this.#standing.has(key)) continue;
       const { sinceMs = clock.wallMs(), elapsedSinceMs = clock.elapsedMs() } =
         before.get(key) ?? {};
-      const isLogged = clock.elapsedMs() - elapsedSinceMs >= (LOG_AFTER_MS[found.id] ?? 0);
+      // The log names a problem that another has turned into, so it must tell its end too.
+      const afterMs = LOG_AFTER_MS[found.id] ?? 0;
+      const isSuccessor = Number.isFinite(afterMs) && loggedSubjects.has(found.subject);
+      const isLogged = isSuccessor || clock.elapsedMs() - elapsedSinceMs >= afterMs;
       if (isLogged && !before.get(key)?.isLogged) begun.push(found);
       this.#standing.set(key, { found, sinceMs, elapsedSinceMs, isLogged });
     }
