@@ -68,6 +68,19 @@ test("two nodes without a link between them still get their commands decided", (
   expect(answeredCount).toBeGreaterThan(100);
 });
 
+test.each(SEEDS)("no command fails or runs twice when links are replaced, seed %i", (seed) => {
+  const { mesh, commands } = start(seed);
+  let countedUp = commands.race(100).answeredCount;
+  const [first = "", ...others] = mesh.cluster.names;
+  for (const [at, other] of others.entries()) {
+    mesh.cluster.runOn(first)?.later(200 + 700 * at, () => mesh.reset(first, other));
+  }
+  const { failedCount, doubleWins, answeredCount } = commands.race(2_500);
+  expect({ failedCount, doubleWins }).toEqual({ failedCount: 0, doubleWins: [] });
+  countedUp += answeredCount;
+  expect(commands.total()).toBe(countedUp);
+});
+
 test("others take over the keys of a node that has crashed", () => {
   const { mesh, commands } = start(3);
   const [decider = ""] = commands.race(500).deciders;

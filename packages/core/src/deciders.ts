@@ -16,6 +16,9 @@
  *
  * Every message here takes effect only after the changes that its sender made before it. That hands
  * the state of the keys over with the right to decide them.
+ *
+ * Links are replaced on healthy networks too, whenever two nodes dial each other at once. So an
+ * unanswered command is sent again on the next link, and its decider repeats the answer.
  */
 import type { Context, DecisionOutcome, Ticket } from "./context.js";
 import type { Millis, NodeId, SessionId } from "./ids.js";
@@ -47,21 +50,33 @@ interface Request {
   readonly key: SessionId;
   readonly command: Uint8Array;
   readonly deadlineAtMs: Millis;
-  readonly origin: Ticket | { readonly pair: Pair; readonly message: DecideMessage };
+  readonly origin: Ticket | { readonly exchange: Exchange; readonly message: DecideMessage };
   /** The peer that has said that another node decides. */
-  redirectedBy?: Pair;
+  redirectedBy?: Exchange;
 }
 
 /** What this node and a peer have told each other on their current link. */
 interface Pair {
   readonly peer: NodeId;
+  readonly exchange: Exchange;
   standing: number;
   /** The peer's last round, and this node's last round that the peer has confirmed. */
   heardRound: number;
   confirmedRound: number;
   /** Messages that wait for the peer's changes. */
   readonly inbox: DeciderMessage[];
+}
+
+/** The commands between this node and one process of a peer. It outlives links. */
+interface Exchange {
+  readonly peer: NodeId;
+  /** Sent and not answered, by their rising numbers. */
   readonly forwarded: Map<number, Request>;
+  /** The peer's last command that was taken up. One that is not above it is a repetition. */
+  lastTaken: number;
+  /** The answers that the peer may not have, and when the last one was given. */
+  readonly answers: Map<number, Unsent<DecidedMessage>>;
+  answeredAtMs: Millis;
 }
 
 export class Deciders {
@@ -71,6 +86,7 @@ export class Deciders {
   readonly #follower: Follower;
   readonly #filling: Filling;
   readonly #pairs = new Map<NodeId, Pair>();
+  readonly #exchanges = new Map<NodeId, Exchange>();
   /** The peers that are owed a `standing`. */
   readonly #untold = new Set<Pair>();
   /** Decisions that the host is making. Those that it began itself have no request. */
@@ -131,10 +147,13 @@ export class Deciders {
   peerUp(peer: NodeId): void {
     this.peerDown(peer);
     if (!this.#membership.isCurrent(peer)) return;
+    const exchange = this.#exchanges.get(peer) ?? createExchange(peer);
     const blank = { standing: STANDING.none, heardRound: 0, confirmedRound: 0 };
-    const pair: Pair = { peer, ...blank, inbox: [], forwarded: new Map() };
+    const pair: Pair = { peer, exchange, ...blank, inbox: [] };
+    this.#exchanges.set(peer, exchange);
     this.#pairs.set(peer, pair);
     if (this.#round > 0) this.#untold.add(pair);
+    for (const [id, request] of exchange.forwarded) this.#forward(exchange, id, request);
   }
 
   peerDown(peer: NodeId): void {
@@ -144,8 +163,14 @@ export class Deciders {
     this.#untold.delete(pair);
     this.#inboxCount -= pair.inbox.length;
     for (const message of pair.inbox)
-      if (message.type === "decided") this.#onDecided(pair, message);
-    for (const request of pair.forwarded.values()) this.#answer(request, "unknown");
+      if (message.type === "decided") this.#onDecided(pair.exchange, message);
+  }
+
+  processEnded(peer: NodeId): void {
+    this.peerDown(peer);
+    const forwarded = this.#exchanges.get(peer)?.forwarded.values() ?? [];
+    this.#exchanges.delete(peer);
+    for (const request of forwarded) this.#answer(request, "unknown");
   }
 
   /** Call `review` afterwards. */
@@ -177,10 +202,11 @@ export class Deciders {
       return nowMs < request.deadlineAtMs;
     });
     this.#deferred = [];
-    for (const pair of this.#pairs.values()) {
-      for (const [id, request] of pair.forwarded) {
-        if (nowMs < request.deadlineAtMs && this.#isInReach(pair)) break;
-        pair.forwarded.delete(id);
+    for (const exchange of this.#exchanges.values()) {
+      if (nowMs - exchange.answeredAtMs > DECISION_DEADLINE_MS) exchange.answers.clear();
+      for (const [id, request] of exchange.forwarded) {
+        if (nowMs < request.deadlineAtMs && this.#isInReach(exchange)) break;
+        exchange.forwarded.delete(id);
         this.#answer(request, "unknown");
       }
     }
@@ -203,18 +229,19 @@ export class Deciders {
 
   #tellStanding(): void {
     const own = { type: "standing", standing: this.#standing, round: this.#round } as const;
-    for (const pair of this.#untold) this.#send(pair, { ...own, confirms: pair.heardRound });
+    for (const pair of this.#untold)
+      this.#send(pair.exchange, { ...own, confirms: pair.heardRound });
     this.#untold.clear();
   }
 
   #readInbox(pair: Pair): void {
-    const { peer, inbox } = pair;
+    const { peer, exchange, inbox } = pair;
     while (inbox[0] && this.#follower.hasMerged(peer, inbox[0].afterSeq)) {
       const message = inbox.shift() as DeciderMessage;
       this.#inboxCount -= 1;
       if (message.type === "standing") this.#onStanding(pair, message);
-      else if (message.type === "decided") this.#onDecided(pair, message);
-      else this.#enqueue({ key: message.key, command: message.command, origin: { pair, message } });
+      else if (message.type === "decided") this.#onDecided(exchange, message);
+      else this.#onDecide(exchange, message);
     }
   }
 
@@ -241,7 +268,7 @@ export class Deciders {
     return nowMs - (this.#meetingSinceMs ?? Number.NEGATIVE_INFINITY) < MEETING_MS;
   }
 
-  #isInReach({ peer }: Pair): boolean {
+  #isInReach({ peer }: Pair | Exchange): boolean {
     const member = this.#membership.roster.get(peer);
     if (member?.fact.state !== "suspect") return member?.fact.state === "alive";
     return this.#context.elapsedMs() - member.sinceMs < DOUBT_MS;
@@ -281,39 +308,65 @@ export class Deciders {
     } else if (typeof origin === "object" && !origin.message.mayRelay) {
       this.#answer(request, "redirected");
     } else {
-      // A peer that redirects and still ranks highest here reaches a node that this one does not.
-      const mayRelay = request.redirectedBy === best;
-      best.forwarded.set(id, request);
-      this.#send(best, { type: "decide", request: id, key, command, mayRelay });
+      best.exchange.forwarded.set(id, request);
+      this.#forward(best.exchange, id, request);
     }
     return true;
   }
 
-  #onDecided(pair: Pair, { request: id, status, answer }: DecidedMessage): void {
-    const request = pair.forwarded.get(id);
+  #forward(exchange: Exchange, id: number, { key, command, redirectedBy }: Request): void {
+    // A peer that redirects and still ranks highest here reaches a node that this one does not.
+    const mayRelay = redirectedBy === exchange;
+    const [firstOpen = id] = exchange.forwarded.keys();
+    this.#send(exchange, { type: "decide", request: id, key, command, mayRelay, firstOpen });
+  }
+
+  #onDecide(exchange: Exchange, message: DecideMessage): void {
+    const { request: id, key, command, firstOpen } = message;
+    for (const answered of exchange.answers.keys()) {
+      if (answered >= firstOpen) break;
+      exchange.answers.delete(answered);
+    }
+    const answer = exchange.answers.get(id);
+    if (answer) this.#send(exchange, answer);
+    if (id <= exchange.lastTaken) return;
+    exchange.lastTaken = id;
+    this.#enqueue({ key, command, origin: { exchange, message } });
+  }
+
+  #onDecided(exchange: Exchange, { request: id, status, answer }: DecidedMessage): void {
+    const request = exchange.forwarded.get(id);
     if (!request) return;
-    pair.forwarded.delete(id);
+    exchange.forwarded.delete(id);
     if (status !== "redirected" || typeof request.origin === "object") {
       return this.#answer(request, status, answer);
     }
     (request.redirectedBy ? this.#deferred : this.#waiting).push(request);
-    request.redirectedBy = pair;
+    request.redirectedBy = exchange;
   }
 
   #answer({ origin }: Request, status: DecidedMessage["status"], answer = NOTHING): void {
     if (typeof origin === "object") {
-      const { pair, message } = origin;
-      return this.#send(pair, { type: "decided", request: message.request, status, answer });
+      const { exchange, message } = origin;
+      const decided = { type: "decided", request: message.request, status, answer } as const;
+      exchange.answers.set(message.request, decided);
+      exchange.answeredAtMs = this.#context.elapsedMs();
+      return this.#send(exchange, decided);
     }
     const outcome = { kind: "decision", status, answer } as DecisionOutcome;
     this.#context.settle(origin, outcome);
   }
 
-  #send(pair: Pair, message: Unsent<DeciderMessage>): void {
-    if (this.#pairs.get(pair.peer) !== pair) return;
-    this.#pusher.flush(pair.peer);
-    this.#membership.send(pair.peer, { ...message, afterSeq: this.#pusher.log.headSeq });
+  #send(exchange: Exchange, message: Unsent<DeciderMessage>): void {
+    const { peer } = exchange;
+    if (this.#pairs.get(peer)?.exchange !== exchange) return;
+    this.#pusher.flush(peer);
+    this.#membership.send(peer, { ...message, afterSeq: this.#pusher.log.headSeq });
   }
+}
+
+function createExchange(peer: NodeId): Exchange {
+  return { peer, forwarded: new Map(), lastTaken: 0, answers: new Map(), answeredAtMs: 0 };
 }
 
 const NOTHING: Uint8Array = new Uint8Array(0);

@@ -355,6 +355,8 @@ export interface DecideMessage extends AfterChanges {
   readonly command: Uint8Array;
   /** If another node decides, the receiver passes the command on instead of redirecting. */
   readonly mayRelay: boolean;
+  /** The sender needs no answer to a request below this one any more. */
+  readonly firstOpen: number;
 }
 
 /** In the order of their numbers on the wire. */

@@ -492,6 +492,7 @@ export class Replica {
   #forgetProcess(peer: NodeId, writer: WriterId | undefined): void {
     if (writer !== undefined) this.#sharing.processEnded(peer, writer);
     this.#retention.forget(peer);
+    this.#deciders.processEnded(peer);
   }
 
   /** The set of peers that responses wait for may have changed. */

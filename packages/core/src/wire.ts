@@ -219,7 +219,7 @@ function listToWire(list: ListMessage): Wire {
 function decisionToWire(message: Extract<Message, { afterSeq: number }>): Wire {
   if (message.type === "standing") return [message.standing, message.round, message.confirms];
   if (message.type === "decide") {
-    return [message.request, message.key, message.command, message.mayRelay];
+    return [message.request, message.key, message.command, message.mayRelay, message.firstOpen];
   }
   return [message.request, DECISION_STATUSES.indexOf(message.status), message.answer];
 }
@@ -614,6 +614,7 @@ function readDecide(w: readonly unknown[]): Message {
     key: readSession(w[3]),
     command: readBytes(w[4]),
     mayRelay: w[5] === true,
+    firstOpen: readCount(w[6], "firstOpen"),
   };
 }
 

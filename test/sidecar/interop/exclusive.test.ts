@@ -90,14 +90,17 @@ test("one machine wins memcached's add and cas, even if the decider has no such 
   }
 });
 
-test("no number is given out twice, and no command fails, while every sidecar is replaced", async () => {
+test("no number is given out twice, and no command fails, while every sidecar is replaced", async ({
+  task,
+}) => {
+  const prefix = `count${task.result?.retryCount}:`;
   const numbers: number[][] = [[], [], [], [], [], []];
   const count = (sidecar: Sidecar): (() => Promise<void>) => {
     const done = new AbortController();
     const loops = numbers.map(async (seen, key) => {
       const client = await connect(sidecar);
       while (!done.signal.aborted) {
-        seen.push((await client.call("EVAL", COUNT, "1", `count${key}`)) as number);
+        seen.push((await client.call("EVAL", COUNT, "1", `${prefix}${key}`)) as number);
       }
       client.close();
     });

@@ -207,7 +207,14 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     step: fc.constantFrom("none", "ask", "offered"),
   },
   standing: { afterSeq: COUNT, standing: COUNT, round: COUNT, confirms: COUNT },
-  decide: { afterSeq: COUNT, request: COUNT, key: SESSION, command: BYTES, mayRelay: fc.boolean() },
+  decide: {
+    afterSeq: COUNT,
+    request: COUNT,
+    key: SESSION,
+    command: BYTES,
+    mayRelay: fc.boolean(),
+    firstOpen: COUNT,
+  },
   decided: {
     afterSeq: COUNT,
     request: COUNT,

@@ -34,6 +34,7 @@ export class ExclusiveCommands {
   readonly #won = new Set<string>();
   #result: RaceResult = noResult();
   #openCount = 0;
+  #runCount = 0;
 
   constructor(mesh: Scenario, random: Prng) {
     this.#mesh = mesh;
@@ -56,6 +57,11 @@ export class ExclusiveCommands {
     this.#result.failedCount += this.#openCount;
     this.#openCount = 0;
     return this.#result;
+  }
+
+  /** How often a command was run, on all keys together. */
+  total(): number {
+    return this.#runCount;
   }
 
   #host(run: NodeRun): void {
@@ -85,6 +91,7 @@ export class ExclusiveCommands {
     const isBusy = this.#hosts.get(run) as boolean[];
     if (isBusy[key]) return run.later(1, () => this.#decide(run, id, key));
     isBusy[key] = true;
+    this.#runCount += 1;
     const draft = this.#mesh.draft(run.machine, `lock ${key}`);
     const next = Number(draft.snapshot.value["number"] ?? 0) + 1;
     run.later(this.#random.range(0, DECISION_MS_MAX), () => {
