@@ -71,7 +71,7 @@ export class Floor {
       session.value[name] = value[name];
       entries.push([`/${name}`, hlc, value[name]]);
     }
-    const update = encodeAppended({ writer: WRITER, clock: session.clock, entries });
+    const update = encodeAppended({ writer: WRITER, index: session.clock, entries });
     session.clock += entries.length;
     const rev = ++session.rev;
     const commit = { author: WRITER, rev, seen: [WRITER, rev], hlc, update };

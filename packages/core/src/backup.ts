@@ -3,7 +3,7 @@ import type { Context, StoredRecord } from "./context.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { expiresAtMs } from "./session/expiry.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import { decodeRecord, encodeRecord } from "./wire.js";
 
 /**
@@ -16,13 +16,18 @@ export class Backups {
   readonly #context: Context;
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
 
-  constructor(context: Context, sessions: ReplicatedSessions, pusher: Pusher, storage: Storage) {
+  constructor(
+    context: Context,
+    sessions: ReplicatedSessions,
+    pusher: Pusher,
+    diskQueue: DiskQueue,
+  ) {
     this.#context = context;
     this.#sessions = sessions;
     this.#pusher = pusher;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
   }
 
   /** The sessions and tombstones of one partition. */
@@ -47,7 +52,7 @@ export class Backups {
     }
     if (this.#sessions.merge(node, item, "audit") !== "ok") return "damaged";
     const merged = table.toItem(session);
-    if (merged) this.#storage.committed(session, this.#pusher.push(merged));
+    if (merged) this.#diskQueue.committed(session, this.#pusher.push(merged));
     if (item.kind === "tombstone") return "logout";
     return merged ? "merged" : "ended";
   }

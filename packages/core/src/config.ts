@@ -173,7 +173,7 @@ export const DEFAULT_LIMITS: Limits = {
 export type Durability = "none" | "memory" | "disk";
 
 /** Keyed hashes by which two nodes compare a key without telling it. */
-export interface KeyPrints {
+export interface KeyHashes {
   readonly exact: string;
   /** Without surrounding blanks, quotes and marks, and in small letters where it is hexadecimal. */
   readonly plain: string;
@@ -207,7 +207,7 @@ export interface ReplicaConfig {
   /** Where people can watch this node, told to every peer; nothing is dialled there. */
   readonly adminUrl?: string | undefined;
   /** A keyed hash of the key by which sessions are named, and one of the key without blanks and such. */
-  readonly idKeyPrints?: KeyPrints | undefined;
+  readonly idKeyHashes?: KeyHashes | undefined;
   /** For how long filling this node may make no progress before it is ready all the same. */
   readonly joinGraceMs?: Millis | undefined;
   /** No member can know this node's address from an earlier run: its port was chosen just now. */

@@ -9,7 +9,7 @@ import { hlcToMillis, type Millis, type WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { Contact, HistoryFacts, Horizons, MemberFact, VanishedMember } from "./messages.js";
 import type { Session } from "./session/session.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import { MEMBERS_RECORD } from "./wire.js";
 
 export const NO_HORIZONS: Horizons = { horizonMs: 0, deletionHorizonMs: 0 };
@@ -22,13 +22,13 @@ export class History {
   beganAtMs: Millis;
   readonly contacts: Contacts;
   readonly vanished: VanishedMembers;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
 
-  constructor(context: Context, membership: Membership, storage: Storage) {
-    this.#storage = storage;
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
+    this.#diskQueue = diskQueue;
     this.beganAtMs = Math.max(0, context.wallMs());
     this.contacts = new Contacts(context, membership);
-    this.vanished = new VanishedMembers(context, membership, storage, this.contacts);
+    this.vanished = new VanishedMembers(context, membership, diskQueue, this.contacts);
   }
 
   get facts(): HistoryFacts {
@@ -40,7 +40,7 @@ export class History {
   began(atMs: Millis): void {
     if (atMs >= this.beganAtMs) return;
     this.beganAtMs = atMs;
-    this.#storage.changed(MEMBERS_RECORD);
+    this.#diskQueue.changed(MEMBERS_RECORD);
   }
 
   restore({ horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished }: HistoryFacts): void {
@@ -114,16 +114,16 @@ class Contacts {
 class VanishedMembers {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #contacts: Contacts;
   /** By address, or by name if it has none. */
   readonly #members = new Map<string, VanishedMember>();
   readonly #noted = new WeakSet<MemberFact>();
 
-  constructor(context: Context, membership: Membership, storage: Storage, contacts: Contacts) {
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue, contacts: Contacts) {
     this.#context = context;
     this.#membership = membership;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.#contacts = contacts;
   }
 
@@ -167,7 +167,7 @@ class VanishedMembers {
       const goneAtMs = Math.max(known.goneAtMs, member.goneAtMs);
       const { membersMax } = this.#context.limits;
       setNewest(this.#members, place, { ...member, sinceMs, goneAtMs }, membersMax);
-      this.#storage.changed(MEMBERS_RECORD);
+      this.#diskQueue.changed(MEMBERS_RECORD);
     }
   }
 
@@ -180,7 +180,7 @@ class VanishedMembers {
     for (const [place, member] of this.#members) {
       if (!isOver(member)) continue;
       this.#members.delete(place);
-      this.#storage.changed(MEMBERS_RECORD);
+      this.#diskQueue.changed(MEMBERS_RECORD);
     }
   }
 }

@@ -37,7 +37,7 @@ import type { Pusher } from "./replication.js";
 import { envelopeOfBirth } from "./session/envelope.js";
 import { generationsIn } from "./session/generations.js";
 import { isPinned, TOMBSTONE_BYTES } from "./session/tombstones.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import type { Upgrade } from "./upgrade.js";
 import { MEMBERS_RECORD } from "./wire.js";
 
@@ -85,7 +85,7 @@ interface Peer {
 /** The machines that a {@link Horizon} calls. */
 interface HorizonParts {
   readonly membership: Membership;
-  readonly storage: Storage;
+  readonly diskQueue: DiskQueue;
   readonly upgrade: Upgrade;
   readonly sessions: ReplicatedSessions;
   readonly audits: Audits;
@@ -355,8 +355,8 @@ export class Horizon {
 
   #set(horizons: Horizons): void {
     this.#history.horizons = horizons;
-    this.#parts.storage.changed(MEMBERS_RECORD);
-    this.#parts.storage.urge(MEMBERS_RECORD);
+    this.#parts.diskQueue.changed(MEMBERS_RECORD);
+    this.#parts.diskQueue.urge(MEMBERS_RECORD);
   }
 
   #send(node: NodeId, step: HistoryMessage["step"], all?: HistoryFacts): void {

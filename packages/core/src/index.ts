@@ -12,7 +12,7 @@ export {
   type DeadlineName,
   DEFAULT_LIMITS,
   type Durability,
-  type KeyPrints,
+  type KeyHashes,
   LIFE_MS_MAX,
   type Limits,
   type ReplicaConfig,

@@ -40,7 +40,7 @@ import { NO_FIELDS, NO_STAMP, replaced } from "./session/named-fields.js";
 import { type Session, SessionDocument } from "./session/session.js";
 import { versionOf } from "./session/version-vector.js";
 import { readSnapshot, type Snapshot, type View } from "./session/view.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import type { Upgrade } from "./upgrade.js";
 
 /** A copy of a live session, or the reason why there is none. */
@@ -256,7 +256,7 @@ export class LocalSessions {
   readonly #context: Context;
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #upgrade: Upgrade;
 
   constructor(
@@ -264,14 +264,14 @@ export class LocalSessions {
     membership: Membership,
     sessions: ReplicatedSessions,
     pusher: Pusher,
-    storage: Storage,
+    diskQueue: DiskQueue,
     upgrade: Upgrade,
   ) {
     this.#context = context;
     this.room = new Room(context, membership, sessions, pusher);
     this.#sessions = sessions;
     this.#pusher = pusher;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.#upgrade = upgrade;
   }
 
@@ -417,7 +417,7 @@ export class LocalSessions {
 
   #push(item: Item): number {
     const seq = this.#pusher.push(item);
-    this.#storage.committed(item.session, seq);
+    this.#diskQueue.committed(item.session, seq);
     return seq;
   }
 

@@ -41,7 +41,7 @@ import {
   supersedes,
 } from "./roster.js";
 import { DIGEST_VERSION } from "./session/digests.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 
 export const TICK_MS: Millis = 250;
 
@@ -133,9 +133,9 @@ export class Membership {
   #isClockSafe = true;
   #roundTripMsMax: Millis | undefined;
 
-  constructor(context: Context, storage: Storage) {
+  constructor(context: Context, diskQueue: DiskQueue) {
     this.#context = context;
-    this.roster = new Roster(context, storage);
+    this.roster = new Roster(context, diskQueue);
     this.#dissemination = new Dissemination(context, this.roster);
     this.#dialer = new Dialer(context);
     this.#startedAtMs = context.elapsedMs();
@@ -381,7 +381,7 @@ export class Membership {
       memberSums: this.roster.sums(),
       adminUrl: config.adminUrl,
       filledForMs,
-      idKeyPrints: config.idKeyPrints,
+      idKeyHashes: config.idKeyHashes,
       // Version 0.5 reads these two before it writes removal ranges.
       readsRanges: true,
       isDiskless: (config.durability ?? "none") === "none" || undefined,
@@ -729,7 +729,7 @@ function incompatibility(
     const detail = `protocol ${theirs} has none in common with ${PROTOCOL_MIN} to ${PROTOCOL_MAX}; upgrade one version at a time`;
     return { code: "protocol", detail };
   }
-  const keys = [config.idKeyPrints, hello.idKeyPrints];
+  const keys = [config.idKeyHashes, hello.idKeyHashes];
   if (keys[0] && keys[1] && keys[0].exact !== keys[1].exact) {
     const isAlmost = keys[0].plain === keys[1].plain;
     const how = isAlmost ? " in blanks, quotes or letter case only" : "";
@@ -1030,7 +1030,7 @@ export class Signals {
 }
 
 /** How many secrets a node announces. Apps have a few. */
-const PRINTS_MAX = 64;
+const SECRETS_MAX = 64;
 
 /**
  * Warns if two nodes have no cookie secret in common, which logs users out when they change nodes.
@@ -1047,9 +1047,9 @@ export class CookieSecrets {
     this.#membership = membership;
   }
 
-  add(prints: readonly string[]): void {
+  add(hashes: readonly string[]): void {
     const before = this.#own.size;
-    for (const print of prints) if (this.#own.size < PRINTS_MAX) this.#own.add(print);
+    for (const hash of hashes) if (this.#own.size < SECRETS_MAX) this.#own.add(hash);
     if (this.#own.size === before) return;
     for (const peer of this.#membership.roster.linked()) this.peerUp(peer);
     for (const peer of this.#peers.keys()) this.#compare(peer);
@@ -1057,23 +1057,23 @@ export class CookieSecrets {
 
   peerUp(peer: NodeId): void {
     if (this.#own.size === 0) return;
-    this.#membership.send(peer, { type: "cookie-secrets", prints: [...this.#own] });
+    this.#membership.send(peer, { type: "cookie-secrets", hashes: [...this.#own] });
   }
 
   peerDown(peer: NodeId): void {
     this.#peers.delete(peer);
   }
 
-  onPrints(peer: NodeId, prints: readonly string[]): void {
-    this.#peers.set(peer, prints.slice(0, PRINTS_MAX));
+  onHashes(peer: NodeId, hashes: readonly string[]): void {
+    this.#peers.set(peer, hashes.slice(0, SECRETS_MAX));
     this.#compare(peer);
   }
 
   /** Whether both nodes have cookie secrets, and none in common. */
   differFrom(peer: NodeId): boolean {
-    const prints = this.#peers.get(peer) ?? [];
-    if (prints.length === 0 || this.#own.size === 0) return false;
-    return !prints.some((print) => this.#own.has(print));
+    const hashes = this.#peers.get(peer) ?? [];
+    if (hashes.length === 0 || this.#own.size === 0) return false;
+    return !hashes.some((hash) => this.#own.has(hash));
   }
 
   #compare(peer: NodeId): void {

@@ -2,7 +2,7 @@
  * What nodes send each other: messages, and the items about sessions in them. See
  * docs/internals/PROTOCOL.md.
  */
-import type { KeyPrints } from "./config.js";
+import type { KeyHashes } from "./config.js";
 import type { MemberState, RefusalCode } from "./events.js";
 import type { Bytes, Hlc, Millis, NodeId, SessionId, Stamp, WriterId } from "./ids.js";
 
@@ -105,7 +105,7 @@ export interface HelloMessage {
    */
   readonly filledForMs?: Millis | undefined;
   /** Of the key by which the sender names sessions; undefined from versions that do not say. */
-  readonly idKeyPrints?: KeyPrints | undefined;
+  readonly idKeyHashes?: KeyHashes | undefined;
   /** The sender understands ranges of removed list elements, and allows its peers to write them. */
   readonly readsRanges?: true | undefined;
   /** The sender has no storage, so none of its copies outlives its process. */
@@ -384,7 +384,7 @@ export interface SignalMessage {
 /** Keyed hashes of the secrets with which the sender's apps sign cookies. */
 export interface CookieSecretsMessage {
   readonly type: "cookie-secrets";
-  readonly prints: readonly string[];
+  readonly hashes: readonly string[];
 }
 
 /** A decoded message. */

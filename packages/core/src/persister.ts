@@ -1,5 +1,5 @@
 /**
- * Writes the records that {@link Storage} has queued, and loads them at the next start (P10). Data
+ * Writes the records that {@link DiskQueue} has queued, and loads them at the next start (P10). Data
  * from the disk is trusted no more than data from a peer.
  *
  * A large disk is loaded in slices while the node serves. Until that ends, every input that names a
@@ -12,7 +12,7 @@ import { BASE64URL, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Item, MemberFact } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import type { Upgrade } from "./upgrade.js";
 import {
   decodeMembers,
@@ -60,7 +60,7 @@ export class Persister {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #upgrade: Upgrade;
   readonly #waits: Wait[] = [];
   #restored: Restored | undefined;
@@ -74,13 +74,13 @@ export class Persister {
     context: Context,
     membership: Membership,
     sessions: ReplicatedSessions,
-    storage: Storage,
+    diskQueue: DiskQueue,
     upgrade: Upgrade,
   ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.#upgrade = upgrade;
   }
 
@@ -88,52 +88,52 @@ export class Persister {
 
   /** Changes have gathered for long enough, or a failed write may be tried again. */
   fire(): void {
-    this.#storage.timerFired();
+    this.#diskQueue.timerFired();
     this.#writeBatch();
   }
 
   persisted(): void {
-    if (this.#storage.persisted()) this.#writeBatch();
+    if (this.#diskQueue.persisted()) this.#writeBatch();
     this.#settleWaits();
   }
 
   failed(reason: string): void {
-    this.#storage.failed(reason);
+    this.#diskQueue.failed(reason);
     this.#settleWaits();
   }
 
   /** Settles `ticket` when all changes so far and the local ones meanwhile are durable, or cannot be. */
   storeAll(ticket: Ticket, round = 1): void {
-    const storage = this.#storage;
-    storage.urgeAll();
-    if (!storage.status.isFailing) this.#writeBatch();
-    this.#waits.push({ ticket, round, point: storage.point, seq: storage.committedSeq });
+    const diskQueue = this.#diskQueue;
+    diskQueue.urgeAll();
+    if (!diskQueue.status.isFailing) this.#writeBatch();
+    this.#waits.push({ ticket, round, point: diskQueue.point, seq: diskQueue.committedSeq });
     this.#settleWaits();
   }
 
   #writeBatch(): void {
-    if (this.#storage.isWriting) return;
+    if (this.#diskQueue.isWriting) return;
     const puts: StoredRecord[] = [];
     const removals: SessionId[] = [];
     let bytes = 0;
-    for (const name of this.#storage.takeNames()) {
+    for (const name of this.#diskQueue.takeNames()) {
       const record = this.#recordOf(name);
       if (record) puts.push({ session: name, bytes: record });
       else removals.push(name);
       bytes += name.length + (record?.length ?? 0);
       if (bytes >= this.#context.limits.persistBatchBytesMax) break;
     }
-    this.#storage.write({ puts, removals }, bytes);
+    this.#diskQueue.write({ puts, removals }, bytes);
   }
 
   #settleWaits(): void {
-    const storage = this.#storage;
+    const diskQueue = this.#diskQueue;
     for (const wait of this.#waits.splice(0)) {
       const { ticket, round, point, seq } = wait;
-      const isOutdated = storage.committedSeq > seq;
-      if (storage.status.isFailing)
+      const isOutdated = diskQueue.committedSeq > seq;
+      if (diskQueue.status.isFailing)
         this.#context.settle(ticket, { kind: "stored", isStored: false });
-      else if (!storage.isDurable(point)) this.#waits.push(wait);
+      else if (!diskQueue.isDurable(point)) this.#waits.push(wait);
       else if (isOutdated && round < STORE_ROUNDS_MAX) this.storeAll(ticket, round + 1);
       else this.#context.settle(ticket, { kind: "stored", isStored: !isOutdated });
     }
@@ -165,7 +165,7 @@ export class Persister {
 
   restore(records: Iterable<StoredRecord>): Restored {
     const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
-    this.#storage.whileRestoring(() => {
+    this.#diskQueue.whileRestoring(() => {
       for (const record of records) {
         const kind = this.#restoreRecord(record);
         if (kind === "other") continue;
@@ -251,10 +251,10 @@ export class Persister {
       this.#upgrade.hear(undefined);
       this.#sessions.history.began(0);
     }
-    this.#storage.changed(MEMBERS_RECORD);
-    this.#storage.urge(MEMBERS_RECORD);
+    this.#diskQueue.changed(MEMBERS_RECORD);
+    this.#diskQueue.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);
-    for (const name of this.#outdatedRecords) this.#storage.changed(name);
+    for (const name of this.#outdatedRecords) this.#diskQueue.changed(name);
     this.#restoredMembers = [];
     this.#outdatedRecords = [];
   }

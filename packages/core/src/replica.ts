@@ -84,7 +84,7 @@ import type { RoomLimit } from "./room.js";
 import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
-import { Storage, type StorageStatus } from "./storage.js";
+import { DiskQueue, type StorageStatus } from "./disk-queue.js";
 import { Upgrade, type UpgradeStatus } from "./upgrade.js";
 import { decodeFrame } from "./wire.js";
 
@@ -97,7 +97,7 @@ const SWEEP_PAUSE_MS: Millis = 20;
 /** A node without its clock, sockets and disk. */
 export class Replica {
   readonly #context: Context;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #membership: Membership;
   readonly #upgrade: Upgrade;
   readonly #signals: Signals;
@@ -129,15 +129,15 @@ export class Replica {
 
   constructor(config: ReplicaConfig, runtime: Runtime) {
     const context = createContext(config, runtime);
-    const storage = new Storage(context);
-    const membership = new Membership(context, storage);
-    const sessions = new ReplicatedSessions(context, membership, storage);
+    const diskQueue = new DiskQueue(context);
+    const membership = new Membership(context, diskQueue);
+    const sessions = new ReplicatedSessions(context, membership, diskQueue);
     this.#context = context;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.#membership = membership;
     this.#sessions = sessions;
-    this.#upgrade = new Upgrade(context, membership, storage);
-    this.#persister = new Persister(context, membership, sessions, storage, this.#upgrade);
+    this.#upgrade = new Upgrade(context, membership, diskQueue);
+    this.#persister = new Persister(context, membership, sessions, diskQueue, this.#upgrade);
     this.#signals = new Signals(context, membership);
     this.#cookieSecrets = new CookieSecrets(context, membership);
     const retention = new Retention(context, membership, sessions);
@@ -151,26 +151,26 @@ export class Replica {
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
     this.#horizon = new Horizon(context, {
       membership,
-      storage,
+      diskQueue,
       sessions,
       upgrade: this.#upgrade,
       audits: this.#audits,
       pusher: this.#pusher,
     });
-    this.#follower = new Follower(context, membership, storage);
-    this.#acks = new Acks(context, membership, this.#pusher, storage);
+    this.#follower = new Follower(context, membership, diskQueue);
+    this.#acks = new Acks(context, membership, this.#pusher, diskQueue);
     this.#local = new LocalSessions(
       context,
       membership,
       sessions,
       this.#pusher,
-      storage,
+      diskQueue,
       this.#upgrade,
     );
     this.#futureStamps = new FutureStamps(context, membership, sessions, this.#local);
     this.#pullBatches = new PullBatches(context, membership, sessions);
     this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
-    this.#backups = new Backups(context, sessions, this.#pusher, storage);
+    this.#backups = new Backups(context, sessions, this.#pusher, diskQueue);
     this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
     this.#sharing = new Sharing(context, membership, this.#pusher);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
@@ -298,7 +298,7 @@ export class Replica {
       case "signal":
         return this.#signals.receive(peer, message);
       case "cookie-secrets":
-        return this.#cookieSecrets.onPrints(peer, message.prints);
+        return this.#cookieSecrets.onHashes(peer, message.hashes);
     }
   }
 
@@ -314,7 +314,7 @@ export class Replica {
     for (const item of push.items) {
       const { session } = item;
       const verdict = this.#merge(peer, item, item.kind === "state" ? "catch-up" : "push");
-      this.#storage.requireBeforeAck(session);
+      this.#diskQueue.requireBeforeAck(session);
       // A change that was refused for its clock must not be acknowledged either.
       const isMissing = verdict === "gap" || verdict === "clock-ahead";
       if (isMissing && this.#follower.addGap(peer, session)) this.#pulls.fetch(peer, session);
@@ -341,7 +341,7 @@ export class Replica {
     const { filledGap, searchEnd } = this.#pulls.onPulled(peer, message);
     if (searchEnd) this.#freshness.searchEnded(searchEnd);
     if (filledGap === undefined) return;
-    this.#storage.requireBeforeAck(filledGap);
+    this.#diskQueue.requireBeforeAck(filledGap);
     this.#follower.gapFilled(peer, filledGap);
   }
 
@@ -434,8 +434,8 @@ export class Replica {
   }
 
   /** An app on this node signs cookies with the secrets that have these keyed hashes. */
-  addCookieSecrets(prints: readonly string[]): void {
-    if (!this.#isStopped) this.#cookieSecrets.add(prints);
+  addCookieSecrets(hashes: readonly string[]): void {
+    if (!this.#isStopped) this.#cookieSecrets.add(hashes);
   }
 
   /** Sends a text to a member through common peers. Returns false if it cannot be sent. */
@@ -798,7 +798,7 @@ export class Replica {
 
   /** Whether the local change of this number is on disk, or need not be. */
   isStored(seq: number): boolean {
-    return this.#storage.isStored(seq);
+    return this.#diskQueue.isStored(seq);
   }
 
   /** Settles `ticket` when all changes so far are on disk, or the disk fails. */
@@ -875,7 +875,7 @@ export class Replica {
       history: this.#horizon.status,
       unreadableCount: unreadable.count,
       logFill: this.#pusher.log.fill,
-      storage: this.#storage.status,
+      storage: this.#diskQueue.status,
       ackWaiterCount: this.#acks.waiterCount,
       pullCount: this.#pulls.count,
       tokenWaiterCount: this.#freshness.waiterCount,

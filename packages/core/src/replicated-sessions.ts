@@ -29,7 +29,7 @@ import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes } from "./session/envelo
 import { expiresAtMs } from "./session/expiry.js";
 import { hasLives, outlived } from "./session/lives.js";
 import { SessionTable } from "./session/table.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import { nameOfReplaced, nameOfUnreadable, packItem } from "./wire.js";
 
 /** How an item arrived. */
@@ -64,13 +64,13 @@ export class ReplicatedSessions {
   readonly #context: Context;
   readonly #membership: Membership;
 
-  constructor(context: Context, membership: Membership, storage: Storage) {
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
     this.#context = context;
     this.#membership = membership;
-    this.table = new SessionTable(context, storage);
-    this.history = new History(context, membership, storage);
-    this.unreadable = new UnreadableCopies(context, storage);
-    this.replaced = new ReplacedCopies(context, storage, this.table);
+    this.table = new SessionTable(context, diskQueue);
+    this.history = new History(context, membership, diskQueue);
+    this.unreadable = new UnreadableCopies(context, diskQueue);
+    this.replaced = new ReplacedCopies(context, diskQueue, this.table);
   }
 
   /** The cluster's time, by which sessions expire (P4). */
@@ -333,13 +333,13 @@ interface UnreadableCopy {
  */
 class UnreadableCopies {
   readonly #context: Context;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #copies = new Map<SessionId, readonly UnreadableCopy[]>();
   #bytes: Bytes = 0;
 
-  constructor(context: Context, storage: Storage) {
+  constructor(context: Context, diskQueue: DiskQueue) {
     this.#context = context;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
   }
 
   get count(): number {
@@ -412,9 +412,9 @@ class UnreadableCopies {
     if (copies.length > 0) this.#copies.set(session, copies);
     else this.#copies.delete(session);
     const name = nameOfUnreadable(session);
-    this.#storage.changed(name);
+    this.#diskQueue.changed(name);
     // The sender may be waiting for its acknowledgement.
-    this.#storage.urge(name);
+    this.#diskQueue.urge(name);
   }
 }
 
@@ -439,14 +439,14 @@ const COPY_BYTES: Bytes = 512;
  */
 class ReplacedCopies {
   readonly #context: Context;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #table: SessionTable;
   readonly #copies = new Map<SessionId, { readonly item: StateItem; readonly sinceMs: Millis }>();
   #bytes: Bytes = 0;
 
-  constructor(context: Context, storage: Storage, table: SessionTable) {
+  constructor(context: Context, diskQueue: DiskQueue, table: SessionTable) {
     this.#context = context;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.#table = table;
   }
 
@@ -461,8 +461,8 @@ class ReplacedCopies {
     this.#copies.set(session, { item, sinceMs: this.#context.elapsedMs() });
     this.#bytes += COPY_BYTES + copy.update.length;
     // The stand-in is about to overwrite the session's own record.
-    this.#storage.changed(nameOfReplaced(session));
-    this.#storage.urge(nameOfReplaced(session));
+    this.#diskQueue.changed(nameOfReplaced(session));
+    this.#diskQueue.urge(nameOfReplaced(session));
     for (const oldest of this.#copies.keys()) {
       if (this.#bytes <= REPLACED_BYTES_MAX) break;
       this.#remove(oldest);
@@ -490,6 +490,6 @@ class ReplacedCopies {
     if (!copy) return;
     this.#bytes -= COPY_BYTES + copy.update.length;
     this.#copies.delete(session);
-    this.#storage.changed(nameOfReplaced(session));
+    this.#diskQueue.changed(nameOfReplaced(session));
   }
 }

@@ -19,7 +19,7 @@ import type { Membership } from "./membership.js";
 import { type Item, itemBytes, type PushMessage } from "./messages.js";
 import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 
 /** Whole sessions replace their changes only from this many changes in all, and per session. */
 const CHANGES_MIN = 16;
@@ -206,8 +206,8 @@ export class Pusher {
     if (fromSeq < headSeq) {
       this.#preferCopiesIfSmaller(stream, Math.max(fromSeq, floorSeq));
       const deltasFromSeq = Math.max(deltaFloorSeq, stream.wholesToSeq);
-      const rung = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";
-      this.#context.emit({ type: "catch-up-started", peer, fromSeq, toSeq: headSeq, rung });
+      const method = fromSeq >= deltasFromSeq ? "deltas" : fromSeq >= floorSeq ? "states" : "audit";
+      this.#context.emit({ type: "catch-up-started", peer, fromSeq, toSeq: headSeq, rung: method });
     }
     this.flush(peer);
   }
@@ -500,16 +500,16 @@ interface Following {
 export class Follower {
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #followings = new Map<NodeId, Following>();
   /** The last acknowledged change of each process. Outlives links. */
   readonly #ackedSeqs = new Map<WriterId, number>();
   #heartbeatAtMs: Millis;
 
-  constructor(context: Context, membership: Membership, storage: Storage) {
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
     this.#context = context;
     this.#membership = membership;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.#heartbeatAtMs = context.elapsedMs();
   }
 
@@ -556,7 +556,7 @@ export class Follower {
     following.receivedSeq = Math.max(following.receivedSeq, toSeq);
     const { gaps, unacked, receivedSeq: seq } = following;
     if (gaps.size > 0) return;
-    const point = this.#storage.ackPoint;
+    const point = this.#diskQueue.ackPoint;
     const last = unacked.at(-1);
     if (last?.point === point) last.seq = seq;
     else unacked.push({ seq, point });
@@ -612,7 +612,7 @@ export class Follower {
     const { peer, writer, unacked, mayAck } = following;
     if (!mayAck) unacked.splice(0, unacked.length - 1);
     let seq: number | undefined;
-    while (mayAck && unacked[0] && this.#storage.isDurable(unacked[0].point)) {
+    while (mayAck && unacked[0] && this.#diskQueue.isDurable(unacked[0].point)) {
       seq = unacked.shift()?.seq;
     }
     if (seq !== undefined) {
@@ -624,7 +624,7 @@ export class Follower {
     }
     // If no acknowledgement is in sight, free the peer's window without promising anything.
     const mergedSeq = unacked.at(-1)?.seq ?? 0;
-    if (mergedSeq <= following.reportedSeq || (mayAck && !this.#storage.isStuck)) return;
+    if (mergedSeq <= following.reportedSeq || (mayAck && !this.#diskQueue.isStuck)) return;
     following.reportedSeq = mergedSeq;
     this.#membership.send(peer, { type: "integrated", seq: mergedSeq });
   }
@@ -653,16 +653,16 @@ export class Acks {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #pusher: Pusher;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   #waiters: Waiter[] = [];
   #isDiskLate = false;
   #timerAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(context: Context, membership: Membership, pusher: Pusher, storage: Storage) {
+  constructor(context: Context, membership: Membership, pusher: Pusher, diskQueue: DiskQueue) {
     this.#context = context;
     this.#membership = membership;
     this.#pusher = pusher;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
   }
 
   get waiterCount(): number {
@@ -670,7 +670,7 @@ export class Acks {
   }
 
   outcomeOf(wanted: WantedAcks): AckOutcome | undefined {
-    return this.#storage.isStored(wanted.seq)
+    return this.#diskQueue.isStored(wanted.seq)
       ? countAcks(wanted, this.#pusher.ackers())
       : undefined;
   }
@@ -717,7 +717,7 @@ export class Acks {
     const ackers = this.#pusher.ackers();
     for (const waiter of overdue) {
       const { seq } = waiter.wanted;
-      if (!this.#storage.isStored(seq)) this.#isDiskLate = true;
+      if (!this.#diskQueue.isStored(seq)) this.#isDiskLate = true;
       this.#pusher.markLate(seq);
       this.#giveUp(waiter, ackers);
     }
@@ -728,7 +728,7 @@ export class Acks {
   }
 
   #trySettle(waiter: Waiter, ackers: readonly Acker[]): boolean {
-    if (!this.#storage.isStored(waiter.wanted.seq)) {
+    if (!this.#diskQueue.isStored(waiter.wanted.seq)) {
       if (this.#isDiskLate) this.#giveUp(waiter, ackers);
       return this.#isDiskLate;
     }
@@ -749,7 +749,7 @@ export class Acks {
     const { acks: got, degraded } = outcome;
     const isShort = wanted.acks !== "all" && got < wanted.acks;
     assert(degraded || !isShort, "too few acknowledgements count as enough");
-    assert(degraded || this.#storage.isStored(wanted.seq), "an unstored change counts as kept");
+    assert(degraded || this.#diskQueue.isStored(wanted.seq), "an unstored change counts as kept");
     const waitedMs = this.#context.elapsedMs() - startedAtMs;
     this.#context.settle(ticket, outcome);
     this.#context.emit({ type: "acks-settled", wanted: wanted.acks, got, degraded, waitedMs });

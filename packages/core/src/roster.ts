@@ -10,7 +10,7 @@ import { assert } from "./errors.js";
 import type { MemberState } from "./events.js";
 import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
 import type { MemberFact, Message } from "./messages.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import { MEMBERS_RECORD } from "./wire.js";
 
 /** A member other than this node. Times are on the monotonic clock. */
@@ -75,7 +75,7 @@ export class Roster {
   readonly clocks: PeerClocks;
   readonly untold: UntoldFacts = new UntoldFacts();
   readonly #context: Context;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #members = new Map<NodeId, Member>();
   readonly #byAddress = new Map<string, Set<Member>>();
   readonly #sums = new RosterSums();
@@ -88,9 +88,9 @@ export class Roster {
   /** When each node was last reported alive without counting as a member here. */
   readonly #disbelieved = new Map<NodeId, Millis>();
 
-  constructor(context: Context, storage: Storage) {
+  constructor(context: Context, diskQueue: DiskQueue) {
     this.#context = context;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     const { node, writer, address } = context.config;
     this.clocks = new PeerClocks(node);
     this.self = { node, writer, address, incarnation: 1, state: "alive", draining: false };
@@ -393,7 +393,7 @@ export class Roster {
     if (after && isExpected(after)) this.#disbelieved.delete(after.node);
     this.#expectedNodes = undefined;
     this.#hasNews = true;
-    this.#storage.changed(MEMBERS_RECORD);
+    this.#diskQueue.changed(MEMBERS_RECORD);
   }
 
   #updateClock(member: Member): void {

@@ -11,7 +11,7 @@ import type { Context } from "./context.js";
 import type { Millis, NodeId } from "./ids.js";
 import type { Membership, Refusal } from "./membership.js";
 import type { HelloMessage, UpgradeFacts } from "./messages.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import { MEMBERS_RECORD } from "./wire.js";
 
 /** While an old node is linked, the facts change twenty times in a window, within these bounds. */
@@ -37,12 +37,12 @@ export class Upgrade {
   facts: UpgradeFacts = { sinceMs: 0, foundedAtMs: 0, hasSeenOld: false, isFinal: false };
   readonly #context: Context;
   readonly #membership: Membership;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
 
-  constructor(context: Context, membership: Membership, storage: Storage) {
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
     this.#context = context;
     this.#membership = membership;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
   }
 
   get isOn(): boolean {
@@ -127,7 +127,7 @@ export class Upgrade {
     if (isSame(facts, this.facts)) return;
     const wasOn = this.isOn;
     this.facts = facts;
-    this.#storage.changed(MEMBERS_RECORD);
+    this.#diskQueue.changed(MEMBERS_RECORD);
     const membership = this.#membership;
     for (const { link, fact } of membership.roster.members()) {
       if (link === undefined) continue;

@@ -6,7 +6,7 @@
  * every field, so no later code checks a shape again.
  */
 import { Packr, Unpackr } from "msgpackr";
-import { type KeyPrints, LIFE_MS_MAX } from "./config.js";
+import { type KeyHashes, LIFE_MS_MAX } from "./config.js";
 import { assert } from "./errors.js";
 import type { MemberState, RefusalCode } from "./events.js";
 import {
@@ -194,7 +194,7 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
     case "signal":
       return [message.from, message.to, message.signal];
     case "cookie-secrets":
-      return [message.prints];
+      return [message.hashes];
   }
 }
 
@@ -202,10 +202,10 @@ function helloToWire(message: HelloMessage): Wire {
   const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
   const sender = withoutTail([...memberToWire(member), message.zone ?? null]);
   const wire = [protocolMin, protocolMax, digestVersion, cluster, sender];
-  const { memberSums = null, adminUrl = null, filledForMs = null, idKeyPrints } = message;
-  const prints = idKeyPrints ? [idKeyPrints.exact, idKeyPrints.plain] : null;
+  const { memberSums = null, adminUrl = null, filledForMs = null, idKeyHashes } = message;
+  const hashes = idKeyHashes ? [idKeyHashes.exact, idKeyHashes.plain] : null;
   const { readsRanges = null, isDiskless = null } = message;
-  const optional = [memberSums, adminUrl, filledForMs, prints, readsRanges, isDiskless];
+  const optional = [memberSums, adminUrl, filledForMs, hashes, readsRanges, isDiskless];
   const upgrade = message.upgrade ? upgradeToWire(message.upgrade) : null;
   return withoutTail([...wire, wallMs, hlc, ...optional, upgrade]);
 }
@@ -569,7 +569,7 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
     MESSAGE_CODES["cookie-secrets"],
     (w) => ({
       type: "cookie-secrets",
-      prints: readArray(w[1], "prints").map((print) => readText(print, "print")),
+      hashes: readArray(w[1], "hashes").map((hash) => readText(hash, "hash")),
     }),
   ],
 ] satisfies [number, (wire: readonly unknown[]) => Message][]);
@@ -588,7 +588,7 @@ function readHello(w: readonly unknown[]): Message {
     memberSums: isPresent(w[8]) ? readMemberSums(w[8]) : undefined,
     adminUrl: isPresent(w[9]) ? readText(w[9], "adminUrl") : undefined,
     filledForMs: isPresent(w[10]) ? readTime(w[10], "filledForMs") : undefined,
-    idKeyPrints: isPresent(w[11]) ? readKeyPrints(w[11]) : undefined,
+    idKeyHashes: isPresent(w[11]) ? readKeyHashes(w[11]) : undefined,
     readsRanges: w[12] === true ? true : undefined,
     isDiskless: w[13] === true ? true : undefined,
     upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
@@ -660,9 +660,9 @@ function readHistory(value: unknown): HistoryFacts {
   };
 }
 
-function readKeyPrints(value: unknown): KeyPrints {
-  const [exact, plain] = readArray(value, "idKeyPrints");
-  return { exact: readText(exact, "print"), plain: readText(plain, "print") };
+function readKeyHashes(value: unknown): KeyHashes {
+  const [exact, plain] = readArray(value, "idKeyHashes");
+  return { exact: readText(exact, "hash"), plain: readText(plain, "hash") };
 }
 
 function readPush(w: readonly unknown[]): Message {

@@ -116,7 +116,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a write counts as stored before the disk has it",
-    file: "packages/core/src/storage.ts",
+    file: "packages/core/src/disk-queue.ts",
     find: "seq <= this.#storedSeq",
     replace: "true",
     tests: ["test/simulation/storage.test.ts"],
@@ -126,7 +126,7 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/persister.ts",
     find: "bytes >= this.#context.limits.persistBatchBytesMax",
     replace: "false",
-    tests: ["packages/core/src/storage.test.ts"],
+    tests: ["packages/core/src/disk-queue.test.ts"],
   },
   {
     name: "a session outlives its absolute lifetime by a millisecond",

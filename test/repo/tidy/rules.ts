@@ -41,7 +41,7 @@ const CORE_LAYERS = [
   "messages",
   "wire",
   "context",
-  "storage",
+  "disk-queue",
   "session",
   "roster",
   "membership",

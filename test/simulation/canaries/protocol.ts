@@ -49,7 +49,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication.ts`,
-        find: " && this.#storage.isDurable(unacked[0].point)",
+        find: " && this.#diskQueue.isDurable(unacked[0].point)",
         replace: "",
       },
     ],

@@ -119,8 +119,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/view.ts`,
-        find: "return a.hlc - b.hlc || a.writer - b.writer || a.clock - b.clock;",
-        replace: "return a.writer - b.writer || a.clock - b.clock;",
+        find: "return a.hlc - b.hlc || a.writer - b.writer || a.index - b.index;",
+        replace: "return a.writer - b.writer || a.index - b.index;",
       },
     ],
   },
@@ -132,16 +132,16 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/session/session.ts`,
-        find: "        if (entry.clock < known) continue;\n",
+        find: "        if (entry.index < known) continue;\n",
         replace:
-          '        if (entry.clock < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',
+          '        if (entry.index < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',
       },
       {
         file: `${CORE}/session/entries.ts`,
         find: "      const cells = (counter.cells ??= new Map<WriterId, Entry>());\n",
         replace: `        const cells = (counter.cells ??= new Map<WriterId, Entry>());
         const again = cells.get(step.writer);
-        if (again?.clock === entry.clock) {
+        if (again?.index === entry.index) {
           const leaf = { ...entry.leaf, plus: (again.leaf as never)["plus"] + (entry.leaf as never)["plus"] };
           cells.set(step.writer, { ...entry, raw: entry.raw, leaf: leaf as never });
           return true;

@@ -530,7 +530,7 @@ export class MeshKey implements Key {
 
   get lastWrite(): string {
     const latest = this.copy?.root?.latest;
-    return latest ? `${latest.hlc} ${latest.writer} ${latest.clock}` : "";
+    return latest ? `${latest.hlc} ${latest.writer} ${latest.index}` : "";
   }
 
   get fieldCount(): number {

@@ -35,7 +35,7 @@ export interface LinkPicture {
 export type Copy = string | "destroyed" | undefined;
 
 /** The fingerprint of a copy with that digest. */
-export function fingerprintOf({ a, b }: SessionDescription["digest"]): string {
+export function fingerhashOf({ a, b }: SessionDescription["digest"]): string {
   return `${a.toString(36)}.${b.toString(36)}`;
 }
 

@@ -5,7 +5,7 @@
  * checkpoint costs what changes after it, not what there is.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import { type Copy, fingerprintOf, type Picture, type SessionPicture } from "./picture.js";
+import { type Copy, fingerhashOf, type Picture, type SessionPicture } from "./picture.js";
 
 /** How many writes, and merges, a session shows; older ones are forgotten. */
 const HISTORY_MAX = 24;
@@ -170,7 +170,7 @@ export class SessionScene {
   #holds(atMs: Millis, node: string, event: Extract<EventBody, { digest: unknown }>): void {
     const record = this.#begin(event.session, atMs);
     record.isExpired = false;
-    record.copies.set(node, fingerprintOf(event.digest));
+    record.copies.set(node, fingerhashOf(event.digest));
     if (event.type === "session-committed") {
       const write = { atMs, node, stamp: event.stamp, operations: event.operationCount };
       record.writes = [...record.writes.slice(1 - HISTORY_MAX), write];

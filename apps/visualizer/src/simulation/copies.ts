@@ -3,7 +3,7 @@
  */
 import type { JsonValue, Millis, SessionId } from "@session-mesh/core";
 import type { Cluster, NodeRun } from "@session-mesh/sim";
-import { fingerprintOf } from "../model/picture.js";
+import { fingerhashOf } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
 
 /** The session on every node; one that is down or stands still does not answer. */
@@ -31,6 +31,6 @@ function lookOn(run: NodeRun, session: SessionId, beganAtMs: Millis): CopyLook {
     value: read.value as JsonValue,
     expiresAtMs: Math.round(expiresAtMs - beganAtMs),
     revisions: [...revisions],
-    ...(described && { fingerprint: fingerprintOf(described.digest) }),
+    ...(described && { fingerprint: fingerhashOf(described.digest) }),
   };
 }

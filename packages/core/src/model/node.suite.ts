@@ -29,7 +29,7 @@ import { Pusher } from "../replication.js";
 import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { JsonObject } from "../session/values.js";
-import { Storage } from "../storage.js";
+import { DiskQueue } from "../disk-queue.js";
 import { Upgrade } from "../upgrade.js";
 import { decodeFrame, encodeMessage } from "../wire.js";
 
@@ -117,19 +117,19 @@ export class TestRuntime implements Runtime {
   /** The lower machines of a replica on this runtime, for tests that look inside. */
   machines() {
     const context = createContext(this.config, this);
-    const storage = new Storage(context);
-    const membership = new Membership(context, storage);
-    const sessions = new ReplicatedSessions(context, membership, storage);
+    const diskQueue = new DiskQueue(context);
+    const membership = new Membership(context, diskQueue);
+    const sessions = new ReplicatedSessions(context, membership, diskQueue);
     const retention = new Retention(context, membership, sessions);
     const outboxes = new Outboxes(context, membership, sessions);
     const repair = { context, membership, sessions, retention, outboxes };
     const audits = new Audits(repair, new Responder(repair));
     const pusher = new Pusher(context, membership, sessions, audits);
-    const upgrade = new Upgrade(context, membership, storage);
-    const local = new LocalSessions(context, membership, sessions, pusher, storage, upgrade);
-    const persister = new Persister(context, membership, sessions, storage, upgrade);
+    const upgrade = new Upgrade(context, membership, diskQueue);
+    const local = new LocalSessions(context, membership, sessions, pusher, diskQueue, upgrade);
+    const persister = new Persister(context, membership, sessions, diskQueue, upgrade);
     const { roster } = membership;
-    return { context, roster, storage, sessions, persister, retention, pusher, local };
+    return { context, roster, diskQueue, sessions, persister, retention, pusher, local };
   }
 }
 

@@ -289,13 +289,13 @@ export class Audits {
   }
 
   #finish(round: Round): void {
-    const { rung } = round.report();
-    if (rung === "everything") {
+    const { rung: method } = round.report();
+    if (method === "everything") {
       this.#membership.send(round.peer, { type: "sync", request: UNASKED, items: [] });
     } else {
       this.#compared.add(round.peer);
     }
-    this.#end(round, rung === "none" ? "equal" : "repaired");
+    this.#end(round, method === "none" ? "equal" : "repaired");
     // A round that waited for this one's slices need not wait for the next tick.
     for (const other of this.#sharing.keys()) this.#advance(other);
   }

@@ -105,7 +105,8 @@ export class Round {
   readonly #listed: Slice[] = [];
   /** Slices differ alike, so each asks for as many cells as the last one needed. */
   #sliceCells = CELLS_FIRST;
-  #rung: AuditEvent["rung"] = "none";
+  /** How the differences were found. Events call it `rung`. */
+  #method: AuditEvent["rung"] = "none";
   #sent = 0;
   #received = 0;
   readonly #sentBytesBefore: Bytes;
@@ -126,7 +127,7 @@ export class Round {
   /** Whether everything that it found is repaired. */
   get isDone(): boolean {
     if (!this.hasCompared || this.waiting.size > 0 || this.#slices.length > 0) return false;
-    return this.#rung === "none" || this.#parts.outboxes.isEmpty(this.peer);
+    return this.#method === "none" || this.#parts.outboxes.isEmpty(this.peer);
   }
 
   get #slices(): Slice[] {
@@ -143,7 +144,7 @@ export class Round {
     return {
       type: "audit-finished",
       peer: this.peer,
-      rung: this.#rung,
+      rung: this.#method,
       sent: this.#sent,
       received: this.#received,
       bytes: this.#parts.outboxes.sentBytes - this.#sentBytesBefore,
@@ -159,7 +160,7 @@ export class Round {
     this.#sums = undefined;
     if (this.#parts.membership.isComparable(this.peer)) return this.#ask(CELLS_FIRST);
     // Digests of another version all look different, so nothing is compared.
-    this.#rung = "everything";
+    this.#method = "everything";
     for (const partition of ALL_PARTITIONS) this.waiting.add(partition);
   }
 
@@ -256,7 +257,7 @@ export class Round {
     const slice = this.#sliceOf(this.#takePartitions());
     const { partitions } = slice;
     const isEmpty = partitions.every((partition) => sessions.table.sizeOf(partition) === 0);
-    if (this.#rung === "everything") this.#offer(this.#elementsOf(slice).map(idOf));
+    if (this.#method === "everything") this.#offer(this.#elementsOf(slice).map(idOf));
     else if (isEmpty || !membership.isCurrent(this.peer)) this.#listPartitions(slice);
     else this.#compare(slice, this.#sliceCells);
     return partitions;
@@ -341,7 +342,7 @@ export class Round {
       else if (!this.isThorough && unreadable.has(session)) entries.push(skipEntry(session));
       else lacking.push(session);
     }
-    if (this.#rung === "none") this.#rung = "cells";
+    if (this.#method === "none") this.#method = "cells";
     this.#sendList(slice, { partitions: [], entries, differing, lacking });
   }
 
@@ -359,7 +360,7 @@ export class Round {
     for (const id of this.isThorough ? [] : unreadable.sessions()) {
       if (partitions.includes(partitionOf(id)) && !table.elementOf(id)) entries.push(skipEntry(id));
     }
-    this.#rung = "lists";
+    this.#method = "lists";
     // The sums may be old by now, so the list claims no partition to be equal.
     this.#sendList(slice, { partitions, entries, differing: ALL_PARTITIONS, lacking: [] });
   }

@@ -62,10 +62,10 @@ function sentByYjs(author: WriterId, entries: readonly unknown[][]): Uint8Array[
 }
 
 function appendedBy(author: WriterId, entries: readonly unknown[][]): Appended[] {
-  let clock = 0;
+  let index = 0;
   return entries.map((commit) => {
-    const appended = { writer: author, clock, entries: commit };
-    clock += commit.length;
+    const appended = { writer: author, index, entries: commit };
+    index += commit.length;
     return appended;
   });
 }
@@ -99,10 +99,10 @@ test("the update codec encodes a whole document to the same bytes as Yjs", () =>
         const root = made.getArray(rootName(writer));
         root.push(entries.map(([each]) => each));
         clocks = withVersion(clocks, writer, entries.length);
-        for (let clock = entries.length - 1; clock >= 0; clock--) {
-          const [raw, isRemoved] = entries[clock] as (typeof entries)[number];
-          if (isRemoved) root.delete(clock);
-          else left.push({ writer, clock, raw });
+        for (let index = entries.length - 1; index >= 0; index--) {
+          const [raw, isRemoved] = entries[index] as (typeof entries)[number];
+          if (isRemoved) root.delete(index);
+          else left.push({ writer, index, raw });
         }
       }
       const encoded = encodeDocument(left, clocks);
@@ -119,13 +119,13 @@ test("the update codec encodes a whole document to the same bytes as Yjs", () =>
 
 test("the update codec stores only the count of consecutive dropped entries", () => {
   const writer = 99 as WriterId;
-  const last = { writer, clock: 89_999, raw: ["/views", 1, 1] };
+  const last = { writer, index: 89_999, raw: ["/views", 1, 1] };
   expect(encodeDocument([last], [writer, 90_000]).length).toBeLessThan(80);
 });
 
 test("the update codec measures and encodes text that is longer than the codec's buffers", () => {
   for (const text of ["x".repeat(200_000), "x" + "😀".repeat(50_000), "é€".repeat(40_000)]) {
-    const appended = { writer: 7 as WriterId, clock: 0, entries: [["/a", 1, text]] };
+    const appended = { writer: 7 as WriterId, index: 0, entries: [["/a", 1, text]] };
     expect(utf8Bytes(text)).toBe(new TextEncoder().encode(text).length);
     const [expected] = sentByYjs(appended.writer, [appended.entries]);
     expect(encodeAppended(appended).join()).toBe(expected?.join());
@@ -308,8 +308,8 @@ test("a packed first commit becomes the same document as its decoded entries", (
   const writers = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) as fc.Arbitrary<WriterId>;
   const property = fc.property(writers, entries, (writer, raws) => {
     const packed = new PackedDocument();
-    packed.append(encodeAppended({ writer, clock: 0, entries: raws }), true);
-    const stored = raws.map((raw, clock) => ({ writer, clock, raw }));
+    packed.append(encodeAppended({ writer, index: 0, entries: raws }), true);
+    const stored = raws.map((raw, index) => ({ writer, index, raw }));
     expect(packed.toUpdate()).toEqual(encodeDocument(stored, [writer, raws.length]));
   });
   fc.assert(property);

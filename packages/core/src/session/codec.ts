@@ -38,7 +38,7 @@ export type UpdateFormat = 1 | 2;
 /** An entry as it was written, and its index in its writer's array. */
 export interface StoredEntry {
   readonly writer: WriterId;
-  readonly clock: number;
+  readonly index: number;
   readonly raw: unknown;
 }
 
@@ -279,22 +279,22 @@ export function encodeUints(numbers: readonly number[]): Uint8Array {
 
 // Writing a commit
 
-/** The entries of one commit. The first has the index `clock` in its writer's array. */
+/** The entries of one commit. The first has `index` in its writer's array. */
 export interface Appended {
   readonly writer: WriterId;
-  readonly clock: number;
+  readonly index: number;
   readonly entries: readonly unknown[];
 }
 
 /** Encodes a commit in format 1. The result may share memory, so copy it to keep it for long. */
-export function encodeAppended({ writer, clock, entries }: Appended): Uint8Array {
+export function encodeAppended({ writer, index, entries }: Appended): Uint8Array {
   // One writer with one item.
-  const out = output.reset().uint(1).uint(1).uint(writer).uint(clock);
-  if (clock === 0) {
+  const out = output.reset().uint(1).uint(1).uint(writer).uint(index);
+  if (index === 0) {
     out.byte(CONTENT_ANY).uint(1).text(rootName(writer));
   } else {
     out.byte(CONTENT_ANY | HAS_ORIGIN);
-    out.uint(writer).uint(clock - 1);
+    out.uint(writer).uint(index - 1);
   }
   out.uint(entries.length);
   for (const entry of entries) out.value(entry);
@@ -334,18 +334,18 @@ export function encodeDocument(
  * other update. The entries are the same bytes in both formats, so none is decoded (bench: scale).
  */
 function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefined {
-  const clockAt = afterVarint(commit, 2);
+  const indexAt = afterVarint(commit, 2);
   const isOneItem = commit[0] === 1 && commit[1] === 1;
-  if (!isOneItem || commit[clockAt] !== 0 || commit[clockAt + 1] !== CONTENT_ANY) return undefined;
-  const nameAt = afterVarint(commit, clockAt + 2);
+  if (!isOneItem || commit[indexAt] !== 0 || commit[indexAt + 1] !== CONTENT_ANY) return undefined;
+  const nameAt = afterVarint(commit, indexAt + 2);
   const countAt = afterVarint(commit, nameAt) + varintAt(commit, nameAt);
   const entriesAt = afterVarint(commit, countAt);
   const length = varintAt(commit, countAt);
   const writer = varintAt(commit, 2) as WriterId;
   const out = output.reset();
   const range = { writer, fromInclusive: 0, toExclusive: length, entries: [] };
-  writeColumns(out, [range], [[{ clock: 0, isKept: true, length }]]);
-  // One writer with one item, from clock 0 on.
+  writeColumns(out, [range], [[{ index: 0, isKept: true, length }]]);
+  // One writer with one item, from index 0 on.
   out.uint(1).uint(1).uint(0);
   return out.raw(commit, entriesAt, commit.length - entriesAt).copy();
 }
@@ -378,10 +378,10 @@ export function encodeParts(
     for (const entry of range.entries) {
       const entryBytes = bytesMaxOf(entry.raw);
       if (bytes > 0 && bytes + entryBytes > bytesMax) {
-        const isBegun = entry.clock > fromInclusive;
-        if (isBegun) ranges.push({ writer, fromInclusive, toExclusive: entry.clock, entries });
+        const isBegun = entry.index > fromInclusive;
+        if (isBegun) ranges.push({ writer, fromInclusive, toExclusive: entry.index, entries });
         endPart();
-        [fromInclusive, entries] = [entry.clock, []];
+        [fromInclusive, entries] = [entry.index, []];
       }
       entries.push(entry);
       bytes += entryBytes;
@@ -404,7 +404,7 @@ function bytesMaxOf(raw: unknown): Bytes {
 }
 
 function rangesOf(entries: readonly StoredEntry[], stateVector: VersionVector): WriterRange[] {
-  const sorted = entries.toSorted((a, b) => a.writer - b.writer || a.clock - b.clock);
+  const sorted = entries.toSorted((a, b) => a.writer - b.writer || a.index - b.index);
   const ranges: WriterRange[] = [];
   let at = 0;
   for (let i = 0; i < stateVector.length; i += 2) {
@@ -419,7 +419,7 @@ function rangesOf(entries: readonly StoredEntry[], stateVector: VersionVector): 
 
 /** A Yjs item: consecutive entries that are all kept or all dropped. */
 interface Item {
-  readonly clock: number;
+  readonly index: number;
   readonly isKept: boolean;
   length: number;
 }
@@ -428,13 +428,13 @@ function itemsOf({ fromInclusive, toExclusive, entries }: WriterRange): Item[] {
   const items: Item[] = [];
   let next = fromInclusive;
   let kept: Item | undefined;
-  for (const { clock } of entries) {
-    if (clock > next) items.push({ clock: next, isKept: false, length: clock - next });
-    if (clock > next || !kept) items.push((kept = { clock, isKept: true, length: 0 }));
+  for (const { index } of entries) {
+    if (index > next) items.push({ index: next, isKept: false, length: index - next });
+    if (index > next || !kept) items.push((kept = { index, isKept: true, length: 0 }));
     kept.length += 1;
-    next = clock + 1;
+    next = index + 1;
   }
-  if (toExclusive > next) items.push({ clock: next, isKept: false, length: toExclusive - next });
+  if (toExclusive > next) items.push({ index: next, isKept: false, length: toExclusive - next });
   return items;
 }
 
@@ -464,15 +464,15 @@ function writeColumns(out: ByteWriter, ranges: readonly WriterRange[], items: It
   let origin = 0;
   ranges.forEach(({ writer }, i) => {
     clients.push(writer);
-    for (const { clock, isKept, length } of items[i] as Item[]) {
-      infos.push((isKept ? CONTENT_ANY : CONTENT_DELETED) | (clock > 0 ? HAS_ORIGIN : 0));
+    for (const { index, isKept, length } of items[i] as Item[]) {
+      infos.push((isKept ? CONTENT_ANY : CONTENT_DELETED) | (index > 0 ? HAS_ORIGIN : 0));
       lengths.push(length);
-      if (clock === 0) {
+      if (index === 0) {
         names.push(rootName(writer));
       } else {
         clients.push(writer);
-        originSteps.push(clock - 1 - origin);
-        origin = clock - 1;
+        originSteps.push(index - 1 - origin);
+        origin = index - 1;
       }
     }
   });
@@ -615,37 +615,37 @@ class UpdateReader {
     this.#itemsLeft -= itemCount;
     check(isWriterId(writer) && itemCount > 0 && this.#itemsLeft >= 0);
     const entries: StoredEntry[] = [];
-    let clock = fromInclusive;
+    let index = fromInclusive;
     for (let item = 0; item < itemCount; item++) {
-      const content = this.#itemHead(writer, clock);
-      const end = clock + (columns ? columns.readLen() : this.#uint());
-      check(Number.isSafeInteger(end) && end > clock);
-      if (content === CONTENT_DELETED) clock = end;
+      const content = this.#itemHead(writer, index);
+      const end = index + (columns ? columns.readLen() : this.#uint());
+      check(Number.isSafeInteger(end) && end > index);
+      if (content === CONTENT_DELETED) index = end;
       else check(content === CONTENT_ANY);
-      for (; clock < end; clock++) {
+      for (; index < end; index++) {
         if (this.#isScan) {
           check(this.#skipEntry() <= this.#hlcMax);
         } else {
           const raw = this.#value(0);
           check(rawClock(raw) <= this.#hlcMax);
-          entries.push({ writer, clock, raw });
+          entries.push({ writer, index, raw });
         }
       }
     }
-    return { writer, fromInclusive, toExclusive: clock, entries };
+    return { writer, fromInclusive, toExclusive: index, entries };
   }
 
   /** Checks that an item starts or continues its writer's array. Returns its kind of content. */
-  #itemHead(writer: WriterId, clock: number): number {
+  #itemHead(writer: WriterId, index: number): number {
     const columns = this.#columns;
     const info = columns ? columns.readInfo() : this.#byte();
-    if (clock === 0) {
+    if (index === 0) {
       check(columns ? columns.readParentInfo() : this.#uint() === 1);
       check((columns ? columns.readString() : this.#text()) === rootName(writer));
       return info;
     }
     const origin = columns ? columns.readLeftID() : { client: this.#uint(), clock: this.#uint() };
-    check(origin.client === writer && origin.clock === clock - 1);
+    check(origin.client === writer && origin.clock === index - 1);
     return info ^ HAS_ORIGIN;
   }
 
@@ -980,7 +980,7 @@ function unpackUpdate(reader: RecordReader): Uint8Array {
 // Most writes set the same attributes as the write before. An open document would drop the earlier
 // entries (M2), and a packed one can tell the same from the bytes of two small commits:
 //
-//   commit = 1, 1, writer, clock, ENTRIES_ITEM, writer, clock - 1, count, entries, deletions
+//   commit = 1, 1, writer, index, ENTRIES_ITEM, writer, index - 1, count, entries, deletions
 
 /** The info bytes of Yjs items that continue their writer's array. */
 const ENTRIES_ITEM = CONTENT_ANY | HAS_ORIGIN;
@@ -1025,9 +1025,9 @@ function overwrittenCount(next: Uint8Array, last: Uint8Array, start: number): nu
 /** The update that stands for `count` dropped entries right before `delta`. */
 function updateOfDropped(count: number, delta: Uint8Array): Uint8Array {
   const writer = varintAt(delta, 2);
-  const clock = varintAt(delta, afterVarint(delta, 2)) - count;
-  const out = packWriter.reset().byte(1).byte(1).number(writer).number(clock).byte(DROPPED_ITEM);
-  out.number(writer).number(clock - 1);
+  const index = varintAt(delta, afterVarint(delta, 2)) - count;
+  const out = packWriter.reset().byte(1).byte(1).number(writer).number(index).byte(DROPPED_ITEM);
+  out.number(writer).number(index - 1);
   return out.number(count).byte(0).copy();
 }
 

@@ -68,7 +68,7 @@ class ParsedEntry {
   readonly name: string;
   readonly hlc: Hlc;
   readonly writer: WriterId;
-  readonly clock: number;
+  readonly index: number;
   readonly leaf: Leaf;
   memo: View["memo"];
   /** Whether there is a branch at its key. It spares most writes a search for one. */
@@ -87,7 +87,7 @@ class ParsedEntry {
     this.name = nameOf(step);
     this.hlc = raw[1] as Hlc;
     this.writer = stored.writer;
-    this.clock = stored.clock;
+    this.index = stored.index;
     this.leaf = leaf;
     this.isDeletedName = step.kind === "field" && leaf.kind === "cleared";
     this.#rev = context?.rev ?? 0;
@@ -95,6 +95,10 @@ class ParsedEntry {
     const isExact =
       raw.length === 2 || (raw.length === 3 && equalWholes(leafPayload(leaf), raw[2]));
     this.#raw = isExact ? undefined : raw;
+  }
+
+  get clock(): number {
+    return this.index;
   }
 
   get context(): UpdateContext | undefined {
@@ -221,7 +225,7 @@ export class Entries extends Map<string, ParsedEntry> {
 
   #account(entry: ParsedEntry | undefined, sign: 1 | -1): void {
     if (!entry) return;
-    const mixed = Math.imul(entry.writer ^ Math.imul(entry.clock + 1, 0x9e37_79b9), 0x85eb_ca6b);
+    const mixed = Math.imul(entry.writer ^ Math.imul(entry.index + 1, 0x9e37_79b9), 0x85eb_ca6b);
     this.idSum = (this.idSum + sign * Math.imul(mixed ^ (mixed >>> 15), 0xc2b2_ae35)) >>> 0;
     if (!entry.isDeletedName) return;
     this.#deleted.count += sign;
@@ -246,12 +250,12 @@ export class Entries extends Map<string, ParsedEntry> {
   /** The attributes and list elements that these ranges of a copy cover, and do not contain. */
   missingFrom(ranges: readonly WriterRange[]): Set<StoredEntry> {
     const copies = new Map(
-      ranges.map((range) => [range.writer, { range, has: new Set(range.entries.map(clockOf)) }]),
+      ranges.map((range) => [range.writer, { range, has: new Set(range.entries.map(indexOf)) }]),
     );
-    const isMissing = ({ writer, clock }: StoredEntry): boolean => {
+    const isMissing = ({ writer, index }: StoredEntry): boolean => {
       const copy = copies.get(writer);
-      if (!copy || copy.has.has(clock)) return false;
-      return clock >= copy.range.fromInclusive && clock < copy.range.toExclusive;
+      if (!copy || copy.has.has(index)) return false;
+      return index >= copy.range.fromInclusive && index < copy.range.toExclusive;
     };
     return new Set([...this.values()].filter(isMissing));
   }
@@ -311,26 +315,26 @@ export class Entries extends Map<string, ParsedEntry> {
    * The removals from the list at `key` as ranges, if these replace more than `removalsMax` single
    * removals and gaps.
    *
-   * Element ids have gaps, since a writer's clock counts all its entries. `writer` closes only the
+   * Element ids have gaps, since a writer's index counts all its entries. `writer` closes only the
    * gaps between its own ids: a copy that is arriving in parts can lack another writer's element.
    */
   foldRemovals(key: string, writer: WriterId, removalsMax: number): SlotRanges | undefined {
     const list = this.#find(key);
     if (list === "removed" || !list?.slots) return undefined;
-    const removals: { writer: WriterId; clock: number }[] = [];
-    const keptClocks: number[] = [];
+    const removals: { writer: WriterId; index: number }[] = [];
+    const keptIndexes: number[] = [];
     for (const element of list.slots) {
       const slot = parseSlotId(element.name);
       if (slot && element.isRemoved) removals.push(slot);
-      else if (slot?.writer === writer) keptClocks.push(slot.clock);
+      else if (slot?.writer === writer) keptIndexes.push(slot.index);
     }
     const folded = new SlotRanges();
     for (const { removed } of list.ranges ?? []) folded.addAll(removed);
-    if (removals.length + folded.closeGaps(writer, keptClocks) <= removalsMax) return undefined;
-    for (const slot of removals) folded.add(slot.writer, slot.clock, slot.clock + 1);
+    if (removals.length + folded.closeGaps(writer, keptIndexes) <= removalsMax) return undefined;
+    for (const slot of removals) folded.add(slot.writer, slot.index, slot.index + 1);
     // When a later process removes the remaining elements, this writer's ranges then join into one.
-    if (keptClocks.length <= SHORT_LIST_MAX) folded.addBetween(writer, keptClocks);
-    folded.closeGaps(writer, keptClocks);
+    if (keptIndexes.length <= SHORT_LIST_MAX) folded.addBetween(writer, keptIndexes);
+    folded.closeGaps(writer, keptIndexes);
     return folded;
   }
 
@@ -545,7 +549,7 @@ export class Entries extends Map<string, ParsedEntry> {
   }
 }
 
-const clockOf = ({ clock }: StoredEntry): number => clock;
+const indexOf = ({ index }: StoredEntry): number => index;
 
 function longValueLength(leaf: Leaf): number {
   const value = leaf.kind === "scalar" ? leaf.value : null;

@@ -39,10 +39,10 @@ export class MergedGenerations {
     return own.size === since.size && [...since].every(([prefix, hlc]) => own.get(prefix) === hlc);
   }
 
-  add({ writer, clock, raw }: StoredEntry): void {
+  add({ writer, index, raw }: StoredEntry): void {
     if (!Array.isArray(raw) || typeof raw[0] !== "string") return;
     const prefix = prefixIn(raw[0]);
     if (rawClock(raw) < (this.#since.get(prefix) ?? Number.POSITIVE_INFINITY)) return;
-    this.entries.add({ writer, clock, raw: [raw[0].slice(prefix.length), ...raw.slice(1)] });
+    this.entries.add({ writer, index, raw: [raw[0].slice(prefix.length), ...raw.slice(1)] });
   }
 }

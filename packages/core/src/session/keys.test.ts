@@ -68,7 +68,7 @@ describe("keys", () => {
   });
 });
 
-const id = (writer: number, clock: number): string => slotIdOf(writer as WriterId, clock);
+const id = (writer: number, index: number): string => slotIdOf(writer as WriterId, index);
 
 describe("positions", () => {
   test("10,000 pushes, and 10,000 unshifts, take at most four characters", () => {
@@ -107,11 +107,11 @@ describe("positions", () => {
     });
     const property = fc.property(inserts, (all) => {
       const ranks: string[] = [];
-      all.forEach(([die, who, count], clock) => {
+      all.forEach(([die, who, count], index) => {
         const at = die % (ranks.length + 1);
         const [low, high] = [ranks[at - 1], ranks[at]];
         const made = positionsBetween(low, high, count).map((position, i) =>
-          rankOf(position, id(who, clock * 4 + i)),
+          rankOf(position, id(who, index * 4 + i)),
         );
         ranks.splice(at, 0, ...made);
         expect([...ranks].sort()).toEqual(ranks);
@@ -141,7 +141,7 @@ describe("positions", () => {
   });
 
   test("ids of one writer ascend, and no two are alike", () => {
-    const ids = Array.from({ length: 5000 }, (_, clock) => id(2 ** 53 - 1, clock));
+    const ids = Array.from({ length: 5000 }, (_, index) => id(2 ** 53 - 1, index));
     expect([...ids].sort()).toEqual(ids);
     expect(new Set([...ids, id(1, 0), id(62, 0)]).size).toBe(5002);
   });

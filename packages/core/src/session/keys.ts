@@ -193,9 +193,9 @@ export function rankOf(position: string, slotId: string): string {
   return position + SEPARATOR + slotId;
 }
 
-/** The unique id of the element that `writer` inserts with its entry number `clock`. */
-export function slotIdOf(writer: WriterId, clock: number): string {
-  return slotPrefixOf(writer) + integerText(clock);
+/** The unique id of the element that `writer` inserts with its entry at `index`. */
+export function slotIdOf(writer: WriterId, index: number): string {
+  return slotPrefixOf(writer) + integerText(index);
 }
 
 /** What the ids of all elements that `writer` inserts begin with. */
@@ -204,13 +204,13 @@ function slotPrefixOf(writer: WriterId): string {
 }
 
 /** The inverse of `slotIdOf`. Returns undefined if a peer chose another kind of id. */
-export function parseSlotId(id: string): { writer: WriterId; clock: number } | undefined {
+export function parseSlotId(id: string): { writer: WriterId; index: number } | undefined {
   const text = id.slice(WRITER_DIGITS);
-  const clock = text === "" ? undefined : integerOf(text);
-  if (clock === undefined || clock < 0 || integerText(clock) !== text) return undefined;
+  const index = text === "" ? undefined : integerOf(text);
+  if (index === undefined || index < 0 || integerText(index) !== text) return undefined;
   let writer = 0;
   for (let i = 0; i < WRITER_DIGITS; i++) writer = writer * RADIX + DIGITS.indexOf(id[i] as string);
-  return isWriterId(writer) ? { writer, clock } : undefined;
+  return isWriterId(writer) ? { writer, index } : undefined;
 }
 
 /** The slot in which `writer` stores a list's removal ranges. No element's id starts with `z`. */
@@ -319,7 +319,7 @@ function positionsOutside(
 
 type Range = [fromInclusive: number, toExclusive: number];
 
-/** A set of element ids. For each inserting writer it holds sorted, separate ranges of clocks. */
+/** A set of element ids. For each inserting writer it holds sorted, separate ranges of indexes. */
 export class SlotRanges {
   readonly #byWriter = new Map<WriterId, Range[]>();
 
@@ -350,7 +350,7 @@ export class SlotRanges {
 
   has(id: string): boolean {
     const slot = parseSlotId(id);
-    return slot !== undefined && this.#covers(slot.writer, slot.clock, slot.clock + 1);
+    return slot !== undefined && this.#covers(slot.writer, slot.index, slot.index + 1);
   }
 
   contains(other: SlotRanges): boolean {
@@ -377,20 +377,20 @@ export class SlotRanges {
     }
   }
 
-  /** Adds a writer's clocks before and between `keptClocks`. */
-  addBetween(writer: WriterId, keptClocks: readonly number[]): void {
+  /** Adds a writer's indexes before and between `keptIndexes`. */
+  addBetween(writer: WriterId, keptIndexes: readonly number[]): void {
     let from = 0;
-    for (const kept of keptClocks.toSorted((a, b) => a - b)) {
+    for (const kept of keptIndexes.toSorted((a, b) => a - b)) {
       if (kept > from) this.add(writer, from, kept);
       from = kept + 1;
     }
   }
 
-  /** Fills the gaps between a writer's ranges that hold none of `keptClocks`. Returns how many. */
-  closeGaps(writer: WriterId, keptClocks: readonly number[]): number {
+  /** Fills the gaps between a writer's ranges that hold none of `keptIndexes`. Returns how many. */
+  closeGaps(writer: WriterId, keptIndexes: readonly number[]): number {
     const ranges = this.#byWriter.get(writer);
     if (!ranges) return 0;
-    const afterKept = new Set(keptClocks.map((clock) => firstReaching(ranges, clock + 1)));
+    const afterKept = new Set(keptIndexes.map((index) => firstReaching(ranges, index + 1)));
     const closed: Range[] = [];
     ranges.forEach((range, i) => {
       const previous = closed.at(-1);
@@ -408,12 +408,12 @@ export class SlotRanges {
   }
 }
 
-/** The index of the first range whose end is at least `clock`. */
-function firstReaching(ranges: readonly Range[], clock: number): number {
+/** The index of the first range whose end is at least `index`. */
+function firstReaching(ranges: readonly Range[], index: number): number {
   let [low, high] = [0, ranges.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((ranges[middle] as Range)[1] < clock) low = middle + 1;
+    if ((ranges[middle] as Range)[1] < index) low = middle + 1;
     else high = middle;
   }
   return low;

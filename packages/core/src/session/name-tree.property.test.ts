@@ -40,16 +40,16 @@ test("a tree equals a map after any changes, and its earlier versions stay", () 
 
 test("a wide object that is changed step by step shows what one built at once does", () => {
   const facts = (root: View | undefined): unknown =>
-    root && [root.fields.size, sizeOfView(root), root.latest.clock, root.fields.names.join()];
+    root && [root.fields.size, sizeOfView(root), root.latest.index, root.fields.names.join()];
   fc.assert(
     fc.property(runs, (changes) => {
       const [patched, whole] = [new Entries(), new Entries()];
-      let clock = 0;
+      let index = 0;
       for (const { from, count, isRemoval } of changes) {
         for (let n = from % 300; n < (from % 300) + count; n++) {
-          const raw = [`/${nameOf(n)}`, ++clock as Hlc, ...(isRemoval ? [] : [`${clock}`])];
+          const raw = [`/${nameOf(n)}`, ++index as Hlc, ...(isRemoval ? [] : [`${index}`])];
           for (const entries of [patched, whole])
-            entries.add({ writer: 1 as WriterId, clock, raw });
+            entries.add({ writer: 1 as WriterId, index, raw });
           if (n % 11 === 0) patched.view();
         }
       }

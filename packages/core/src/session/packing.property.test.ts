@@ -104,7 +104,7 @@ test("P1: dropping overwritten deltas gives the same document as applying them a
   let droppedCount = 0;
   const property = fc.property(fc.array(fc.tuple(names, fc.array(commit))), (runs) => {
     const [expected, actual] = [SessionDocument.create(), SessionDocument.create()];
-    const clocks = new Map<number, number>();
+    const indexes = new Map<number, number>();
     let packed = new PackedDocument();
     let hlc = 454_990_233_600_001 as Hlc;
     for (const [written, commits] of runs) {
@@ -113,9 +113,9 @@ test("P1: dropping overwritten deltas gives the same document as applying them a
         const entries = written.map((key, i) =>
           payloads[i] === undefined ? [key, hlc + step] : [key, hlc + step, payloads[i]],
         );
-        const clock = clocks.get(writer) ?? 0;
-        clocks.set(writer, clock + entries.length);
-        const delta = encodeAppended({ writer: writer as WriterId, clock, entries });
+        const index = indexes.get(writer) ?? 0;
+        indexes.set(writer, index + entries.length);
+        const delta = encodeAppended({ writer: writer as WriterId, index, entries });
         expect(expected.apply(delta, 1).verdict).toBe("applied");
         packed.append(delta, true);
         if (isRecorded) packed = throughRecord(packed);

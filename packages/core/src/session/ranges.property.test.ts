@@ -44,10 +44,10 @@ test("a set of ranges holds exactly the ids that were added, also after encoding
     const set = new SlotRanges();
     for (const [from, length] of ranges) set.add(writer, from, from + length);
     const decoded = SlotRanges.decode(set.encode());
-    for (let clock = 0; clock < 80; clock++) {
-      const isAdded = ranges.some(([from, length]) => clock >= from && clock < from + length);
-      expect(decoded?.has(slotIdOf(writer, clock))).toBe(isAdded);
-      expect(decoded?.has(slotIdOf(writerOf(1), clock))).toBe(false);
+    for (let index = 0; index < 80; index++) {
+      const isAdded = ranges.some(([from, length]) => index >= from && index < from + length);
+      expect(decoded?.has(slotIdOf(writer, index))).toBe(isAdded);
+      expect(decoded?.has(slotIdOf(writerOf(1), index))).toBe(false);
     }
   });
   fc.assert(property);
@@ -58,14 +58,14 @@ test.each([[[2, 0, 9]], [[2, 0, 9, 1, 0]], [[1, 0, 9, 1]], [[1, 0, 9, 0x80]]])(
   (numbers) => {
     const document = SessionDocument.create();
     change(document, 0, 0, (value) => (value.list = ["kept"]));
-    const send = (clock: number, row: number[]): unknown => {
+    const send = (index: number, row: number[]): unknown => {
       const writer = writerOf(1);
       const entry = [
         slotKey("/list", rangesSlotId(writer)),
-        clock + 1,
+        index + 1,
         [9, Uint8Array.of(...encodeUints([writerOf(0)]), ...row)],
       ];
-      document.apply(encodeAppended({ writer, clock, entries: [entry] }), 1);
+      document.apply(encodeAppended({ writer, index, entries: [entry] }), 1);
       return document.read().value;
     };
     expect(send(0, numbers)).toEqual({ list: ["kept"] });

@@ -196,8 +196,8 @@ export class SessionDocument {
     const isAhead = ({ raw }: StoredEntry): boolean => rawClock(raw) > limit;
     const ahead = [...this.#loaded.values()].filter(isAhead).sort(compareEntries);
     const all = this.#loaded.list().map((entry) => {
-      const { writer, clock, raw } = entry;
-      return isAhead(entry) ? { writer, clock, raw: (raw as unknown[]).with(1, hlc) } : entry;
+      const { writer, index, raw } = entry;
+      return isAhead(entry) ? { writer, index, raw: (raw as unknown[]).with(1, hlc) } : entry;
     });
     this.#rebuild(all);
     this.documentHlcMax = all.reduce((max, { raw }) => Math.max(max, rawClock(raw)) as Hlc, hlc);
@@ -296,29 +296,29 @@ export class SessionDocument {
     const { hlc, writer } = stamp;
     assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);
     const existing = this.#loaded;
-    const clock = versionOf(this.stateVector, writer);
-    const builder = new CommitBuilder(existing, stamp, clock, counterWriter);
+    const index = versionOf(this.stateVector, writer);
+    const builder = new CommitBuilder(existing, stamp, index, counterWriter);
     for (const operation of operations) builder.write(operation);
     const { entries } = builder;
     if (entries.length === 0) return undefined;
     const context = { writer, rev, seen: EMPTY_VECTOR };
     for (let i = 0; i < entries.length; i++) {
-      this.#add({ writer, clock: clock + i, raw: entries[i] }, context);
+      this.#add({ writer, index: index + i, raw: entries[i] }, context);
     }
     if (removalsMax > 0) {
       for (const list of changedLists(entries)) {
         const removed = existing.foldRemovals(list, writer, removalsMax);
         if (!removed) continue;
         const raw: RawEntry = [slotKey(list, rangesSlotId(writer)), hlc, rangesPayload(removed)];
-        existing.add({ writer, clock: clock + entries.length, raw }, context);
+        existing.add({ writer, index: index + entries.length, raw }, context);
         entries.push(raw);
       }
     }
     this.raiseHlc(hlc);
-    this.#advance(writer, clock + entries.length);
+    this.#advance(writer, index + entries.length);
     // The next read would have to fetch from memory again what is in the processor's cache now.
     if (entries.length === 1) this.#root = existing.view();
-    return encodeAppended({ writer, clock, entries });
+    return encodeAppended({ writer, index, entries });
   }
 
   /**
@@ -346,7 +346,7 @@ export class SessionDocument {
     for (const { writer, toExclusive, entries } of parsed) {
       const known = versionOf(this.stateVector, writer);
       for (const entry of entries) {
-        if (entry.clock < known) continue;
+        if (entry.index < known) continue;
         this.raiseHlc(rawClock(entry.raw));
         const merge = this.#add(entry, context?.writer === writer ? context : undefined);
         if (merge && merges.length < MERGES_MAX) merges.push(merge);
@@ -821,13 +821,13 @@ class CommitBuilder {
   readonly #existing: Entries;
   readonly #stamp: Stamp;
   /** The index of the first new entry in its writer's array. */
-  readonly #clock: number;
+  readonly #index: number;
   readonly #counterWriter: WriterId;
 
-  constructor(existing: Entries, stamp: Stamp, clock: number, counterWriter: WriterId) {
+  constructor(existing: Entries, stamp: Stamp, index: number, counterWriter: WriterId) {
     this.#existing = existing;
     this.#stamp = stamp;
-    this.#clock = clock;
+    this.#index = index;
     this.#counterWriter = counterWriter;
   }
 
@@ -888,7 +888,7 @@ class CommitBuilder {
   }
 
   #insert(list: string, position: string, content: Content): void {
-    const id = slotIdOf(this.#stamp.writer, this.#clock + this.entries.length);
+    const id = slotIdOf(this.#stamp.writer, this.#index + this.entries.length);
     const key = slotKey(list, id);
     this.#push(key, slotPayload(position, contentPayload(content)));
     this.#parts(key, content);

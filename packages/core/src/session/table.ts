@@ -33,7 +33,7 @@ import type {
   Tombstone,
   TombstoneItem,
 } from "../messages.js";
-import type { Storage } from "../storage.js";
+import type { DiskQueue } from "../disk-queue.js";
 import { changedAtIn, digestIn, lifetimesIn } from "./codec.js";
 import type { Operation } from "./diff.js";
 import {
@@ -135,7 +135,7 @@ export class SessionTable {
   readonly digester: SessionDigester;
   readonly tombstones: Tombstones = new Tombstones();
   readonly #context: Context;
-  readonly #storage: Storage;
+  readonly #diskQueue: DiskQueue;
   readonly #sums = new PartitionSums();
   readonly #records = new RecordMap();
   /** The sessions that are hot, dirty, or unfit for a record. */
@@ -157,9 +157,9 @@ export class SessionTable {
   #nextCollectedPartition = 0;
   #sweep: { partitionsLeft: number; keptCount: number } | undefined;
 
-  constructor(context: Context, storage: Storage) {
+  constructor(context: Context, diskQueue: DiskQueue) {
     this.#context = context;
-    this.#storage = storage;
+    this.#diskQueue = diskQueue;
     this.digester = new SessionDigester(context.config.digestKey);
   }
 
@@ -277,7 +277,7 @@ export class SessionTable {
     }
     if (session) this.#remove(session);
     this.#sums.change(id, before, this.#tombstoneDigest(id));
-    this.#storage.changed(id);
+    this.#diskQueue.changed(id);
     return true;
   }
 
@@ -522,7 +522,7 @@ export class SessionTable {
     for (const id of forgotten) {
       this.#sums.change(id, this.#tombstoneDigest(id), undefined);
       this.tombstones.remove(id);
-      this.#storage.changed(id);
+      this.#diskQueue.changed(id);
     }
     this.#context.emit({ type: "tombstones-collected", count: forgotten.length });
   }
@@ -535,7 +535,7 @@ export class SessionTable {
       setNewest(this.#dropped, id, expiresAtMs(session), DROPPED_SESSIONS_MAX);
     }
     this.#remove(session);
-    this.#storage.changed(id);
+    this.#diskQueue.changed(id);
     this.#context.emit({ type: "session-collected", session: id, reason });
   }
 
@@ -591,7 +591,7 @@ export class SessionTable {
   /** Ends every change. The flush is put off if more changes are likely. */
   #changed(session: Session, expectsMore = isInHotList(session)): void {
     session.markChanged(this.#context.elapsedMs());
-    this.#storage.changed(session.id);
+    this.#diskQueue.changed(session.id);
     this.#count(session);
     if (isInHotList(session)) this.#weigh(session);
     if (expectsMore && session.isDirty) return;

@@ -18,8 +18,8 @@ const request = fc.tuple(fc.nat(1), fc.dictionary(name, value, { maxKeys: 12 }),
 
 function summary(root: View | undefined): unknown {
   if (!root) return undefined;
-  const { writer, clock } = root.latest;
-  return [readSnapshot(root).value, [...root.fields.keys()], sizeOfView(root), writer, clock];
+  const { writer, index } = root.latest;
+  return [readSnapshot(root).value, [...root.fields.keys()], sizeOfView(root), writer, index];
 }
 
 test("a patched view equals a rebuilt one, and later changes leave it as it was", () => {

@@ -41,6 +41,8 @@ export type Entry = {
   readonly hlc: Hlc;
   readonly writer: WriterId;
   /** Its index in its writer's array. */
+  readonly index: number;
+  /** @deprecated The same as `index`. */
   readonly clock: number;
   readonly leaf: Leaf;
   /** Undefined if the entry arrived in a whole document. */
@@ -51,7 +53,7 @@ export type Entry = {
 
 /** Orders entries by hybrid logical clock, then by writer. */
 export function compareEntries(a: Entry, b: Entry): number {
-  return a.hlc - b.hlc || a.writer - b.writer || a.clock - b.clock;
+  return a.hlc - b.hlc || a.writer - b.writer || a.index - b.index;
 }
 
 /** The later of two entries, either of which may be missing. */

@@ -62,7 +62,7 @@ function outcomeOf(checks: readonly Check[]): Outcome {
 class Examination {
   readonly #options: CheckedOptions;
   readonly #endpoint: Endpoint;
-  readonly #idKeyPrints: Identity["idKeyPrints"];
+  readonly #idKeyHashes: Identity["idKeyHashes"];
   readonly #checks: Check[] = [{ result: "ok", text: "The configuration is valid." }];
   #address = "";
   #mayBeNeeded = false;
@@ -74,7 +74,7 @@ class Examination {
     for (const found of falseSecrets("", { secret: secrets, idKey })) {
       this.#checks.push({ result: "failed", text: beginLine(found) });
     }
-    this.#idKeyPrints = deriveNamingKeys(cluster, idKey, nodeCrypto).idKeyPrints;
+    this.#idKeyHashes = deriveNamingKeys(cluster, idKey, nodeCrypto).idKeyHashes;
     this.#endpoint = {
       credentials: createCredentials(cluster, secrets, nodeCrypto),
       transport: createWebSocketTransport(listen, { frameBytesMax: limits.frameBytesMax, tls }),
@@ -86,7 +86,7 @@ class Examination {
     const identify = (): Identity => ({
       address: this.#address,
       wallMs: Date.now(),
-      idKeyPrints: this.#idKeyPrints,
+      idKeyHashes: this.#idKeyHashes,
     });
     const links = bareLinks(this.#endpoint, {
       received: (link, frame) => {
@@ -150,7 +150,7 @@ class Examination {
       if (!hello) got.answer = JSON.parse(checkText(frame));
       const identity =
         hello?.type === "hello"
-          ? { address: hello.member.address, wallMs: hello.wallMs, idKeyPrints: hello.idKeyPrints }
+          ? { address: hello.member.address, wallMs: hello.wallMs, idKeyHashes: hello.idKeyHashes }
           : got.answer?.identity;
       if (identity) Object.assign(got, { identity, atMs: Date.now() });
     };
@@ -193,12 +193,12 @@ class Examination {
 
   async #compare(
     seed: string,
-    { address, wallMs, idKeyPrints }: Identity,
+    { address, wallMs, idKeyHashes }: Identity,
     atMs: Millis,
   ): Promise<void> {
-    if (idKeyPrints) {
+    if (idKeyHashes) {
       this.#check(
-        idKeyPrints.exact === this.#idKeyPrints?.exact,
+        idKeyHashes.exact === this.#idKeyHashes?.exact,
         `${seed} has the same idKey.`,
         `${seed} has another idKey. ${REFUSAL_REMEDIES["id-key"]}`,
       );

@@ -71,7 +71,7 @@ async function assemble(
   { control, clock }: { control: ControlSocket; clock: Clock },
 ): Promise<Mesh> {
   const { cluster } = given;
-  const { idKey, digestKey, idKeyPrints } = deriveNamingKeys(cluster, given.idKey, nodeCrypto);
+  const { idKey, digestKey, idKeyHashes } = deriveNamingKeys(cluster, given.idKey, nodeCrypto);
   const storage = await openDevelopmentStorage(given, { cluster, idKey });
   const checked: CheckedOptions = storage ? { ...given, storage, durability: "disk" } : given;
   const { limits, seeds, durability, adminUrl } = checked;
@@ -94,7 +94,7 @@ async function assemble(
       adminUrl,
       joinGraceMs: checked.joinGraceMs,
       isAddressNew: isAddressNew(checked),
-      idKeyPrints,
+      idKeyHashes,
     },
     credentials: createCredentials(cluster, checked.secrets, nodeCrypto),
     idKey,

@@ -79,7 +79,7 @@ export interface MeshParts {
   readonly onClosed?: () => void;
 }
 
-function printOfSecret(secret: string, key: Uint8Array): string {
+function hashOfSecret(secret: string, key: Uint8Array): string {
   const hash = createHmac("sha256", key).update(`cookie secret\0${secret}`).digest("hex");
   return hash.slice(0, 16);
 }
@@ -257,8 +257,8 @@ export class Mesh {
 
   /** For adapters: the app's cookie secrets. Nodes that share none log a warning. */
   noteCookieSecrets(secrets: readonly string[]): void {
-    const prints = secrets.map((secret) => printOfSecret(secret, this.#parts.idKey));
-    this.#runtime.feed((replica) => replica.addCookieSecrets(prints));
+    const hashes = secrets.map((secret) => hashOfSecret(secret, this.#parts.idKey));
+    this.#runtime.feed((replica) => replica.addCookieSecrets(hashes));
   }
 
   /** Whether this node may have traffic. Losing peers later does not make it unready. */

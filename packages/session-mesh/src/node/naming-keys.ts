@@ -2,7 +2,7 @@
  * The keys by which a cluster names things: they do not rotate with its secret, and are the same on all
  * of its nodes, in Node and in browsers.
  */
-import type { KeyPrints } from "@session-mesh/core";
+import type { KeyHashes } from "@session-mesh/core";
 import { toHex } from "../transports/bytes.js";
 import type { LinkCrypto } from "../transports/link-crypto.js";
 
@@ -11,7 +11,7 @@ export interface NamingKeys {
   readonly idKey: Uint8Array;
   readonly digestKey: readonly [number, number];
   /** By which two nodes see that they name sessions alike. */
-  readonly idKeyPrints: KeyPrints;
+  readonly idKeyHashes: KeyHashes;
 }
 
 /** Derives the keys; the same on every node of a cluster. */
@@ -23,14 +23,14 @@ export function deriveNamingKeys(
   const salt = `session-mesh\0${cluster}`;
   const derive = (info: string, length: number): Uint8Array =>
     crypto.hkdf(idKey ?? "", { salt, info, length });
-  const printOf = (key: string): string =>
+  const hashOf = (key: string): string =>
     toHex(crypto.hkdf(key, { salt, info: "session-mesh id key print v1", length: 8 }));
   const digest = derive("session-mesh digest key v1", 8);
   const words = new DataView(digest.buffer, digest.byteOffset);
   return {
     idKey: derive("session-mesh id key v1", 32),
     digestKey: [words.getUint32(0), words.getUint32(4)],
-    idKeyPrints: { exact: printOf(idKey ?? ""), plain: printOf(plainKey(idKey ?? "")) },
+    idKeyHashes: { exact: hashOf(idKey ?? ""), plain: hashOf(plainKey(idKey ?? "")) },
   };
 }
 

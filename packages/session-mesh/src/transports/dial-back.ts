@@ -2,7 +2,7 @@
  * Tests a path in both directions without joining. After the proof of the secret, the caller sends
  * its address instead of a hello. The other end dials it and answers with the result.
  */
-import type { DialFailure, KeyPrints, Millis } from "@session-mesh/core";
+import type { DialFailure, KeyHashes, Millis } from "@session-mesh/core";
 import type { Credentials } from "./handshake.js";
 import { Links, type LinksObserver } from "./links.js";
 import type { Transport } from "./transport.js";
@@ -23,7 +23,7 @@ export interface Endpoint {
 export interface Identity {
   readonly address: string;
   readonly wallMs: Millis;
-  readonly idKeyPrints: KeyPrints | undefined;
+  readonly idKeyHashes: KeyHashes | undefined;
 }
 
 /** Whether a frame belongs to such a test. */

@@ -234,7 +234,7 @@ export class Cluster {
     const { address } = machine;
     const writer = this.#random.uint53() as WriterId;
     const digestKey: [number, number] = [1, 2];
-    const idKeyPrints = { exact: "the same", plain: "the same" };
+    const idKeyHashes = { exact: "the same", plain: "the same" };
     const run = new NodeRun(
       {
         cluster: "sim",
@@ -245,7 +245,7 @@ export class Cluster {
         limits,
         durability,
         digestKey,
-        idKeyPrints,
+        idKeyHashes,
         zone: machine.zone,
         fixedDeadlines: this.#options.areDeadlinesFixed ? DEADLINE_NAMES : [],
       },

@@ -10,7 +10,7 @@ import { START_MS, TestNode, TestRuntime, writerOf } from "./model/node.suite.js
 import type { Persister } from "./persister.js";
 import { createEnvelope } from "./session/envelope.js";
 import type { SessionTable } from "./session/table.js";
-import type { Storage } from "./storage.js";
+import type { DiskQueue } from "./disk-queue.js";
 import { decodeRecord } from "./wire.js";
 
 const named = (name: string): SessionId => name.padEnd(SESSION_ID_LENGTH, "_") as SessionId;
@@ -18,7 +18,7 @@ const nameOf = (session: SessionId): string => session.replaceAll("_", "");
 
 /** A table whose sessions count their changes in their idle time, and the disk beneath it. */
 class Bench {
-  readonly storage: Storage;
+  readonly diskQueue: DiskQueue;
   readonly held = new Map<string, number>();
   readonly disk = new Map<string, number>();
   readonly delays: number[] = [];
@@ -33,8 +33,8 @@ class Bench {
     runtime.schedule = (_timer, delayMs) => this.delays.push(delayMs);
     this.events = runtime.events;
     this.batches = runtime.batches;
-    const { storage, sessions, persister } = runtime.machines();
-    this.storage = storage;
+    const { diskQueue, sessions, persister } = runtime.machines();
+    this.diskQueue = diskQueue;
     this.#table = sessions.table;
     this.#persister = persister;
   }
@@ -53,7 +53,7 @@ class Bench {
       named(name),
       createEnvelope({ nowMs: START_MS, idleMs, absoluteMs: 1e6, stamp }),
     );
-    if (options.isUrgent !== false) this.storage.urge(named(name));
+    if (options.isUrgent !== false) this.diskQueue.urge(named(name));
   }
 
   forget(name: string): void {
@@ -150,7 +150,7 @@ describe("writing to storage", () => {
     const bench = new Bench({}, "none");
     bench.change("a");
     expect(bench.delays).toEqual([]);
-    expect(bench.storage.status.waiting).toBe(0);
+    expect(bench.diskQueue.status.waiting).toBe(0);
   });
 
   test("a failed batch is retried after a delay with the current state", () => {
@@ -160,10 +160,10 @@ describe("writing to storage", () => {
     bench.change("a");
     bench.end(false);
     expect(bench.delays).toEqual([DEFAULT_LIMITS.persistRetryMs]);
-    expect(bench.storage.status).toMatchObject({ isFailing: true, waiting: 2 });
+    expect(bench.diskQueue.status).toMatchObject({ isFailing: true, waiting: 2 });
     bench.settle();
     expect([...bench.disk]).toEqual([["a", 2]]);
-    expect(bench.storage.status).toMatchObject({ isFailing: false, waiting: 0 });
+    expect(bench.diskQueue.status).toMatchObject({ isFailing: false, waiting: 0 });
     expect(bench.events.map(({ type }) => type)).toContain("persist-failed");
   });
 });
@@ -182,18 +182,18 @@ test("P10: a point is durable exactly when all earlier urgent changes are on dis
       const promised: { point: number; name: string; value: number }[] = [];
       const promise = (name: string): void => {
         const value = bench.held.get(name);
-        if (value !== undefined) promised.push({ point: bench.storage.ackPoint, name, value });
+        if (value !== undefined) promised.push({ point: bench.diskQueue.ackPoint, name, value });
       };
       const check = (): void => {
         for (const { point, name, value } of promised) {
-          if (!bench.storage.isDurable(point)) continue;
+          if (!bench.diskQueue.isDurable(point)) continue;
           expect(bench.disk.get(name) ?? 0).toBeGreaterThanOrEqual(value);
         }
       };
       for (const { do: what, name } of steps) {
         if (what === "change") bench.change(name);
         if (what === "bulk") bench.change(name, { isUrgent: false });
-        if (what === "urge") bench.storage.urge(named(name));
+        if (what === "urge") bench.diskQueue.urge(named(name));
         if (what === "change" || what === "urge") promise(name);
         if (what === "fire") bench.fire();
         if (what === "end") bench.end();
@@ -202,7 +202,7 @@ test("P10: a point is durable exactly when all earlier urgent changes are on dis
       }
       bench.settle();
       check();
-      expect(promised.every(({ point }) => bench.storage.isDurable(point))).toBe(true);
+      expect(promised.every(({ point }) => bench.diskQueue.isDurable(point))).toBe(true);
       expect(bench.disk).toEqual(bench.held);
     }),
     { numRuns: 300 },

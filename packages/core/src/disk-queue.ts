@@ -27,7 +27,7 @@ export interface StorageStatus {
 }
 
 /** Without a disk, everything counts as durable. */
-export class Storage {
+export class DiskQueue {
   /** The number of this node's latest change. */
   committedSeq = 0;
   readonly #context: Context;
