@@ -51,7 +51,7 @@ export async function phpBench(store: Store, redis: Store, target?: number): Pro
 function startSite(scratch: string, port: number): Promise<AppProcess> {
   const directory = join(scratch, String(port));
   mkdirSync(directory);
-  const [ini = ""] = recipeBlocks("php", "ini");
+  const [ini = ""] = recipeBlocks("PHP", "ini");
   writeFileSync(join(directory, "sessions.ini"), aimedAt({ port }, ini));
   const index = join(scratch, "index.php");
   writeFileSync(index, SITE);

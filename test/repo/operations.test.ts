@@ -1,10 +1,11 @@
 /** The documents say what the code does: limits, options, metrics, events, log lines. */
 import { readFileSync } from "node:fs";
-import { createMesh, DEFAULT_LIMITS, type Limits } from "session-mesh";
+import { createMesh, DEFAULT_LIMITS } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
 import { LOG_LINES } from "../../packages/session-mesh/src/messages/log-lines.js";
 import { startNode } from "../kit/index.js";
+import { sectionOf } from "../kit/manual.js";
 import { startAdmin, ask } from "../session-mesh/admin/reader.js";
 import { sources } from "./tidy/sources.js";
 
@@ -12,22 +13,9 @@ const read = (path: string): string =>
   readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
 const limits = read("docs/reference/LIMITS.md");
-const monitoring = read("docs/guides/MONITORING.md");
+const monitoring = (heading: string): string => sectionOf("docs/guides/MONITORING.md", heading);
 
-/** Limits that are still accepted, but not documented. */
-const UNLISTED: readonly string[] = [
-  "clockAheadMsMax",
-  "pushDelayMs",
-  "rangeDeadlineMs",
-] satisfies (keyof Limits)[];
-const listedLimits = Object.entries(DEFAULT_LIMITS).filter(([name]) => !UNLISTED.includes(name));
-
-/** The text under a heading of the second level. */
-function section(text: string, heading: string): string {
-  const found = text.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
-  if (found === undefined) throw new Error(`there is no heading ${heading}`);
-  return found;
-}
+const listedLimits = Object.entries(DEFAULT_LIMITS);
 
 /** The cells of a section's tables, without their headings. */
 function rows(text: string): string[][] {
@@ -81,21 +69,14 @@ describe("limits", () => {
   });
 
   test("every limit named in the documentation exists", () => {
-    const bounds = section(read("docs/internals/ARCHITECTURE.md"), "Bounds");
-    const named = rows(bounds).flatMap(([, cell = ""]) => spans(cell));
+    const named = sources(".md")
+      .filter(({ path }) => path.startsWith("docs/"))
+      .flatMap(
+        ({ text }) => text.match(/(?<=`|limits\.)[a-z]\w*(Bytes|Entries|Ms)Max(?=`)/g) ?? [],
+      );
     expect(named.length).toBeGreaterThan(10);
-    expect(named.filter((name) => !(name in DEFAULT_LIMITS))).toEqual([]);
-    const pages = ["DEPLOYING", "EXPRESS", "NETWORK", "SIZING", "STORAGE"];
-    const sources = [
-      limits,
-      monitoring,
-      bounds,
-      ...pages.map((page) => read(`docs/guides/${page}.md`)),
-    ];
-    const alike = sources
-      .flatMap(spans)
-      .filter((name) => /^[a-z]\w*(BytesMax|EntriesMax|MsMax)$/.test(name));
-    expect(alike.filter((name) => !(name in DEFAULT_LIMITS) && name !== "streamBytesMax")).toEqual(
+    const ofOthers = ["streamBytesMax", "clientsBytesMax"];
+    expect(named.filter((name) => !(name in DEFAULT_LIMITS || ofOthers.includes(name)))).toEqual(
       [],
     );
   });
@@ -116,7 +97,7 @@ describe("options", () => {
   ])("the table of %s lists exactly its options", async (name, call) => {
     const expected = await optionsOf(call);
     expect(expected.length).toBeGreaterThan(8);
-    const table = rows(section(read("docs/guides/EXPRESS.md"), `Options of \`${name}\``));
+    const table = rows(sectionOf("docs/reference/API.md", `Options of \`${name}\``));
     const documented = table.flatMap(([names = ""]) => spans(names));
     const isPart = (option: string): boolean => option.includes(".");
     expect(documented.filter((option) => !isPart(option)).sort()).toEqual(expected.sort());
@@ -129,7 +110,7 @@ describe("metrics and events", () => {
     const { origin } = await startAdmin(mesh);
     const { text } = await ask(`${origin}/metrics`);
     const shown = [...text.matchAll(/^# TYPE session_mesh_(\S+)/gm)].map((match) => match[1]!);
-    const table = section(monitoring, "Metrics");
+    const table = monitoring("Metrics");
     const explained = rows(table).flatMap(([cell = ""]) => spans(cell).map(nameOf));
     const anywhere = spans(table).map(nameOf);
     expect(shown.filter((name) => !anywhere.includes(name))).toEqual([]);
@@ -140,13 +121,13 @@ describe("metrics and events", () => {
     const types = [...read("packages/core/src/events.ts").matchAll(/readonly type: "([\w-]+)"/g)];
     const expected = types.map((match) => match[1]!).sort();
     expect(expected.length).toBeGreaterThan(20);
-    const table = rows(section(monitoring, "Metrics"));
+    const table = rows(monitoring("Metrics"));
     expect(table.flatMap(([, cell = ""]) => spans(cell)).sort()).toEqual(expected);
   });
 });
 
 describe("log lines", () => {
-  const text = section(monitoring, "Log lines").replace(/```[\s\S]*?```/g, "");
+  const text = (monitoring("Problems") + monitoring("Log lines")).replace(/```[\s\S]*?```/g, "");
 
   test("the remedies name every code of a refusal", () => {
     const union = /export type RefusalCode =([^;]+);/.exec(read("packages/core/src/events.ts"));

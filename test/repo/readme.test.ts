@@ -1,8 +1,9 @@
 /** The first code of README and of each framework's guide runs as it stands, but for its ports. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, test, vi } from "vitest";
 import { Browser, Program } from "../kit/index.js";
+import { blocksOf, sectionOf } from "../kit/manual.js";
 import { PortBlock } from "../kit/port-block.js";
 import { ROOT } from "./tidy/sources.js";
 
@@ -17,27 +18,19 @@ afterAll(async () => {
 }, 30_000);
 
 // Each test spends most of its time in the default readiness delay of a shutdown.
-vi.setConfig({ maxConcurrency: 3 });
+vi.setConfig({ maxConcurrency: 4 });
 
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
   ["README.md", "session-mesh"],
-  ["docs/guides/CLUSTER.md", "Write the app"],
+  ["docs/guides/DEPLOYING.md", "A first cluster"],
   ["docs/guides/EXPRESS.md", "Without Express"],
-  ["docs/guides/FASTIFY.md", "Sessions in Fastify"],
-  ["docs/guides/KOA.md", "Sessions in Koa"],
-  ["docs/guides/FETCH.md", "Sessions in Next"],
-  ["docs/guides/ADAPTER.md", "Sessions in any other"],
+  ["docs/guides/NODE-FRAMEWORKS.md", "Fastify"],
+  ["docs/guides/NODE-FRAMEWORKS.md", "Koa"],
+  ["docs/guides/NODE-FRAMEWORKS.md", "Hono"],
+  ["docs/guides/NODE-FRAMEWORKS.md", "Fetch handlers"],
+  ["docs/guides/NODE-FRAMEWORKS.md", "Any other framework"],
 ] as const;
-
-/** The first code under a heading. */
-function codeOf(page: string, heading: string): string {
-  const text = readFileSync(join(ROOT, page), "utf8");
-  const section = text.slice(text.search(new RegExp(`^#+ ${heading}`, "m")));
-  const block = /```js\n([\s\S]*?)```/.exec(section)?.[1];
-  if (block === undefined) throw new Error(`${page} has no code under ${heading}`);
-  return block;
-}
 
 async function start(
   block: string,
@@ -56,6 +49,7 @@ async function start(
   const app = new Program(process.execPath, [path], {
     env: {
       ...process.env,
+      PORT: undefined,
       NAME: `app-${ports.web}`,
       HOST: "127.0.0.1",
       SEEDS: `127.0.0.1:${ports.seed}`,
@@ -70,9 +64,9 @@ async function start(
 }
 
 test.concurrent.for(PAGES)(
-  "the code of %s runs on two ports, and users of one carry on at the other",
+  "the code of %s (%s) runs on two ports, and users of one carry on at the other",
   async ([page, heading], { expect }) => {
-    const block = codeOf(page, heading);
+    const [block = ""] = blocksOf(sectionOf(page, heading), "js");
     const ports = await PortBlock.take();
     blocks.push(ports);
     const [one, two, meshOne, meshTwo] = [ports.next(), ports.next(), ports.next(), ports.next()];

@@ -119,6 +119,39 @@ describe("documents", () => {
     expect(broken).toEqual([]);
   });
 
+  const isMissing = (path: string): boolean => !existsSync(join(ROOT, path));
+
+  test("name only paths that exist", () => {
+    const path = /(?<=[` ])(?:packages|apps|test|scripts|deploy)\/[\w./-]*\w(?=[` ])/g;
+    const named = sources(".md").flatMap(({ text }) => text.match(path) ?? []);
+    expect(named.length).toBeGreaterThan(20);
+    expect(named.filter(isMissing)).toEqual([]);
+  });
+
+  test("exist where the code and the alerts name them", () => {
+    const files = sources(".ts", ".tsx", ".js", ".java", ".json", ".yml", ".yaml", ".service");
+    const named = files.flatMap(({ text }) => text.match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+    expect(named.length).toBeGreaterThan(20);
+    expect(named.filter(isMissing)).toEqual([]);
+  });
+
+  test("have a code map in ARCHITECTURE.md whose files and folders exist", () => {
+    const architecture = readFileSync(join(ROOT, "docs/internals/ARCHITECTURE.md"), "utf8");
+    const map = architecture.split("## Code map")[1]!.split("```")[1]!;
+    const missing = map.split(/\n(?=\S)/).flatMap((part) => {
+      const inside = code.filter(({ path }) => path.startsWith(part.split(" ")[0]!));
+      const names = part.match(/(?<= )[\w-]+(?:\.ts\b|\/(?=\s))/g) ?? [];
+      return names.filter((name) => !inside.some(({ path }) => path.includes(`/${name}`)));
+    });
+    expect(missing).toEqual([]);
+  });
+
+  test("are all linked from the README", () => {
+    const readme = readFileSync(join(ROOT, "README.md"), "utf8");
+    const pages = sources(".md").filter(({ path }) => path.startsWith("docs/"));
+    expect(pages.map(({ path }) => path).filter((path) => !readme.includes(path))).toEqual([]);
+  });
+
   test("every command that documents print is an npm script", () => {
     const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     const unknown = sources(".md").flatMap(({ path, text }) =>

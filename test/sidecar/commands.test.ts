@@ -1,11 +1,14 @@
-/** The table in docs/reference/REDIS.md is the command table, neither more nor less. */
+/** The table in docs/reference/REDIS-AND-MEMCACHED.md is the command table, neither more nor less. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { createCommandTable } from "../../apps/sidecar/src/resp/commands/table.js";
 
-const DOCUMENT = readFileSync(new URL("../../docs/reference/REDIS.md", import.meta.url), "utf8");
+const DOCUMENT = readFileSync(
+  new URL("../../docs/reference/REDIS-AND-MEMCACHED.md", import.meta.url),
+  "utf8",
+);
 
-test("every command is in the table of REDIS.md, and nothing else is", () => {
+test("every command is in the table of REDIS-AND-MEMCACHED.md, and nothing else is", () => {
   const table = DOCUMENT.slice(DOCUMENT.indexOf("\n## Commands"));
   const rows = table.split("\n").filter((line) => line.startsWith("| `"));
   const documented = rows.flatMap((row) => {

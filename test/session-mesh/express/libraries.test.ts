@@ -1,21 +1,18 @@
-/** The code of docs/guides/EXPRESS-LIBRARIES.md runs, and each library finds its session. */
+/** The guides' code for libraries around Express runs, and each library finds its session. */
 import { once } from "node:events";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "socket.io-client";
 import { expect, test } from "vitest";
 import WebSocket from "ws";
 import { ROOT } from "../../repo/tidy/sources.js";
 import { Browser, freePort, runNode, whenOver } from "../../kit/index.js";
+import { blocksOf, sectionOf } from "../../kit/manual.js";
 
-/** Runs the page's code in one language in a process of its own, and returns its origin. */
-async function startPage(language: "js" | "ts"): Promise<string> {
+/** Runs a section's code in one language in a process of its own, and returns its origin. */
+async function startPage(section: string, language: "js" | "ts"): Promise<string> {
   const origin = `http://127.0.0.1:${await freePort()}`;
-  const page = readFileSync(join(ROOT, "docs/guides/EXPRESS-LIBRARIES.md"), "utf8");
-  const blocks = [...page.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, "g"))].map(
-    ([, code = ""]) => code,
-  );
-  const code = blocks
+  const code = blocksOf(section, language)
     .join("\n")
     .replace("listen(3000)", `listen(${new URL(origin).port}, "127.0.0.1")`)
     .replace(/createMesh\(\{.*\}\)/, "createMesh({})");
@@ -32,7 +29,7 @@ async function startPage(language: "js" | "ts"): Promise<string> {
 }
 
 test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", async () => {
-  const origin = await startPage("js");
+  const origin = await startPage(sectionOf("docs/guides/EXPRESS.md", "Libraries"), "js");
   const browser = new Browser();
   const post = async (path: string, form: Record<string, string>): Promise<number> => {
     const body = new URLSearchParams(form);
@@ -62,7 +59,7 @@ test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", 
 });
 
 test("a controller of NestJS is given the session", async () => {
-  const origin = await startPage("ts");
+  const origin = await startPage(sectionOf("docs/guides/NODE-FRAMEWORKS.md", "NestJS"), "ts");
   const browser = new Browser();
   expect(await browser.json(origin)).toEqual({ views: 1 });
   expect(await browser.json(origin)).toEqual({ views: 2 });

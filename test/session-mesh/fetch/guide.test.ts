@@ -1,4 +1,4 @@
-/** The guides show the files of `examples/`; the code for React Router and h3 runs here. */
+/** The guide's code for React Router and h3 runs. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -6,13 +6,13 @@ import { createStaticHandler, redirect, RouterContextProvider } from "react-rout
 import type { Mesh } from "session-mesh";
 import type { WithSession } from "session-mesh/fetch";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROOT, sources } from "../../repo/tidy/sources.js";
+import { ROOT } from "../../repo/tidy/sources.js";
 
 let folder = "";
 
 beforeAll(() => {
   folder = mkdtempSync(join(ROOT, "test/session-mesh/fetch/guide-"));
-  const guide = readFileSync(join(ROOT, "docs/guides/FETCH.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/guides/NODE-FRAMEWORKS.md"), "utf8");
   for (const [, path = "", code = ""] of guide.matchAll(/```js\n\/\/ (\S+)\n([\s\S]*?)```/g)) {
     write(path, code.replace(/port: 7946.*7947"\]/, "port: 0 }"));
   }
@@ -36,21 +36,6 @@ function requestAfter(response?: Response, init: RequestInit = {}): Request {
   const cookie = response?.headers.getSetCookie().map((line) => line.split(";")[0]) ?? [];
   return new Request("http://app.example/", { ...init, headers: { cookie: cookie.join("; ") } });
 }
-
-test.each(["FETCH", "HONO", "FASTIFY", "NESTJS"])(
-  "the TypeScript of %s.md is that of the examples",
-  (page) => {
-    const examples = sources(".ts", ".tsx").filter(({ path }) => path.startsWith("examples/"));
-    const guide = readFileSync(join(ROOT, `docs/guides/${page}.md`), "utf8");
-    const blocks = [...guide.matchAll(/```tsx?\n\/\/ (\S+)\n([\s\S]*?)```/g)];
-    const differing = blocks.filter(
-      ([, name, code]) =>
-        !examples.some(({ path, text }) => path.endsWith(`/${name}`) && text === code),
-    );
-    expect(blocks).not.toHaveLength(0);
-    expect(differing.map(([, name]) => name)).toEqual([]);
-  },
-);
 
 test("the guide's React Router middleware keeps a session", async () => {
   type Loaded = { context: RouterContextProvider };

@@ -38,7 +38,7 @@ export type Overlap = "later" | "both" | "both, one after the other";
 /** Long enough for a request through two processes on a machine that is busy with other tests. */
 const TEST_DEADLINE_MS = 60_000;
 
-/** What sidecars shorten longer idle times to (docs/guides/recipes/flask.md). */
+/** What sidecars shorten longer idle times to (docs/guides/RECIPES.md). */
 const IDLE_CAP_SECONDS = 30 * 86_400;
 
 /** The TTL of a key that does not exist. */

@@ -1,4 +1,4 @@
-/** The libraries that docs/reference/REDIS.md says work, unmodified, on two sidecars and on Redis. */
+/** The libraries that REDIS-AND-MEMCACHED.md says work, unmodified, on two sidecars and on Redis. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";

@@ -1,14 +1,14 @@
 /**
  * Express with connect-redis 7, 8 and 9, each with every client that it supports, as the recipe says
- * (docs/guides/recipes/express.md): unmodified packages, against two sidecars and against a redis-server.
+ * (docs/guides/RECIPES.md): unmodified packages, against two sidecars and against a redis-server.
  */
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startExpress } from "./apps.js";
 import { ONE_TARGET, sidecarsWith } from "./machines.js";
 import { aimedAt, recipeBlocks } from "./recipe.js";
 
-const [withNodeRedis = ""] = recipeBlocks("express", "js");
-const [ioredis = ""] = recipeBlocks("express", "js ioredis");
+const [withNodeRedis = ""] = recipeBlocks("Express", "js");
+const [ioredis = ""] = recipeBlocks("Express", "js ioredis");
 
 /** The recipe with the other client: its two lines in place of those that name node-redis. */
 function withIoredis(): string {
@@ -50,7 +50,7 @@ const stacks = [
 
 stackSuite(stacks, ONE_TARGET);
 
-const [merging = ""] = recipeBlocks("express", "json");
+const [merging = ""] = recipeBlocks("Express", "json");
 stackSuite(
   [
     { ...stack("connect-redis", "redis-6"), overlap: "both" },

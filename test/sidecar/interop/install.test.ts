@@ -1,5 +1,5 @@
 /**
- * The sidecar as its users get it: packed, and installed by the line of docs/guides/INSTALL.md, outside of
+ * The sidecar as its users get it: packed, and installed by the line of docs/guides/SIDECAR.md, outside of
  * this repository.
  */
 import { execFile } from "node:child_process";
@@ -16,7 +16,7 @@ const scratch = scratchDirectory();
 afterAll(() => scratch.remove());
 
 test("two sidecars installed as documented form a mesh", async () => {
-  const document = readFileSync(join(ROOT, "docs/guides/INSTALL.md"), "utf8");
+  const document = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
   const [line = ""] = /^npm install -g .*/m.exec(document) ?? [];
   // `npm test` has built. The file and the system's directories are this test's own.
   const packing = `node --import tsx scripts/pack.ts --only sidecar --out ${scratch.path}`;

@@ -15,7 +15,7 @@ const DAY_SECONDS = 86_400;
 
 let sidecars: Sidecar[] = [];
 beforeAll(async () => {
-  const [merging = ""] = recipeBlocks("memcached-php", "json");
+  const [merging = ""] = recipeBlocks("PHP with memcached", "json");
   sidecars = await startSidecars(2, {
     memcached: { listen: "127.0.0.1:0" },
     ...JSON.parse(merging),
@@ -32,7 +32,7 @@ const shared: Target = {
 };
 
 function recipe(name: string, language: string, machine: Address): string {
-  return aimedAt(machine, recipeBlocks(`memcached-${name}`, language)[0] ?? "", "11211");
+  return aimedAt(machine, recipeBlocks(`${name} with memcached`, language)[0] ?? "", "11211");
 }
 
 function suite(stack: Omit<Stack, "overlap" | "lateWrite"> & Partial<Stack>): void {
@@ -42,7 +42,7 @@ function suite(stack: Omit<Stack, "overlap" | "lateWrite"> & Partial<Stack>): vo
 const noPhp = missing("php-cli", "php-memcached");
 describe.skipIf(noPhp !== "")(`PHP${noPhp}`, () => {
   const start = (machine: Address, ...settings: string[]): Promise<AppProcess> =>
-    startPhp(recipe("php", "ini", machine) + settings.join("\n"));
+    startPhp(recipe("PHP", "ini", machine) + settings.join("\n"));
   const [unlocked, strict] = ["memcached.sess_locking = Off", "session.use_strict_mode = 1"];
   const text = "memcached.sess_binary_protocol = Off";
 
@@ -109,7 +109,7 @@ describe.skipIf(noPython !== "")(`Python${noPython}`, () => {
       start: (machine) =>
         startPython(
           "django_app.py",
-          recipe("django", "python", machine).replace("PyMemcacheCache", backend),
+          recipe("Django", "python", machine).replace("PyMemcacheCache", backend),
         ),
     });
   }
@@ -117,7 +117,7 @@ describe.skipIf(noPython !== "")(`Python${noPython}`, () => {
     name: "Flask-Session",
     idleSeconds: 31 * DAY_SECONDS,
     memcachedKey: (id) => `session:${id}`,
-    start: (machine) => startPython("flask_app.py", recipe("flask", "python", machine)),
+    start: (machine) => startPython("flask_app.py", recipe("Flask", "python", machine)),
   });
 });
 
@@ -128,7 +128,7 @@ describe.skipIf(noRuby !== "")(`Rails${noRuby}`, () => {
     // Dalli adds a second to `expire_after`.
     idleSeconds: 90 * 60 + 1,
     memcachedKey: (id) => `rack:session:${id}`,
-    start: (machine) => startRails(recipe("rails", "ruby", machine)),
+    start: (machine) => startRails(recipe("Rails", "ruby", machine)),
   });
 });
 
@@ -136,5 +136,5 @@ suite({
   name: "connect-memcached",
   idleSeconds: 1800,
   memcachedKey: (signed) => decodeURIComponent(signed).replace(/^s:([^.]*).*/, "sess:$1"),
-  start: (machine) => startExpress(recipe("express", "js", machine)),
+  start: (machine) => startExpress(recipe("Express", "js", machine)),
 });

@@ -1,5 +1,5 @@
 /**
- * PHP with phpredis' session handler, as the recipe says (docs/guides/recipes/php.md), with and
+ * PHP with phpredis' session handler, as the recipe says (docs/guides/RECIPES.md), with and
  * without locks:
  * against two sidecars and against a redis-server.
  */
@@ -22,10 +22,10 @@ const lacking = missing("php-cli", "php-redis");
 const scratch = scratchDirectory();
 afterAll(() => scratch.remove());
 
-const [plain = ""] = recipeBlocks("php", "ini");
-const [merging = ""] = recipeBlocks("php", "json");
-const [locking = ""] = recipeBlocks("php", "ini locking");
-const [health = ""] = recipeBlocks("php", "php");
+const [plain = ""] = recipeBlocks("PHP", "ini");
+const [merging = ""] = recipeBlocks("PHP", "json");
+const [locking = ""] = recipeBlocks("PHP", "ini locking");
+const [health = ""] = recipeBlocks("PHP", "php");
 
 const phpStack = (name: string, ini: string): Stack => ({
   name,

@@ -1,6 +1,6 @@
 /**
  * Django's cache sessions and Flask-Session over Debian's redis-py, as the recipes say
- * (docs/guides/recipes/django.md, flask.md): against two sidecars and against a redis-server.
+ * (docs/guides/RECIPES.md): against two sidecars and against a redis-server.
  */
 import { describe } from "vitest";
 import { stackSuite } from "./app-stack.suite.js";
@@ -12,8 +12,8 @@ const DAY_SECONDS = 86_400;
 
 const lacking = missing("python3-django-redis", "python3-flask-session");
 
-const [django = ""] = recipeBlocks("django", "python");
-const [flask = ""] = recipeBlocks("flask", "python");
+const [django = ""] = recipeBlocks("Django", "python");
+const [flask = ""] = recipeBlocks("Flask", "python");
 
 describe.skipIf(lacking !== "")(`python${lacking}`, () => {
   stackSuite([

@@ -1,6 +1,6 @@
 /**
  * Rails' session store over Debian's redis-actionpack and redis-rack, as the recipe says
- * (docs/guides/recipes/rails.md): against two sidecars and against a redis-server.
+ * (docs/guides/RECIPES.md): against two sidecars and against a redis-server.
  */
 import { describe } from "vitest";
 import { stackSuite } from "./app-stack.suite.js";
@@ -10,7 +10,7 @@ import { aimedAt, recipeBlocks } from "./recipe.js";
 
 const lacking = missing("ruby-redis-actionpack", "ruby-webrick");
 
-const [recipe = ""] = recipeBlocks("rails", "ruby");
+const [recipe = ""] = recipeBlocks("Rails", "ruby");
 
 describe.skipIf(lacking !== "")(`rails${lacking}`, () => {
   stackSuite([

@@ -34,7 +34,7 @@ for (const target of TARGETS) {
 }
 
 test("Spring's recipe names the sidecar's usual address, in two lines", () => {
-  const lines = (recipeBlocks("spring", "properties")[0] ?? "").trim().split("\n");
+  const lines = (recipeBlocks("Spring", "properties")[0] ?? "").trim().split("\n");
   expect(lines).toEqual(["spring.data.redis.host=127.0.0.1", "spring.data.redis.port=6379"]);
 });
 

@@ -163,7 +163,7 @@ function operation(started: () => MeshSite): void {
   });
 
   test("JMX has the attributes that the guide names", async () => {
-    const [, names = ""] = /Over JMX, the Manager also reports (.*?)\./.exec(guide("TOMCAT")) ?? [];
+    const [, names = ""] = /Over JMX, the Manager also reports (.*?)\./.exec(guide()) ?? [];
     const values = [...names.matchAll(/`(\w+)`/g)].map(([, name]) =>
       text(new Browser(), started().site[0], `/jmx?name=${name}&value=/`),
     );
@@ -218,7 +218,7 @@ function operation(started: () => MeshSite): void {
     await boot.kill();
     const folder = "test/tomcat/java/boot/org/springframework/boot/web/embedded/tomcat";
     const source = readFileSync(join(ROOT, folder, "Embedded.java"), "utf8");
-    const lines = guide("SPRING-BOOT").match(/(MeshManager manager|manager\.set|context\.set).*;/g);
+    const lines = guide().match(/(MeshManager manager|manager\.set|context\.set).*;/g);
     expect(lines).toHaveLength(5);
     for (const line of lines ?? []) expect(source).toContain(line);
   });
@@ -251,15 +251,15 @@ function outages(started: () => MeshSite): void {
   });
 }
 
-function guide(name: string): string {
-  return readFileSync(join(ROOT, `docs/guides/${name}.md`), "utf8");
+function guide(): string {
+  return readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
 }
 
 /** Apache with the modules and the lines of the guide. */
 async function startApache([first, second]: Site): Promise<Tomcat> {
   const [folder, port] = [tempFolder(), await freePort()];
-  const [, modules = ""] = /^a2enmod ([\w ]+)$/m.exec(guide("TOMCAT")) ?? [];
-  const [, lines = ""] = /```apache\n([^`]+)```/.exec(guide("TOMCAT")) ?? [];
+  const [, modules = ""] = /^a2enmod ([\w ]+)$/m.exec(guide()) ?? [];
+  const [, lines = ""] = /```apache\n([^`]+)```/.exec(guide()) ?? [];
   const loaded = ["mpm_event", "authz_core", "authz_host", "alias", ...modules.split(" ")].map(
     (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,
   );

@@ -269,7 +269,11 @@ const keys = object({
       'must be a list such as [{ "keys": "sess:*", "format": "json" }]',
     )
     .default([])
-    .meta(notes("values whose fields are merged one by one: `[{ keys, format }]`, see REDIS.md")),
+    .meta(
+      notes(
+        "values whose fields are merged one by one: `[{ keys, format }]`, see REDIS-AND-MEMCACHED.md",
+      ),
+    ),
   lifetimeMs: durationMs(60_000)
     .default(30 * 86_400_000)
     .meta(notes("longest TTL; keys with a longer one, or none, live at least this long")),

@@ -51,7 +51,8 @@ export const LOG_LINES = {
   },
   SM_FALSE_SECRET: {
     problem: "The `{key}` of this node is no secret but {kind}, which anyone can guess.",
-    remedy: "Replace it with the output of `openssl rand -hex 32`, as SECRETS.md describes.",
+    remedy:
+      "Replace it with the output of `openssl rand -hex 32`, as docs/guides/NETWORK.md describes.",
   },
   SM_LISTENER_FAILED: {
     problem: "An event listener of this app throws an error.",

@@ -7,7 +7,7 @@
  * which both ends count and neither sends: a frame that is altered, cut, repeated, left out or moved
  * does not open, and nothing opens after it. After `FRAMES_PER_KEY` frames both ends derive the next
  * key from the last one, so a nonce never returns, however long a link lives, and a stolen
- * key opens nothing that went before its first frame. Decision 5 has the figures.
+ * key opens nothing that went before its first frame.
  */
 import type { Role } from "./handshake.js";
 import type { LinkCrypto } from "./link-crypto.js";

@@ -1,8 +1,8 @@
 /**
  * Where a sidecar answers otherwise than Redis, and why: the only place where that is excused.
  *
- * Each is a sentence for users, in docs/reference/REDIS.md too, and must be met by the streams of CI: what no
- * longer happens is to be removed.
+ * Each is a sentence for users, in docs/reference/REDIS-AND-MEMCACHED.md too, and must be met by
+ * the streams of CI: what no longer happens is to be removed.
  */
 import type { Frame } from "../../../kit/resp-frame.js";
 import type { CommandStep } from "../transcript.js";

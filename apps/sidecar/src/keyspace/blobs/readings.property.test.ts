@@ -5,7 +5,7 @@ import { createRig } from "../model/rig.suite.js";
 
 const VALUE = fc.integer({ min: 0, max: 2 });
 
-/** In one order: where nothing but that differs, the former one stays (docs/reference/REDIS.md). */
+/** In one order, because a write that changes only the order is ignored. */
 const BLOB = fc
   .record({ user: VALUE, admin: VALUE, flash: VALUE }, { requiredKeys: [] })
   .map(({ user, admin, flash }) => JSON.stringify({ user, admin, flash }));

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import sessionmesh.tomcat.Leases.Lease;
 
 /**
- * The sidecar's MESH.* commands as Java calls; docs/reference/REDIS.md of the project has their grammar.
+ * The sidecar's MESH.* commands as Java calls; docs/reference/REDIS-AND-MEMCACHED.md of the project has their grammar.
  *
  * Every call blocks until the sidecar has answered, and throws {@link MeshUnavailableException} where
  * it cannot.
