@@ -5,6 +5,7 @@
  * `lmdb`, which has native code, is installed beside it by users that need storage.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { constantVersion } from "./constant-version.js";
@@ -54,7 +55,14 @@ cpSync("../visualizer/dist", `${OUT}/visualizer`, { recursive: true });
 cpSync("../../deploy/systemd/session-mesh.service", `${OUT}/dist/session-mesh.service`);
 cpSync("../../packages/tomcat/java", `${OUT}/java`, { recursive: true });
 cpSync("../../LICENSE", `${OUT}/LICENSE`);
-cpSync("../../docs/guides/SIDECAR.md", `${OUT}/README.md`);
+// Messages and the README refer to the manual, and the manual to `deploy`.
+for (const name of ["docs", "deploy"])
+  cpSync(`../../${name}`, `${OUT}/${name}`, { recursive: true });
+const guide = readFileSync("../../docs/guides/SIDECAR.md", "utf8");
+writeFileSync(
+  `${OUT}/README.md`,
+  guide.replaceAll(/(?<=\]\()(?!#|https?:)[^)]+/g, (link) => posix.join("docs/guides", link)),
+);
 const { name, description, license, bin, type, peerDependencies, peerDependenciesMeta, engines } =
   read("package.json");
 const { version } = read("../../package.json");
@@ -65,7 +73,7 @@ const manifest = {
   license,
   type,
   bin,
-  files: ["dist", "java", "visualizer"],
+  files: ["dist", "java", "visualizer", "docs", "deploy"],
 };
 const rest = { peerDependencies, peerDependenciesMeta, engines, ...repositoryFields() };
 writeFileSync(`${OUT}/package.json`, `${JSON.stringify({ ...manifest, ...rest }, undefined, 2)}\n`);

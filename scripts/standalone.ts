@@ -52,7 +52,6 @@ export function writeTarball(file: string, parts: Standalone): void {
   requireProgram("gzip", "gzip");
   const name = `session-mesh-${parts.version}`;
   writeTree(join(parts.stage, name), parts);
-  cpSync(join(ROOT, "docs"), join(parts.stage, name, "docs"), { recursive: true });
   openToAll(parts.stage);
   const options = ["--owner=0", "--group=0", "--numeric-owner", "-I", `gzip -${parts.gzipLevel}`];
   run("tar", ...options, "-cf", file, "-C", parts.stage, name);

@@ -3,7 +3,7 @@
  * this repository.
  */
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
@@ -24,6 +24,10 @@ test("two sidecars installed as documented form a mesh", async () => {
   const prefix = join(scratch.path, "usr");
   const env = { ...process.env, npm_config_prefix: prefix };
   await promisify(execFile)("sh", ["-ec", script], { cwd: ROOT, env });
+  const installed = join(prefix, "lib/node_modules/@session-mesh/cli");
+  const links = readFileSync(join(installed, "README.md"), "utf8").match(/(?<=\]\()[^)#]+/g) ?? [];
+  expect(links).toContain("docs/guides/TOMCAT.md");
+  expect(links.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
   const [one, two] = await startSidecars(2, { admin: { port: 0 } }, [
     join(prefix, "bin/session-mesh"),
   ]);
