@@ -45,7 +45,9 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
     // Without the supervisor, as in production.
     await page.goto(address.replace(/&demo=.*/, ""));
     await headline(page).toMatch(/^Parted since .*: app-1 \| app-2, app-3\..* \d+ sessions differ/);
-    await expect.poll(() => lines(page), SOON).toEqual(["parted: app-1 | app-2, app-3"]);
+    // Users cross the cut, so alarms about stale reads and degraded writes may join this line.
+    const events = async () => (await lines(page)).filter((line) => !line.includes("has recently"));
+    await expect.poll(events, SOON).toEqual(["parted: app-1 | app-2, app-3"]);
     const selected = await page.locator("#session-title").innerText();
     await act({ do: "heal" });
     await headline(page).toContain("All 3 nodes run");

@@ -60,6 +60,7 @@ class Live implements Source {
   #timer: ReturnType<typeof setInterval> | undefined;
   #waiting: Fact[] = [];
   #isAskingMembers = false;
+  #isOpening = true;
 
   constructor(address: LiveAddress, nextFrame: NextFrame) {
     this.#address = address;
@@ -185,6 +186,9 @@ class Live implements Source {
   }
 
   #assess(): void {
+    // A node behind a cut would be shown as down until its own answer comes.
+    this.#isOpening &&= [...this.#nodes.values()].some(({ isAwaited }) => isAwaited);
+    if (this.#isOpening) return;
     const before = this.#health;
     this.#health = healthOf([...this.#nodes.values()].map(({ sighting }) => sighting));
     for (const mark of this.#incidents.update(this.#health, Date.now())) this.#mark(mark);

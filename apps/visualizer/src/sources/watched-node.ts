@@ -40,6 +40,7 @@ const GIVEN_UP_MS: Millis = 120_000;
 export class WatchedNode {
   readonly admin: string;
   readonly #listener: NodeListener;
+  readonly #askedAtMs: Millis = performance.now();
   #status: NodeStatus | undefined;
   #peers = new Map<string, PeerView>();
   #failure: Sighting["failure"];
@@ -68,6 +69,11 @@ export class WatchedNode {
       isLeaving: this.#isLeaving,
       failure: this.#failure,
     };
+  }
+
+  /** Its first answer has not come yet, and may still. */
+  get isAwaited(): boolean {
+    return !this.#status && !this.#failure && performance.now() - this.#askedAtMs < ANSWER_MS;
   }
 
   /** The process that answered last. */
