@@ -4,6 +4,8 @@
  */
 import { once } from "node:events";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, test, type TestContext, vi } from "vitest";
@@ -169,6 +171,32 @@ async function returnsAfterLogin(
   expect(await browser.json(`${three}/account`)).toEqual({ user: "ada" });
 }
 
+/**
+ * `pm2 scale` returns before the new workers have started. A worker of Next listens before it has
+ * called `drainOnSignal`, and a reload in between resets the connections that it has accepted.
+ */
+async function untilWorkersServe(origin: string, firstMeshPort: number, count: number) {
+  const ports = Array.from({ length: 16 }, (_, i) => firstMeshPort + i);
+  const nodeCount = async (): Promise<number> =>
+    (await Promise.all(ports.map(accepts))).filter(Boolean).length;
+  await until("each worker has a node", async () => (await nodeCount()) >= count, 2 * MINUTES);
+  // Workers get new connections in turn, and Next answers only when its start is complete.
+  for (let turn = 0; turn < 2 * count; turn += 1) {
+    const [response] = await once(get(`${origin}/readyz`, { agent: false }), "response");
+    response.resume();
+  }
+}
+
+async function accepts(port: number): Promise<boolean> {
+  const socket = connect(port, "127.0.0.1");
+  return once(socket, "connect")
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
+}
+
 /** Starts a PM2 of the test's own, with one app in cluster mode. */
 async function startPm2(
   context: TestContext,
@@ -205,7 +233,10 @@ async function startPm2(
     origin,
     untilReady,
     reload: () => pm2("reload", "shop"),
-    scale: (count: number) => pm2("scale", "shop", String(count)),
+    async scale(count: number): Promise<void> {
+      await pm2("scale", "shop", String(count));
+      await untilWorkersServe(origin, mesh, count);
+    },
   };
 }
 
