@@ -1,5 +1,5 @@
 /** The memcached port: how its items merge, its bounds, and its place in the daemon. */
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type {
   MemcachedServer,
   MemcachedSettings,
@@ -9,26 +9,29 @@ import { scratchDirectory } from "../kit/folders.js";
 import { type FrontDoor, openTwoDoors } from "../kit/front-door.js";
 import { CuttableNetwork } from "../kit/index.js";
 import { SidecarProcess } from "../kit/sidecars.js";
+import { sharedSetup } from "../kit/shared-setup.js";
 import { exchange, openMemcached } from "./memcached-door.js";
 import { ask, placeOf, RawClient } from "./raw-client.js";
 
 const WAIT = { timeout: 20_000 };
-const network = new CuttableNetwork();
+let network: CuttableNetwork;
 let doors: [FrontDoor, FrontDoor];
 let a: MemcachedServer;
 let b: MemcachedServer;
 
 vi.setConfig({ testTimeout: 40_000 });
 
-beforeAll(async () => {
-  doors = await openTwoDoors(network);
-  a = await openMemcached(doors[0]);
-  b = await openMemcached(doors[1]);
-});
-
-afterAll(async () => {
-  await Promise.all([a.close(0), b.close(0)]);
-  for (const door of doors) await door.close();
+sharedSetup({
+  start: async () => {
+    network = new CuttableNetwork();
+    doors = await openTwoDoors(network);
+    a = await openMemcached(doors[0]);
+    b = await openMemcached(doors[1]);
+  },
+  stop: async () => {
+    await Promise.all([a.close(0), b.close(0)]);
+    for (const door of doors) await door.close();
+  },
 });
 
 /** Sends lines, and returns the lines of the replies joined by `|`. */

@@ -2,24 +2,26 @@
  * Reads that are answered from what was said before, or after peers were asked: they say what one
  * Redis would, whatever happens to the key, on this node or on another.
  */
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { type FrontDoor, openTwoDoors } from "../kit/front-door.js";
+import { sharedSetup } from "../kit/shared-setup.js";
 import { frame, RawClient } from "./raw-client.js";
 
 let doors: [FrontDoor, FrontDoor];
 let here: RawClient;
 let there: RawClient;
 
-beforeAll(async () => {
-  doors = await openTwoDoors();
-  here = await RawClient.open(doors[0]);
-  there = await RawClient.open(doors[1]);
-});
-
-afterAll(async () => {
-  here.close();
-  there.close();
-  for (const door of doors) await door.close();
+sharedSetup({
+  start: async () => {
+    doors = await openTwoDoors();
+    here = await RawClient.open(doors[0]);
+    there = await RawClient.open(doors[1]);
+  },
+  stop: async () => {
+    here.close();
+    there.close();
+    for (const door of doors) await door.close();
+  },
 });
 
 let askedCount = 0;

@@ -1,5 +1,6 @@
 /** Runs all suites on one release of Tomcat. */
-import { afterAll, beforeAll, describe } from "vitest";
+import { describe } from "vitest";
+import { sharedSetup } from "../kit/shared-setup.js";
 import { attributes } from "./attributes.suite.js";
 import { type Cluster, startTomcats } from "./cluster.js";
 import { failures } from "./failures.suite.js";
@@ -15,10 +16,13 @@ export function describeTomcat(release: Release): void {
 
   describe.skipIf(missing !== undefined)(`Tomcat ${release}`, { timeout: 60_000 }, () => {
     let cluster: Cluster;
-    beforeAll(async () => {
-      cluster = await startTomcats(release);
-    }, START_DEADLINE_MS);
-    afterAll(() => cluster.stop(), START_DEADLINE_MS);
+    sharedSetup({
+      start: async () => {
+        cluster = await startTomcats(release);
+      },
+      stop: () => cluster.stop(),
+      timeoutMs: START_DEADLINE_MS,
+    });
 
     const started = (): Cluster => cluster;
     responses(started);

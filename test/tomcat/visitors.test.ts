@@ -6,6 +6,7 @@ import { RawIds } from "../../packages/session-mesh/src/sessions/session-ids.js"
 import { TcpLink } from "../kit/index.js";
 import { ask, COMPARED_MS, LinkedSidecars } from "../kit/linked-sidecars.js";
 import type { Sidecar } from "../kit/sidecars.js";
+import { beforeRetry } from "../kit/shared-setup.js";
 import { Browser } from "./browser.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
@@ -47,6 +48,8 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
     await Promise.all(factories.map((each) => each.close()));
     await machines.stop();
   });
+
+  beforeRetry(() => machines.heal());
 
   const isStale = async (user: Browser, tomcat: Tomcat, path: string): Promise<unknown[]> => {
     const page = await user.get(tomcat, path);

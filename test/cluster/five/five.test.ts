@@ -2,8 +2,9 @@
  * Five races in which a store of whole sessions loses data, over two processes with slow links:
  * many writes, increments, pairs of writes, a logout and a redirect.
  */
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { Browser, until } from "../../kit/index.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { AppServers, inParallel } from "./app-servers.js";
 
 const BUSY_MACHINE_MS = 60_000;
@@ -13,11 +14,12 @@ type Shown = Record<string, unknown>;
 
 let servers: AppServers;
 
-beforeAll(async () => {
-  servers = await AppServers.start();
-}, BUSY_MACHINE_MS);
-
-afterAll(() => servers?.stop());
+sharedSetup({
+  start: async () => {
+    servers = await AppServers.start();
+  },
+  stop: () => servers?.stop(),
+});
 
 beforeEach(() => {
   servers.linkDelayMs = LINK_DELAY_MS;

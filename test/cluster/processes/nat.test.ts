@@ -5,8 +5,9 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { Program } from "../../kit/program.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
 import { type Machine, NamespaceNetwork, whyNoNamespaces } from "./namespaces.js";
 import { type Nat, putBehindNat, removeHome } from "./nat.js";
@@ -97,12 +98,14 @@ class Homes {
 describe.skipIf(reason !== undefined)("nodes behind NAT", { timeout: SLOW_MACHINE_MS }, () => {
   let homes: Homes;
 
-  beforeAll(async () => {
-    homes = await Homes.open();
-    await homes.start({ isSymmetric: false }, [{ urls: `stun:${homes.public.address}:3478` }]);
-  }, SLOW_MACHINE_MS);
-
-  afterAll(() => homes?.close(), SLOW_MACHINE_MS);
+  sharedSetup({
+    start: async () => {
+      homes = await Homes.open();
+      await homes.start({ isSymmetric: false }, [{ urls: `stun:${homes.public.address}:3478` }]);
+    },
+    stop: () => homes?.close(),
+    timeoutMs: SLOW_MACHINE_MS,
+  });
 
   test("nodes connect through a public node, also after a partition, then work without it", async () => {
     const { hub, first, second, network } = homes;
@@ -130,21 +133,23 @@ describe.skipIf(!hasAll)("nodes behind routers that hide their ports", () => {
   let homes: Homes;
   let server: Program;
 
-  beforeAll(async () => {
-    homes = await Homes.open();
-    const { namespace, address } = homes.public;
-    const user = `${turn.username}:${turn.credential}`;
-    const place = ["--listening-ip", address, "--relay-ip", address, "--listening-port", "3479"];
-    const login = ["--lt-cred-mech", "--realm", "mesh", "--user", user];
-    const quiet = ["--no-tls", "--no-dtls", "--no-cli", "--log-file", "stdout", "--pidfile", ""];
-    const args = ["netns", "exec", namespace, "turnserver", "-n", ...place, ...login, ...quiet];
-    server = new Program("ip", args);
-  }, SLOW_MACHINE_MS);
-
-  afterAll(async () => {
-    await server?.stop();
-    await homes?.close();
-  }, SLOW_MACHINE_MS);
+  sharedSetup({
+    start: async () => {
+      homes = await Homes.open();
+      const { namespace, address } = homes.public;
+      const user = `${turn.username}:${turn.credential}`;
+      const place = ["--listening-ip", address, "--relay-ip", address, "--listening-port", "3479"];
+      const login = ["--lt-cred-mech", "--realm", "mesh", "--user", user];
+      const quiet = ["--no-tls", "--no-dtls", "--no-cli", "--log-file", "stdout", "--pidfile", ""];
+      const args = ["netns", "exec", namespace, "turnserver", "-n", ...place, ...login, ...quiet];
+      server = new Program("ip", args);
+    },
+    stop: async () => {
+      await server?.stop();
+      await homes?.close();
+    },
+    timeoutMs: SLOW_MACHINE_MS,
+  });
 
   test("nodes reach each other through a TURN server", { timeout: SLOW_MACHINE_MS }, async () => {
     const urls = `turn:${homes.public.address}:3479?transport=udp`;

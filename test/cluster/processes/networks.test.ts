@@ -6,8 +6,9 @@
  * Left out, with the reason printed, where the machine lets no test have namespaces.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { Lab } from "./lab.js";
 import { whyNoNamespaces } from "./namespaces.js";
 
@@ -19,10 +20,13 @@ if (reason !== undefined) console.warn(`no tests on networks of their own: ${rea
 
 describe.skipIf(reason !== undefined)("five processes on five machines", () => {
   let lab: Lab;
-  beforeAll(async () => {
-    lab = await Lab.open({ machines: 5 });
-  }, SLOW_MACHINE_MS);
-  afterAll(() => lab?.close(), SLOW_MACHINE_MS);
+  sharedSetup({
+    start: async () => {
+      lab = await Lab.open({ machines: 5 });
+    },
+    stop: () => lab?.close(),
+    timeoutMs: SLOW_MACHINE_MS,
+  });
 
   async function cutInHalves(): Promise<void> {
     await lab.network.cut([0, 1], [2, 3, 4]);

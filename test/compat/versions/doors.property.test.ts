@@ -7,8 +7,9 @@ import * as fc from "fast-check";
 import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
-import { afterAll, beforeAll, expect, test as anyTest, vi } from "vitest";
+import { expect, test as anyTest, vi } from "vitest";
 import { listenOnLoopback } from "../../kit/index.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { buildPrevious } from "./build-release.js";
 import { openTwoVersions, SECRET, type TwoVersions } from "./two-versions.js";
 
@@ -86,19 +87,21 @@ async function open(mesh: Mesh, middleware: typeof meshSession): Promise<string>
 const previous = await buildPrevious();
 const test = anyTest.skipIf(!previous);
 
-beforeAll(async () => {
-  cluster = await openTwoVersions(previous!);
-  cleanUps.push(() => cluster.close());
-  const { first, second, old } = cluster;
-  for (const mesh of [first, second]) {
-    nodes.push({ mesh, store: new MeshStore(mesh), origin: await open(mesh, meshSession) });
-  }
-  const oldStore = new previous!.MeshStore(old);
-  nodes.push({ mesh: old, store: oldStore, origin: await open(old, previous!.meshSession) });
-});
-
-afterAll(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
+sharedSetup({
+  start: async () => {
+    cluster = await openTwoVersions(previous!);
+    cleanUps.push(() => cluster.close());
+    const { first, second, old } = cluster;
+    nodes.length = 0;
+    for (const mesh of [first, second]) {
+      nodes.push({ mesh, store: new MeshStore(mesh), origin: await open(mesh, meshSession) });
+    }
+    const oldStore = new previous!.MeshStore(old);
+    nodes.push({ mesh: old, store: oldStore, origin: await open(old, previous!.meshSession) });
+  },
+  stop: async () => {
+    for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
+  },
 });
 
 test("P11: values accepted through the session API reach current and released nodes", async () => {

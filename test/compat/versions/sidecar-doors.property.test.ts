@@ -4,7 +4,8 @@
  */
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
-import { afterAll, beforeAll, expect, test as anyTest } from "vitest";
+import { expect, test as anyTest } from "vitest";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { keyIdOf, MEMCACHED_DB } from "../../../apps/sidecar/src/keyspace/key.js";
 import type { MeshKey } from "../../../apps/sidecar/src/keyspace/mesh-keys.js";
 import { Keyspace, type KeyspaceOptions } from "../../../apps/sidecar/src/keyspace/keyspace.js";
@@ -51,20 +52,21 @@ interface Door {
 const previous = await buildPrevious();
 const test = anyTest.skipIf(!previous);
 
-beforeAll(async () => {
-  cluster = await openTwoVersions(previous!);
-  cleanUps.push(() => cluster.close());
-  const today = { Server: RedisServer, Keys: Keyspace, table: createCommandTable };
-  const { RedisServer: Server, Keyspace: Keys, createCommandTable: table } = previous!;
-  ports = [
-    await open(cluster.first, today),
-    await open(cluster.second, today),
-    await open(cluster.old, { Server, Keys, table }),
-  ];
-});
-
-afterAll(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
+sharedSetup({
+  start: async () => {
+    cluster = await openTwoVersions(previous!);
+    cleanUps.push(() => cluster.close());
+    const today = { Server: RedisServer, Keys: Keyspace, table: createCommandTable };
+    const { RedisServer: Server, Keyspace: Keys, createCommandTable: table } = previous!;
+    ports = [
+      await open(cluster.first, today),
+      await open(cluster.second, today),
+      await open(cluster.old, { Server, Keys, table }),
+    ];
+  },
+  stop: async () => {
+    for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
+  },
 });
 
 test("beside 0.5, locks of its default stay on their machine, and SET NX works on other keys", async () => {

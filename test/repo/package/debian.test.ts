@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type Program, scratchDirectory, until } from "../../kit/index.js";
+import { beforeRetry } from "../../kit/shared-setup.js";
 import { whyNoNamespaces } from "../../cluster/processes/namespaces.js";
 import { ROOT } from "../tidy/sources.js";
 import { openSite, pack, type Server, type Site } from "./machines.js";
@@ -95,15 +96,41 @@ async function pretendSystemd(server: Server): Promise<void> {
   await server.run("chmod +x /usr/sbin/systemctl; mkdir -p /run/systemd/system");
 }
 
-describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
+async function openMachines(): Promise<void> {
+  site = await openSite(3);
+  [one, two, three] = site.servers as [Server, Server, Server];
+  for (const file of readdirSync(scratch.path)) {
+    for (const server of file.endsWith(".deb") ? [one, two] : [three])
+      server.upload(join(scratch.path, file));
+  }
+}
+
+const passedSteps: (() => Promise<void>)[] = [];
+
+/** A test that builds on those before it. Its retry repeats them on new machines. */
+function step(name: string, run: () => Promise<void>): void {
+  test(name, async () => {
+    await run();
+    passedSteps.push(run);
+  });
+}
+
+describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     await pack("deb,tarball", scratch.path);
-    site = await openSite(3);
-    [one, two, three] = site.servers as [Server, Server, Server];
-    for (const file of readdirSync(scratch.path)) {
-      for (const server of file.endsWith(".deb") ? [one, two] : [three])
-        server.upload(join(scratch.path, file));
-    }
+    await openMachines();
+  }, 10 * MINUTES);
+
+  let isRetried = false;
+  beforeRetry(async () => {
+    // After a real failure every later step fails too, and would repeat all others.
+    if (isRetried) return;
+    isRetried = true;
+    await site.close();
+    sidecars.clear();
+    tomcats.clear();
+    await openMachines();
+    for (const run of passedSteps) await run();
   }, 10 * MINUTES);
 
   afterAll(async () => {
@@ -111,7 +138,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     scratch.remove();
   }, MINUTES);
 
-  test("installs and runs where there is no Node", async () => {
+  step("installs and runs where there is no Node", async () => {
     const install = guide("apt install").replace(/_amd64/, "_*");
     for (const server of [one, two]) {
       // Debian's lists would take apt longer to read than the rest of the test.
@@ -122,26 +149,29 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     expect(await one.run("systemd-analyze verify session-mesh.service")).toBe("");
   });
 
-  test("init keeps the token from logs and from the service, and a second run changes nothing", async () => {
-    const output = await one.run(`umask 077; ${guide("session-mesh init")}`);
-    expect(output).toContain("grants full access");
-    expect(output).not.toContain(one.read(TOKEN).trim());
-    expect(await one.run(`stat -c '%U %a' ${TOKEN} /etc/session-mesh/tomcat-key`)).toBe(
-      "root 600\nroot 600\n",
-    );
-    const before = await filesOf(one, "/etc/session-mesh*");
-    const terminal = await one.run("script -qec 'session-mesh init' /dev/null");
-    expect(terminal).toContain("Nothing changed.");
-    expect(terminal).toContain(one.read(TOKEN).trim());
-    expect(await filesOf(one, "/etc/session-mesh*")).toBe(before);
-    startCommand = /^ +(\S+ serve .*)/m.exec(output)?.[1] ?? "";
-    await startSidecar(one);
-    expect(await one.run(`ps -o user:20= -p ${sidecars.get(one)?.child.pid}`)).toContain(
-      "session-mesh",
-    );
-  });
+  step(
+    "init keeps the token from logs and from the service, and a second run changes nothing",
+    async () => {
+      const output = await one.run(`umask 077; ${guide("session-mesh init")}`);
+      expect(output).toContain("grants full access");
+      expect(output).not.toContain(one.read(TOKEN).trim());
+      expect(await one.run(`stat -c '%U %a' ${TOKEN} /etc/session-mesh/tomcat-key`)).toBe(
+        "root 600\nroot 600\n",
+      );
+      const before = await filesOf(one, "/etc/session-mesh*");
+      const terminal = await one.run("script -qec 'session-mesh init' /dev/null");
+      expect(terminal).toContain("Nothing changed.");
+      expect(terminal).toContain(one.read(TOKEN).trim());
+      expect(await filesOf(one, "/etc/session-mesh*")).toBe(before);
+      startCommand = /^ +(\S+ serve .*)/m.exec(output)?.[1] ?? "";
+      await startSidecar(one);
+      expect(await one.run(`ps -o user:20= -p ${sidecars.get(one)?.child.pid}`)).toContain(
+        "session-mesh",
+      );
+    },
+  );
 
-  test("join says which port to open in each direction, and writes nothing", async () => {
+  step("join says which port to open in each direction, and writes nothing", async () => {
     two.write("/tmp/join-token", one.read(TOKEN));
     const closed =
       "nft add table inet f; nft 'add chain inet f i { type filter hook input priority 0; }'; nft add rule inet f i tcp dport 7946 drop";
@@ -162,7 +192,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     await two.run("test ! -e /etc/session-mesh");
   });
 
-  test("join makes a cluster, with a password for each machine", async () => {
+  step("join makes a cluster, with a password for each machine", async () => {
     await two.run(guide("session-mesh join"));
     await startSidecar(two);
     await until("both are members", async () =>
@@ -176,23 +206,26 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     expect(await one.run("curl -fs http://127.0.0.1:9464/visualizer/")).toContain("<script");
   });
 
-  test("from the tarball, init asks which of two addresses, and join never replaces its keys", async () => {
-    await three.run(
-      "tar -C /opt -xzf session-mesh-*.tar.gz; ln -s /opt/session-mesh-*/bin/session-mesh /usr/bin",
-    );
-    const device = "$(ip -br -4 address show scope global | grep -o '^[^@ ]*')";
-    await three.run(`ip address add 192.168.7.3/24 dev ${device}`);
-    expect((await three.try("session-mesh init")).output).toMatch(
-      /10.0.0.3 .*192.168.7.3 .*--address/,
-    );
-    await three.run("script -qec 'session-mesh init' /dev/null", "2\n");
-    expect(three.read("/etc/session-mesh.json")).toContain('"host": "192.168.7.3"');
-    const refused = await three.try("session-mesh join", one.read(TOKEN));
-    expect(refused).toEqual({ code: 1, output: expect.stringContaining("never overwritten") });
-    await three.run("rm -r /etc/session-mesh /etc/session-mesh.json");
-  });
+  step(
+    "from the tarball, init asks which of two addresses, and join never replaces its keys",
+    async () => {
+      await three.run(
+        "tar -C /opt -xzf session-mesh-*.tar.gz; ln -s /opt/session-mesh-*/bin/session-mesh /usr/bin",
+      );
+      const device = "$(ip -br -4 address show scope global | grep -o '^[^@ ]*')";
+      await three.run(`ip address add 192.168.7.3/24 dev ${device}`);
+      expect((await three.try("session-mesh init")).output).toMatch(
+        /10.0.0.3 .*192.168.7.3 .*--address/,
+      );
+      await three.run("script -qec 'session-mesh init' /dev/null", "2\n");
+      expect(three.read("/etc/session-mesh.json")).toContain('"host": "192.168.7.3"');
+      const refused = await three.try("session-mesh join", one.read(TOKEN));
+      expect(refused).toEqual({ code: 1, output: expect.stringContaining("never overwritten") });
+      await three.run("rm -r /etc/session-mesh /etc/session-mesh.json");
+    },
+  );
 
-  test("tomcat install changes a running Tomcat only with --restart", async () => {
+  step("tomcat install changes a running Tomcat only with --restart", async () => {
     await startTomcat(two, 1);
     const before = two.read(CONTEXT);
     const refused = await two.try("session-mesh tomcat install");
@@ -212,7 +245,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     await Promise.all([startTomcat(one, 1), untilServes(two)]);
   });
 
-  test("a session behind Apache survives a deploy of both Tomcats", async () => {
+  step("a session behind Apache survives a deploy of both Tomcats", async () => {
     const [, site = ""] = /```apache\n([^`]*)```/.exec(firstScreen) ?? [];
     const members = site.replace("10.0.0.5", one.address).replace("10.0.0.6", two.address);
     one.write("/etc/apache2/conf-enabled/shop.conf", members);
@@ -242,7 +275,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     );
   });
 
-  test("tomcat uninstall leaves Tomcat as it was", async () => {
+  step("tomcat uninstall leaves Tomcat as it was", async () => {
     await Promise.all([...tomcats.values()].map((tomcat) => tomcat.stop("SIGTERM")));
     await one.run("session-mesh tomcat uninstall");
     expect(one.read(CONTEXT)).toBe(readFileSync(CONTEXT, "utf8"));
@@ -251,7 +284,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     );
   });
 
-  test("the cluster survives the loss of its first machine and a restart of all", async () => {
+  step("the cluster survives the loss of its first machine and a restart of all", async () => {
     // Both know only the first machine as a seed.
     const output = await three.run("script -qec 'session-mesh join' /dev/null", one.read(TOKEN));
     const command = /^ +(\S+ serve .*)/m.exec(output)?.[1] ?? "";
@@ -273,7 +306,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     await until("the third has the key", async () => (await redis(three, "GET user")) === "ada");
   });
 
-  test("where systemd runs, init installs a unit for the tarball and starts it once", async () => {
+  step("where systemd runs, init installs a unit for the tarball and starts it once", async () => {
     await pretendSystemd(three);
     await three.run("/opt/session-mesh-*/bin/session-mesh init");
     expect(await three.run("session-mesh init")).toContain("Nothing changed.");
@@ -284,7 +317,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     expect(await three.run("systemd-analyze verify session-mesh.service")).toBe("");
   });
 
-  test("removing the package drains the sidecar, and keeps keys and data", async () => {
+  step("removing the package drains the sidecar, and keeps keys and data", async () => {
     const before = await filesOf(two, "/etc/session-mesh*");
     await redis(two, "SET last write");
     await two.run("dpkg --purge session-mesh; test ! -e /usr/lib/session-mesh");
@@ -294,7 +327,7 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES, retry: 0 }, () => {
     expect(await two.run("ls /var/lib/session-mesh/data")).not.toBe("");
   });
 
-  test("where systemd runs, an upgrade stops the service first and starts it again", async () => {
+  step("where systemd runs, an upgrade stops the service first and starts it again", async () => {
     await pretendSystemd(one);
     await one.run("touch /run/started; dpkg -i session-mesh_*.deb");
     expect(one.read("/run/calls")).toBe(

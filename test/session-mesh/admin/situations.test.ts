@@ -2,10 +2,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser as Chromium } from "playwright-core";
 import type { Problem } from "session-mesh";
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import { missing } from "../../sidecar/interop/debian.js";
 import { Browser, whenOver } from "../../kit/index.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { alertOf, alertsFiredBy } from "./alert-rules.js";
 import { GONE_AFTER_MS, TroubledCluster } from "./troubled-cluster.js";
 
@@ -146,11 +147,13 @@ const SITUATIONS: readonly Situation[] = [
   },
 ];
 
-beforeAll(async () => {
-  cluster = await TroubledCluster.start();
-  if (hasChromium) chromium = await launchChromium();
-}, 60_000);
-afterAll(() => Promise.all([cluster.stop(), chromium?.close()]));
+sharedSetup({
+  start: async () => {
+    cluster = await TroubledCluster.start();
+    if (hasChromium) chromium = await launchChromium();
+  },
+  stop: () => Promise.all([cluster.stop(), chromium?.close()]),
+});
 beforeEach(untilHealthy, 60_000);
 
 async function json<Body>(url: string): Promise<Body> {

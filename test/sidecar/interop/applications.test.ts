@@ -2,7 +2,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { ROOT } from "../../repo/tidy/sources.js";
 import { missing } from "./debian.js";
 import { type Machines, TARGETS } from "./machines.js";
@@ -38,10 +39,12 @@ const PROGRAMS = [
 
 describe.each(TARGETS)("$name", (target) => {
   let machines: Machines;
-  beforeAll(async () => {
-    machines = await target.start();
-  }, 60_000);
-  afterAll(() => machines.stop());
+  sharedSetup({
+    start: async () => {
+      machines = await target.start();
+    },
+    stop: () => machines.stop(),
+  });
 
   for (const { command, lacking, says } of PROGRAMS) {
     const [program, file] = command;

@@ -3,7 +3,8 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { missing } from "./debian.js";
 import { type Machines, TARGETS } from "./machines.js";
 
@@ -14,10 +15,12 @@ describe.skipIf(lacking !== "")(`command line${lacking}`, () => {
   for (const target of TARGETS) {
     describe(target.name, () => {
       let machines: Machines;
-      beforeAll(async () => {
-        machines = await target.start();
-      }, 60_000);
-      afterAll(async () => machines?.stop());
+      sharedSetup({
+        start: async () => {
+          machines = await target.start();
+        },
+        stop: async () => machines?.stop(),
+      });
 
       const cli = async (machine: 0 | 1, ...args: readonly string[]): Promise<string> => {
         const port = String(machines.addresses[machine].port);

@@ -1,20 +1,23 @@
 /** Transactions where a sidecar is more than one Redis server: peers, slices and bounds. */
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { encodeCommand, valueOf } from "../../kit/resp-frame.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 
 const COMMANDS_MAX = 3_000;
 
 let sidecars: Sidecar[] = [];
-beforeAll(async () => {
-  sidecars = await startSidecars(2, {
-    redis: { listen: "127.0.0.1:0", transactionMax: COMMANDS_MAX },
-  });
-}, 60_000);
-afterAll(() => Promise.all(sidecars.map(({ stop }) => stop())));
+sharedSetup({
+  start: async () => {
+    sidecars = await startSidecars(2, {
+      redis: { listen: "127.0.0.1:0", transactionMax: COMMANDS_MAX },
+    });
+  },
+  stop: () => Promise.all(sidecars.map(({ stop }) => stop())),
+});
 
 /** A client that pipelines lines, and returns the last reply. */
 async function client(machine = 0): Promise<(...lines: string[]) => Promise<unknown>> {

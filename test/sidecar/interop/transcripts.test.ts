@@ -7,9 +7,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { encodeFrame } from "../../kit/resp-frame.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 import { ROOT } from "../../repo/tidy/sources.js";
 import { type Machines, TARGETS } from "./machines.js";
 import { recipeBlocks } from "./recipe.js";
@@ -18,10 +19,12 @@ import { encodeStep, printStep, quoted, readSteps, type Step } from "./transcrip
 for (const target of TARGETS) {
   describe(target.name, () => {
     let machines: Machines | undefined;
-    beforeAll(async () => {
-      machines = await target.start();
-    }, 60_000);
-    afterAll(async () => machines?.stop());
+    sharedSetup({
+      start: async () => {
+        machines = await target.start();
+      },
+      stop: async () => machines?.stop(),
+    });
 
     test("Spring Session: attributes changed on two machines both stay, a logout is final", async () => {
       expect(await replay("spring-session", machines as Machines)).toBeGreaterThan(30);

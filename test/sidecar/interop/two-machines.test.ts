@@ -1,7 +1,8 @@
 /** Two sidecar processes as Redis clients see them: a race, a crash and a join. */
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { RespConnection } from "../../kit/resp-connection.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars.js";
+import { sharedSetup } from "../../kit/shared-setup.js";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -12,13 +13,14 @@ const started: Sidecar[] = [];
 const opened: RespConnection[] = [];
 let pair: RespConnection[] = [];
 
-beforeAll(async () => {
-  pair = await Promise.all((await start({ count: 2 })).map(client));
-}, 60_000);
-
-afterAll(async () => {
-  for (const connection of opened) connection.close();
-  for (const sidecar of started) await sidecar.stop();
+sharedSetup({
+  start: async () => {
+    pair = await Promise.all((await start({ count: 2 })).map(client));
+  },
+  stop: async () => {
+    for (const connection of opened.splice(0)) connection.close();
+    for (const sidecar of started.splice(0)) await sidecar.stop();
+  },
 });
 
 async function start({ count, seeds }: { count: number; seeds?: string[] }): Promise<Sidecar[]> {

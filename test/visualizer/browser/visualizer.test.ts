@@ -35,7 +35,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  afterEach(() => expect(complaints).toEqual([]));
+  afterEach(() => expect(complaints.splice(0)).toEqual([]));
 
   async function open(path = "", viewport = { width: 1_280, height: 900 }): Promise<Page> {
     complaints = [];

@@ -1,0 +1,25 @@
+/** What several tests share, such as a cluster. A repeated test must not find its first attempt's traces. */
+import { afterAll, beforeAll, beforeEach } from "vitest";
+
+interface SharedSetup {
+  start(): unknown;
+  stop(): unknown;
+  readonly timeoutMs?: number;
+}
+
+/** Starts before the first test, stops after the last, and starts afresh before each retry. */
+export function sharedSetup({ start, stop, timeoutMs = 60_000 }: SharedSetup): void {
+  beforeAll(async () => void (await start()), timeoutMs);
+  beforeRetry(async () => {
+    await stop();
+    await start();
+  }, timeoutMs);
+  afterAll(stop, timeoutMs);
+}
+
+/** Like `beforeEach`, but only before a failed test is repeated. */
+export function beforeRetry(reset: () => unknown, timeoutMs?: number): void {
+  beforeEach(async ({ task }) => {
+    if (task.result?.retryCount) await reset();
+  }, timeoutMs);
+}
