@@ -63,6 +63,12 @@ describe("architecture", () => {
     const path = "packages/session-mesh/src/adapters/koa.ts";
     expect(rules.frameworkTypesOnly([{ path, text: 'import Koa from "koa";' }])).toHaveLength(1);
   });
+  test("the sidecar's keys import no protocol, and only core decides what is stale", () => {
+    expect(rules.sidecarLayers(code)).toEqual([]);
+    const path = "apps/sidecar/src/keyspace/bad.ts";
+    const text = 'import { x } from "../resp/reply.js";\nawait records.pull(session);';
+    expect(rules.sidecarLayers([{ path, text }])).toHaveLength(2);
+  });
   test("invariant 8: no file is unimported, no export unused", () => {
     expect(rules.noDeadFiles(code, ENTRIES)).toEqual([]);
     expect(rules.noDeadExports(code, isPublic)).toEqual([]);

@@ -15,6 +15,7 @@ import type { LocalSessions, ReadDepth, SessionLookup, SessionState } from "./lo
 import type { Membership } from "./membership.js";
 import type { VersionVector } from "./messages.js";
 import type { Freshness, PullEnd, Pulls } from "./reads.js";
+import type { ReplicatedSessions } from "./replicated-sessions.js";
 import { beyond } from "./session/version-vector.js";
 
 /** What a request says about the session that it opens. */
@@ -25,6 +26,8 @@ export interface Reader {
   readonly hasSeenMore?: boolean | undefined;
   /** When the session's id was made. Only `ask` uses it, to prove that a session is absent. */
   readonly bornAtMs?: Millis | undefined;
+  /** The session holds a key of the sidecar, and is a miss from its `exactEndMs` on. */
+  readonly isKey?: boolean | undefined;
   /** How much to read. Default: `live`. */
   readonly depth?: ReadDepth | undefined;
 }
@@ -63,6 +66,7 @@ interface Question {
 
 interface OpenerParts {
   readonly membership: Membership;
+  readonly sessions: ReplicatedSessions;
   readonly local: LocalSessions;
   readonly pulls: Pulls;
   readonly freshness: Freshness;
@@ -72,6 +76,7 @@ interface OpenerParts {
 export class Opener {
   readonly #context: Context;
   readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
   readonly #local: LocalSessions;
   readonly #pulls: Pulls;
   readonly #freshness: Freshness;
@@ -80,6 +85,7 @@ export class Opener {
   constructor(context: Context, parts: OpenerParts) {
     this.#context = context;
     this.#membership = parts.membership;
+    this.#sessions = parts.sessions;
     this.#local = parts.local;
     this.#pulls = parts.pulls;
     this.#freshness = parts.freshness;
@@ -91,7 +97,7 @@ export class Opener {
     if (copy.status === "destroyed") {
       return { copy, isUnknown: false, staleness: undefined, mustAsk: false };
     }
-    return isLive(copy)
+    return isLive(copy) && !this.#isEndedKey(copy, reader)
       ? this.#openHit(session, copy, reader, answers)
       : this.#openMiss(session, copy, reader, answers);
   }
@@ -113,13 +119,19 @@ export class Opener {
   }
 
   #openMiss(session: SessionId, copy: SessionLookup, reader: Reader, answers?: Answers): Opened {
-    const isUnknown = answers ? !answers.isAbsent : this.#pulls.existence(session) === "unknown";
+    const isUnknown = answers ? !answers.isAbsent : this.#mayExist(session, copy);
     const mustAsk = !answers && !this.#membership.isAlone;
     const { seen = NOTHING } = reader;
     if (copy.status === "absent" && seen.length > 0) {
       return { copy, isUnknown, staleness: { missing: seen, lost: NOTHING }, mustAsk };
     }
     return { copy, isUnknown, staleness: isUnknown ? MAY_BE_STALE : undefined, mustAsk };
+  }
+
+  #mayExist(session: SessionId, copy: SessionLookup): boolean {
+    // A live copy is a miss only if its key has ended, which any member may have renewed.
+    if (isLive(copy)) return this.#membership.isAnyoneMissing;
+    return this.#pulls.existence(session) === "unknown";
   }
 
   /** Fetches what `open` lacked, and settles `ticket` with the {@link Answers}. */
@@ -139,17 +151,21 @@ export class Opener {
       },
     };
     const needsPull =
-      reader.hasSeenMore === true || this.#isMiss(session) || this.#catchUp.mayLack(session);
+      reader.hasSeenMore === true || this.#isMiss(question) || this.#catchUp.mayLack(session);
     if (needsPull) this.#pull(question, () => this.#awaitSeen(question));
     else this.#awaitSeen(question);
   }
 
-  #pull({ session, reader, answers }: Question, next: () => void): void {
-    const { hasSeenMore, bornAtMs } = reader;
+  #pull(question: Question, next: () => void): void {
+    const { session, reader, answers } = question;
     const epoch = this.#catchUp.mayLack(session) ? this.#catchUp.startAsking() : undefined;
-    const options = { thorough: hasSeenMore, isCatchUp: epoch !== undefined, bornAtMs };
+    const thorough = reader.hasSeenMore === true || this.#holdsEndedKey(question);
+    const options = { thorough, isCatchUp: epoch !== undefined, bornAtMs: reader.bornAtMs };
     this.#pulls.pull(session, options, ({ outcome, answered }: PullEnd) => {
-      answers.isAbsent = outcome.status === "absent";
+      // The first live copy ends a pull, but another member may have the key in it alive.
+      const hasEnded = this.#holdsEndedKey(question);
+      if (hasEnded && !thorough) return this.#pull(question, next);
+      answers.isAbsent = hasEnded ? outcome.isCertain : outcome.status === "absent";
       answers.isCertain = outcome.isCertain;
       answers.isCurrent = epoch !== undefined && this.#catchUp.answered(session, answered, epoch);
       next();
@@ -169,14 +185,24 @@ export class Opener {
       answers.missing = missing;
       answers.lost = lost;
       // The session may have expired here during the wait, and still live elsewhere.
-      if (this.#isMiss(session)) this.#pull(question, settle);
+      if (this.#isMiss(question)) this.#pull(question, settle);
       else settle();
     });
   }
 
-  #isMiss(session: SessionId): boolean {
+  #isMiss({ session, reader }: Question): boolean {
     const copy = this.#local.get(session, "envelope");
-    return copy.status !== "destroyed" && !isLive(copy);
+    return isLive(copy) ? this.#isEndedKey(copy, reader) : copy.status !== "destroyed";
+  }
+
+  #holdsEndedKey({ session, reader }: Question): boolean {
+    if (!reader.isKey) return false;
+    const copy = this.#local.get(session, "envelope");
+    return isLive(copy) && this.#isEndedKey(copy, reader);
+  }
+
+  #isEndedKey(copy: SessionState, { isKey }: Reader): boolean {
+    return isKey === true && (copy.exactEndMs ?? Infinity) <= this.#sessions.nowMs();
   }
 }
 

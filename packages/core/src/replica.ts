@@ -184,6 +184,7 @@ export class Replica {
     this.#catchUp = new CatchUp(context, membership, this.#audits, this.#filling);
     this.#opener = new Opener(context, {
       membership,
+      sessions: this.#sessions,
       local: this.#local,
       pulls: this.#pulls,
       freshness: this.#freshness,

@@ -73,6 +73,27 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     tests: ["test/sidecar/leases.test.ts"],
   },
   {
+    name: "a cached reply is given after a stall",
+    file: "apps/sidecar/src/resp/reply-cache.ts",
+    find: " && !this.#keyspace.isBehind",
+    replace: "",
+    tests: ["test/sidecar/stalls.test.ts"],
+  },
+  {
+    name: "a lease outlasts the peers' wait for a stalled sidecar",
+    file: "apps/sidecar/src/keyspace/leases.ts",
+    find: "limits.suspectFloorMs / 2",
+    replace: "Infinity",
+    tests: ["test/sidecar/stalls.test.ts"],
+  },
+  {
+    name: "a key that has expired here is not asked for, although a peer has renewed it",
+    file: "packages/core/src/open.ts",
+    find: "isKey === true &&",
+    replace: "false &&",
+    tests: ["test/sidecar/stalls.test.ts"],
+  },
+  {
     name: "EXEC runs a transaction in which a command was refused",
     file: "apps/sidecar/src/resp/transaction.ts",
     find: "if (this.isOpen) this.#isAborted = true;",

@@ -107,6 +107,21 @@ export function ownedModules(files: readonly Source[]): Findings {
   });
 }
 
+/** The sidecar's keys know neither of its protocols, and ask the peers only through `open`. */
+export function sidecarLayers(files: readonly Source[]): Findings {
+  return files
+    .filter(({ path }) => path.startsWith("apps/sidecar/src/") && !isTest(path))
+    .flatMap((file) => [
+      ...importsOf(file)
+        .filter((target) => /^apps\/sidecar\/src\/(resp|memcached)\//.test(target))
+        .filter(() => /\/src\/(keyspace|exclusive)\//.test(file.path))
+        .map((target) => `${file.path}: imports ${target}, which belongs to a protocol`),
+      ...lines(withoutComments(file.text), /\.(pull|pullAll|awaitRevisions)\(/).map(
+        ({ line }) => `${file.path}:${line}: asks the peers itself; use open and ask`,
+      ),
+    ]);
+}
+
 /** Invariant 4: sim and session-mesh do not know each other. */
 export function simApart(files: readonly Source[]): Findings {
   return files

@@ -11,9 +11,12 @@
  * A destroyed session never returns, so the key then moves to the next instance. Version 0.5 did
  * that at each DEL. Since the upgrade only MESH.DESTROY does, and DEL ends a generation instead.
  */
-import type { SessionId } from "session-mesh";
-import type { SessionRecords } from "session-mesh/records";
+import type { Millis, SessionId } from "session-mesh";
+import type { Reader, SessionRecords } from "session-mesh/records";
 import { type KeyId, rawIdOf } from "./key.js";
+
+/** How the session of a key is opened. Its content is read apart. */
+export const KEY_READER: Reader = { depth: "envelope", isKey: true };
 
 /** The `n`th session of a key in a window. */
 export interface Instance {
@@ -49,16 +52,35 @@ export class Instances {
     return this.#remember(window, step.value);
   }
 
+  /**
+   * Opens the current instance of each window with the peers' answers. Resolves with whether core
+   * knows of each that it exists or not (P9). `bornAtMs` is when the key's name was made.
+   */
+  async open(windows: readonly number[], bornAtMs?: Millis): Promise<boolean> {
+    const reader = { ...KEY_READER, bornAtMs };
+    for (let round = 0; ; round++) {
+      const asked = windows.map((window) => this.current(window));
+      const opened = await Promise.all(
+        asked.map(({ session }) => this.#records.openFromPeers(session, reader)),
+      );
+      // A tombstone from a peer leads to the next instance, which has to be opened too.
+      const moved = asked.filter(({ window, n }) => this.current(window).n !== n);
+      if (moved.length === 0) return opened.every(({ isUnknown }) => !isUnknown);
+      // A second tombstone in a row suggests a long series.
+      if (round > 0) await Promise.all(moved.map(({ window }) => this.#skipDestroyed(window)));
+    }
+  }
+
   /** Like `current`, but asks the peers about each instance that the search passes. */
-  async fetchCurrent(window: number): Promise<void> {
+  async #skipDestroyed(window: number): Promise<void> {
     const { n } = this.current(window);
     if (n === 0) return;
     const search = firstAfter(n - 1);
     let step = search.next();
     while (!step.done) {
       const session = this.sessionOf(window, step.value);
-      await this.#records.pull(session);
-      step = search.next(this.#isDestroyed(session));
+      const { copy } = await this.#records.openFromPeers(session, KEY_READER);
+      step = search.next(copy.status === "destroyed");
     }
     if (step.value > this.last(window).n) this.#remember(window, step.value);
   }

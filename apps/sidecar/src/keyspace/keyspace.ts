@@ -163,6 +163,11 @@ export class Keyspace {
     return this.#keys.nowMs();
   }
 
+  /** Whether this node may have missed changes, as of the last call of `nowMs` (P3). */
+  get isBehind(): boolean {
+    return this.#keys.isBehind;
+  }
+
   /** Whether a key stays on this node. */
   isLocal(id: KeyId): boolean {
     return this.#local.owns(id) && this.#staysLocal(id);
@@ -329,7 +334,7 @@ export class Keyspace {
   #pullIfMissing(id: KeyId, key: Key): Promise<boolean> | undefined {
     if (!(key instanceof MeshKey) || !(key.mayLiveOn || key.mustCatchUp)) return undefined;
     if (this.#reservations.of(id)) return undefined;
-    return key.isLive ? key.catchUp() : key.pullOnce();
+    return key.isLive ? key.catchUp() : key.askOnce();
   }
 
   /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */

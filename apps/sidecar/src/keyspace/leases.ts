@@ -8,8 +8,7 @@
  * Only the first change after a MESH.WATCH is signalled, so the signal never queues behind others. The
  * server then trusts no lease until the next MESH.WATCH has told it which ones ended.
  */
-import type { Millis, SessionId } from "session-mesh";
-import type { SessionRecords } from "session-mesh/records";
+import type { Mesh, Millis, SessionId } from "session-mesh";
 
 /** Bounds how long a server goes on without noticing that its sidecar hangs. */
 const LEASE_MS_MAX: Millis = 1_000;
@@ -43,10 +42,13 @@ interface Lease {
 export class Leases {
   readonly #watchers = new Map<number, Watcher>();
   readonly #leases = new Map<SessionId, Lease>();
+  readonly #durationMsMax: Millis;
   #sweptAtMs: Millis = 0;
 
-  constructor({ changes }: SessionRecords) {
-    changes.listen((session) => {
+  constructor({ records, limits }: Mesh) {
+    // A stalled sidecar cannot signal, so its leases must end before peers stop waiting for it (P3).
+    this.#durationMsMax = Math.min(LEASE_MS_MAX, limits.suspectFloorMs / 2);
+    records.changes.listen((session) => {
       if (this.#leases.size === 0) return;
       if (session !== undefined) return end(this.#leases.get(session));
       // Another member may lack what all had so far, and responses need tokens again (P5).
@@ -82,7 +84,7 @@ export class Leases {
   /** Leases sessions for at most `wantedMs`. Returns for how long; 0 if it is refused. */
   grant(sessions: readonly SessionId[], { port, number }: LeaseRequest, wantedMs: Millis): Millis {
     const watcher = this.#watchers.get(port);
-    const durationMs = Math.floor(Math.min(wantedMs, LEASE_MS_MAX));
+    const durationMs = Math.floor(Math.min(wantedMs, this.#durationMsMax));
     if (!watcher || watcher.ended.length >= LEASES_MAX || durationMs <= 0) return 0;
     const nowMs = performance.now();
     this.#sweep(nowMs);

@@ -59,7 +59,7 @@ describe("deletions", () => {
     const mesh = rig.meshes[0];
     if (!mesh) throw new Error("no mesh");
     const fresh = rig.client(0, { keyspace: new Keyspace(mesh) });
-    const look = vi.spyOn(mesh.records, "look");
+    const look = vi.spyOn(mesh.records, "get");
     expect(await fresh("GET", "k")).toBe("last");
     expect(look.mock.calls.length).toBeLessThan(40);
   });

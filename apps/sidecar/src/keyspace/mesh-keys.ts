@@ -19,7 +19,7 @@ import { type BlobFormat, type BlobRule, BlobRules, splitBlob } from "./blobs/bl
 import { type Reader, Readings } from "./blobs/readings.js";
 import { Eviction, type HeldKey } from "./eviction.js";
 import { type Copy, endChange, isLive, noEnd } from "./expiry.js";
-import { type Instance, Instances } from "./instances.js";
+import { type Instance, Instances, KEY_READER } from "./instances.js";
 import { Isolation } from "./isolation.js";
 import {
   dbOf,
@@ -69,7 +69,7 @@ interface CacheEntry {
   readonly instances: Instances;
   /** Until when a miss needs no question to the peers, in monotonic time. */
   absentUntilMs: Millis;
-  pulling: Promise<boolean> | undefined;
+  asking: Promise<boolean> | undefined;
 }
 
 /** What was read of a key stays true until `untilMs`, unless one of these sessions changes. */
@@ -234,7 +234,7 @@ export class MeshKeys {
         blobFormat: this.#blobs.formatOf(id),
         instances: new Instances(id, this.records),
         absentUntilMs: 0,
-        pulling: undefined,
+        asking: undefined,
       };
       cache.set(id, entry);
     }
@@ -431,13 +431,13 @@ export class MeshKey implements Key {
   /** Whether the key is live here, but this node may have missed a change to it (P3). */
   get mustCatchUp(): boolean {
     if (!this.#keys.isBehind || !this.isLive) return false;
-    return this.#keys.records.open(this.session, { depth: "envelope" }).mustAsk;
+    return this.#keys.records.open(this.session, KEY_READER).mustAsk;
   }
 
-  /** Fetches what this node has missed of a live key. Resolves like `pull`. */
+  /** Fetches what this node has missed of a live key. Resolves like `ask`. */
   async catchUp(): Promise<boolean> {
-    await this.#keys.records.ask(this.session, {});
-    return !this.read(this.#keys.nowMs()).mayLiveOn || this.pullOnce();
+    await this.#keys.records.ask(this.session, KEY_READER);
+    return !this.read(this.#keys.nowMs()).mayLiveOn || this.askOnce();
   }
 
   /** Takes a key of which this node has no copy for absent, if the node is caught up. */
@@ -445,49 +445,24 @@ export class MeshKey implements Key {
     this.#isMissTrusted = !this.#lastCopy && this.#keys.records.isCaughtUp;
   }
 
-  /** Like `pull`, but concurrent commands share one question. */
-  pullOnce(): Promise<boolean> {
+  /** Like `ask`, but concurrent commands share one question. */
+  askOnce(): Promise<boolean> {
     const entry = this.#entry;
-    return (entry.pulling ??= this.pull().finally(() => (entry.pulling = undefined)));
+    return (entry.asking ??= this.ask().finally(() => (entry.asking = undefined)));
   }
 
   /**
    * Fetches the key from the peers; read it again afterwards. Resolves with whether their answers are
    * conclusive (P9). `bornAtMs` is when the key's name was made, if that is known.
    */
-  async pull(bornAtMs?: Millis): Promise<boolean> {
+  async ask(bornAtMs?: Millis): Promise<boolean> {
     if (this.#keys.records.isAlone) return true;
     this.#keys.missAskedCount += 1;
-    let answers: boolean[];
-    // A tombstone from a peer leads to the next instance, which has to be fetched too.
-    for (let round = 0; ; round++) {
-      const asked = this.#instances();
-      answers = await Promise.all(asked.map(({ session }) => this.#pullOne(session, bornAtMs)));
-      const moved = this.#instances().filter(({ n }, at) => n !== asked[at]?.n);
-      if (moved.length === 0) break;
-      // A second tombstone in a row suggests a long series.
-      if (round === 0) continue;
-      await Promise.all(moved.map(({ window }) => this.#entry.instances.fetchCurrent(window)));
-    }
-    const isSettled = !answers.includes(false);
+    const windows = this.#keys.windowsAt(this.nowMs);
+    const isSettled = await this.#entry.instances.open(windows, bornAtMs);
     if (isSettled) this.#settle();
     else this.#keys.missUnknownCount += 1;
     return isSettled;
-  }
-
-  async #pullOne(session: SessionId, bornAtMs: Millis | undefined): Promise<boolean> {
-    const { records } = this.#keys;
-    // A session outlives its key, which may still be live elsewhere.
-    const holdsEndedKey = (): boolean => {
-      const copy = records.get(session, "envelope");
-      return (
-        copy.status === "held" && copy.lifetime === "live" && !isLive(copy, this.#keys.nowMs())
-      );
-    };
-    if (holdsEndedKey()) return records.pullAll(session);
-    const status = await records.pull(session, bornAtMs);
-    if (status !== "found") return status === "absent";
-    return holdsEndedKey() ? records.pullAll(session) : true;
   }
 
   #settle(): void {

@@ -20,7 +20,7 @@ import { Acknowledgements } from "./acknowledgements.js";
 import type { Copy } from "./expiry.js";
 import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
 import { type LeaseRequest, Leases } from "./leases.js";
-import { MeshKey, type MeshKeys } from "./mesh-keys.js";
+import type { MeshKey, MeshKeys } from "./mesh-keys.js";
 import { RecentChanges } from "./recent-changes.js";
 
 const TOKEN_PREFIX = "mesh-token";
@@ -102,7 +102,7 @@ export class Sessions {
   readonly #acknowledgements: Acknowledgements;
 
   constructor(keys: MeshKeys, acks: number | "all") {
-    this.leases = new Leases(keys.records);
+    this.leases = new Leases(keys.mesh);
     this.#keys = keys;
     this.#records = keys.records;
     this.#acknowledgements = new Acknowledgements(keys.records, acks);
@@ -140,13 +140,13 @@ export class Sessions {
     const { rawId, tokens } = load;
     const isOwnId = rawId !== undefined && ids.isOwn(rawId);
     const bornAtMs = isOwnId ? ids.bornAtMs(rawId) : undefined;
-    // A key is a series of sessions. The pull finds the current one, and that one is opened.
-    let isSettled = key.isLive || (await key.pull(bornAtMs));
+    // A key is a series of sessions. The first question finds the current one.
+    let isSettled = key.isLive || (await key.ask(bornAtMs));
     let opened = this.#open(this.#reread(key), tokens);
     if (key.isLive && opened.mustAsk) {
       const { session } = key;
       const reader = { ...this.#readerOf(key, tokens), bornAtMs };
-      opened = this.#records.open(session, reader, await this.#records.ask(session, reader));
+      opened = await this.#records.openFromPeers(session, reader);
       isSettled = !opened.isUnknown;
       if (this.#reread(key).session !== session) opened = this.#open(key, tokens);
     }
@@ -172,7 +172,7 @@ export class Sessions {
     const key = this.#keys.sessionKey(id);
     if (save.lease) this.leases.release(key.session, save.lease);
     if (save.mode !== "create" && !key.copy) {
-      await key.pull();
+      await key.ask();
       if (this.#reread(key).wasDestroyed) return { status: "gone", ...NOT_WRITTEN };
       if (!key.copy && save.mode === "update") return { status: "absent", ...NOT_WRITTEN };
     }
@@ -201,7 +201,7 @@ export class Sessions {
   /** Ends a session, whether or not this node has it. Waits for all unsuspected peers. */
   async destroy(id: KeyId, { regenerated }: { regenerated: boolean }): Promise<AckResult> {
     const key = this.#keys.sessionKey(id);
-    const isSettled = key.isLive || (await key.pull());
+    const isSettled = key.isLive || (await key.ask());
     // A late request with a replaced id ends nothing: its session has another id now (M13).
     const isReplaced = !this.#reread(key).isLive && this.#graceLeftMs(key) > 0;
     if (!isReplaced) key.logOut({ regenerated, isSettled });

@@ -40,7 +40,9 @@ export class ReplyCache {
     const { changes } = this.#keyspace.mesh.records;
     // Counters only grow, so an equal sum means that neither has moved.
     const isUnchanged = changes.at(cached.newer) + changes.at(cached.older) === cached.changeCount;
-    return isUnchanged && this.#keyspace.nowMs() < cached.untilMs ? cached : undefined;
+    const isValid = isUnchanged && this.#keyspace.nowMs() < cached.untilMs;
+    // A node that is behind has not counted the changes that it missed.
+    return isValid && !this.#keyspace.isBehind ? cached : undefined;
   }
 
   /** Caches the reply of the command that has just run, if it was answered at once. */

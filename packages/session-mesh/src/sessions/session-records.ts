@@ -106,6 +106,11 @@ export class SessionRecords {
     );
   }
 
+  /** `ask`, and then `open` with the answers. */
+  async openFromPeers(session: SessionId, reader: Reader): Promise<Opened> {
+    return this.open(session, reader, await this.ask(session, reader));
+  }
+
   /** Whether `open` may have to ask for sessions that this node holds. */
   get isBehind(): boolean {
     return this.#runtime.run((replica) => replica.isBehind);
