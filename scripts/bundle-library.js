@@ -21,27 +21,19 @@ import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { constantVersion } from "./constant-version.js";
+import { ENTRY_POINTS } from "./entry-points.js";
 import { licencesOf } from "./licences.js";
 
 const HERE = "packages/session-mesh";
 const PAGE = "apps/visualizer/dist";
 
+const manifest = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
+
 /** What an app installs itself, or has in Node. */
 const EXTERNAL = [
   "node:*",
-  "ws",
-  "cookie",
-  "cookie-signature",
-  "lmdb",
-  "express",
-  "express-session",
-  "hono",
-  "koa",
-  "fastify",
-  "prom-client",
-  "simple-peer",
-  "@noble/*",
   "msgpackr-extract",
+  ...Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
 ];
 
 /** yjs warns an app that loads two copies of it, since these cannot work together. This one never meets the app's. */
@@ -54,11 +46,7 @@ await make();
 
 async function make() {
   rmSync("dist", { recursive: true, force: true });
-  const { exports } = JSON.parse(readFileSync(`${HERE}/package.json`, "utf8"));
-  // Apps get the command as a binary, and cannot import it.
-  delete exports["./command"];
-  delete exports["./node-version"];
-  const sources = Object.values(exports).flatMap((each) => each["session-mesh-source"] ?? []);
+  const sources = Object.values(ENTRY_POINTS).map((module) => `./src/${module}.ts`);
   await bundleModules([...sources, "./src/command/bin.ts"]);
   await bundleCommonJs(sources);
   for (const file of filesIn("dist", ".js")) replaceIn(file, ...YJS_MARK);

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { ENTRY_POINTS, withEntryPoints } from "../../scripts/entry-points.js";
 import { kitCopies } from "./tidy/kit-copies.js";
 import * as rules from "./tidy/rules.js";
 import { ROOT, sources } from "./tidy/sources.js";
@@ -11,25 +12,11 @@ const code = sources(".ts", ".tsx").filter(({ path }) => !path.startsWith("examp
 
 /** Files that something other than an import starts: package exports and binaries. */
 const ENTRIES = new Set([
+  ...Object.values(ENTRY_POINTS).map((module) => `packages/session-mesh/src/${module}.ts`),
   "packages/core/src/index.ts",
   "packages/sim/src/index.ts",
-  "packages/session-mesh/src/index.ts",
-  "packages/session-mesh/src/browser/index.ts",
-  "packages/session-mesh/src/webrtc/index.ts",
-  "packages/session-mesh/src/testing/index.ts",
-  "packages/session-mesh/src/adapters/express.ts",
-  "packages/session-mesh/src/adapters/express-types.ts",
-  "packages/session-mesh/src/adapters/fetch.ts",
-  "packages/session-mesh/src/adapters/koa.ts",
-  "packages/session-mesh/src/adapters/hono.ts",
-  "packages/session-mesh/src/adapters/fastify.ts",
-  "packages/session-mesh/src/express-session/mesh-store.ts",
-  "packages/session-mesh/src/observe/admin.ts",
-  "packages/session-mesh/src/observe/observers.ts",
-  "packages/session-mesh/src/storage/lmdb.ts",
   "packages/tomcat/src/index.ts",
   "packages/tomcat/src/build.ts",
-  "packages/session-mesh/src/records.ts",
   "packages/session-mesh/src/command/bin.ts",
   "packages/session-mesh/src/command/run.ts",
   "apps/demo/src/main.ts",
@@ -75,7 +62,22 @@ describe("architecture", () => {
   });
 });
 
+test("both package.json are as `npm run manifests` writes them", () => {
+  const read = (folder: string): object =>
+    JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
+  const manifests = { published: read("."), workspace: read("packages/session-mesh") };
+  // As text, because the order of conditions matters.
+  const textOf = (value: object): string => JSON.stringify(value, undefined, 2);
+  expect(textOf(manifests)).toBe(textOf(withEntryPoints(manifests)));
+});
+
 describe("style", () => {
+  test("a test beside source files is named after one of them", () => {
+    expect(rules.testNames(code)).toEqual([]);
+    const files = ["wire.ts", "wire.scan.property.test.ts", "wire-scan.test.ts"];
+    const paths = files.map((name) => ({ path: `packages/core/src/${name}`, text: "" }));
+    expect(rules.testNames(paths)).toEqual([expect.stringContaining("wire-scan")]);
+  });
   test("tests use the kit and keep no copies of it", () => {
     expect(kitCopies(code)).toEqual([]);
   });

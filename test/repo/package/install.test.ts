@@ -254,18 +254,6 @@ test(
   5 * MINUTES,
 );
 
-test("the packed manifest matches the source manifest", () => {
-  const read = (path: string): { exports: object; peerDependencies: object } =>
-    JSON.parse(readFileSync(join(ROOT, path), "utf8")) as never;
-  const [packed, sources] = [read("package.json"), read("packages/session-mesh/package.json")];
-  // Only the sidecar imports the command. Apps get it as a binary.
-  const entries = Object.keys(sources.exports).filter(
-    (entry) => !["./command", "./node-version"].includes(entry),
-  );
-  expect(Object.keys(packed.exports)).toEqual(entries);
-  expect(packed.peerDependencies).toEqual(sources.peerDependencies);
-});
-
 test("the package names its repository, and has a README whose links stay inside it", async () => {
   await run("tar", ["-xzf", file], { cwd: folder });
   const read = (name: string): string => readFileSync(join(folder, "package", name), "utf8");

@@ -1,7 +1,7 @@
 /**
  * The repository's own rules: each takes files and returns what is wrong, as `path:line: sentence`.
  */
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import { importsOf, isTest, type Source, withoutComments } from "./sources.js";
 
 /** What is wrong, a line each. */
@@ -261,10 +261,22 @@ const BANNED_NAMES = /(^|-)(utils?|helpers?|common|types|misc|manager|base|share
 export function fileNames(files: readonly Source[]): Findings {
   return files.flatMap(({ path }) => {
     const name = basename(path);
-    if (!/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+)*\.tsx?$/.test(name)) return [`${path}: not kebab-case`];
+    if (!/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+(-[a-z]+)*)*\.tsx?$/.test(name)) return [`${path}: not kebab-case`];
     const isBanned = BANNED_NAMES.test(name) && name !== "express-types.ts";
     return isBanned ? [`${path}: a catch-all name; name what is in it`] : [];
   });
+}
+
+/** A test beside source files is `module.test.ts`, or `module.topic.test.ts`. */
+export function testNames(files: readonly Source[]): Findings {
+  const paths = new Set(files.map(({ path }) => path));
+  return [...paths]
+    .filter((path) => /^(packages|apps)\/.*\.test\.ts$/.test(path))
+    .filter((path) => {
+      const module = `${dirname(path)}/${basename(path).split(".")[0]}`;
+      return !paths.has(`${module}.ts`) && !paths.has(`${module}.tsx`);
+    })
+    .map((path) => `${path}: no module has this name; call it MODULE.TOPIC.test.ts`);
 }
 
 /** Every source file opens with what it is; every public export is documented. */
