@@ -61,7 +61,10 @@ export function withEntryPoints({ published, workspace }) {
 }
 
 function exportsOf(entryPoints, targetOf) {
-  const targets = Object.entries(entryPoints).map(([subpath, module]) => [subpath, targetOf(module)]);
+  const targets = Object.entries(entryPoints).map(([subpath, module]) => [
+    subpath,
+    targetOf(module),
+  ]);
   return { ...Object.fromEntries(targets), "./package.json": "./package.json" };
 }
 

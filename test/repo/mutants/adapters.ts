@@ -28,7 +28,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
     file: "packages/session-mesh/src/adapters/cookie-headers.ts",
     find: "isStartOfPair(header, at) &&",
     replace: "",
-    tests: ["packages/session-mesh/src/adapters/request-cookies.test.ts"],
+    tests: ["packages/session-mesh/src/adapters/cookie-headers.test.ts"],
   },
   {
     name: "the option rolling is ignored",
@@ -175,7 +175,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/revocations.ts",
     find: "sinceMs <= cutoffMs",
     replace: "sinceMs < cutoffMs",
-    tests: ["packages/core/src/revocations-index.test.ts"],
+    tests: ["packages/core/src/revocations.index.test.ts"],
   },
   {
     name: "a revoked session that arrives later is kept",

@@ -21,7 +21,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     file: "apps/sidecar/src/keyspace/keyspace.ts",
     find: 'this.#onDegraded === "ok"',
     replace: "true",
-    tests: ["apps/sidecar/src/keyspace/refusals.test.ts"],
+    tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
   {
     name: "a missing key is not fetched from the peers",
@@ -42,14 +42,14 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     file: "apps/sidecar/src/keyspace/mesh-keys.ts",
     find: "this.#refuseAbove(bytes.length);",
     replace: "",
-    tests: ["apps/sidecar/src/keyspace/refusals.test.ts"],
+    tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
   {
     name: "HSET removes a key's time to live",
     file: "apps/sidecar/src/keyspace/mesh-keys.ts",
     find: '(fields, this.#content ? "keep" : "never")',
     replace: '(fields, "never")',
-    tests: ["apps/sidecar/src/resp/commands/options.test.ts"],
+    tests: ["apps/sidecar/src/resp/commands/table.options.test.ts"],
   },
   {
     name: "DEL misses a key on the other side of a partition",
@@ -112,21 +112,21 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     file: "apps/sidecar/src/resp/commands/string-commands.ts",
     find: "options.isXx && !isThere",
     replace: "false",
-    tests: ["apps/sidecar/src/resp/commands/options.test.ts"],
+    tests: ["apps/sidecar/src/resp/commands/table.options.test.ts"],
   },
   {
     name: "SET ignores KEEPTTL",
     file: "apps/sidecar/src/resp/commands/string-commands.ts",
     find: 'options.keepsTtl ? "keep" : "never"',
     replace: '"never"',
-    tests: ["apps/sidecar/src/resp/commands/options.test.ts"],
+    tests: ["apps/sidecar/src/resp/commands/table.options.test.ts"],
   },
   {
     name: "EXPIRE NX replaces a time to live",
     file: "apps/sidecar/src/resp/commands/expiry-commands.ts",
     find: 'flags.has("NX") && now !== undefined',
     replace: "false",
-    tests: ["apps/sidecar/src/resp/commands/options.test.ts"],
+    tests: ["apps/sidecar/src/resp/commands/table.options.test.ts"],
   },
   {
     name: "memcached's cas accepts any token",
@@ -147,6 +147,6 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     file: "apps/sidecar/src/keyspace/local-keys.ts",
     find: "size < this.#keysMax",
     replace: "size <= this.#keysMax",
-    tests: ["apps/sidecar/src/keyspace/refusals.test.ts"],
+    tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],
   },
 ];

@@ -261,7 +261,8 @@ const BANNED_NAMES = /(^|-)(utils?|helpers?|common|types|misc|manager|base|share
 export function fileNames(files: readonly Source[]): Findings {
   return files.flatMap(({ path }) => {
     const name = basename(path);
-    if (!/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+(-[a-z]+)*)*\.tsx?$/.test(name)) return [`${path}: not kebab-case`];
+    if (!/^[a-z0-9]+(-[a-z0-9]+)*(\.[a-z]+(-[a-z]+)*)*\.tsx?$/.test(name))
+      return [`${path}: not kebab-case`];
     const isBanned = BANNED_NAMES.test(name) && name !== "express-types.ts";
     return isBanned ? [`${path}: a catch-all name; name what is in it`] : [];
   });
