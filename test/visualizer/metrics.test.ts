@@ -44,7 +44,7 @@ test("each node's displayed sessions and peers match its gauges", () => {
 test("the visualizer shows no difference once a simulated run has converged", () => {
   for (const seed of [3, 4, 7, 14, 20]) {
     const painter = new Painter();
-    const { failure } = runSeed(seed, { record: (fact) => painter.hear(fact) });
+    const { failure } = runSeed(seed, { record: (fact) => painter.receive(fact) });
     expect(failure).toBeUndefined();
     const { sessions, divergedCount } = painter.paint();
     expect(sessions.size).toBeGreaterThan(0);

@@ -39,7 +39,7 @@ describe("a recorded failure of a planted defect", () => {
     const history = new History({ factsMax: Infinity });
     const atMs = report.failure?.atMs ?? Number.NaN;
     source.start((batch) => {
-      history.hear(batch);
+      history.receive(batch);
       history.seek(batch.showFromMs ?? 0);
     });
     expect(history.nowMs).toBeLessThan(atMs);

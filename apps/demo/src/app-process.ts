@@ -1,8 +1,7 @@
 /**
- * An app server as its supervisor sees it: a child process, what it last told, and how it ended.
+ * Runs an app server as a child process, and tracks its status and exit.
  *
- * The supervisor's end ends every child: by `killAll` when it can still act, and by the closing of
- * their channel when it cannot.
+ * If the supervisor ends, `killAll` or the closing IPC channel ends every child.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
@@ -13,9 +12,9 @@ import type { Sabotage } from "./sabotage.js";
 /** Access settings for the admin servers. */
 export interface AdminSettings {
   readonly token: string;
-  /** The site whose page reads them. */
+  /** The origin of the page that may read them. */
   readonly origin: string;
-  /** Whether values are shown to it. */
+  /** Whether that page may see session values. */
   readonly isRevealing: boolean;
 }
 
@@ -26,13 +25,13 @@ interface AppProcessOptions {
   readonly seeds: readonly string[];
   /** The address that its peers dial. */
   readonly advertise: string;
-  /** Hears from which local port it dials a peer. */
+  /** Called with the local port of each connection that it opens to a peer. */
   readonly dialled: (port: number) => void;
   readonly cookieSecret: string;
   readonly admin: AdminSettings;
   readonly adminPort: number;
   readonly sabotage: Sabotage | undefined;
-  /** Takes what the process prints, line by line. */
+  /** Called with each line of its output. */
   readonly log: (line: string) => void;
 }
 
@@ -49,7 +48,7 @@ const APP_SERVER = fileURLToPath(new URL("app-server.js", import.meta.url));
 
 const running = new Set<ChildProcess>();
 
-/** Kills every process that still runs, at once; for the supervisor's own end. */
+/** Kills all running processes. Call it when the supervisor exits. */
 export function killAll(): void {
   for (const child of running) child.kill("SIGKILL");
 }
@@ -61,9 +60,9 @@ export class AppProcess {
   readonly meshAddress: string;
   readonly meshPort: number;
   readonly adminUrl: string;
-  /** It stands still, by SIGSTOP. */
+  /** It was stopped with SIGSTOP. */
   isPaused = false;
-  /** Settles when the process has ended, however it did. */
+  /** Resolves when the process has exited, for any reason. */
   readonly exited: Promise<Exit>;
   readonly #child: ChildProcess;
   #status: Status | undefined;
@@ -99,7 +98,7 @@ export class AppProcess {
   }
 }
 
-/** Starts an app server; resolves when it listens. Rejects with what it said when it cannot. */
+/** Starts an app server, and resolves when it listens. Rejects with its output if it fails. */
 export async function startAppProcess(options: AppProcessOptions): Promise<AppProcess> {
   const { node, port, seeds, advertise, dialled, cookieSecret, sabotage, log } = options;
   const { admin, adminPort } = options;

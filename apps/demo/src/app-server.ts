@@ -33,7 +33,7 @@ const ANSWER_DEADLINE_MS = 10_000;
  * How long a peer may be silent. A kill or a cut closes sockets, so it is still noticed at once.
  */
 const SUSPECT_FLOOR_MS = 10_000;
-/** A healed cut is seen soon. */
+/** Reconnects soon after a cut heals. */
 const REDIAL_DELAY_MS_MAX = 500;
 
 const { values } = parseArgs({
@@ -53,7 +53,7 @@ process.on("disconnect", () => process.exit(1));
 try {
   await start();
 } catch (error) {
-  tell({ type: "failed", problem: error instanceof Error ? error.message : String(error) });
+  emit({ type: "failed", problem: error instanceof Error ? error.message : String(error) });
   throw error;
 }
 
@@ -103,15 +103,17 @@ async function start(): Promise<void> {
     readinessDelayMs: READINESS_DELAY_MS,
     deadlineMs: DRAIN_DEADLINE_MS,
   });
-  tell({ type: "listening", port, meshAddress: mesh.address, meshPort, adminUrl });
-  setInterval(() => tell(statusOf(mesh, degraded)), STATUS_INTERVAL_MS).unref();
+  emit({ type: "listening", port, meshAddress: mesh.address, meshPort, adminUrl });
+  setInterval(() => emit(statusOf(mesh, degraded)), STATUS_INTERVAL_MS).unref();
 }
 
-/** Only the mesh opens connections here; the gates before the peers learn from this whose they are. */
+/**
+ * Only the mesh opens connections here. The gates use the local port to identify the dialling node.
+ */
 function tellDials(): void {
   subscribe("net.client.socket", (message) => {
     const { socket } = message as { socket: Socket };
-    socket.once("connect", () => tell({ type: "dialled", port: socket.localPort ?? 0 }));
+    socket.once("connect", () => emit({ type: "dialled", port: socket.localPort ?? 0 }));
   });
 }
 
@@ -127,6 +129,6 @@ function statusOf(mesh: Mesh, degraded: number): FromApp {
   return { type: "status", members: linked, sessions: held, degraded, isReady: ready };
 }
 
-function tell(message: FromApp): void {
+function emit(message: FromApp): void {
   if (process.connected) process.send?.(message);
 }

@@ -28,7 +28,7 @@ const READY_POLL_MS = 10;
 /** Longer than any client keeps an idle connection, so that none is closed under a request. */
 const KEEP_ALIVE_MS = 120_000;
 
-/** One request on one server. */
+/** One attempt to send a request to a server. */
 interface Attempt {
   readonly upstream: Upstream;
   /** Whether bytes may have reached the server. */
@@ -115,7 +115,7 @@ export class Balancer {
     }
   }
 
-  /** Undefined when it was answered, else what broke. */
+  /** Resolves to the error, or to undefined if the server answered. */
   async #attempt(
     req: IncomingMessage,
     res: ServerResponse,
@@ -151,7 +151,7 @@ export class Balancer {
   }
 }
 
-/** Kept whole, so that it can be sent a second time; undefined when it is too large for that. */
+/** Buffers the body for a retry. Undefined if it is too large. */
 async function bodyOf(req: IncomingMessage): Promise<Buffer | undefined> {
   const chunks: Buffer[] = [];
   let bytes = 0;

@@ -4,13 +4,13 @@
  */
 import { decodeFrame, encodeMessage, Replica } from "@session-mesh/core";
 
-/** Blinds the audits of this process, for good. */
+/** Patches the audits of this process. It cannot be undone. */
 export function blindAudits(): void {
   const receive: Replica["receive"] = Replica.prototype.receive;
   Replica.prototype.receive = function blind(link, frame): void {
     const message = decodeFrame(frame);
     const isAnswer = message.type === "partitions";
-    // No sums: all of them are equal.
+    // An answer without sums means that all are equal.
     receive.call(this, link, isAnswer ? encodeMessage({ ...message, sums: [] }) : frame);
   };
 }

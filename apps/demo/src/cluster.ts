@@ -28,9 +28,9 @@ export interface Slot {
   readonly adminPort: number;
   process: AppProcess | undefined;
   upstream: Upstream | undefined;
-  /** Behind the balancer of its side, since there was a partition. */
+  /** Its entry in the balancer of its side, once there has been a partition. */
   sideUpstream: Upstream | undefined;
-  /** Through which its peers reach its mesh. */
+  /** The proxy through which peers reach its mesh port. */
   gate: MeshGate | undefined;
   /** The current action, for the status table. */
   doing: string;
@@ -38,7 +38,7 @@ export interface Slot {
 
 const PORT = 8081;
 const ADMIN_PORT = 9464;
-/** So long that only what hangs exceeds it, on however busy a machine. */
+/** Long enough for a busy machine. */
 const READY_DEADLINE_MS = 90_000;
 const READY_POLL_MS = 20;
 
@@ -50,7 +50,7 @@ export class Cluster {
   readonly #diallers = new Diallers();
   /** The current network cuts. */
   readonly cuts: Cuts;
-  /** Hears that a process stands still, or goes on. */
+  /** Called when a process is paused or resumed. */
   onPause: (node: string, isPaused: boolean) => void = () => {};
   #degradedByGone = 0;
 
@@ -60,7 +60,7 @@ export class Cluster {
     this.cuts = new Cuts(this.#slots);
   }
 
-  /** The places, in the order in which they came to be. */
+  /** The slots, oldest first. */
   get slots(): readonly Slot[] {
     return this.#slots;
   }
@@ -70,7 +70,7 @@ export class Cluster {
     return this.slots.flatMap(({ process }) => (process ? [process] : []));
   }
 
-  /** Responses so far that went out with fewer acknowledgements than asked for. */
+  /** The number of degraded responses so far. */
   get degraded(): number {
     const counts = this.processes.map(({ status }) => status?.degraded ?? 0);
     return counts.reduce((sum, count) => sum + count, this.#degradedByGone);
@@ -81,14 +81,14 @@ export class Cluster {
     for (const slot of this.slots) await this.launch(slot);
   }
 
-  /** Makes room for one more app server. */
+  /** Adds an empty slot. */
   addSlot(): Slot {
     const slot = emptySlot(this.#slots.length);
     this.#slots.push(slot);
     return slot;
   }
 
-  /** Starts a process in an empty slot; resolves when all are linked to all, and it has traffic. */
+  /** Starts a process in an empty slot. Resolves when it is linked to all others and gets traffic. */
   async launch(slot: Slot): Promise<void> {
     const { sabotage, balancer, admin, log } = this.#options;
     const { name: node, port, adminPort } = slot;
@@ -115,7 +115,7 @@ export class Cluster {
     });
     gate.openTo(process.meshPort);
     slot.process = process;
-    // It is ready when it is linked to all; the others know that too before its first request comes.
+    // Wait for the links on both ends before the first request is sent.
     await this.untilLinked();
     const upstream = balancer.add(node, process.origin);
     slot.upstream = upstream;
@@ -138,7 +138,7 @@ export class Cluster {
     });
   }
 
-  /** Asks a process to go, as a deploy does; resolves when it has. */
+  /** Sends SIGTERM, and resolves when the process has exited. */
   terminate(slot: Slot): Promise<Exit> {
     slot.doing = "draining";
     return this.#end(slot, "SIGTERM");
@@ -151,7 +151,7 @@ export class Cluster {
     return this.#end(slot, "SIGKILL");
   }
 
-  /** Has a process stand still, as a machine does that is frozen or swaps; or go on. */
+  /** Pauses or resumes a process, like a machine that freezes or swaps. */
   pause(slot: Slot, isPaused: boolean): void {
     const { process } = slot;
     if (!process || process.isPaused === isPaused) return;

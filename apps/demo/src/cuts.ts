@@ -1,15 +1,13 @@
-/**
- * Which app servers cannot reach one another at the moment, held by the gates before their meshes.
- */
+/** Tracks which app servers are cut off from each other, and configures their gates. */
 import type { MeshGate } from "./mesh-gate.js";
 
-/** A server and its gate, as far as a cut concerns them. */
+/** The parts of a slot that a cut needs. */
 interface Gated {
   readonly name: string;
   readonly gate: MeshGate | undefined;
 }
 
-/** Hears of a cut, or that it is over. */
+/** Called when a link is cut or restored. */
 type Listener = (a: string, b: string, isCut: boolean) => void;
 
 export class Cuts {
@@ -34,7 +32,7 @@ export class Cuts {
     );
   }
 
-  /** Ends the links between two, and refuses new ones; or lets them link again. */
+  /** Closes and blocks the links between two nodes, or allows them again. */
   set(a: string, b: string, isCut: boolean): void {
     if (a === b || this.isCut(a, b) === isCut) return;
     for (const [name, other] of [
@@ -50,7 +48,7 @@ export class Cuts {
     for (const listener of this.#listeners) listener(a, b, isCut);
   }
 
-  /** Cuts each group off from all others, and mends what is within. */
+  /** Cuts the links between groups, and restores those within each group. */
   part(groups: readonly (readonly string[])[]): void {
     const sideOf = new Map(groups.flatMap((group) => group.map((name) => [name, group] as const)));
     for (const { name: a } of this.#slots) {
@@ -69,7 +67,7 @@ export class Cuts {
     this.#slots.find((slot) => slot.name === name)?.gate?.cut(this.#cutOff.get(name) ?? new Set());
   }
 
-  /** Returns what ends the listening. */
+  /** Returns a function that removes the listener. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

@@ -22,7 +22,7 @@ export type FromApp =
       /** Members that this process is linked to, itself included. */
       readonly members: number;
       readonly sessions: number;
-      /** Responses so far that went out with fewer acknowledgements than asked for. */
+      /** The number of degraded responses so far. */
       readonly degraded: number;
       readonly isReady: boolean;
     };

@@ -16,17 +16,17 @@ interface KnownDiallers {
   of(port: number): Promise<string | undefined>;
 }
 
-/** The same, told by the nodes themselves. */
+/** Learns the ports from the nodes' own reports. */
 export class Diallers implements KnownDiallers {
   readonly #nodeByPort = new Map<number, string>();
 
   note(port: number, node: string): void {
     this.#nodeByPort.set(port, node);
-    // The same port may be another's later.
+    // Another node may reuse the port later.
     setTimeout(() => this.#nodeByPort.delete(port), DIALLER_DEADLINE_MS).unref();
   }
 
-  /** Forgotten with the answer. */
+  /** The entry is removed when it is used. */
   async of(port: number): Promise<string | undefined> {
     const startedAtMs = performance.now();
     while (performance.now() - startedAtMs < DIALLER_DEADLINE_MS) {
@@ -69,12 +69,12 @@ export class MeshGate {
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** Says where the node behind it listens. */
+  /** Sets the port of the node behind the gate. */
   openTo(port: number): void {
     this.#targetPort = port;
   }
 
-  /** From now on the named nodes are not let through; none of them with an empty set. */
+  /** Blocks exactly these nodes. */
   cut(nodes: ReadonlySet<string>): void {
     this.#cutOff = nodes;
     for (const { dialler, near } of this.#crossings) if (nodes.has(dialler)) near.destroy();

@@ -6,13 +6,13 @@ import { isSabotage, SABOTAGES, type Sabotage } from "./sabotage.js";
 export interface DemoOptions {
   readonly nodes: number;
   readonly users: number;
-  /** How long the users keep at it; the storyline may take longer, then so do they. */
+  /** The minimum duration of the traffic. It goes on until the storyline ends. */
   readonly seconds: number;
-  /** Where the report goes as JSON, if anywhere. */
+  /** The file for the JSON report. */
   readonly reportFile: string | undefined;
-  /** Lines only: no table that is drawn again and again. */
+  /** Print plain lines, without the live table. */
   readonly isHeadless: boolean;
-  /** Stay up after the report, to be clicked about by hand. */
+  /** Keep running after the report, for manual use. */
   readonly isKept: boolean;
   /** The viewer controls the cluster. There is no storyline and no verdict. */
   readonly isPlayed: boolean;
@@ -21,7 +21,7 @@ export interface DemoOptions {
   readonly sabotage: Sabotage | undefined;
 }
 
-/** What is printed for `--help` and beneath a wrong option. */
+/** The usage text, for `--help` and invalid options. */
 export const USAGE: string = `npm run demo -- [options]
   --nodes N        app servers, at least 2            (3)
   --users N        concurrent users                   (100)
@@ -34,7 +34,7 @@ export const USAGE: string = `npm run demo -- [options]
   --sabotage NAME  break a promise on purpose: ${SABOTAGES.join(", ")}
 `;
 
-/** A wrong command line; the text says what is right. */
+/** An invalid command line. The message names the valid input. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }

@@ -1,9 +1,7 @@
 /**
- * A partition: the app servers in two halves that cannot reach one another, a balancer before each,
- * and the heal.
+ * Splits the app servers into two halves, each behind its own balancer, and heals the cut.
  *
- * Users are sent to their side before the cut and back after the heal, as by the network that they
- * are in; their cookies go with them.
+ * Users move to their side's balancer before the cut and back after the heal, with their cookies.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Balancer } from "./balancer.js";
@@ -12,10 +10,10 @@ import type { Route } from "./users/storefront.js";
 
 const BALANCER_PORT = 8180;
 const POLL_MS = 20;
-/** How long what was sent before users went to their side may take. */
+/** How long to wait for requests that were sent before the users moved. */
 const IN_FLIGHT_DEADLINE_MS = 10_000;
 
-/** The partition, before, while and after there is one. */
+/** Controls the partition and the users' routes. */
 export class Partition {
   readonly #cluster: Cluster;
   readonly #common: Balancer;
@@ -66,7 +64,7 @@ export class Partition {
     return names;
   }
 
-  /** Lets the halves reach one another; resolves when all are linked to all, and users are back. */
+  /** Heals the cut. Resolves when all nodes are linked and users are back on the common balancer. */
   async heal(): Promise<void> {
     this.#cluster.cuts.heal();
     await this.#cluster.untilLinked();

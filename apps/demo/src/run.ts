@@ -1,7 +1,4 @@
-/**
- * One run: app servers, balancer, users and storyline put together, from the first process to the
- * verdicts.
- */
+/** Runs the demo once: starts app servers, balancer and users, plays the storyline, and judges. */
 import { writeFile } from "node:fs/promises";
 import { Auditor } from "./auditor.js";
 import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
@@ -46,11 +43,11 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   const balancer = new Balancer();
   const { nodes, sabotage } = options;
   const size = { ...options, hasJoins: true };
-  const controlRoom = new ControlServer();
-  const admin = await controlRoom.listen(options.isRevealing);
+  const controlServer = new ControlServer();
+  const admin = await controlServer.listen(options.isRevealing);
   const log = (line: string): void => terminal.say(`  | ${line}`);
   const cluster = new Cluster({ nodes, sabotage, balancer, admin, log });
-  controlRoom.show(cluster);
+  controlServer.show(cluster);
   const terminal = new Terminal({
     isHeadless: options.isHeadless,
     table: () => liveTable(cluster, report()),
@@ -62,7 +59,7 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   terminal.start();
   say(`${nodes} app servers start, each an Express process with session-mesh`);
   await cluster.start();
-  say(`watch them: ${controlRoom.url}`);
+  say(`watch them: ${controlServer.url}`);
   say(`all are connected; the load balancer at ${balancer.url} sends each request to the next one`);
 
   const partition = new Partition(cluster, balancer);
@@ -77,7 +74,7 @@ export async function run(options: DemoOptions): Promise<Outcome> {
     isAudited: options.isPlayed,
     story: () => {
       if (options.isPlayed) return playedByVisitor(new Auditor(cluster, ledgers, retired), say);
-      controlRoom.refusal = JUDGED;
+      controlServer.refusal = JUDGED;
       return playStoryline({ cluster, partition, tally, say, isEnoughApart: isEnough });
     },
   });
@@ -92,9 +89,9 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   if (options.reportFile !== undefined) {
     await writeFile(options.reportFile, `${JSON.stringify(final, null, 2)}\n`);
   }
-  if (options.isKept) controlRoom.refusal = undefined;
-  if (options.isKept) printUrls(terminal, { balancer, cluster, controlRoom });
-  else for (const open of [balancer, controlRoom]) open.close();
+  if (options.isKept) controlServer.refusal = undefined;
+  if (options.isKept) printUrls(terminal, { balancer, cluster, controlServer });
+  else for (const open of [balancer, controlServer]) open.close();
   partition.close();
   return { verdicts: judged };
 }
@@ -117,7 +114,7 @@ function print(
   for (const example of tally.examples) terminal.print(`  ! ${example}`);
 }
 
-/** Never over: Ctrl-C ends it. */
+/** Runs until Ctrl-C. */
 function playedByVisitor(auditor: Auditor, say: (line: string) => void): Promise<never> {
   say("you are in control: cut, kill, pause and deploy in the visualizer; press Ctrl-C to end");
   say("losses are counted by an audit, which runs whenever the cluster is whole again");
@@ -129,13 +126,13 @@ function printUrls(
   {
     balancer,
     cluster,
-    controlRoom,
-  }: { balancer: Balancer; cluster: Cluster; controlRoom: ControlServer },
+    controlServer,
+  }: { balancer: Balancer; cluster: Cluster; controlServer: ControlServer },
 ): void {
   terminal.print("");
   terminal.print(`The shop stays open at ${balancer.url} (through the balancer); directly:`);
   for (const { node, origin } of cluster.processes) terminal.print(`  ${node}  ${origin}`);
   terminal.print("Watch them, cut, kill, pause and deploy:");
-  terminal.print(`  ${controlRoom.url}`);
+  terminal.print(`  ${controlServer.url}`);
   terminal.print("Ctrl-C ends it.");
 }

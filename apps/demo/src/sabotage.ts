@@ -1,8 +1,7 @@
 /**
- * Promises broken on purpose, to show that a run notices: test-only patches of the replica,
- * in the demo's processes alone.
+ * Breaks promises on purpose, to show that the demo notices.
  *
- * Nothing of it is in the library, and without `--sabotage` nothing of it is called.
+ * These patches of the replica apply only in the demo's processes, and only with `--sabotage`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Replica } from "@session-mesh/core";
@@ -21,7 +20,7 @@ export const SABOTAGES = ["no-tombstone", "early-ack", "no-audit", "no-token"] a
 /** One of {@link SABOTAGES}. */
 export type Sabotage = (typeof SABOTAGES)[number];
 
-/** So long that a process that ends has some left to make, also where a request takes a second. */
+/** Long enough that an exiting process still has delayed writes, even on a slow machine. */
 const WRITE_DELAY_MS = 5_000;
 
 /** Whether `name` names a sabotage. */
@@ -29,14 +28,14 @@ export function isSabotage(name: string): name is Sabotage {
   return (SABOTAGES as readonly string[]).includes(name);
 }
 
-/** The limits with which a mesh is to be started, to break a promise. */
+/** The limits that a sabotage needs. */
 export function sabotagedLimits(
   sabotage: Sabotage | undefined,
 ): NonNullable<MeshOptions["limits"]> {
   return sabotage === "no-audit" ? { changeLogEntriesMax: 1, changeLogBytesMax: 1 } : {};
 }
 
-/** Breaks a promise in this process, for good. */
+/** Patches this process. It cannot be undone. */
 export function applySabotage(mesh: Mesh, sabotage: Sabotage): void {
   BREAK[sabotage](mesh);
 }
@@ -59,7 +58,7 @@ function acknowledgeEarly(mesh: Mesh): void {
   const { commit } = Replica.prototype;
   const delayed = new WeakSet<object>();
   Replica.prototype.commit = function (session, change) {
-    // A login is made at once, or its user could not even follow the redirect.
+    // A login is not delayed, or its user could not follow the redirect.
     if (change.birth || delayed.has(change)) return commit.call(this, session, change);
     delayed.add(change);
     sleep(WRITE_DELAY_MS)

@@ -24,7 +24,7 @@ declare module "session-mesh/express" {
 /** The name of the cookie that carries the session's id. */
 export const SESSION_COOKIE = "shop.sid";
 
-/** How long a slow request may be asked to take. */
+/** The maximum delay of a slow request. */
 const SLOW_MS_MAX = 5_000;
 
 /** The shop's routes. */
@@ -53,7 +53,7 @@ export function createShop(mesh: Mesh, cookieSecret: string): Express {
     done(req, res);
   });
   app.post("/cart", async (req, res) => {
-    // The session was read before; whatever happens to it meanwhile is merged with what is put here.
+    // The session was read before the delay. This write merges with any change since then.
     await sleep(Math.min(Number(field(req, "slowMs")) || 0, SLOW_MS_MAX));
     if (!req.session.user) return refuse(res);
     (req.session.cart ??= []).push(field(req, "item"));

@@ -1,6 +1,6 @@
 /**
- * What happens to the app servers while their users go on: a rolling deploy of all, a `kill -9` of
- * one, another one that joins meanwhile, the return of the killed one, a partition and its heal.
+ * The faults of a run, in order: a rolling deploy, a `kill -9`, a join, the return of the killed
+ * server, and a partition that heals.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster, Slot } from "./cluster.js";
@@ -12,16 +12,16 @@ interface StorylineOptions {
   readonly cluster: Cluster;
   readonly partition: Partition;
   readonly tally: Tally;
-  /** Whether enough was done on both sides of the partition. */
+  /** Whether both sides of the partition had enough traffic. */
   readonly isEnoughApart: () => boolean;
-  /** Tells people what happens. */
+  /** Prints a progress line. */
   readonly say: (line: string) => void;
 }
 
 const WARM_UP_MS = 2_000;
-/** Between two steps, so that traffic settles on what is there. */
+/** The pause between two steps, in which traffic settles. */
 const PAUSE_MS = 500;
-/** How long the sides are apart: at least, and at most if too little is done on both. */
+/** The partition's duration. It is extended up to the maximum while there is too little traffic. */
 const APART_MS = { min: 3_000, max: 60_000 };
 const POLL_MS = 50;
 

@@ -1,6 +1,4 @@
-/**
- * How a run stands, as text: the live table.
- */
+/** Formats the live table of a run. */
 import type { Cluster, Slot } from "./cluster.js";
 import type { Report } from "./outcome/report.js";
 

@@ -1,19 +1,18 @@
 /**
- * One app server as the balancer sees it: whether it may have requests, and which it has.
+ * Tracks the readiness and the running requests of one app server for the balancer.
  *
- * Readiness is asked of `/readyz` again and again; a 503, a refusal or a broken connection stops
- * traffic at once, and only a 200 brings it back.
+ * `/readyz` is polled. A 503 or a failed connection stops traffic at once, and a 200 resumes it.
  */
 import { Agent } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { send } from "./users/http-client.js";
 
 const POLL_INTERVAL_MS = 200;
-/** A busy machine is no reason to take a server out. */
+/** Long, so that a busy machine does not take a server out. */
 const POLL_TIMEOUT_MS = 2_000;
 /**
- * How long a 200 is worth something. Shorter than the servers go on after their first 503, so that
- * however late this hears of it, nothing is sent to a server that is closing.
+ * How long a 200 counts. It is shorter than the readiness delay, so no request goes to a server
+ * that is closing.
  */
 const READY_MS_MAX = 1_200;
 
@@ -21,12 +20,12 @@ const READY_MS_MAX = 1_200;
 export class Upstream {
   readonly name: string;
   readonly origin: string;
-  /** Its own pool of connections, so that those of a dead server die with it. */
+  /** Each server has its own connection pool, which is dropped with it. */
   readonly agent: Agent = new Agent({ keepAlive: true, maxSockets: 512 });
   /** Requests sent there and not yet answered. */
   inFlightCount = 0;
   servedCount = 0;
-  /** Set as the storyline kills the process: what breaks there from then on was in flight when it died. */
+  /** Set when the storyline kills the process. Later failures count as interrupted requests. */
   isKilled = false;
   #isReady = false;
   #isRetiring = false;
@@ -44,7 +43,7 @@ export class Upstream {
     return this.#isReady && isFresh && !this.#isRemoved;
   }
 
-  /** A request found it refusing or broken. */
+  /** Takes the server out after a failed request. */
   doubt(): void {
     this.#isReady = false;
   }

@@ -1,6 +1,4 @@
-/**
- * The page's frame: which session is open on which nodes, and where each view stands.
- */
+/** The page's layout, and the selected session and nodes. */
 import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { failureSite } from "./model/failure-site.js";
 import type { SessionPicture } from "./model/picture.js";
@@ -42,7 +40,7 @@ export function App({ player, launcher }: Properties): preact.JSX.Element {
   const lastSeen = useRef<SessionPicture | undefined>(undefined);
 
   const { picture, story } = player;
-  // One that ends is still shown for a while, so that its end is seen.
+  // A session that ends stays selected for a while, so that the visitor sees its end.
   const isKept = player.live ? followed.current !== "" : picture.sessions.has(followed.current);
   if (!isKept) followed.current = firstHeld(picture) ?? "";
   const told = story?.session && player.hashOf(story.session);

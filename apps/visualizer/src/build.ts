@@ -1,6 +1,6 @@
-/** Which build this page is: the same run in another one may go another way. */
+/** Identifies this build. The same seed may give another run in another build. */
 
-/** The commit, and the defect that was built in, by vite.config.ts; empty where neither is known. */
+/** The commit and any planted defect, set by vite.config.ts. Empty if unknown. */
 declare const __BUILD__: string | undefined;
 
 export const BUILD: string = typeof __BUILD__ === "string" ? __BUILD__ : "";

@@ -21,7 +21,7 @@ export class Launcher {
   readonly #show: (player: Player) => void;
   #player: Player | undefined;
 
-  /** `show` puts a player on the page, in place of the one before. */
+  /** `show` replaces the page's player. */
   constructor(show: (player: Player) => void) {
     this.#show = show;
   }
@@ -39,7 +39,7 @@ export class Launcher {
     this.simulate({ ...plan, actions: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs));
   }
 
-  tell(story: Story): void {
+  openStory(story: Story): void {
     this.simulate(planOf(story), 0, { story });
   }
 
@@ -59,12 +59,12 @@ export class Launcher {
     });
   }
 
-  /** Follows a cluster that runs somewhere. */
+  /** Follows a live cluster. */
   watch(address: LiveAddress): void {
     this.open({ source: live(address, (draw) => requestAnimationFrame(draw)) });
   }
 
-  /** Makes this tab a node among others. */
+  /** Joins a room, with this tab as a node. */
   async enter(room: Room): Promise<void> {
     // Load the WebRTC code only when the visitor enters a room.
     const { enterRoom } = await import("./sources/room.js");
@@ -76,12 +76,12 @@ export class Launcher {
     this.#play(await readRecording(file));
   }
 
-  /** Runs a seed of the suite again, which takes a moment, and shows what happened. */
+  /** Replays a seed of the simulator's suite, and shows the run. */
   async rerun(run: SuiteRun): Promise<void> {
     this.#play(await suiteRecording(run), { atMs: run.atMs, madeWith: run.build });
   }
 
-  /** `madeWith` where it was run again: a file is shown as it was, whatever build this is. */
+  /** `madeWith` is only for replays. A recording does not depend on the build. */
   #play(
     recording: Recording,
     rerun: { atMs?: Millis | undefined; madeWith?: string | undefined } = {},
@@ -91,7 +91,7 @@ export class Launcher {
     this.open({
       source: replay(recording, rerun.atMs),
       madeWith: rerun.madeWith,
-      // The seed leads there again. A broken promise ends a run, so one goes on from before it.
+      // A violation ends a run, so the visitor takes over just before it.
       fork:
         run &&
         ((fromMs) => {
@@ -103,7 +103,7 @@ export class Launcher {
     });
   }
 
-  /** The page has another theme. */
+  /** Redraws after a change of the theme. */
   repaint(): void {
     this.#player?.setTheme(themeOfPage());
   }

@@ -1,4 +1,4 @@
-/** The page's beginning: opens what the address asks for. */
+/** The page's entry point: opens the source that the URL names. */
 import { render } from "preact";
 import { App } from "./app.js";
 import { addressOfRoom, roomIn } from "./room/room-address.js";
@@ -21,7 +21,7 @@ let count = 0;
 
 const launcher = new Launcher((player) => {
   count += 1;
-  // The key: what was chosen on the player before is not on this one.
+  // The key resets the selections of the previous player.
   render(<App key={count} player={player} launcher={launcher} />, root);
 });
 
@@ -46,5 +46,5 @@ else if (suiteRun) {
     root,
   );
   void launcher.rerun(suiteRun);
-} else if (story) launcher.tell(story);
+} else if (story) launcher.openStory(story);
 else launcher.visit(plan, atMs);

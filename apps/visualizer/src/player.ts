@@ -8,20 +8,20 @@ import type { Batch, Action, Source } from "./sources/source.js";
 import type { Story } from "./stories/story.js";
 import type { Theme } from "./views/colours.js";
 
-/** Text changes this often at most: faster cannot be read, and would cost the frame's time. */
+/** The shortest interval between text updates. Faster ones are unreadable and slow the page. */
 const TELL_MS = 120;
-/** A page that was away for longer goes on where it was. */
+/** After a longer gap between frames, playback resumes where it stopped. */
 const FRAME_MS_MAX = 100;
 
 const EVERYTHING = { factsMax: Infinity, factsMin: Infinity };
 
-/** What a player plays. */
+/** The source and settings of a player. */
 export interface Play {
   readonly source: Source;
   /** The source's scripted actions, if known. */
   readonly actions?: readonly DatedAction[];
   readonly story?: Story;
-  /** Begins a new run at a moment of this one, with other actions; where the source can. */
+  /** Starts a new run from a moment of this one, with other actions, if the source supports it. */
   readonly fork?: ((atMs: Millis, actions: readonly Action[]) => void) | undefined;
   /** The build that made the run, if known. */
   readonly madeWith?: string | undefined;
@@ -37,7 +37,7 @@ export class Player {
   live: Batch["live"];
   /** Which theme the page has; canvases paint by it. */
   theme: Theme = "light";
-  /** How fast time passes when it does. */
+  /** The playback speed while it is not paused. */
   pace = 1;
   isPlaying = true;
   readonly #fork: Play["fork"];
@@ -54,7 +54,7 @@ export class Player {
 
   constructor({ source, actions = [], story, fork, madeWith }: Play) {
     this.source = source;
-    // A recording is held anyway, and one goes to any moment of it.
+    // A recording is in memory anyway, so all of it is kept.
     this.#history = new History(source.kind === "replay" ? EVERYTHING : {});
     this.story = story;
     this.madeWith = madeWith;
@@ -63,9 +63,9 @@ export class Player {
     this.picture = this.#history.picture();
   }
 
-  /** Begins to hear the source. */
+  /** Starts the source. */
   start(): void {
-    this.source.start((batch) => this.#hear(batch));
+    this.source.start((batch) => this.#receive(batch));
   }
 
   stop(): void {
@@ -78,7 +78,7 @@ export class Player {
     return this.#history.span;
   }
 
-  /** Whether it happens by itself, in real time. */
+  /** Whether the source runs in real time. */
   get isLive(): boolean {
     return this.source.kind === "live" || this.source.kind === "room";
   }
@@ -93,12 +93,12 @@ export class Player {
     return this.source.address(this.picture.nowMs);
   }
 
-  /** Whether this run is over, and can be gone on with by hand from any of its moments. */
+  /** Whether the run has ended, and the visitor can take over at any moment of it. */
   get canBeTakenOver(): boolean {
     return this.source.kind === "replay" && this.#fork !== undefined;
   }
 
-  /** Goes on by hand from the shown moment. */
+  /** Lets the visitor take over at the shown moment. */
   takeOver(): void {
     this.#fork?.(this.picture.nowMs, []);
   }
@@ -108,12 +108,12 @@ export class Player {
     return this.#names.get(hash) ?? hash.slice(0, 8);
   }
 
-  /** The hash of what people call so; undefined where nothing has that name yet. */
+  /** The hash for a readable name, or undefined if the name is unknown. */
   hashOf(name: string): string | undefined {
     return [...this.#names].find(([, each]) => each === name)?.[0];
   }
 
-  /** The last action of a kind before the shown moment: how a slider stands. */
+  /** The last action of a kind before the shown moment. Sliders show its value. */
   lastAction<Name extends Action["do"]>(name: Name): Extract<Action, { do: Name }> | undefined {
     const done = ({ atMs, action }: DatedAction): boolean =>
       action.do === name && atMs <= this.picture.nowMs;
@@ -140,7 +140,7 @@ export class Player {
     return this.#history.trail(count, isWanted);
   }
 
-  /** Does something to the cluster. In the past, that begins another present there. */
+  /** Applies an action. At a past moment, it starts a new run from there. */
   act(...actions: readonly Action[]): void {
     const { nowMs } = this.picture;
     if (this.isPast && this.#fork) return this.#fork(nowMs, actions);
@@ -159,7 +159,7 @@ export class Player {
     this.#passTime();
   }
 
-  /** Time stands still; what is live goes on behind the page. */
+  /** Pauses the picture. A live source keeps running. */
   pause(): void {
     this.isPlaying = false;
     if (this.isLive) this.#history.hold();
@@ -171,20 +171,20 @@ export class Player {
     this.#passTime();
   }
 
-  /** To the next thing that happened, or to the one before. */
+  /** Steps to the next or the previous event. */
   step(direction: 1 | -1): void {
     this.pause();
     this.#history.step(direction);
     this.#passTime();
   }
 
-  /** Shows a moment; one that is not yet there is the newest. */
+  /** Shows a moment. A future moment shows the newest. */
   seek(atMs: Millis): void {
     this.#history.seek(atMs);
     this.#passTime();
   }
 
-  /** Goes to the next moment of a kind and stands there; from the last one, to the first. */
+  /** Jumps to the next landmark of a kind and pauses. It wraps around after the last. */
   jump(to: Landmark): void {
     this.pause();
     if (!this.#history.jump(to)) {
@@ -195,32 +195,32 @@ export class Player {
     this.#passTime();
   }
 
-  /** Draws in every frame in which something changed. Returns how to stop that. */
+  /** Calls `draw` in each frame with changes. Returns a function that unsubscribes. */
   onFrame(draw: () => void): () => void {
     this.#drawings.add(draw);
     return () => void this.#drawings.delete(draw);
   }
 
-  /** Hears when text should change. Returns how to stop that. */
+  /** Calls the listener when text should update. Returns a function that unsubscribes. */
   onTell(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Asks for a frame, where none is on its way. */
+  /** Requests a frame, unless one is pending. */
   redraw(): void {
     this.#frame ||= requestAnimationFrame((nowMs) => this.#draw(nowMs));
   }
 
-  /** Asks for a frame in which all text changes too. */
+  /** Requests a frame that also updates all text. */
   tellSoon(): void {
     this.#toldAtMs = 0;
     this.redraw();
   }
 
-  #hear(batch: Batch): void {
+  #receive(batch: Batch): void {
     for (const [hash, name] of Object.entries(batch.names ?? {})) this.#names.set(hash, name);
-    this.#history.hear(batch);
+    this.#history.receive(batch);
     this.live = batch.live;
     if (batch.showFromMs !== undefined) this.#history.seek(batch.showFromMs);
     this.redraw();
@@ -238,11 +238,11 @@ export class Player {
     this.picture = this.#history.picture();
     if (this.live) this.picture = { ...this.picture, marks: this.live.marks };
     for (const draw of this.#drawings) draw();
-    this.#tell(frameAtMs);
+    this.#emit(frameAtMs);
   }
 
-  /** One listener a frame, since all of them would take too much of one; but all at once for a visitor. */
-  #tell(frameAtMs: number): void {
+  /** Notify one listener per frame to keep frames short, but all at once after a visitor's action. */
+  #emit(frameAtMs: number): void {
     const isForVisitor = this.#toldAtMs === 0;
     if (isForVisitor || (this.#untold.length === 0 && frameAtMs - this.#toldAtMs >= TELL_MS)) {
       this.#toldAtMs = frameAtMs;

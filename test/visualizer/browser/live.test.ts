@@ -27,7 +27,7 @@ async function startDemo() {
       headers: { authorization: `Bearer ${key}` },
       body: JSON.stringify(action),
     };
-    expect((await fetch(new URL("/deeds", address), request)).status).toBe(204);
+    expect((await fetch(new URL("/actions", address), request)).status).toBe(204);
   };
   return { address, page, faults, act, printed: () => demo.stdout };
 }

@@ -3,19 +3,19 @@
  */
 import type { Cluster, Slot } from "../cluster.js";
 
-/** The same as the page says it. */
+/** The body of the page's request. */
 export type Action =
   | { readonly do: "cut" | "mend"; readonly a: string; readonly b: string }
   | { readonly do: "heal" | "add" }
   | { readonly do: "part"; readonly groups: readonly (readonly string[])[] }
   | { readonly do: "kill" | "start" | "pause" | "resume" | "deploy"; readonly node: string };
 
-/** An action that cannot be done now, or is none; the text is for the visitor. */
+/** An action that is unknown or not possible now. The page shows the message. */
 export class ActionRefused extends Error {
   override readonly name = "ActionRefused";
 }
 
-/** More app servers than that are no use on one machine. */
+/** More app servers would overload one machine. */
 const SLOTS_MAX = 9;
 
 /** Begins an action; resolves when it is done. Throws {@link ActionRefused}. */

@@ -3,7 +3,7 @@
  *
  *   /visualizer/   the page
  *   /happenings    what the supervisor does, as it does it (SSE): cuts and pauses, which no node can tell
- *   /deeds         POST: does one, see actions.ts
+ *   /actions       POST: applies one. Version 0.5 called it /deeds, which still works
  *
  * The last two need a key, drawn anew by each run; it travels in the fragment of the page's address,
  * which browsers do not send.
@@ -29,7 +29,7 @@ export class ControlServer {
   readonly #watchers = new Set<ServerResponse>();
   #cluster: Cluster | undefined;
   #origin = "";
-  /** Why no actions are done at the moment. */
+  /** The reason why actions are refused now, if they are. */
   refusal: string | undefined;
 
   constructor() {
@@ -39,25 +39,25 @@ export class ControlServer {
     this.#server.unref();
   }
 
-  /** Listens; resolves to how the app servers are to open their admins to the page. */
+  /** Starts listening. Resolves to the admin settings that give the page access to the app servers. */
   async listen(isRevealing: boolean): Promise<AdminSettings> {
     this.#origin = `http://127.0.0.1:${await listenFrom(this.#server, PORT)}`;
     return { token: this.#token, origin: this.#origin, isRevealing };
   }
 
-  /** Shows a cluster from now on. */
+  /** Sets the cluster that the page shows. */
   show(cluster: Cluster): void {
     this.#cluster = cluster;
     cluster.cuts.listen((from, to, isCut) => {
       const type = isCut ? "path-cut" : "path-mended";
-      this.#tell({ type, from, to });
-      this.#tell({ type, from: to, to: from });
+      this.#emit({ type, from, to });
+      this.#emit({ type, from: to, to: from });
     });
     cluster.onPause = (node, isPaused) =>
-      this.#tell({ type: isPaused ? "node-paused" : "node-resumed", node });
+      this.#emit({ type: isPaused ? "node-paused" : "node-resumed", node });
   }
 
-  /** The page's address, with all that it needs to know. */
+  /** The page's URL, with the admin addresses and keys. */
   get url(): string {
     const admins = this.#cluster?.processes.map(({ adminUrl }) => adminUrl) ?? [];
     const said = `live=${admins.join()}&token=${this.#token}&demo=${this.#origin}&key=${this.#key}`;
@@ -71,7 +71,7 @@ export class ControlServer {
 
   #handle(request: IncomingMessage, response: ServerResponse): void {
     const { method, url = "", headers } = request;
-    // A page whose name was made to point here carries its own name.
+    // Checking the host name prevents DNS rebinding.
     if (headers.host !== new URL(this.#origin).host) return answer(response, 403, "another host");
     const path = url.split("?", 1)[0] ?? "";
     if (path.startsWith(PAGE)) {
@@ -81,7 +81,8 @@ export class ControlServer {
     if (!this.#isKey(headers.authorization))
       return answer(response, 401, "the key belongs to another run");
     if (path === "/happenings" && method === "GET") return this.#open(response);
-    if (path === "/deeds" && method === "POST") return void this.#do(request, response);
+    const isAction = path === "/actions" || path === "/deeds";
+    if (isAction && method === "POST") return void this.#do(request, response);
     answer(response, 404, "unknown path");
   }
 
@@ -92,20 +93,20 @@ export class ControlServer {
 
   #open(response: ServerResponse): void {
     response.writeHead(200, { "content-type": "text/event-stream", "cache-control": "no-store" });
-    // At once, or a reader would wait for the first thing that happens.
+    // Send the headers now, so that the client does not wait for the first event.
     response.write(":\n\n");
     this.#watchers.add(response);
     response.on("close", () => this.#watchers.delete(response));
     for (const [from, to] of this.#cluster?.cuts.all ?? []) {
-      this.#tell({ type: "path-cut", from, to }, [response]);
-      this.#tell({ type: "path-cut", from: to, to: from }, [response]);
+      this.#emit({ type: "path-cut", from, to }, [response]);
+      this.#emit({ type: "path-cut", from: to, to: from }, [response]);
     }
     for (const { node, isPaused } of this.#cluster?.processes ?? []) {
-      if (isPaused) this.#tell({ type: "node-paused", node }, [response]);
+      if (isPaused) this.#emit({ type: "node-paused", node }, [response]);
     }
   }
 
-  #tell(happening: object, watchers: Iterable<ServerResponse> = this.#watchers): void {
+  #emit(happening: object, watchers: Iterable<ServerResponse> = this.#watchers): void {
     for (const watcher of watchers) watcher.write(`data: ${JSON.stringify(happening)}\n\n`);
   }
 

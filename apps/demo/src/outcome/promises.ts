@@ -2,7 +2,7 @@
 import type { Report } from "./report.js";
 import type { Tally } from "./tally.js";
 
-/** One promise, and how it fared. */
+/** The result for one promise. */
 export interface Verdict {
   readonly promise: string;
   readonly isKept: boolean;
@@ -12,7 +12,7 @@ export interface Verdict {
 /** How large a run is. */
 export interface Size {
   readonly users: number;
-  /** How long the users keep at it; the storyline may take longer, then so do they. */
+  /** The minimum duration of the traffic. It goes on until the storyline ends. */
   readonly seconds: number;
   /** Whether a server joins. */
   readonly hasJoins: boolean;
@@ -21,10 +21,10 @@ export interface Size {
 /** The minimum load for a valid run of 30 s with 100 users. Smaller runs are scaled. */
 const LEAST = { seconds: 30, users: 100, writes: 2_000, logouts: 100, logoutsInFlight: 20 };
 
-/** What 100 users must do while the sides are apart; fewer users in proportion. */
+/** The minimum load of 100 users during a partition. It is scaled for fewer. */
 const LEAST_APART = { users: 100, writtenOnBothSides: 20, crossings: 10 };
 
-/** Whether enough was done on both sides of a partition to tell that it heals. */
+/** Whether both sides of the partition had enough traffic to test the heal. */
 export function isEnoughApart(tally: Tally, { users }: Size): boolean {
   const share = Math.min(1, users / LEAST_APART.users);
   return (
@@ -33,7 +33,7 @@ export function isEnoughApart(tally: Tally, { users }: Size): boolean {
   );
 }
 
-/** Whether enough was done to tell; on a busy machine users may need longer for it. */
+/** Whether the run had enough traffic for a verdict. A busy machine needs longer for it. */
 export function isEnoughDone(tally: Tally, size: Size): boolean {
   const least = leastOf(size);
   return (
@@ -43,7 +43,7 @@ export function isEnoughDone(tally: Tally, size: Size): boolean {
   );
 }
 
-/** Holds the counts against the promises. */
+/** Checks the counts against the promises. */
 export function verdicts(report: Report, tally: Tally, size: Size): Verdict[] {
   const { writesLost, acknowledgedWrites, resurrected, logouts, sessions, sessionsLost } = report;
   return [

@@ -1,6 +1,4 @@
-/**
- * The report of a run: what was counted, under the names that scripts read.
- */
+/** The JSON report of a run. Scripts depend on its field names. */
 import type { Ended, Ledger } from "../users/ledger.js";
 import type { Durations, Tally } from "./tally.js";
 

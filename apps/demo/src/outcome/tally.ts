@@ -1,8 +1,6 @@
-/**
- * What is counted while a run lasts, apart from the users' ledgers.
- */
+/** The counters of a run. Users keep their own ledgers. */
 
-/** Durations in milliseconds, of which the percentiles are asked at the end. */
+/** Collects durations in milliseconds, for percentiles. */
 export class Durations {
   readonly #all: number[] = [];
 
@@ -29,7 +27,7 @@ const EXAMPLES_MAX = 12;
 export class Tally {
   requests = 0;
   failedRequests = 0;
-  /** In flight on a process when that was killed, and not safe to send again. */
+  /** Requests that were in flight on a killed process, and could not be retried. */
   interrupted = 0;
   sessions = 0;
   acknowledgedWrites = 0;
@@ -50,7 +48,7 @@ export class Tally {
   joins = 0;
   /** Deployed processes that did not exit with code 0. */
   badExits = 0;
-  /** Responses that went out with fewer acknowledgements than asked for. */
+  /** The number of degraded responses. */
   degraded = 0;
   /** Values that are duplicated, were never written, or differ between processes. */
   mergeFaults = 0;
@@ -61,7 +59,7 @@ export class Tally {
   readonly convergenceMs: Durations = new Durations();
   readonly #examples: string[] = [];
 
-  /** Examples of what went wrong, the first ones. */
+  /** The first few failures, as examples. */
   get examples(): readonly string[] {
     return this.#examples;
   }

@@ -1,7 +1,4 @@
-/**
- * The terminal: lines that stay, and beneath them a table that is drawn anew while the run lasts.
- * Headless, lines only.
- */
+/** Prints log lines, with a live table below them. Headless mode prints only the lines. */
 
 /** What a terminal shows. */
 interface TerminalOptions {
@@ -27,12 +24,12 @@ export class Terminal {
     this.#options = options;
   }
 
-  /** How long a line may be; headless, as long as it likes. */
+  /** The maximum line length. Unlimited in headless mode. */
   get columnsMax(): number {
     return this.#options.isHeadless ? Number.POSITIVE_INFINITY : process.stdout.columns || 80;
   }
 
-  /** Says what happens, with the time since the start. */
+  /** Prints a line with the time since the start. */
   say(line: string): void {
     const seconds = (performance.now() - this.#startedAtMs) / 1_000;
     this.print(`${seconds.toFixed(1).padStart(5)} s  ${line}`);
@@ -45,7 +42,7 @@ export class Terminal {
     if (this.#timer && !this.#options.isHeadless) this.#draw();
   }
 
-  /** Begins to show how it goes. */
+  /** Starts to show the progress. */
   start(): void {
     const { isHeadless, summary } = this.#options;
     this.#timer = isHeadless
@@ -53,7 +50,7 @@ export class Terminal {
       : setInterval(() => this.#redraw(), DRAW_INTERVAL_MS);
   }
 
-  /** Takes the table away. */
+  /** Removes the table. */
   stop(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;

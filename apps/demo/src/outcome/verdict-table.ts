@@ -5,7 +5,7 @@ import type { Report } from "./report.js";
 const PROMISE_WIDTH = 40;
 const COUNTED_WIDTH_MIN = 30;
 
-/** How a run stands, in one line. */
+/** The progress, in one line. */
 export function summaryLine(report: Report): string {
   const { requests, acknowledgedWrites, logouts, failedRequests, interrupted } = report;
   const { sessionsLost, writesLost, resurrected, staleReads } = report;
@@ -16,7 +16,7 @@ export function summaryLine(report: Report): string {
   );
 }
 
-/** How long things took, in one line. */
+/** The latencies, in one line. */
 export function timesLine({ convergenceMs: seen, requestMs }: Report): string {
   return (
     `a write was visible on every process ${seen.p50} ms after its acknowledgement (p99 ` +
@@ -24,7 +24,7 @@ export function timesLine({ convergenceMs: seen, requestMs }: Report): string {
   );
 }
 
-/** What was promised, and what was counted; no line is longer than `columnsMax`. */
+/** Each promise with its counts, in lines of at most `columnsMax` characters. */
 export function verdictTable(verdicts: readonly Verdict[], columnsMax: number): string[] {
   return verdicts.flatMap(({ promise, isKept, counted }) => {
     const head = `${isKept ? "PASS" : "FAIL"}  ${promise.padEnd(PROMISE_WIDTH)}`;

@@ -1,6 +1,4 @@
-/**
- * Apache httpd before one machine's Tomcat, as it stands before many.
- */
+/** Runs Apache httpd in front of one machine's Tomcat. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Daemon } from "./daemon.js";

@@ -1,8 +1,4 @@
-/**
- * A program that runs on one of the machines until it is told to end, or killed.
- *
- * What it prints goes to a file of its own.
- */
+/** Runs a long-lived program on one of the machines, with its output in a log file. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
@@ -10,7 +6,7 @@ import type { Reaper } from "./reaper.js";
 
 /** How a program is started. */
 export interface DaemonOptions {
-  /** For people: which one it is. */
+  /** The name for messages. */
   readonly name: string;
   readonly command: readonly [program: string, ...args: string[]];
   /** The network namespace that it runs in, if any. */
@@ -75,7 +71,7 @@ export class Daemon {
     }
   }
 
-  /** Sends a signal; resolves when it has ended, however that was. */
+  /** Sends a signal, and resolves when the program has exited. */
   end(signal: NodeJS.Signals): Promise<Exit> {
     this.#child.kill(signal);
     return this.exited;

@@ -6,7 +6,7 @@ import { delimiter, join } from "node:path";
 
 /** Tomcat's own files. */
 export const TOMCAT_HOME = "/usr/share/tomcat10";
-/** What a webapp is compiled against. */
+/** The class path for compiling a webapp. */
 export const SERVLET_API = "/usr/share/java/tomcat10-servlet-api.jar";
 
 const SBIN = ["/usr/sbin", "/sbin"];
@@ -29,7 +29,7 @@ const ROOT_NEEDS: readonly Need[] = [
   { package: "nftables", isThere: () => hasProgram("nft") },
 ];
 
-/** The packages that lack here. */
+/** The packages that are not installed. */
 export function missingPackages(): string[] {
   const needs = process.getuid?.() === 0 ? [...NEEDS, ...ROOT_NEEDS] : NEEDS;
   return needs.filter(({ isThere }) => !isThere()).map((need) => need.package);

@@ -20,17 +20,17 @@ import { programPath } from "./debian.js";
 import type { Machine, Machines } from "./machines.js";
 import type { Reaper } from "./reaper.js";
 
-/** What a health check asks each machine's httpd for. */
+/** The path of the health check. */
 export interface HealthCheck {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Tells the client how often its request was sent once more: "0", "2", or "+2" if elsewhere. */
+/** The header with the number of retries: "0", "2", or "+2" if they went to another machine. */
 export const RETRIES_HEADER = "demo-retries";
 
 const POLL_MS = 50;
-/** So long that only what hangs exceeds it, on however busy a machine. */
+/** Long enough for a busy machine. */
 const IDLE_DEADLINE_MS = 60_000;
 const RETRIES = 10;
 /** Retry conditions: reads are safe to repeat, and writes are not. */
@@ -39,9 +39,9 @@ const WRITES = "conn-failure 503";
 
 /** The balancer, while it runs. */
 export class Haproxy {
-  /** Where all users come in. */
+  /** The common URL of all users. */
   readonly url: string;
-  /** The doors of the machines alone, in their order. */
+  /** The URLs that lead to one machine each, in the machines' order. */
   readonly sideUrls: readonly [string, string];
   readonly daemon: Daemon;
   readonly #adminSocket: string;
@@ -54,7 +54,7 @@ export class Haproxy {
     this.#adminSocket = adminSocket;
   }
 
-  /** Starts it in `folder`. The doors are on this machine's loopback, beyond them is the hub. */
+  /** Starts HAProxy in `folder`. It listens on loopback, and reaches the machines through the hub. */
   static async start(
     machines: Machines,
     options: { folder: string; check: HealthCheck; reaper: Reaper },
@@ -74,7 +74,7 @@ export class Haproxy {
     return new Haproxy(ports, daemon, adminSocket);
   }
 
-  /** Lets a machine finish what it has and gives it nothing more; resolves when it has nothing. */
+  /** Stops sending requests to a machine. Resolves when its running requests have ended. */
   async drain(machine: Machine): Promise<void> {
     await this.#setState(machine, "drain");
     const startedAtMs = performance.now();
@@ -90,7 +90,7 @@ export class Haproxy {
     await this.#setState(machine, "ready");
   }
 
-  /** Whether health checks find the machine well, and those of its own door too. */
+  /** Whether the machine passes the health checks of the common backend and of its own. */
   async isUp(machine: Machine): Promise<boolean> {
     const rows = await this.#rowsOf(machine);
     return rows.length > 0 && rows.every(({ status = "" }) => /^(UP|DRAIN)/.test(status));

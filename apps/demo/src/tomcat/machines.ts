@@ -17,11 +17,11 @@ import type { Reaper } from "./reaper.js";
 interface Ports {
   readonly apache: number;
   readonly tomcat: number;
-  /** Tomcat's own cluster, where that is what shares sessions. */
+  /** The port of Tomcat's own cluster, for DeltaManager. */
   readonly cluster: number;
-  /** The sidecar's, to Tomcat. */
+  /** The sidecar's Redis port. */
   readonly redis: number;
-  /** The sidecar's, to the other sidecar. */
+  /** The sidecar's mesh port. */
   readonly mesh: number;
   /** The sidecar's admin port, for health checks. */
   readonly admin: number;
@@ -38,14 +38,14 @@ export interface Machine {
   readonly meshAddress: string;
 }
 
-/** Both machines, and what is between them. */
+/** Both machines and their network. */
 export interface Machines {
   readonly all: readonly Machine[];
-  /** For people: what they are. */
+  /** A description for the demo's output. */
   readonly kind: string;
   /** The namespace from which both can be reached. */
   readonly hub: string | undefined;
-  /** Whether everything between them is cut, and not sidecars alone. */
+  /** Whether a cut blocks all traffic, and not only that of the sidecars. */
   readonly areCutWhole: boolean;
   cut(): Promise<void>;
   heal(): Promise<void>;

@@ -49,7 +49,7 @@ async function runAll(asked: TomcatDemoOptions): Promise<number> {
   return broken.length === 0 ? 0 : 1;
 }
 
-/** One run's report is the report; of several, each is under its name. */
+/** Several runs are reported under their managers' names. */
 async function writeReport(file: string, outcomes: readonly Outcome[]): Promise<void> {
   const [only] = outcomes;
   const content =

@@ -5,20 +5,20 @@ import { MANAGERS, type ManagerName } from "./session-managers.js";
 
 /** The options of one run. */
 export interface TomcatDemoOptions {
-  /** Which ways to share sessions are to be seen, one after the other. */
+  /** The session managers to run, one after the other. */
   readonly managers: readonly ManagerName[];
   /** The shop's new version has the classes of the old one. */
   readonly hasSameClasses: boolean;
   readonly users: number;
-  /** How long the users keep at it; the storyline takes longer, then so do they. */
+  /** The minimum duration of the traffic. It goes on until the storyline ends. */
   readonly seconds: number;
-  /** Where the report goes as JSON, if anywhere. */
+  /** The file for the JSON report. */
   readonly reportFile: string | undefined;
-  /** Lines only: no table that is drawn again and again. */
+  /** Print plain lines, without the live table. */
   readonly isHeadless: boolean;
 }
 
-/** What is printed for `--help` and beneath a wrong option. */
+/** The usage text, for `--help` and invalid options. */
 export const USAGE: string = `npm run demo:tomcat -- [options]
   --manager NAME   session manager: ${MANAGERS.join(", ")}, or all (mesh)
   --same-classes   the new version of the shop has no new classes

@@ -18,7 +18,7 @@ const pids = new Set<number>();
 const namespaces = new Set<string>();
 const folders = new Set<string>();
 
-// A Ctrl-C in the terminal is the demo's to hear; its pipe tells this one.
+// Ctrl-C is for the demo. This process reacts when the demo's pipe closes.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});
 
 for await (const line of createInterface({ input: process.stdin })) {
@@ -34,7 +34,7 @@ for (const name of namespaces) {
   try {
     execFileSync("ip", ["netns", "del", name], { stdio: "ignore" });
   } catch {
-    // It was not there any more.
+    // It was gone already.
   }
 }
 for (const folder of folders) rmSync(folder, { recursive: true, force: true });

@@ -12,7 +12,7 @@ export class Reaper {
   readonly #child: ChildProcess;
 
   constructor() {
-    // In a session of its own: what the terminal sends to the demo does not reach it.
+    // Detached, so that the terminal's signals do not reach it.
     this.#child = spawn(process.execPath, [...process.execArgv, REAPER], {
       detached: true,
       stdio: ["pipe", "ignore", "inherit"],
@@ -20,22 +20,22 @@ export class Reaper {
     this.#child.stdin?.on("error", () => {});
   }
 
-  /** A process, the leader of its group, that is to end. */
+  /** Registers a process group to be killed. */
   adopt(pid: number): void {
-    this.#tell(`adopt ${pid}`);
+    this.#emit(`adopt ${pid}`);
   }
 
-  /** It has ended. */
+  /** Unregisters a process that has exited. */
   forget(pid: number): void {
-    this.#tell(`forget ${pid}`);
+    this.#emit(`forget ${pid}`);
   }
 
   namespace(name: string): void {
-    this.#tell(`namespace ${name}`);
+    this.#emit(`namespace ${name}`);
   }
 
   folder(path: string): void {
-    this.#tell(`folder ${path}`);
+    this.#emit(`folder ${path}`);
   }
 
   /** Ends everything; resolves when it is gone. */
@@ -45,7 +45,7 @@ export class Reaper {
     if (exitCode === null && signalCode === null) await once(this.#child, "exit");
   }
 
-  #tell(line: string): void {
+  #emit(line: string): void {
     this.#child.stdin?.write(`${line}\n`);
   }
 }

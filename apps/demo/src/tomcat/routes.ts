@@ -1,6 +1,6 @@
 /**
- * How users find the shop: by the common door, or, while the machines are cut off one another, by the
- * door of their side; and which requests a kill has broken.
+ * Routes users to the common balancer, or to their side during a cut, and tracks which requests a
+ * kill interrupted.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Received } from "../users/http-client.js";
@@ -15,11 +15,11 @@ interface Killing {
   untilMs: number;
 }
 
-/** How long what was sent before users went to their side may take. */
+/** How long to wait for requests that were sent before the users moved. */
 const SETTLE_MS = 1_000;
 const BROKEN_OFF = [500, 502, 503, 504];
 
-/** The way to the shop, for all users. */
+/** The routes of all users. */
 export class Routes implements Storefront {
   readonly sessionCookie = "JSESSIONID";
   readonly doesWriteUnknown = false;
@@ -54,7 +54,7 @@ export class Routes implements Storefront {
     return this.#killings.some((one) => one.server === server && sentAtMs <= one.untilMs);
   }
 
-  /** Kills something of `server`'s; what was under way there meanwhile counts as interrupted. */
+  /** Kills a process of `server`. Requests in flight there count as interrupted. */
   async whileKilled(server: string, kill: () => Promise<unknown>): Promise<void> {
     const killing: Killing = { server, untilMs: Number.POSITIVE_INFINITY };
     this.#killings.push(killing);

@@ -1,6 +1,6 @@
 /**
- * One run on one way to share sessions: site, users and storyline put together, from the first process
- * to the verdicts.
+ * Runs the demo once with one session manager: starts site and users, plays the storyline, and
+ * judges.
  */
 import { join } from "node:path";
 import { isEnoughApart, type Verdict, verdicts } from "../outcome/promises.js";
@@ -24,7 +24,7 @@ export interface Outcome extends Compared {
   readonly verdicts: readonly Verdict[];
 }
 
-/** Runs the storyline on one way to share sessions. What it started still runs when it resolves. */
+/** Runs the storyline with one session manager. The site still runs when it resolves. */
 export async function run(
   manager: ManagerName,
   options: TomcatDemoOptions,

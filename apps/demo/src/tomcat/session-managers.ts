@@ -1,13 +1,13 @@
 /** The session managers that the demo compares, and the Tomcat configuration of each. */
 import type { Machine } from "./machines.js";
 
-/** The ways to share sessions that the demo knows. */
+/** The session managers that the demo can run. */
 export const MANAGERS = ["mesh", "delta", "delta-sync", "filestore"] as const;
 
 /** One of {@link MANAGERS}. */
 export type ManagerName = (typeof MANAGERS)[number];
 
-/** What a way to share sessions adds to Tomcat's configuration. */
+/** What a session manager adds to Tomcat's configuration. */
 export interface ManagerXml {
   /** In `server.xml`, within `<Engine>`. */
   readonly engine: string;

@@ -1,6 +1,4 @@
-/**
- * The sidecar of one machine: `session-mesh serve` as people start it, with a configuration file.
- */
+/** Runs one machine's sidecar with `session-mesh serve` and a configuration file. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
@@ -30,9 +28,9 @@ const SESSION_MESH: string = fileURLToPath(import.meta.resolve("@session-mesh/cl
  * answer as a missing session. A kill closes connections, so it is still noticed at once.
  */
 const ANSWER_DEADLINE_MS = 10_000;
-/** A cut says nothing, and is noticed by silence. */
+/** A cut drops packets silently, so only a timeout detects it. */
 const SUSPECT_FLOOR_MS = 3_000;
-/** A healed cut is seen soon. */
+/** Reconnects soon after a cut heals. */
 const REDIAL_DELAY_MS_MAX = 500;
 
 const run = promisify(execFile);
@@ -74,7 +72,7 @@ export class Sidecar {
     return this.#daemon;
   }
 
-  /** With how many others it is linked, if it can be asked. */
+  /** The number of linked peers, or undefined if the sidecar does not answer. */
   async peerCount(): Promise<number | undefined> {
     const socket = connect(this.#socketFile);
     socket.setEncoding("utf8");
@@ -94,7 +92,7 @@ export class Sidecar {
     return join(this.#options.folder, `${this.name}.json`);
   }
 
-  /** The same door as Tomcat's, for this process, which is on none of the machines. */
+  /** A second Redis address, for the demo's own process outside the namespaces. */
   get #socketFile(): string {
     return join(this.#options.folder, `${this.name}.sock`);
   }
@@ -121,7 +119,7 @@ export class Sidecar {
   }
 }
 
-/** Has the jars for Tomcat written to `folder`; resolves to the one for Tomcat 10. */
+/** Writes the Tomcat jars to `folder`. Resolves to the jar for Tomcat 10. */
 export async function tomcatJar(folder: string): Promise<string> {
   await run(process.execPath, [SESSION_MESH, "tomcat-jar", folder]);
   return join(folder, "session-mesh-tomcat10.jar");

@@ -19,7 +19,7 @@ import { buildWebapps, type Webapps } from "./webapps.js";
 /** The settings of a site. */
 interface SiteOptions {
   readonly manager: ManagerName;
-  /** The shop's new version is the old one. */
+  /** Deploy the same version of the shop again. */
   readonly hasSameClasses: boolean;
   /** The folder for all its files. It must not exist yet. */
   readonly folder: string;
@@ -37,7 +37,7 @@ export interface Place {
   isOut: boolean;
 }
 
-/** So long that only what hangs exceeds it, on however busy a machine. */
+/** Long enough for a busy machine. */
 const READY_DEADLINE_MS = 300_000;
 const READY_POLL_MS = 100;
 /** Time to reconnect after a cut, for managers that do not report their members. */
@@ -95,7 +95,7 @@ export class Site {
       .map((place) => ({ node: place.tomcat.name, origin: this.doorOf(place) }));
   }
 
-  /** The door that leads to one machine alone. */
+  /** The URL that leads to one machine only. */
   doorOf({ machine }: Place): string {
     return this.haproxy.sideUrls[machine.number === 1 ? 0 : 1];
   }

@@ -1,6 +1,6 @@
 /**
- * What happens to the shop while its users go on: each Tomcat is drained, gets the shop's new version
- * and returns; one is killed; a sidecar is killed; the machines are cut off one another, and meet again.
+ * The faults of a run, in order: a rolling deploy of both Tomcats, a killed Tomcat, a killed
+ * sidecar, and a cut that heals.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Tally } from "../outcome/tally.js";
@@ -12,19 +12,19 @@ interface StorylineOptions {
   readonly site: Site;
   readonly routes: Routes;
   readonly tally: Tally;
-  /** Whether enough was done on both sides of the cut. */
+  /** Whether both sides of the cut had enough traffic. */
   readonly isEnoughApart: () => boolean;
-  /** Tells people what happens. */
+  /** Prints a progress line. */
   readonly say: (line: string) => void;
 }
 
 const WARM_UP_MS = 3_000;
-/** Between two steps, so that traffic settles on what is there. */
+/** The pause between two steps, in which traffic settles. */
 const PAUSE_MS = 1_500;
-/** How long the sides are apart: at least, and at most if too little is done on both. */
+/** The cut's duration. It is extended up to the maximum while there is too little traffic. */
 const APART_MS = { min: 5_000, max: 60_000 };
 const POLL_MS = 50;
-/** Java's code for an end by SIGTERM in good order. */
+/** Java's exit code after an orderly shutdown on SIGTERM. */
 const TERMINATED_CODE = 143;
 
 /** Plays it from beginning to end. Rejects when a program does not come up. */

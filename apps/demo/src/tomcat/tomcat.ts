@@ -14,12 +14,12 @@ interface TomcatOptions {
   readonly machine: Machine;
   readonly folder: string;
   readonly manager: ManagerXml;
-  /** Jars that it needs beside its own. */
+  /** Additional jars for its class path. */
   readonly jars: readonly string[];
   readonly reaper: Reaper;
 }
 
-/** Starts soon and stays small: the machines share few cores with all else. */
+/** Options for a quick start and little memory, because all processes share a few cores. */
 const JVM_OPTIONS = ["-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
 /** A Tomcat, running or not. */
@@ -53,7 +53,7 @@ export class Tomcat {
     return this.#daemon;
   }
 
-  /** Puts a webapp in the place of the one that is there. Only while it does not run. */
+  /** Replaces the webapp. Tomcat must be stopped. */
   async deploy(webapp: string): Promise<void> {
     const root = join(this.#options.folder, "webapps/ROOT");
     await rm(root, { recursive: true, force: true });

@@ -33,7 +33,7 @@ const WEB_XML = `<?xml version="1.0" encoding="UTF-8"?>
 
 const run = promisify(execFile);
 
-/** Compiles both into `folder`. Rejects with what javac says. */
+/** Compiles both into `folder`. Rejects with the output of javac. */
 export async function buildWebapps(folder: string): Promise<Webapps> {
   const [v1, v2] = await Promise.all([build("v1", folder), build("v2", folder)]);
   return { v1, v2 };

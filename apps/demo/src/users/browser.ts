@@ -23,19 +23,19 @@ export interface Answer {
 }
 
 /** The options of a request. */
-interface Asking {
+interface Access {
   readonly form?: Readonly<Record<string, string>>;
-  /** Sent in place of the jar's; the jar then takes nothing from the answer. */
+  /** Replaces the jar's cookies. The response then does not change the jar. */
   readonly cookie?: string;
   /** Overrides the user's usual origin. */
   readonly origin?: string;
 }
 
-/** So long that only a request that hangs exceeds it, on however busy a machine. */
+/** Long enough for a busy machine. */
 const TIMEOUT_MS = 60_000;
 /** Cookies are the same for all ports of a host. */
 const JAR_URL = "http://127.0.0.1/";
-/** On answers that may be behind what the user has seen. */
+/** The header of a stale response. */
 const STALE_HEADER = "session-mesh-stale";
 const FAILED: Answer = {
   outcome: "failed",
@@ -74,14 +74,14 @@ export class Browser {
     return cookies.find(({ key }) => key === this.#storefront.sessionCookie)?.cookieString() ?? "";
   }
 
-  get(path: string, asking: Asking = {}): Promise<Answer> {
+  get(path: string, asking: Access = {}): Promise<Answer> {
     return this.#send("GET", path, asking);
   }
 
   post(
     path: string,
     form: Readonly<Record<string, string>> = {},
-    asking: Asking = {},
+    asking: Access = {},
   ): Promise<Answer> {
     return this.#send("POST", path, { form, ...asking });
   }
@@ -94,7 +94,7 @@ export class Browser {
     return false;
   }
 
-  async #send(method: "GET" | "POST", path: string, asking: Asking): Promise<Answer> {
+  async #send(method: "GET" | "POST", path: string, asking: Access): Promise<Answer> {
     const { form, cookie, origin = this.#origin() } = asking;
     const startedAtMs = performance.now();
     this.#tally.requests += 1;

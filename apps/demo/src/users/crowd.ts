@@ -12,23 +12,23 @@ interface CrowdOptions {
   readonly size: Size;
   readonly storefront: Storefront;
   readonly routeOf: (userNumber: number) => Route;
-  /** The servers that can be asked past the balancer at the moment. */
+  /** The servers that can be reached directly now. */
   readonly servers: () => readonly Server[];
   readonly tally: Tally;
   readonly ledgers: Ledger[];
   /** Sessions that ended without a logout. */
   readonly retired: Ended[];
-  /** Users leave it to an audit to decide what is lost. */
+  /** An audit decides what is lost, not the users. */
   readonly isAudited?: boolean;
-  /** Plays what happens meanwhile. */
+  /** Plays the storyline. */
   readonly story: () => Promise<void>;
 }
 
-/** How much longer than asked for users keep at it, at most, where too little was done to tell. */
+/** The maximum extension of a run that had too little traffic. */
 const ENOUGH_DEADLINE_MS = 60_000;
 const ENOUGH_POLL_MS = 100;
 
-/** Lives until the time and the story are over. Rejects when the story fails. */
+/** Runs until the duration and the storyline are over. Rejects if the storyline fails. */
 export async function live(options: CrowdOptions): Promise<void> {
   const {
     size,
@@ -52,7 +52,7 @@ export async function live(options: CrowdOptions): Promise<void> {
   const { wasCutSince } = routeOf(0);
   const probing = probe({ servers, storefront, wasCutSince, tally, isOver });
   const living = Promise.all([...lives, probing]);
-  // Users only end of themselves by a bug of the demo, which must not wait for the story.
+  // A user ends early only by a bug in the demo. Report that at once.
   const acts = Promise.all([sleep(size.seconds * 1_000), options.story()]);
   await Promise.race([acts.then(() => untilEnoughIsDone(tally, size)), living]);
   hasEnded = true;

@@ -4,7 +4,7 @@
 import { send } from "./http-client.js";
 import type { Shown } from "./shown.js";
 
-/** So long that only a request that hangs exceeds it, on however busy a machine. */
+/** Long enough for a busy machine. */
 const TIMEOUT_MS = 60_000;
 
 /** Reads a session at `origin` without changing it. Rejects on failure. */

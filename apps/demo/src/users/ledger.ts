@@ -4,7 +4,7 @@
  */
 import type { Shown } from "./shown.js";
 
-/** What was acknowledged when a read was sent: it must show at least this. */
+/** The writes that were acknowledged when a read was sent. The read must show them. */
 export interface Mark {
   readonly itemCount: number;
   readonly views: number;
@@ -35,7 +35,7 @@ export class Ledger implements Ended {
   readonly user: string;
   /** The Cookie header that the login gave. */
   readonly cookie: string;
-  /** `doubted`: its user missed something and left it to an audit; `abandoned` after that audit. */
+  /** `doubted`: a read lacked a write, and an audit is due. `abandoned`: that audit is done. */
   state: "open" | "unclear" | "ended" | "lost" | "doubted" | "abandoned" = "open";
   isResurrected = false;
   /** Its user was on the other side of a partition. */
@@ -90,14 +90,14 @@ export class Ledger implements Ended {
     };
   }
 
-  /** Takes a difference that time does not mend as a loss. */
+  /** Records a lasting difference as a loss. */
   lose(difference: Difference): void {
     if (difference.isSessionMissing) this.state = "lost";
     for (const item of difference.missingItems) this.#lost.add(item);
     this.#viewsLost += difference.missingViews;
   }
 
-  /** Takes losses back, to look once more whether they are; says whether there were any. */
+  /** Clears the recorded losses, so that they are checked again. Returns whether there were any. */
   reconsider(): boolean {
     const hadLosses = this.writesLost > 0 || this.state === "lost";
     if (this.state === "lost") this.state = "open";

@@ -1,9 +1,9 @@
 /**
- * Measures convergence from outside: writes at one process and reads at all others, again and again
- * without a pause, until every one has shown it.
+ * Measures convergence from outside: writes at one process, and polls all others until they show
+ * it.
  *
- * What is measured is longer than what it took by up to one request (about a millisecond) and, as the
- * users run in the same process as the prober, by how busy that is.
+ * The result is too high by up to one request (about a millisecond), plus any delay from the users,
+ * who run in the same process.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Tally } from "../outcome/tally.js";
@@ -43,7 +43,7 @@ export async function probe(options: ProberOptions): Promise<void> {
       const convergenceMs = await visibleAfterMs(others, cookie, note);
       if (!wasCutSince(startedAtMs)) tally.convergenceMs.add(convergenceMs);
     } catch {
-      // A process ended under the probe: no sample. Users meet the same through the balancer.
+      // A process exited during the probe, so there is no sample.
     }
   }
 }

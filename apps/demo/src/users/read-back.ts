@@ -1,6 +1,6 @@
 /**
- * The reading at the end: every session is read from every process, past the balancer, and held
- * against its user's ledger.
+ * The final check: reads every session directly from every process, and compares it with its
+ * ledger.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { peek } from "./direct.js";
@@ -28,7 +28,7 @@ const SETTLE_DEADLINE_MS = 15_000;
 const SETTLE_POLL_MS = 100;
 const AT_ONCE = 24;
 
-/** Reads everything back; what is found goes to the ledgers and the tally. */
+/** Reads all sessions, and records the results in the ledgers and the tally. */
 export async function readBack(options: ReadBackOptions): Promise<void> {
   const { ledgers, retired } = options;
   const deadlineAtMs = performance.now() + SETTLE_DEADLINE_MS;

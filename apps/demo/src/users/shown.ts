@@ -1,6 +1,4 @@
-/**
- * What a shop's pages tell of a session, whichever framework serves them.
- */
+/** The session data on a shop's page, for any framework. */
 
 /** What the shop shows of a session. */
 export interface Shown {

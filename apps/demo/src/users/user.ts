@@ -1,7 +1,4 @@
-/**
- * One user: logs in, shops in two tabs at once, looks whether what was put is there, logs out, and
- * comes back, until told to stop.
- */
+/** A simulated user: logs in, shops in two tabs, checks the cart, logs out, and starts again. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Answer, Browser } from "./browser.js";
 import { type Difference, type Ended, isWhole, Ledger, type Mark } from "./ledger.js";
@@ -15,11 +12,11 @@ interface UserOptions {
   readonly storefront: Storefront;
   readonly route: Route;
   readonly tally: Tally;
-  /** Takes the ledger of every session. */
+  /** Collects the ledger of every session. */
   readonly book: (ledger: Ledger) => void;
-  /** Takes what ended otherwise than by a logout: a login ends the session before it (M13). */
+  /** Collects the ids that a login has replaced (M13). */
   readonly retire: (ended: Ended) => void;
-  /** Users leave it to an audit to decide what is lost. */
+  /** An audit decides what is lost, not the users. */
   readonly isAudited: boolean;
   readonly isOver: () => boolean;
 }
@@ -36,7 +33,7 @@ const THINK_MS = { min: 300, max: 1_200 };
 const ROUNDS = { min: 2, max: 6 };
 /** How long the slow request takes that a logout overlaps. */
 const SLOW_MS = { min: 120, max: 300 };
-/** How long a stale read is given, in growing steps, before what it lacks is taken for lost. */
+/** Growing pauses between rereads. A write that is still missing after the last is lost. */
 const STALE_RETRIES_MS = [20, 50, 100, 200, 400, 800, 1_600];
 const CHANCE_OF_STAYING = 0.1;
 const CHANCE_OF_SLOW_REQUEST = 0.5;
@@ -62,7 +59,7 @@ export class User {
     }
   }
 
-  /** Looks around without a name first, so that the login ends that session's id. */
+  /** Browses anonymously first, so that the login has an id to replace. */
   async #logIn(browser: Browser): Promise<Ledger | undefined> {
     const { name, tally, book, retire } = this.#options;
     const look = await browser.get("/account");
@@ -100,7 +97,7 @@ export class User {
     await Promise.all([this.#put(browser, ledger, path), this.#put(browser, ledger, path)]);
   }
 
-  /** Once in a partition: shops on both sides at the same time, and looks around on the other one. */
+  /** Once in each partition: shops on both sides at the same time, and reads on the other side. */
   async #cross(browser: Browser, ledger: Ledger): Promise<void> {
     const { route, tally } = this.#options;
     const origin = route.otherSide();
@@ -134,7 +131,7 @@ export class User {
     return true;
   }
 
-  /** Looks at the page, which counts the view, and checks what it shows. */
+  /** Loads the page, which counts the view, and checks its content. */
   async #view(
     browser: Browser,
     ledger: Ledger,
@@ -159,7 +156,7 @@ export class User {
     await this.#retryStale(browser, { ledger, mark, difference });
   }
 
-  /** Counts an answer that says itself that it may be behind, while the other side is out of reach. */
+  /** Counts a response that is marked stale during a cut. */
   #isDeclared(answer: Answer, sentAtMs: number): boolean {
     const { route, tally } = this.#options;
     if (!answer.isMarkedStale) return false;
@@ -181,7 +178,7 @@ export class User {
     this.#options.tally.note(`${ledger.user}: stale, not marked: ${JSON.stringify(difference)}`);
   }
 
-  /** Tells a stale read, which a moment mends, from a loss. */
+  /** Rereads, to tell a stale read from a lost write. */
   async #retryStale(
     browser: Browser,
     { ledger, mark, difference }: { ledger: Ledger; mark: Mark; difference: Difference },
@@ -213,7 +210,7 @@ export class User {
     return loggedOut;
   }
 
-  /** Logs out while another tab's slow request is under way; that one's write must die with it. */
+  /** Logs out during another tab's slow request, whose write must not revive the session. */
   async #logOutMeanwhile(browser: Browser, ledger: Ledger): Promise<void> {
     let isAnswered = false;
     const slow = this.#putSlowly(browser, ledger).finally(() => (isAnswered = true));
@@ -232,7 +229,7 @@ export class User {
     return browser.post("/cart", { item, slowMs });
   }
 
-  /** Comes with the old cookie, as a thief would. */
+  /** Sends the old cookie again, as a thief would. */
   async #checkEnded(ledger: Ledger, { server, origin }: LoggedOut): Promise<void> {
     const { tally, isAudited } = this.#options;
     if (isAudited) return;

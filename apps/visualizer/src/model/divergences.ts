@@ -1,7 +1,7 @@
 /**
- * When nodes began to differ for longer than it takes a write to arrive: the moments worth a jump.
+ * Finds the moments when nodes began to differ for longer than replication takes.
  *
- * As long as any session has differed for so long, it is one divergence, however many join in.
+ * Overlapping differences of several sessions count as one divergence.
  */
 import type { Millis } from "@session-mesh/core";
 
@@ -15,7 +15,7 @@ export class Divergences {
   readonly beganAtMs: Millis[] = [];
   #isOn = false;
 
-  /** Time passed; `diverged` are the sessions that differ and since when, the longest first. */
+  /** Advances the time. `diverged` has the differing sessions and their start, oldest first. */
   advance(nowMs: Millis, diverged: ReadonlyMap<string, Millis>): void {
     if (diverged.size === 0) {
       this.#isOn = false;

@@ -1,18 +1,18 @@
 /**
- * The latest facts, in segments that each begin with a checkpoint; the oldest segment goes when there are
- * too many. Facts are numbered from the first one ever.
+ * A bounded buffer of facts, in segments that each begin with a checkpoint. The oldest segment is
+ * dropped first. Facts are numbered from the start of the run.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import type { Checkpoint } from "./scene.js";
 
-/** Few enough to be gone through in a few milliseconds, many enough that checkpoints are rare. */
+/** Small enough to replay in a few milliseconds, and large enough to keep checkpoints rare. */
 const SEGMENT_FACTS = 4_000;
 
 /** Bounds on the age and the number of facts. The latest facts are kept regardless of age. */
 export interface RingBounds {
   readonly factsMax: number;
-  /** So many stay, however old they are. */
+  /** This many facts are kept regardless of their age. */
   readonly factsMin: number;
   readonly ageMsMax: Millis;
 }
@@ -49,7 +49,7 @@ export class FactRing {
     return this.#first + Math.max(0, length - 1) * SEGMENT_FACTS + last;
   }
 
-  /** Adds a fact; `save` is asked for the state before it where a segment begins. */
+  /** Adds a fact. At the start of a segment, `save` provides the checkpoint. */
   push(fact: Fact, save: () => Checkpoint): void {
     const last = this.#segments.at(-1);
     if (last && last.facts.length < SEGMENT_FACTS) {

@@ -2,12 +2,12 @@
 import type { Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
 
-export type Fact = { readonly atMs: Millis } & Told;
+export type Fact = { readonly atMs: Millis } & StreamEvent;
 
 /** A fact without its time. */
-export type Told = Happening | Forgetting;
+export type StreamEvent = Happening | Forgetting;
 
-/** A node that is down will not come back, and is shown no more. */
+/** Removes a node that is down and will not return. */
 interface Forgetting {
   readonly type: "node-forgotten";
   readonly node: string;

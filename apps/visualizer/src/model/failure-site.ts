@@ -1,7 +1,7 @@
 /** Parses the node and session from a checker's message: `on n3: <session> …`. */
 
 export interface FailureSite {
-  /** The machine; undefined where the whole is at fault. */
+  /** The machine. Undefined if the failure concerns the whole cluster. */
   readonly node: string | undefined;
   readonly session: string | undefined;
 }

@@ -42,7 +42,7 @@ export interface PeerView {
 }
 
 /** What the page knows through one admin endpoint. */
-export interface Sighting {
+export interface Observation {
   readonly admin: string;
   /** The last answer, which is outdated if there is a `failure`. */
   readonly status: NodeStatus | undefined;
@@ -59,7 +59,7 @@ export interface Member {
   readonly state: "running" | "draining" | "refused" | "left" | "down";
   /** Undefined if the node does not answer the page. */
   readonly status: NodeStatus | undefined;
-  readonly failure: Sighting["failure"];
+  readonly failure: Observation["failure"];
   /** When it left or went down, if known. */
   readonly goneAtMs: Millis | undefined;
 }
@@ -76,23 +76,23 @@ export interface Health {
   /** The problems of the nodes that answer. */
   readonly problems: readonly Problem[];
   /** The endpoints that do not answer. */
-  readonly failed: readonly Sighting[];
+  readonly failed: readonly Observation[];
 }
 
 const byName = new Intl.Collator("en", { numeric: true });
 
 /** Trusts only the nodes that answer now. */
-export function healthOf(sightings: readonly Sighting[]): Health {
-  const answering = new Map<string, Sighting>();
+export function healthOf(observations: readonly Observation[]): Health {
+  const answering = new Map<string, Observation>();
   const names = new Set<string>();
-  for (const sighting of sightings) {
-    if (!sighting.status) continue;
-    names.add(sighting.status.node);
-    if (sighting.failure) continue;
-    answering.set(sighting.status.node, sighting);
-    for (const [name, { state }] of sighting.peers) if (state !== "gone") names.add(name);
+  for (const observation of observations) {
+    if (!observation.status) continue;
+    names.add(observation.status.node);
+    if (observation.failure) continue;
+    answering.set(observation.status.node, observation);
+    for (const [name, { state }] of observation.peers) if (state !== "gone") names.add(name);
   }
-  const failed = sightings.filter(({ failure }) => failure);
+  const failed = observations.filter(({ failure }) => failure);
   const problems = [...answering.values()].flatMap(({ status }) => status?.report?.problems ?? []);
   const blamed = (wanted: string): string[] =>
     problems.filter(({ id }) => id === wanted).map(({ node }) => node);
@@ -139,8 +139,8 @@ export function cutsText({ cuts }: Health): string {
 
 function memberOf(
   name: string,
-  answering: ReadonlyMap<string, Sighting>,
-  failed: readonly Sighting[],
+  answering: ReadonlyMap<string, Observation>,
+  failed: readonly Observation[],
 ): Member {
   const own = answering.get(name);
   if (own) {
@@ -165,7 +165,7 @@ function hasPeer({ status }: Member): boolean {
 }
 
 /** Whether the nodes that answer have stopped counting it, as after `session-mesh forget`. */
-function isGivenUp(name: string, answering: ReadonlyMap<string, Sighting>): boolean {
+function isGivenUp(name: string, answering: ReadonlyMap<string, Observation>): boolean {
   const views = [...answering.values()].map(({ peers }) => peers.get(name));
   return (
     views.some((view) => view?.state === "gone") &&

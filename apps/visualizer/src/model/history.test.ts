@@ -1,4 +1,4 @@
-/** The time machine over what real replicas told. */
+/** The history of events from real replicas. */
 import { scenario } from "@session-mesh/sim";
 import { beforeAll, describe, expect, test } from "vitest";
 import type { Fact } from "./fact.js";
@@ -21,7 +21,7 @@ function twoBadDays(): { facts: Fact[]; partedAtMs: number[]; nowMs: number } {
   return { facts, partedAtMs, nowMs: mesh.nowMs };
 }
 
-/** A picture as plain data that stays as it is, without what stands for the whole time. */
+/** A copy of a picture as plain data, without the marks and series of the whole run. */
 function plain({ nodes, links, sessions, ...rest }: Picture): unknown {
   return structuredClone({
     nodes: [...nodes.values()].map((node) => ({ ...node, seenBy: [...node.seenBy].sort() })),
@@ -48,9 +48,9 @@ function historyOf({ facts, nowMs }: ReturnType<typeof twoBadDays>, factsMax?: n
   const history = new History(factsMax === undefined ? {} : { factsMax });
   for (let at = 0; at < facts.length; at += 97) {
     const batch = facts.slice(at, at + 97);
-    history.hear({ nowMs: batch.at(-1)?.atMs ?? 0, facts: batch });
+    history.receive({ nowMs: batch.at(-1)?.atMs ?? 0, facts: batch });
   }
-  history.hear({ nowMs, facts: [] });
+  history.receive({ nowMs, facts: [] });
   return history;
 }
 
@@ -108,7 +108,7 @@ describe("the visualizer's history", () => {
   test("stands still while the present goes on", () => {
     const history = historyOf(days);
     history.hold();
-    history.hear({ nowMs: days.nowMs + 5_000, facts: [] });
+    history.receive({ nowMs: days.nowMs + 5_000, facts: [] });
     expect(history.picture().nowMs).toBe(days.nowMs);
     expect(history.span[1]).toBe(days.nowMs + 5_000);
   });
@@ -121,7 +121,7 @@ describe("the visualizer's history", () => {
     const rounds = Math.ceil(25_000 / days.facts.length);
     for (let round = 0; round < rounds; round++) {
       const facts = days.facts.map((fact) => ({ ...fact, atMs: fact.atMs + round * days.nowMs }));
-      history.hear({ nowMs: (round + 1) * days.nowMs, facts });
+      history.receive({ nowMs: (round + 1) * days.nowMs, facts });
     }
     const [fromMs, toMs] = history.span;
     expect(fromMs).toBeGreaterThan(days.nowMs);

@@ -1,8 +1,7 @@
 /**
- * The time machine: follows the present, or stands at a moment of the past and plays from there.
+ * Shows the present, or replays from any moment in the buffer of facts.
  *
- * Facts must come in the order of their times. The past is as long as the ring of facts; marks and series
- * are always those of the whole time.
+ * Facts must arrive in order of time. Marks and series always cover the whole run.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -18,13 +17,13 @@ import { Scene } from "./scene.js";
  */
 const BOUNDS: RingBounds = { factsMax: 200_000, factsMin: 24_000, ageMsMax: 100_000 };
 
-/** They happen all the time and change nothing that is shown: not worth a step. */
+/** Frequent events that change nothing visible. Stepping skips them. */
 const QUIET_EVENTS: ReadonlySet<string> = new Set([
   ...["session-created", "session-evicted", "persisted", "acks-settled", "audit-finished"],
   ...["clock-offset", "tombstones-collected", "join-progress", "pull-finished"],
 ]);
 
-/** How many facts are gone through for a trail: some milliseconds. */
+/** How many facts a trail searches. That takes a few milliseconds. */
 const TRAIL_SEARCHED = 50_000;
 
 /** A target for jumps on the timeline. */
@@ -57,10 +56,10 @@ export class History {
   }
 
   /** Appends a batch, without moving the moment shown. */
-  hear({ nowMs, facts }: { readonly nowMs: Millis; readonly facts: readonly Fact[] }): void {
+  receive({ nowMs, facts }: { readonly nowMs: Millis; readonly facts: readonly Fact[] }): void {
     for (const fact of facts) {
       this.#ring.push(fact, () => this.#painter.save());
-      this.#painter.hear(fact);
+      this.#painter.receive(fact);
     }
     this.#painter.pass(nowMs);
   }
@@ -87,12 +86,12 @@ export class History {
     this.#past = undefined;
   }
 
-  /** Stands still at this moment, while the present goes on. */
+  /** Freezes the picture. New facts are still recorded. */
   hold(): void {
     if (!this.#past) this.#goTo(this.#ring.end, this.#painter.nowMs);
   }
 
-  /** Shows a moment; what has not happened yet is the present. */
+  /** Shows a moment. A future moment shows the present. */
   seek(atMs: Millis): void {
     const [fromMs, toMs] = this.span;
     if (atMs >= toMs) return this.follow();
@@ -100,12 +99,12 @@ export class History {
     this.#goTo(this.#ring.after(nowMs), nowMs);
   }
 
-  /** Time passes in the past that is shown, until it meets the present. */
+  /** Advances the replay, up to the present. */
   play(elapsedMs: Millis): void {
     if (this.#past) this.seek(this.#past.nowMs + elapsedMs);
   }
 
-  /** To the next fact that matters, or to the one before the last. */
+  /** Steps to the next or the previous visible fact. */
   step(direction: 1 | -1): void {
     if (direction === 1) {
       let number = this.#next;
@@ -137,7 +136,7 @@ export class History {
     return this.#past?.next ?? this.#ring.end;
   }
 
-  /** The number of the last fact that matters before this one; one below the first where none does. */
+  /** The number of the last visible fact before this one, or one below the first if there is none. */
   #findBefore(number: number): number {
     let found = number - 1;
     while (found >= this.#ring.first && !matters(this.#ring.at(found))) found -= 1;
@@ -160,7 +159,7 @@ export class History {
     }
     for (; past.next < next; past.next++) {
       const fact = this.#ring.at(past.next);
-      if (fact) past.scene.hear(fact);
+      if (fact) past.scene.receive(fact);
     }
     past.nowMs = nowMs;
     this.#past = past;
@@ -172,7 +171,7 @@ export class History {
     scene.restore(from);
     for (let number = this.#ring.after(nowMs - FRAME_SHOWN_MS); number < next; number++) {
       const fact = this.#ring.at(number);
-      if (fact?.type === "frame-sent") scene.mesh.hear(fact);
+      if (fact?.type === "frame-sent") scene.mesh.receive(fact);
     }
     return scene;
   }

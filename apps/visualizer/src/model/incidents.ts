@@ -23,7 +23,7 @@ interface Subject {
   toldKey: string | undefined;
 }
 
-/** Remembers what it has told. */
+/** Reports each change once. */
 export class Incidents {
   readonly #subjects = new Map<string, Subject>();
   #openedAtMs: Millis | undefined;

@@ -18,8 +18,8 @@ export class Marks {
     this.#sides = sides;
   }
 
-  /** Takes a fact that the mesh has taken already. */
-  hear(fact: Fact): void {
+  /** Call it after the mesh scene has applied the fact. */
+  receive(fact: Fact): void {
     const { atMs } = fact;
     switch (fact.type) {
       case "node-started": {

@@ -6,13 +6,13 @@ import type { EventBody, MemberState, Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import type { LinkPicture, NodePicture } from "./picture.js";
 
-/** How long a frame is drawn as it flows. */
+/** How long a frame's animation lasts. */
 export const FRAME_SHOWN_MS: Millis = 1_000;
 
-/** How many are drawn on a link; of more, the latest. */
+/** The most frames drawn on a link. The latest are kept. */
 const FRAMES_MAX = 64;
 
-/** Former processes of a node by which its writes are still known. */
+/** How many earlier processes of a node are remembered, to attribute their writes. */
 const WRITERS_MAX = 16;
 
 interface NodeRecord extends NodePicture {
@@ -22,7 +22,7 @@ interface NodeRecord extends NodePicture {
   incarnation: number;
   writers: readonly number[];
   version: string;
-  /** It spoke itself, or the world did of it; else it is known by hearsay. */
+  /** The node has a source of its own. Otherwise only its peers report on it. */
   isKnown: boolean;
 }
 
@@ -34,7 +34,7 @@ interface LinkRecord extends LinkPicture {
   readonly opened: [number, number];
 }
 
-/** Nodes and links at one moment, to go back to. */
+/** A checkpoint of nodes and links. */
 export interface SavedMesh {
   readonly nodes: readonly NodeRecord[];
   readonly links: readonly LinkRecord[];
@@ -44,14 +44,14 @@ export interface SavedMesh {
 export class MeshScene {
   readonly nodes: Map<string, NodeRecord> = new Map();
   readonly links: LinkRecord[] = [];
-  /** The names of the nodes that run; another list whenever it changes. */
+  /** The names of the running nodes. A change replaces the list. */
   up: readonly string[] = [];
   /** Links by both names, `a` first. */
   readonly #byEnds = new Map<string, Map<string, LinkRecord>>();
   /** Machines by the ids of their nodes. */
   readonly #names = new Map<string, string>();
 
-  hear(fact: Fact): void {
+  receive(fact: Fact): void {
     switch (fact.type) {
       case "node-started":
         return this.#start(fact.node, fact.as, fact.version);
@@ -77,7 +77,7 @@ export class MeshScene {
       case "frame-sent":
         return this.#flow(fact);
       case "event":
-        return this.#tell(fact.node, fact.event);
+        return this.#emit(fact.node, fact.event);
     }
   }
 
@@ -95,7 +95,7 @@ export class MeshScene {
     }
   }
 
-  /** The nodes that run, in groups that reach one another: one group where no one is cut off. */
+  /** The running nodes, in groups that reach one another. Without a cut there is one group. */
   sides(): readonly (readonly string[])[] {
     const left = new Set(this.up);
     const sides: string[][] = [];
@@ -118,7 +118,7 @@ export class MeshScene {
   save(): SavedMesh {
     return {
       nodes: [...this.nodes.values()].map(copyOfNode),
-      // Frames come again with the facts of the second before.
+      // Frames are restored by replaying the previous second's facts.
       links: this.links.map((link) => copyOfLink(link)),
       names: new Map(this.#names),
     };
@@ -135,7 +135,7 @@ export class MeshScene {
     this.#countUp();
   }
 
-  #tell(name: string, event: EventBody): void {
+  #emit(name: string, event: EventBody): void {
     const node = this.#node(name);
     node.isKnown = true;
     switch (event.type) {
@@ -159,7 +159,7 @@ export class MeshScene {
     }
   }
 
-  /** A node says how a member stands in its eyes. */
+  /** Records one node's view of a member. */
   #see(by: string, event: Extract<EventBody, { type: "member-changed" }>): void {
     const member = this.#node(this.nameOf(event.member));
     // Ignore events about an earlier process of this machine.
@@ -208,7 +208,7 @@ export class MeshScene {
     this.up = up.map(({ name }) => name);
   }
 
-  /** A process that is gone, or new, holds no connection and has no opinion. */
+  /** A process that has just started or ended has no links and no views. */
   #forgetViewsOf(name: string): void {
     for (const { seenBy } of this.nodes.values()) seenBy.delete(name);
     for (const link of this.links) {
@@ -233,11 +233,11 @@ export class MeshScene {
   #flow({ atMs, from, to, bytes }: Extract<Fact, { type: "frame-sent" }>): void {
     const link = this.#link(from, to);
     link.frames.push({ atMs, isFromA: link.a === from, bytes });
-    // In halves, so that a busy link is not moved at every frame.
+    // Drop half at a time, so that a busy link does not shift its list for every frame.
     if (link.frames.length > FRAMES_MAX * 2) link.frames = link.frames.slice(-FRAMES_MAX);
   }
 
-  /** Nothing passes between them, either way. */
+  /** Whether the link is cut in both directions. */
   #areParted(one: string, other: string): boolean {
     const [a, b] = one < other ? [one, other] : [other, one];
     const isCut = this.#byEnds.get(a)?.get(b)?.isCut;

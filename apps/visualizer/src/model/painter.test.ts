@@ -1,4 +1,4 @@
-/** The picture that the painter makes of what real replicas tell. */
+/** The pictures that the painter derives from the events of real replicas. */
 import { type Scenario, type ScenarioOptions, scenario } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import type { Fact } from "./fact.js";
@@ -11,7 +11,7 @@ function coloursOf({ nodes, sessions }: Picture, session: string): number {
   return new Set([...nodes.keys()].map((node) => copies?.get(node))).size;
 }
 
-/** A cluster, and what is to be seen of it. */
+/** A simulated cluster and its painter. */
 function watched(options: ScenarioOptions): { mesh: Scenario; draw: () => Picture } {
   const facts: Fact[] = [];
   const painter = new Painter();

@@ -1,9 +1,8 @@
 /**
- * Makes the picture of the present, fact by fact. Cheap: tens of thousands of facts a second are a small
- * part of each frame, so nothing is copied but what a checkpoint holds.
+ * Builds the picture of the present from facts. It copies only for checkpoints, so that it can
+ * apply tens of thousands of facts a second.
  *
- * A picture is a view of the painter's state: read it when it is drawn, and take a new one for the next
- * frame.
+ * A picture is a view of the painter's state. Take a new one for each frame.
  */
 import type { Millis } from "@session-mesh/core";
 import { Divergences } from "./divergences.js";
@@ -35,14 +34,14 @@ export class Painter {
 
   /** Applies facts in order. */
   apply(facts: readonly Fact[]): void {
-    for (const fact of facts) this.hear(fact);
+    for (const fact of facts) this.receive(fact);
   }
 
-  hear(fact: Fact): void {
+  receive(fact: Fact): void {
     this.pass(fact.atMs);
-    this.#scene.hear(fact);
-    this.#series.hear(fact);
-    this.#marks.hear(fact);
+    this.#scene.receive(fact);
+    this.#series.receive(fact);
+    this.#marks.receive(fact);
   }
 
   /** The picture at `nowMs`, when all that happened until then was applied. */
@@ -51,12 +50,12 @@ export class Painter {
     return { ...this.#scene.show(nowMs), ...this.timeline };
   }
 
-  /** The state of the present, to go back to. */
+  /** Saves a checkpoint. */
   save(): Checkpoint {
     return this.#scene.save();
   }
 
-  /** Time passed, and nothing happened. */
+  /** Advances the time without a fact. */
   pass(nowMs: Millis): void {
     const { diverged } = this.#scene.sessions;
     this.#scene.pass(nowMs);

@@ -1,11 +1,11 @@
 /** The state at one moment: nodes, links, and each node's copy of each session. */
 import type { Law, MemberState, Millis, SessionDescription, Stamp } from "@session-mesh/core";
 
-/** One process, as its own words and the world around it show it. */
+/** One node, as it and its peers report it. */
 export interface NodePicture {
   /** The machine's name. */
   readonly name: string;
-  /** The name under which the mesh knows the process; another one after a restart, perhaps. */
+  /** The process's name in the mesh. It may change with a restart. */
   readonly id: string;
   readonly state: "running" | "draining" | "paused" | "down";
   /** How the others see it, by their names. */
@@ -47,7 +47,7 @@ export interface WritePicture {
   readonly operations: number;
 }
 
-/** Two writes that met, and which one stands by which law. */
+/** Two concurrent writes, the winner, and the merge rule that chose it. */
 export interface MergePicture {
   readonly atMs: Millis;
   readonly node: string;
@@ -67,7 +67,7 @@ export interface SessionPicture {
   readonly merges: readonly MergePicture[];
 }
 
-/** Something that stands on the timeline. */
+/** A label on the timeline. */
 export interface Mark {
   readonly atMs: Millis;
   readonly kind: "fault" | "deploy" | "heal" | "violation";

@@ -1,4 +1,4 @@
-/** What happened to the latest request of a session, as the nodes' events tell it. */
+/** Reconstructs a session's latest request from the nodes' events. */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import type { SessionPicture } from "./picture.js";

@@ -1,13 +1,11 @@
-/**
- * The state of everything at one moment, fact by fact, and checkpoints of it to go back to.
- */
+/** Applies facts to the nodes and sessions, and saves and restores checkpoints. */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import { MeshScene, type SavedMesh } from "./mesh-scene.js";
 import type { Picture } from "./picture.js";
 import { type SavedSessions, SessionScene } from "./session-scene.js";
 
-/** A moment to go back to. */
+/** A checkpoint. */
 export interface Checkpoint {
   readonly nowMs: Millis;
   readonly mesh: SavedMesh;
@@ -30,13 +28,13 @@ export class Scene {
     this.#nowMs = Math.max(this.#nowMs, nowMs);
   }
 
-  hear(fact: Fact): void {
+  receive(fact: Fact): void {
     this.pass(fact.atMs);
     if (fact.type === "violation") {
       const { atMs, checker, detail, values } = fact;
       this.#violation ??= { atMs, checker, detail, ...(values && { values }) };
     }
-    this.mesh.hear(fact);
+    this.mesh.receive(fact);
     if (fact.type === "node-started") this.sessions.empty(fact.atMs, fact.node);
     if (fact.type === "node-forgotten") this.sessions.forget(fact.node);
     if (this.#up !== this.mesh.up) {
@@ -45,7 +43,7 @@ export class Scene {
     }
     if (fact.type !== "event") return;
     const { atMs, node, event } = fact;
-    this.sessions.hear(atMs, node, event);
+    this.sessions.receive(atMs, node, event);
     if (event.type !== "audit-finished" || event.outcome !== "equal") return;
     // Where two processes shared a name, it may stand for the one that has ended.
     const peer = this.mesh.nameOf(event.peer);

@@ -1,8 +1,8 @@
 /**
- * What each node holds of every session, as events tell it: fingerprints, writes and merges.
+ * Derives each node's copy of every session from events: fingerprints, writes and merges.
  *
- * A record is copied before its first change after a checkpoint ({@link SessionScene.save}), so that a
- * checkpoint costs what changes after it, not what there is.
+ * Records are copied on their first change after a checkpoint, so a checkpoint costs only what
+ * changes after it.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import { type Copy, fingerhashOf, type Picture, type SessionPicture } from "./picture.js";
@@ -10,10 +10,10 @@ import { type Copy, fingerhashOf, type Picture, type SessionPicture } from "./pi
 /** How many writes, and merges, a session shows; older ones are forgotten. */
 const HISTORY_MAX = 24;
 
-/** How long a session that is over everywhere is still shown: where many log out, they would be most. */
+/** How long an ended session stays visible. Without a limit, they would outnumber live ones. */
 const OVER_SHOWN_MS: Millis = 8_000;
 
-/** How often it is looked for such sessions. */
+/** The interval between sweeps for ended sessions. */
 const SWEEP_MS: Millis = 5_000;
 
 interface SessionRecord extends SessionPicture {
@@ -22,7 +22,7 @@ interface SessionRecord extends SessionPicture {
   changedAtMs: Millis;
   writes: SessionPicture["writes"];
   merges: SessionPicture["merges"];
-  /** A node forgot it because its time was over: the others will, each in its own time. */
+  /** It has expired on one node. The others will follow. */
   isExpired: boolean;
   /** The checkpoint after which this copy of the record was made. */
   readonly epoch: object;
@@ -30,7 +30,7 @@ interface SessionRecord extends SessionPicture {
 
 type Former = ReadonlyMap<string, Copy>;
 
-/** All sessions at one moment, to go back to. */
+/** A checkpoint of all sessions. */
 export interface SavedSessions {
   readonly records: ReadonlyMap<string, SessionRecord>;
   readonly diverged: ReadonlyMap<string, Millis>;
@@ -41,12 +41,12 @@ export interface SavedSessions {
 export class SessionScene {
   #records = new Map<string, SessionRecord>();
   #diverged = new Map<string, Millis>();
-  /** Unlike all others, also those of scenes that took up the same checkpoint. */
+  /** Unique, even among scenes that were restored from the same checkpoint. */
   #epoch: object = {};
   #sweptAtMs: Millis = 0;
-  /** What a node held when it last ended: its disk may give it back. */
+  /** The copies of each stopped node, which its disk may restore. */
   #former = new Map<string, Former>();
-  /** Nodes whose disk gave back something, most likely what they held last; the latest last. */
+  /** Nodes that loaded sessions from their disk, in that order. */
   #guessed = new Set<string>();
   /** The names of the nodes that run. */
   #up: readonly string[] = [];
@@ -55,18 +55,18 @@ export class SessionScene {
     return this.#records;
   }
 
-  /** The sessions that are not one on all nodes that run, and since when; the longest first. */
+  /** The sessions that differ between running nodes, and since when, oldest first. */
   get diverged(): ReadonlyMap<string, Millis> {
     return this.#diverged;
   }
 
-  /** Other nodes run than before: only their copies are compared. */
+  /** Sets the running nodes. Only their copies are compared. */
   compareOn(atMs: Millis, up: readonly string[]): void {
     this.#up = up;
     for (const { id } of this.#records.values()) this.#compare(id, atMs);
   }
 
-  /** A process begins, and holds nothing. */
+  /** A new process starts empty. */
   empty(atMs: Millis, node: string): void {
     const held = new Map<string, Copy>();
     for (const { id, copies } of this.#records.values()) {
@@ -80,7 +80,7 @@ export class SessionScene {
     this.#guessed.delete(node);
   }
 
-  /** A node that does not run will not come back. */
+  /** Forgets a node that will not return. */
   forget(node: string): void {
     this.#former.delete(node);
     this.#guessed.delete(node);
@@ -91,7 +91,7 @@ export class SessionScene {
 
   /** An audit found two nodes equal, so the known node's copies apply to the other. */
   equal(atMs: Millis, one: string, other: string): void {
-    // Of two, the one whose disk spoke earlier has told more since.
+    // The node that loaded its disk first has reported more since.
     const guessed = [...this.#guessed].findLast((node) => node === one || node === other);
     if (guessed === undefined) return;
     const known = guessed === one ? other : one;
@@ -103,8 +103,8 @@ export class SessionScene {
     }
   }
 
-  /** Takes what a node tells, if it is about sessions. */
-  hear(atMs: Millis, node: string, event: EventBody): void {
+  /** Applies a node's event, if it concerns sessions. */
+  receive(atMs: Millis, node: string, event: EventBody): void {
     if (event.type === "restored") return this.#restore(atMs, node);
     if (!("session" in event)) return;
     switch (event.type) {
@@ -157,7 +157,7 @@ export class SessionScene {
 
   restore(saved: SavedSessions, up: readonly string[]): void {
     const { records, diverged, former, guessed } = saved;
-    // Whatever was saved stays as it is: each record is copied before it changes.
+    // Checkpoints stay unchanged, because each record is copied before a change.
     this.#epoch = {};
     this.#records = new Map(records);
     this.#diverged = new Map(diverged);
@@ -208,7 +208,7 @@ export class SessionScene {
     return record;
   }
 
-  /** The record of a session, to be changed: not one that a checkpoint holds. */
+  /** Returns a session's record for writing. It is copied first if a checkpoint has it. */
   #own(id: string): SessionRecord | undefined {
     const record = this.#records.get(id);
     if (!record || record.epoch === this.#epoch) return record;
@@ -217,7 +217,7 @@ export class SessionScene {
     return copy;
   }
 
-  /** Whether a session is one on all nodes that run; that it is nowhere, or over, counts as one. */
+  /** Whether all running nodes have the same copy. Missing and ended count as equal. */
   #compare(id: string, atMs: Millis): void {
     const record = this.#records.get(id);
     if (!record) return;

@@ -1,9 +1,8 @@
 /**
- * What is plotted: numbers gathered in steps of equal length.
+ * Collects the plotted values in steps of equal length.
  *
- * They agree with what a node's metrics make of the same events: lag is
- * `session_mesh_convergence_lag_seconds` of what was pushed or caught up with; whole copies, which audits
- * and joins bring, do not say when they were written.
+ * Lag matches `session_mesh_convergence_lag_seconds`: it covers pushed changes only, because the
+ * whole copies from audits and joins carry no time of writing.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
@@ -14,7 +13,7 @@ const STEP_MS: Millis = 250;
 /** Twenty minutes; of longer runs the latest are kept. */
 const STEPS_MAX = 4_800;
 
-/** How many of the oldest steps go at once. */
+/** How many of the oldest steps are dropped at once. */
 const STEPS_DROPPED = 480;
 
 export class StepSeries implements Series {
@@ -24,18 +23,18 @@ export class StepSeries implements Series {
   readonly bytes: number[] = [];
   readonly lagP50Ms: (number | null)[] = [];
   readonly lagP99Ms: (number | null)[] = [];
-  /** When the step that is gathered now ends. */
+  /** The end of the current step. */
   #endMs: Millis | undefined;
   #frameBytes = 0;
   #deltaBytes = 0;
-  /** Some sources tell no frames; there what was written counts. */
+  /** For sources that report no frames, written bytes are plotted. */
   #hasFrames = false;
   #lagsMs: Millis[] = [];
 
-  /** Time passed; `diverged` is how many sessions differed until now. */
+  /** Advances the time. `diverged` is the number of sessions that differed until now. */
   advance(nowMs: Millis, diverged: number): void {
     this.#endMs ??= (Math.floor(nowMs / STEP_MS) + 1) * STEP_MS;
-    // A source that was silent for long skips what would fall out at once.
+    // After a long silence, skip the steps that would be dropped anyway.
     this.#endMs = Math.max(this.#endMs, nowMs - STEPS_MAX * STEP_MS);
     while (nowMs >= this.#endMs) {
       this.#close(this.#endMs, diverged);
@@ -43,7 +42,7 @@ export class StepSeries implements Series {
     }
   }
 
-  hear(fact: Fact): void {
+  receive(fact: Fact): void {
     if (fact.type === "frame-sent") {
       this.#hasFrames = true;
       this.#frameBytes += fact.bytes;
@@ -74,7 +73,7 @@ export class StepSeries implements Series {
   }
 }
 
-/** The smallest that so many are not above. */
+/** The percentile by nearest rank. */
 function quantile(sorted: readonly number[], share: number): number | null {
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? null;
 }

@@ -5,7 +5,7 @@
 import type { Millis } from "@session-mesh/core";
 import type { Channel, Said } from "./meeting.js";
 
-/** How long after its end a connection to the node is tried again. */
+/** The delay before reconnecting to the relay. */
 const RETRY_MS: Millis = 2_000;
 
 /** Messages queued while disconnected. Older ones are dropped. */

@@ -2,7 +2,7 @@
 import type { Signalling } from "session-mesh/webrtc";
 
 export interface Meeting {
-  /** An end to which others send by its name. */
+  /** A tab's signalling endpoint, addressed by its name. */
   createEnd(name: string): Signalling;
   /** Says where this tab is, and asks the others where they are. */
   announce(address: string): void;
@@ -22,7 +22,7 @@ export type Said =
   | { readonly here: string; readonly isAnswer: boolean }
   | { readonly to: string; readonly from: string; readonly signal: string };
 
-/** `met` hears the address of each that is there, or comes. */
+/** `met` is called with the address of each present or arriving tab. */
 export function meetIn(channel: Channel, met: (address: string) => void): Meeting {
   const ends = new Map<string, (from: string, signal: string) => void>();
   let own: string | undefined;

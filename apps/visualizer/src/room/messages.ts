@@ -1,6 +1,6 @@
 /** Messages between the page and the room's worker. */
 import type { Port } from "session-mesh/browser";
-import type { Told } from "../model/fact.js";
+import type { StreamEvent } from "../model/fact.js";
 import type { CopyLook, Action } from "../sources/source.js";
 import type { Pass } from "./pass.js";
 
@@ -24,9 +24,9 @@ export type Ask =
 export type Answer =
   | {
       readonly answer: "happened";
-      readonly told: readonly Told[];
+      readonly told: readonly StreamEvent[];
       readonly names?: Readonly<Record<string, string>>;
     }
-  /** Others should hear that this tab is at this address, and say where they are. */
+  /** Asks the page to announce this tab's address, and to request the others'. */
   | { readonly answer: "announce"; readonly address: string }
   | { readonly answer: "look"; readonly number: number; readonly copies: readonly CopyLook[] };

@@ -1,4 +1,4 @@
-/** Names for tabs, that people can tell apart and say. */
+/** Generates readable names for tabs. */
 
 const ANIMALS = [
   ...["bison", "camel", "crane", "finch", "gecko", "hare", "heron", "hippo", "koala", "lemur"],
@@ -6,13 +6,13 @@ const ANIMALS = [
   ...["stork", "swan", "tapir", "toad", "viper", "whale", "wren", "zebra"],
 ];
 
-/** So that no two of a room are ever the same. */
+/** A random suffix keeps the names in a room unique. */
 const SUFFIX_LENGTH = 4;
 
 /** The storage key for the animal name of this browser's latest tab. */
 const LAST_ANIMAL = "session-mesh room animal";
 
-/** A name that no other tab has; those opened one after another are different animals. */
+/** A unique name. Tabs that are opened one after another get different animals. */
 export function nameTab(): string {
   const [random = 0, suffix = 0] = crypto.getRandomValues(new Uint32Array(2));
   const last = Number.parseInt(localStorage.getItem(LAST_ANIMAL) ?? String(random), 10);

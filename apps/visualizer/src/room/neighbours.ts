@@ -26,7 +26,7 @@ export type Word =
 
 /** Callbacks for neighbour events. */
 export interface NeighboursListener {
-  /** What a new neighbour is told first. */
+  /** The first message to a new neighbour. */
   greeting(): Word;
   heard(name: string, word: Word): void;
   left(name: string): void;
@@ -34,7 +34,7 @@ export interface NeighboursListener {
   announce(address: string): void;
 }
 
-/** A neighbour that does not read is cut off, and met again. */
+/** A neighbour with more unsent data is disconnected, and reconnects later. */
 const SEND_BUFFER_BYTES_MAX = 4_194_304;
 
 /** The delay between losing a neighbour and searching for tabs again. */
@@ -43,7 +43,7 @@ const ASK_MS: Millis = 500;
 export class Neighbours {
   readonly #listener: NeighboursListener;
   readonly #links: Links;
-  /** By link; the name is known when the other end has said it. */
+  /** By link. The name is known after the neighbour's first message. */
   readonly #names = new Map<LinkId, string | undefined>();
   /** The tabs that this tab has called or is calling. */
   readonly #called = new Set<string>();
@@ -92,7 +92,7 @@ export class Neighbours {
     for (const link of this.#names.keys()) this.#links.send(link, frame);
   }
 
-  tell(name: string, word: Word): void {
+  emit(name: string, word: Word): void {
     for (const [link, each] of this.#names) if (each === name) this.#links.send(link, encode(word));
   }
 

@@ -9,7 +9,10 @@ export interface Room {
   readonly name: string;
   /** A random key that grants entry. */
   readonly key: string;
-  /** The admin of a node at which visitors with other browsers are met; without, tabs of this one. */
+  /**
+   * The admin server that relays signalling between browsers. Without it, only tabs of this browser
+   * meet.
+   */
   readonly via?: string | undefined;
 }
 

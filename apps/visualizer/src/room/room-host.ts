@@ -13,7 +13,7 @@ import { RoomNode } from "./room-node.js";
 import type { Answer, Ask } from "./messages.js";
 import { Visits } from "./visits.js";
 
-/** A neighbour that says nothing of a session by then is taken to be away; one that left, at once. */
+/** How long to wait for a neighbour's copy of a session. */
 const LOOK_DEADLINE_MS: Millis = 5_000;
 
 /** Beyond this, the oldest addresses are dialled until the mesh forgets them. */
@@ -28,7 +28,7 @@ export class RoomHost {
   readonly #visits: Visits;
   readonly #guests: ShownNodes;
   readonly #paths = new Paths();
-  /** Whose replica is at which address. */
+  /** Maps addresses to nodes. */
   readonly #addresses = new Map<string, string>();
   /** Addresses of closed tabs. A tab never reuses an address. */
   readonly #left = new Set<string>();
@@ -41,12 +41,12 @@ export class RoomHost {
     this.#name = name;
     this.#guests = new ShownNodes((told) => say({ answer: "happened", told }));
     this.#node = new RoomNode(name, pass, borrowTransport(mesh), {
-      tell: (event) => this.#hearOwn(event),
+      emit: (event) => this.#hearOwn(event),
       isCut: (address) => this.#isCut(address),
     });
     this.#neighbours = new Neighbours(pass, borrowTransport(beside), {
       greeting: () => ({ say: "status", status: this.#status(), decision: this.#decision }),
-      heard: (from, word) => this.#hear(from, word),
+      heard: (from, word) => this.#receive(from, word),
       left: (neighbour) => this.#lose(neighbour),
       announce: (address) => say({ answer: "announce", address }),
     });
@@ -56,7 +56,7 @@ export class RoomHost {
   }
 
   async start(): Promise<void> {
-    this.#guests.hear([{ type: "node-started", node: this.#name, as: this.#name }]);
+    this.#guests.receive([{ type: "node-started", node: this.#name, as: this.#name }]);
     this.#decide(this.#decision);
     await this.#node.start();
     await this.#neighbours.start();
@@ -73,7 +73,7 @@ export class RoomHost {
     const concerned =
       "node" in action ? [action.node] : "a" in action ? [action.a, action.b] : undefined;
     for (const name of concerned ?? this.#neighbours.names) {
-      if (name !== this.#name) this.#neighbours.tell(name, { say: "action", action });
+      if (name !== this.#name) this.#neighbours.emit(name, { say: "action", action });
     }
     if (!concerned || concerned.includes(this.#name)) this.#do(action);
   }
@@ -82,7 +82,7 @@ export class RoomHost {
     const others = this.#neighbours.names.map((node) => {
       this.#lookCount += 1;
       const number = this.#lookCount;
-      this.#neighbours.tell(node, { say: "look", number, session });
+      this.#neighbours.emit(node, { say: "look", number, session });
       return new Promise<CopyLook>((resolve) => {
         this.#looks.set(number, { node, resolve });
         setTimeout(() => resolve({ node, status: "unreachable" }), LOOK_DEADLINE_MS);
@@ -93,21 +93,21 @@ export class RoomHost {
   }
 
   #hearOwn(event: EventBody): void {
-    this.#guests.hear([{ type: "event", node: this.#name, event }]);
+    this.#guests.receive([{ type: "event", node: this.#name, event }]);
     this.#neighbours.tellAll({ say: "event", event });
   }
 
-  #hear(from: string, word: Word): void {
+  #receive(from: string, word: Word): void {
     switch (word.say) {
       case "status":
         return this.#meet(from, word.status, word.decision);
       case "event":
-        return this.#guests.hear([{ type: "event", node: from, event: word.event }]);
+        return this.#guests.receive([{ type: "event", node: from, event: word.event }]);
       case "decided":
         return this.#follow(from, word.decision);
       case "look": {
         const copy = this.#visits.look(this.#name, word.session);
-        return this.#neighbours.tell(from, { say: "looked", number: word.number, copy });
+        return this.#neighbours.emit(from, { say: "looked", number: word.number, copy });
       }
       case "looked":
         return this.#looks.get(word.number)?.resolve(word.copy);
@@ -122,7 +122,7 @@ export class RoomHost {
       this.#addresses.set(address, name);
       this.#left.delete(address);
     }
-    this.#guests.hear(beginning(status));
+    this.#guests.receive(beginning(status));
     this.#follow(name, decision);
     this.#reviewSeeds();
   }
@@ -140,7 +140,7 @@ export class RoomHost {
     for (const { node, resolve } of this.#looks.values()) {
       if (node === name) resolve({ node, status: "unreachable" });
     }
-    this.#guests.hear([{ type: "node-ended", node: name }]);
+    this.#guests.receive([{ type: "node-ended", node: name }]);
     this.#follow(name, undefined);
     this.#reviewSeeds();
   }
@@ -186,7 +186,7 @@ export class RoomHost {
   }
 
   #follow(name: string, decision: Decision | undefined): void {
-    this.#guests.hear(this.#paths.decide(name, decision));
+    this.#guests.receive(this.#paths.decide(name, decision));
     this.#node.reviewCuts();
   }
 

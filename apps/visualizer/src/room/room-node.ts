@@ -1,6 +1,4 @@
-/**
- * The node of one tab: a replica on real time, and its links over whatever the page lends.
- */
+/** One tab's node: a replica in real time, with links over the page's transport. */
 import {
   createPrng,
   DEFAULT_LIMITS,
@@ -35,13 +33,13 @@ const LIMITS: Limits = {
   frameBytesMax: 1_048_576,
 };
 
-/** Frames larger than the replica's own: by the seal. */
+/** The bytes that sealing adds to a frame. */
 const SEND_BUFFER_BYTES_MAX = 4 * LIMITS.frameBytesMax;
 
 /** Callbacks for the node's events. */
 export interface RoomNodeListener {
-  tell(event: EventBody): void;
-  /** Whether the end at this address is gone, or kept apart by a visitor. */
+  emit(event: EventBody): void;
+  /** Whether the tab at this address has closed, or is cut off by a visitor. */
   isCut(address: string): boolean;
 }
 
@@ -55,14 +53,14 @@ export class RoomNode {
   constructor(name: string, pass: Pass, transport: Transport, listener: RoomNodeListener) {
     this.name = name;
     this.#cluster = pass.cluster;
-    const tell = (event: EventBody): void => listener.tell(event);
+    const emit = (event: EventBody): void => listener.emit(event);
     const [seed = 1] = crypto.getRandomValues(new Uint32Array(1));
     const runtime = new SystemRuntime(
       {
         send: (link, frame) => this.#links.send(link, frame),
         closeLink: (link, reason) => this.#links.close(link, reason),
         dial: (address) => this.#links.dial(address),
-        emit: tell,
+        emit,
         persist: () => runtime.feed((replica) => replica.persisted()),
         failed: (error) => {
           throw error;
@@ -82,14 +80,14 @@ export class RoomNode {
         dialFailed: (address, failure) =>
           runtime.feed((replica) => replica.dialFailed(address, failure)),
         refused: ({ remote: address, ...refusal }) =>
-          tell({ type: "peer-refused", address, ...refusal }),
+          emit({ type: "peer-refused", address, ...refusal }),
         misbehaved: (remote, reason) =>
-          tell({ type: "frame-rejected", peer: undefined, reason: `${remote}: ${reason}` }),
+          emit({ type: "frame-rejected", peer: undefined, reason: `${remote}: ${reason}` }),
       },
     });
   }
 
-  /** Begins, alone. */
+  /** Starts the node without peers. */
   async start(): Promise<void> {
     const address = await this.#links.listen();
     const { digestKey } = deriveNamingKeys(this.#cluster, undefined, browserCrypto);

@@ -1,10 +1,7 @@
-/**
- * Short names for tabs: nodes have a random part in theirs, which people see only where two would
- * else have the same.
- */
+/** Display names for tabs. The random suffix is shown only if two names would be equal without it. */
 
 export class ShownNames {
-  /** Both ways: nodes by what is shown of them, and back. */
+  /** Maps node names to display names, and back. */
   readonly #shown = new Map<string, string>();
   readonly #nodes = new Map<string, string>();
 
@@ -24,12 +21,12 @@ export class ShownNames {
     this.#shown.delete(node);
   }
 
-  /** The node that is shown so. */
+  /** The node with this display name. */
   nodeOf(shown: string): string {
     return this.#nodes.get(shown) ?? shown;
   }
 
-  /** A happening or an action, with other names for the nodes in it. */
+  /** Copies a fact or an action with its node names translated. */
   renamed<T extends object>(told: T, rename: (name: string) => string): T {
     const names = Object.entries(told).filter(
       ([key, value]) => ENDS.has(key) && typeof value === "string" && value !== "-",

@@ -3,47 +3,47 @@
  * it leaves.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import type { Told } from "../model/fact.js";
+import type { StreamEvent } from "../model/fact.js";
 import { PushedBytes } from "../sources/pushed-bytes.js";
 import type { Action } from "../sources/source.js";
 import { ShownNames } from "./shown-names.js";
 
-/** How long a node is shown that left. */
+/** How long a node stays visible after it has left. */
 const SHOWN_MS: Millis = 8_000;
 
 export class ShownNodes {
-  readonly #tell: (told: readonly Told[]) => void;
+  readonly #emit: (told: readonly StreamEvent[]) => void;
   readonly #names = new ShownNames();
   readonly #pushed = new PushedBytes();
   /** The nodes shown, with the time of removal for those that have left. */
   readonly #shown = new Map<string, ReturnType<typeof setTimeout> | undefined>();
 
-  constructor(tell: (told: readonly Told[]) => void) {
-    this.#tell = tell;
+  constructor(emit: (told: readonly StreamEvent[]) => void) {
+    this.#emit = emit;
   }
 
   nameOf(node: string): string {
     return this.#names.of(node);
   }
 
-  /** An action to what is shown, as it is done to nodes. */
+  /** Translates an action's display names to node names. */
   inAction(action: Action): Action {
     return this.#names.renamed(action, (shown) => this.#names.nodeOf(shown));
   }
 
   /** Takes facts in order, and passes on those about the nodes shown. */
-  hear(happenings: Iterable<Told>): void {
+  receive(happenings: Iterable<StreamEvent>): void {
     const told = [...happenings].flatMap((happening) => this.#review(happening));
     const shown = told.map((each) => this.#names.renamed(each, (node) => this.#names.of(node)));
-    if (shown.length > 0) this.#tell(shown);
+    if (shown.length > 0) this.#emit(shown);
   }
 
-  #review(happening: Told): Told[] {
+  #review(happening: StreamEvent): StreamEvent[] {
     if (happening.type === "node-started") this.#enter(happening.node);
     if (happening.type === "node-ended") this.#leave(happening.node);
     if (happening.type !== "event") return [happening];
     const { node, event } = happening;
-    // The mesh speaks of tabs for longer than they are shown, and of some before they speak themselves.
+    // The mesh also reports tabs that are no longer shown, or not shown yet.
     if (![node, otherIn(event) ?? node].every((each) => this.#shown.has(each))) return [];
     const frame = this.#pushed.frameOf(node, event);
     return frame ? [happening, frame] : [happening];
@@ -58,7 +58,7 @@ export class ShownNodes {
     clearTimeout(this.#shown.get(node));
     const forget = (): void => {
       this.#shown.delete(node);
-      this.#tell([{ type: "node-forgotten", node: this.#names.of(node) }]);
+      this.#emit([{ type: "node-forgotten", node: this.#names.of(node) }]);
       this.#names.forget(node);
     };
     this.#shown.set(node, setTimeout(forget, SHOWN_MS));

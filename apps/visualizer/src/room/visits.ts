@@ -10,7 +10,7 @@ import { sessionIdOf } from "@session-mesh/sim";
 import type { SystemRuntime } from "session-mesh/browser";
 import type { CopyLook, Action } from "../sources/source.js";
 
-/** How often it is looked whether there is a session. */
+/** The interval between checks that a session exists. */
 const LOOK_MS: Millis = 1_000;
 
 const SESSION_BYTES_MAX = 16_384;
@@ -26,13 +26,13 @@ export class Visits {
   readonly #name: (session: SessionId, name: string) => void;
   #count = 1;
 
-  /** `name` hears what people call a session. */
+  /** `name` is called with the readable name of each session. */
   constructor(runtime: SystemRuntime, name: (session: SessionId, name: string) => void) {
     this.#runtime = runtime;
     this.#name = name;
   }
 
-  /** Begins to see to it that there is a session. */
+  /** Starts the checks, and creates a session when there is none. */
   start(): void {
     setInterval(() => void this.#keep(), LOOK_MS);
   }

@@ -1,17 +1,15 @@
-/**
- * One session as each node has it, looked at from outside: nothing is asked over the network.
- */
+/** Reads one session directly from each simulated node, without network traffic. */
 import type { JsonValue, Millis, SessionId } from "@session-mesh/core";
 import type { Cluster, NodeRun } from "@session-mesh/sim";
 import { fingerhashOf } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
 
-/** The session on every node; one that is down or stands still does not answer. */
+/** The session on every node. Nodes that are down or paused are unreachable. */
 export function lookAt(cluster: Cluster, session: SessionId): CopyLook[] {
   return cluster.names.map((node) => {
     const run = cluster.runOn(node);
     if (!run || run.isPaused) return { node, status: "unreachable" };
-    // Facts tell the time since the run began; sessions expire by the wall clocks, without their errors.
+    // Facts use the time since the start. Expiry uses the true wall time.
     const beganAtMs = run.wallMs() - run.elapsedMs() - cluster.clockOf(node).offsetMs;
     return lookOn(run, session, beganAtMs);
   });

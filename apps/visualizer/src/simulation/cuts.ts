@@ -1,16 +1,16 @@
 /**
- * Cuts as a visitor makes them: a link is cut or it is not, in both directions, however often it was
- * clicked. The network itself counts cuts, since several faults of the suite may have cut one path.
+ * The visitor's cuts, which are on or off and apply to both directions. The simulated network
+ * counts cuts instead, because several faults may cut the same path.
  */
 import type { Network } from "@session-mesh/sim";
 
-/** Nothing passes between them. */
+/** Cuts both directions. */
 export function cutBetween(network: Network, a: string, b: string): void {
   if (!network.paths.isCut(a, b)) network.cut(a, b);
   if (!network.paths.isCut(b, a)) network.cut(b, a);
 }
 
-/** Everything passes between them. */
+/** Removes all cuts in both directions. */
 export function mendBetween(network: Network, a: string, b: string): void {
   while (network.paths.isCut(a, b)) network.mend(a, b);
   while (network.paths.isCut(b, a)) network.mend(b, a);

@@ -9,10 +9,10 @@ import type { DatedAction, Plan } from "./plan.js";
 
 /** From the page. */
 export type Ask =
-  /** Begins, and goes on to `atMs` at once. */
+  /** Starts a run, and advances it to `atMs` at once. */
   | { readonly ask: "open"; readonly plan: Plan; readonly atMs: Millis }
   | { readonly ask: "act"; readonly action: Action }
-  /** Lets so much virtual time pass. */
+  /** Advances the virtual time. */
   | { readonly ask: "frame"; readonly passMs: Millis }
   /** Now, or `atMs` in the past. */
   | {

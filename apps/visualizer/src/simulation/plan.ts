@@ -1,6 +1,4 @@
-/**
- * All that a simulated run is made of: the same plan in the same build gives the same run.
- */
+/** The inputs of a simulated run. The same plan in the same build gives the same run. */
 import type { Millis } from "@session-mesh/core";
 import type { Action } from "../sources/source.js";
 
@@ -18,7 +16,7 @@ export interface SuitePart {
 }
 
 export interface Plan {
-  /** How many there are at first; drawn by the seed where the suite begins. */
+  /** The initial number of nodes. For a run of the suite, the seed decides it. */
   readonly nodes: number;
   readonly seed: number;
   /** The earlier part of a run that began outside this page. */
@@ -27,5 +25,5 @@ export interface Plan {
   readonly actions: readonly DatedAction[];
 }
 
-/** When nodes that start together have found one another: a visitor comes no earlier. */
+/** The time that starting nodes need to link. A visitor's run begins no earlier. */
 export const JOINED_MS: Millis = 2_000;

@@ -18,7 +18,7 @@ import {
 import type { CopyLook } from "../sources/source.js";
 import { lookAt } from "./copies.js";
 
-/** What is watched. */
+/** The cluster to check. */
 export interface Watched {
   readonly simulator: Simulator;
   readonly network: Network;
@@ -34,16 +34,16 @@ interface Answered {
 
 const LOOK_MS: Millis = 1_000;
 
-/** So many sessions are compared at once; the others have their turn a second later. */
+/** How many sessions are compared at once. The others follow a second later. */
 const COMPARED_MAX = 30;
 
-/** So many logouts of a node are remembered. */
+/** How many logouts are remembered for each node. */
 const LOGOUTS_MAX = 1_000;
 
 export class PromiseChecker {
   readonly #watched: Watched;
   readonly #loggedOut = new WeakMap<NodeRun, Set<SessionId>>();
-  /** When each session changed last, on whatever node, in that order; until it is found equal. */
+  /** The time of each session's last change on any node, oldest first, until it has converged. */
   readonly #changed = new Map<SessionId, Millis>();
   readonly #answered = new Map<SessionId, Answered[]>();
   /** Since when every node is up and reaches every other. */
@@ -52,7 +52,7 @@ export class PromiseChecker {
 
   constructor(watched: Watched) {
     this.#watched = watched;
-    watched.cluster.onEvent((run, event) => this.#hear(run, event));
+    watched.cluster.onEvent((run, event) => this.#receive(run, event));
     watched.cluster.onEnd((_run, drained) => (this.#deaths += drained?.confirmed ? 0 : 1));
     this.#lookLater();
   }
@@ -68,7 +68,7 @@ export class PromiseChecker {
     this.#answered.set(session, answered);
   }
 
-  #hear(run: NodeRun, event: EventBody): void {
+  #receive(run: NodeRun, event: EventBody): void {
     switch (event.type) {
       case "session-destroyed": {
         const loggedOut = this.#loggedOut.get(run) ?? new Set();

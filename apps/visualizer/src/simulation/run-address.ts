@@ -1,9 +1,9 @@
 /**
- * A run as the end of an address: `?nodes=4&seed=7&build=1a2b3c4#at=9600&deeds=…`.
+ * Encodes a run in a URL: `?nodes=4&seed=7&build=1a2b3c4#at=9600&actions=…`.
  *
- * Actions are as short as they can be said, one after the other with `;`, since people send such
- * addresses to one another: `2500cut~n1~n2;9000heal`. What an action says after its time and name stands
- * in the order of {@link TERMS}. A run that was taken over from the suite begins with `?suite=7&from=9174`.
+ * Actions are kept short for sharing, and separated by `;`: `2500cut~n1~n2;9000heal`. Their fields
+ * follow in the order of {@link TERMS}. A run that was taken over from the suite begins with
+ * `?suite=7&from=9174`.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Action } from "../sources/source.js";
@@ -35,7 +35,7 @@ const TERMS: { readonly [name in Action["do"]]: readonly string[] } = {
 const NODES_DEFAULT = 4;
 const NODES_MAX = 20;
 
-/** A text that another kind of value would be read as is written as JSON. */
+/** A string that looks like another type is written as JSON. */
 function written(value: unknown): string {
   const isPlain = typeof value === "string" && /^[a-z]\w*$/i.test(value) && !isWord(value);
   return encodeURIComponent(isPlain ? value : JSON.stringify(value)).replaceAll("~", "%7E");
@@ -70,14 +70,14 @@ function actionIn(text: string): DatedAction[] {
   }
 }
 
-/** The address's end that leads to this moment of this run. */
+/** The query and fragment that lead to this moment of this run. */
 export function addressOf(plan: Plan, { atMs, build }: { atMs: Millis; build: string }): string {
   const { seed, suite } = plan;
   const run = suite
     ? `${suiteAddress({ seed, override: suite.override, build })}&from=${suite.untilMs}`
     : `?nodes=${plan.nodes}&seed=${seed}${build ? `&build=${build}` : ""}`;
   const actions = plan.actions.map(actionText).join(";");
-  const done = actions ? `&deeds=${actions}` : "";
+  const done = actions ? `&actions=${actions}` : "";
   return `${run}#at=${Math.floor(atMs)}${done}`;
 }
 
@@ -91,7 +91,7 @@ export function planIn({ search, hash }: { search: string; hash: string }): {
   const asked = new URLSearchParams(search);
   const number = (text: string | null, otherwise: number): number =>
     /^\d{1,15}$/.test(text ?? "") ? Number(text) : otherwise;
-  // Not as a form's fields: those have a meaning of their own for `+`.
+  // URLSearchParams would read `+` as a space.
   const said = new Map(
     hash
       .replace(/^#/, "")
@@ -101,7 +101,8 @@ export function planIn({ search, hash }: { search: string; hash: string }): {
   const nodes = Math.min(NODES_MAX, Math.max(1, number(asked.get("nodes"), NODES_DEFAULT)));
   const begun = suiteIn(search);
   const seed = begun?.seed ?? number(asked.get("seed"), 1);
-  const actions = (said.get("deeds") ?? "").split(";").flatMap(actionIn);
+  // Links of version 0.5 call them `deeds`.
+  const actions = (said.get("actions") ?? said.get("deeds") ?? "").split(";").flatMap(actionIn);
   actions.sort((a, b) => a.atMs - b.atMs);
   const atMs = number(said.get("at") ?? null, 0);
   const plan = { nodes, seed, suite: begun?.suite, actions };

@@ -15,7 +15,7 @@ export class SessionNames {
     return id;
   }
 
-  /** The name of an id; itself where it has none. */
+  /** The readable name of an id, or the id if it has none. */
   nameOf(session: string): string {
     return this.#names.get(session) ?? session;
   }

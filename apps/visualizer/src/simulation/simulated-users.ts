@@ -45,10 +45,10 @@ const THINKING_MS: readonly [Millis, Millis] = [400, 4_000];
 /** Above this number, users slow down to keep the total request rate constant. */
 const HASTY_COUNT = 40;
 
-/** They do not all come at once. */
+/** Spreads the users' first requests over this time. */
 const ARRIVING_MS: Millis = 10;
 
-/** How often a request is the last of its session. */
+/** The probability that a request is a logout. */
 const LEAVING_RATE = 0.03;
 
 const THEMES = ["dark", "light", "sepia"];

@@ -10,7 +10,7 @@ const OPEN = { ask: "open", plan: { nodes: 3, seed: 1, actions: [] }, atMs: JOIN
 function opened(costMs: () => number): { host: SimulationHost; answers: Answer[] } {
   const answers: Answer[] = [];
   const host = new SimulationHost((answer) => answers.push(answer), costMs);
-  host.hear(OPEN);
+  host.receive(OPEN);
   return { host, answers };
 }
 
@@ -19,25 +19,25 @@ const timesOf = (answers: readonly Answer[]): number[] =>
 
 test("each frame has one answer, and time passes by whole milliseconds", () => {
   const { host, answers } = opened(() => 0);
-  for (let i = 0; i < 5; i++) host.hear({ ask: "frame", passMs: 16.7 });
+  for (let i = 0; i < 5; i++) host.receive({ ask: "frame", passMs: 16.7 });
   expect(timesOf(answers)).toEqual([2_000, 2_016, 2_033, 2_050, 2_066, 2_083]);
 });
 
 test("a frame over its time budget is cut short, and the skipped time is not caught up", () => {
   let costMs = 0;
   const { host, answers } = opened(() => (costMs += 5));
-  host.hear({ ask: "frame", passMs: 1_000 });
-  host.hear({ ask: "frame", passMs: 0 });
+  host.receive({ ask: "frame", passMs: 1_000 });
+  host.receive({ ask: "frame", passMs: 0 });
   expect(timesOf(answers)).toEqual([2_000, 2_012, 2_012]);
 });
 
 test("the host reports the user's actions when they change, and inspects a session on its nodes", () => {
   const { host, answers } = opened(() => 0);
   const action = { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } as const;
-  host.hear({ ask: "act", action });
-  host.hear({ ask: "frame", passMs: 200 });
-  host.hear({ ask: "frame", passMs: 16 });
-  host.hear({ ask: "look", number: 3, session: "ada" });
+  host.receive({ ask: "act", action });
+  host.receive({ ask: "frame", passMs: 200 });
+  host.receive({ ask: "frame", passMs: 16 });
+  host.receive({ ask: "look", number: 3, session: "ada" });
   const [, changed, same, looked] = answers;
   expect(changed).toMatchObject({ actions: [{ atMs: 2_000, action }] });
   expect(same).not.toHaveProperty("actions");
@@ -57,9 +57,9 @@ test("a session's past state can be inspected when the run was opened at a later
     (answer) => answers.push(answer),
     () => 0,
   );
-  host.hear({ ask: "open", plan: { nodes: 3, seed: 1, actions }, atMs: 9_000 });
+  host.receive({ ask: "open", plan: { nodes: 3, seed: 1, actions }, atMs: 9_000 });
   for (const atMs of [6_000, 4_000, 4_500, 2_500, 9_000]) {
-    host.hear({ ask: "look", number: atMs, session: "ada", atMs });
+    host.receive({ ask: "look", number: atMs, session: "ada", atMs });
   }
   const found = (user: string) => expect.objectContaining({ status: "found", value: { user } });
   const copies = answers.flatMap((answer) => (answer.answer === "look" ? [answer.copies[2]] : []));
@@ -72,7 +72,7 @@ test("a seed gives the same run in the visualizer as in the test suite", () => {
   new SimulationHost(
     (answer) => answers.push(answer),
     () => 0,
-  ).hear({
+  ).receive({
     ask: "suite",
     seed: 5,
     override: { nodes: 2 },

@@ -11,7 +11,7 @@ import type { Answer, Ask } from "./messages.js";
 /** The processor time that one frame may take. */
 const FRAME_COST_MS_MAX: Millis = 12;
 
-/** Virtual time between two looks at the clock. */
+/** The virtual time between two checks of the frame's budget. */
 const SLICE_MS: Millis = 4;
 
 /** The processor time for one step of a replay. The next step continues from there. */
@@ -24,23 +24,23 @@ export class SimulationHost {
   #simulation: Simulation | undefined;
   /** A replay of the run, for inspecting an earlier moment. */
   #past: Simulation | undefined;
-  /** Virtual time that is due; a run goes on by whole milliseconds. */
+  /** Virtual time that is due. A run advances in whole milliseconds. */
   #dueMs: Millis = 0;
   #toldActions = -1;
 
-  /** `costMs`: a clock that tells how long the work takes; what happens does not depend on it. */
+  /** `costMs` is a clock for the frame's budget. It does not affect the run. */
   constructor(say: (answer: Answer) => void, costMs: () => Millis) {
     this.#say = say;
     this.#costMs = costMs;
   }
 
-  hear(ask: Ask): void {
+  receive(ask: Ask): void {
     if (ask.ask === "open") {
       this.#simulation = new Simulation(ask.plan);
       this.#past = undefined;
       this.#simulation.runUntil(ask.atMs);
       this.#toldActions = -1;
-      return this.#tell(this.#simulation);
+      return this.#emit(this.#simulation);
     }
     if (ask.ask === "suite") {
       return this.#say({ answer: "suite", facts: factsOfSeed(ask.seed, ask.override) });
@@ -55,11 +55,11 @@ export class SimulationHost {
       this.#say({ answer: "look", number: ask.number, copies });
     } else {
       this.#pass(simulation, ask.passMs);
-      this.#tell(simulation);
+      this.#emit(simulation);
     }
   }
 
-  /** The same run as it was, which costs as much again; undefined while it is not there yet. */
+  /** Replays the run up to a moment. Undefined until the replay has reached it. */
   #backThen({ plan, actions }: Simulation, atMs: Millis): Simulation | undefined {
     const known = this.#past;
     const isOnTheWay = known && known.nowMs <= atMs && known.actions.length === actions.length;
@@ -88,7 +88,7 @@ export class SimulationHost {
     }
   }
 
-  #tell(simulation: Simulation): void {
+  #emit(simulation: Simulation): void {
     const batch = simulation.takeBatch();
     const { actions } = simulation;
     const areNew = actions.length !== this.#toldActions;

@@ -58,14 +58,14 @@ test("nodes join before a visitor comes", () => {
 test("a URL restores the same run at the same moment", () => {
   const first = joined();
   const told: Fact[] = [];
-  const hear = (): void => void told.push(...first.takeBatch().facts);
+  const receive = (): void => void told.push(...first.takeBatch().facts);
   run(first, 1_700, { do: "users", count: 20 }, { do: "network", latencyMs: 30, lossRate: 0.02 });
-  hear();
+  receive();
   run(first, 900, { do: "cut", a: "n1", b: "n3" }, { do: "kill", node: "n2" });
   run(first, 1_001, { do: "start", node: "n2" }, { do: "deploy", node: "n4" });
   const patch = { "a~b;c": { x: [1, "1", null, "true"] }, plain: "100% + ü" };
   run(first, 2_000, { do: "write", node: "n1", session: "ada's cart", patch }, { do: "heal" });
-  hear();
+  receive();
   const end = addressOf({ ...PLAN, actions: first.actions }, { atMs: first.nowMs, build: "abc" });
   const { search, hash } = new URL(end, "https://example.org/page/");
   const { plan, atMs, build } = planIn({ search, hash });
@@ -74,7 +74,7 @@ test("a URL restores the same run at the same moment", () => {
   const second = new Simulation(plan);
   second.runUntil(atMs);
   const { facts } = second.takeBatch();
-  // A difference of thousands of facts says less than the first of them.
+  // Report only the first difference among thousands of facts.
   const differs = facts.findIndex((fact, i) => JSON.stringify(fact) !== JSON.stringify(told[i]));
   expect([facts[differs], facts.length]).toEqual([told[differs], told.length]);
   expect(second.look("ada's cart")).toEqual(first.look("ada's cart"));

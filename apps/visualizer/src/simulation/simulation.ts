@@ -1,6 +1,4 @@
-/**
- * A cluster of real replicas under virtual time, to which a visitor does things.
- */
+/** A cluster of real replicas in virtual time, which the visitor controls. */
 import { assert, type Millis } from "@session-mesh/core";
 import {
   type Cluster,
@@ -20,7 +18,7 @@ import { PromiseChecker } from "./promise-checker.js";
 import { cutBetween, mendBetween, part } from "./cuts.js";
 import { NODES_MAX, slow, worldOf } from "./world.js";
 
-/** A deployed node is away for so long. */
+/** The downtime of a node in a deploy. */
 const DEPLOY_DOWN_MS: Millis = 1_500;
 
 export class Simulation {
@@ -31,7 +29,7 @@ export class Simulation {
   readonly #requests: Requests;
   readonly #users: SimulatedUsers;
   readonly #names = new SessionNames();
-  /** Those of the plan that are done, and the visitor's own among them. */
+  /** The actions so far, from the plan and from the visitor. */
   readonly #done: DatedAction[] = [];
   readonly #ahead: DatedAction[];
   #facts: Fact[] = [];
@@ -45,8 +43,8 @@ export class Simulation {
     this.#network = world.network;
     this.#cluster = world.cluster;
     this.#isOver = world.failure !== undefined;
-    // Sessions of the suite may end at any moment, on each node in its own time: no two copies of
-    // them can be compared without its checkers.
+    // Sessions of the suite expire at different moments on different nodes,
+    // so only the suite's own checkers can compare them.
     const checker = plan.suite ? undefined : new PromiseChecker(world);
     this.#requests = new Requests(checker);
     this.#users = new SimulatedUsers({ ...world, names: this.#names, requests: this.#requests });
@@ -56,12 +54,12 @@ export class Simulation {
     return this.#simulator.nowMs;
   }
 
-  /** Everything that was done, and everything that the plan still holds. */
+  /** All past and planned actions. */
   get actions(): readonly DatedAction[] {
     return [...this.#done, ...this.#ahead];
   }
 
-  /** Lets time pass until a whole millisecond; what the plan holds is done on the way. */
+  /** Advances to a whole millisecond, and applies the planned actions on the way. */
   runUntil(untilMs: Millis): void {
     if (this.#isOver) return;
     assert(Number.isInteger(untilMs), `${untilMs} is not a whole number of milliseconds`);
@@ -73,12 +71,12 @@ export class Simulation {
     this.#passUntil(untilMs);
   }
 
-  /** Between actions of one moment nothing happens, as when they were done. */
+  /** Actions of the same moment run without events in between, as they did originally. */
   #passUntil(untilMs: Millis): void {
     if (untilMs > this.nowMs && !this.#isOver) this.#guard(() => this.#simulator.runUntil(untilMs));
   }
 
-  /** Does it now, and remembers that it was done. */
+  /** Applies an action now, and records it. */
   act(action: Action): void {
     if (this.#isOver) return;
     this.#done.push({ atMs: this.nowMs, action });

@@ -4,7 +4,7 @@
 import { type Override, runSeed, type SwarmOptions } from "@session-mesh/sim";
 import type { Fact } from "../model/fact.js";
 
-/** Tells the whole run, to its end or its first broken promise. */
+/** Returns the whole run, up to its end or its first violation. */
 export function factsOfSeed(seed: number, override: object = {}): Fact[] {
   const facts: Fact[] = [];
   runSeed(seed, {

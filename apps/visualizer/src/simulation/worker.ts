@@ -6,4 +6,4 @@ const host = new SimulationHost(
   (answer) => postMessage(answer),
   () => performance.now(),
 );
-addEventListener("message", ({ data }: MessageEvent<Ask>) => host.hear(data));
+addEventListener("message", ({ data }: MessageEvent<Ask>) => host.receive(data));

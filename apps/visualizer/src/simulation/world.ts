@@ -1,7 +1,4 @@
-/**
- * The cluster that a visitor plays with: a new one, or one that a run of the suite has brought into
- * trouble.
- */
+/** Creates the visitor's cluster: a new one, or one from the middle of a run of the suite. */
 import type { Millis } from "@session-mesh/core";
 import {
   Cluster,
@@ -27,12 +24,12 @@ const NETWORK: NetworkOptions = {
 /** How many nodes a visitor may have. */
 export const NODES_MAX = 20;
 
-/** Everything that happens in it is recorded from its beginning on. */
+/** Creates a cluster that records all its events. */
 export function worldOf({ nodes, seed, suite }: Plan, record: Recorder): StoppedRun {
   if (suite) {
     const override = (suite.override ?? {}) as Override<SwarmOptions>;
     const run = runSeedUntil(seed, suite.untilMs, { override, record });
-    // A visitor can slow it down again, and sees how slow it is.
+    // Reset the latency, so that it matches the visitor's slider.
     run.network.options = NETWORK;
     return run;
   }
@@ -46,7 +43,7 @@ export function worldOf({ nodes, seed, suite }: Plan, record: Recorder): Stopped
   return { simulator, network, cluster, failure: undefined };
 }
 
-/** Gives the network another speed. */
+/** Sets the network's latency and loss. */
 export function slow(network: Network, latencyMs: Millis, lossRate: number): void {
   network.options = { ...NETWORK, latencyMs, jitterMs: latencyMs / 2, lossRate };
 }

@@ -2,14 +2,14 @@
  * Reads server-sent events by `fetch`, which, unlike `EventSource`, can send a token in a header.
  */
 
-/** One event: its kind, `message` where none is named, and its data. */
-export interface Told {
+/** One event. Its kind is `message` if the server names none. */
+export interface StreamEvent {
   readonly kind: string;
   readonly data: unknown;
 }
 
-/** How to ask at an address. */
-export interface Asking {
+/** The token and abort signal of a request. */
+export interface Access {
   readonly token: string | undefined;
   readonly signal: AbortSignal;
 }
@@ -27,7 +27,7 @@ export class Refused extends Error {
 /** Sends a request, with the token if there is one. Rejects if it fails or is refused. */
 export async function ask(
   url: string | URL,
-  { token, signal }: Asking,
+  { token, signal }: Access,
   init: RequestInit & { readonly headers?: Record<string, string> } = {},
 ): Promise<Response> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
@@ -37,13 +37,13 @@ export async function ask(
   throw new Refused(response.status, error ?? `${response.status} ${response.statusText}`);
 }
 
-/** Tells every event until the stream ends. Rejects when it breaks. */
+/** Calls `emit` for each event until the stream ends. Rejects if it breaks. */
 export async function readEvents(
   url: string | URL,
-  asking: Asking,
-  tell: (told: Told) => void,
+  access: Access,
+  emit: (told: StreamEvent) => void,
 ): Promise<void> {
-  const { body } = await ask(url, asking);
+  const { body } = await ask(url, access);
   if (!body) return;
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
@@ -54,13 +54,13 @@ export async function readEvents(
     rest = parts.pop() ?? "";
     for (const part of parts) {
       const told = parse(part);
-      if (told) tell(told);
+      if (told) emit(told);
     }
   }
 }
 
-/** Undefined for what only shows that the stream lives. */
-function parse(part: string): Told | undefined {
+/** Undefined for a keep-alive comment. */
+function parse(part: string): StreamEvent | undefined {
   let kind = "message";
   let data = "";
   for (const line of part.split("\n")) {

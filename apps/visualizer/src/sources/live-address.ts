@@ -12,7 +12,7 @@
 import { observedAt, type Via } from "./observed-node.js";
 
 export interface LiveAddress {
-  /** Admins to begin with; each tells of the others. */
+  /** The first admin servers to ask. They list the others. */
   readonly admins: readonly string[];
   readonly token: string | undefined;
   /** The relay for all nodes, if the page reaches none directly. */
@@ -43,7 +43,7 @@ export function liveAddress({ href }: { readonly href: string }): LiveAddress | 
   };
 }
 
-/** One spelling for each address, beneath which its endpoints are. */
+/** Normalizes an admin URL to the base of its endpoints. */
 export function adminAt(url: string): string {
   const { origin, pathname } = new URL(url);
   return `${origin}${pathname.replace(/\/*$/, "/")}`;

@@ -13,7 +13,7 @@ import type { Fact } from "../model/fact.js";
 import { cutsText, healthOf, type NodeStatus } from "../model/health.js";
 import { Incidents } from "../model/incidents.js";
 import type { Mark } from "../model/picture.js";
-import { ask, type Asking, readEvents } from "./event-stream.js";
+import { ask, type Access, readEvents } from "./event-stream.js";
 import { adminAt, type LiveAddress } from "./live-address.js";
 import { type Lookup, lookUp, type Query } from "./lookup.js";
 import { observedAt } from "./observed-node.js";
@@ -26,7 +26,7 @@ const ACTIONS: readonly Action["do"][] = [
   ...(["kill", "start", "pause", "resume", "deploy"] as const),
 ];
 
-/** A page in the background gets no frames; what waits then is told at once when it is so much. */
+/** A background page gets no frames. Waiting facts are flushed when there are this many. */
 const WAITING_MAX = 20_000;
 
 /** How long to collect new links before fetching the member list. */
@@ -36,10 +36,10 @@ const MARKS_MAX = 400;
 const REFRESH_MS: Millis = 1_000;
 const RETRY_MS: Millis = 1_000;
 
-/** Calls when the next frame is drawn: `requestAnimationFrame`. */
+/** Schedules a callback, like `requestAnimationFrame`. */
 type NextFrame = (draw: () => void) => void;
 
-/** Follows the cluster at `address`, and tells what happened once a frame. */
+/** Follows the cluster at `address`, and emits one batch for each frame. */
 export function live(address: LiveAddress, nextFrame: NextFrame): Source {
   return new Live(address, nextFrame);
 }
@@ -52,8 +52,8 @@ class Live implements Source {
   readonly #nodes = new Map<string, WatchedNode>();
   readonly #pushed = new PushedBytes();
   readonly #end = new AbortController();
-  readonly #asking: Asking;
-  #hear: (batch: Batch) => void = () => undefined;
+  readonly #access: Access;
+  #receive: (batch: Batch) => void = () => undefined;
   readonly #incidents = new Incidents();
   #health = healthOf([]);
   #marks: readonly Mark[] = [];
@@ -65,12 +65,12 @@ class Live implements Source {
   constructor(address: LiveAddress, nextFrame: NextFrame) {
     this.#address = address;
     this.#nextFrame = nextFrame;
-    this.#asking = { token: address.token, signal: this.#end.signal };
+    this.#access = { token: address.token, signal: this.#end.signal };
     this.actions = new Set(address.supervisor ? ACTIONS : []);
   }
 
-  start(hear: (batch: Batch) => void): void {
-    this.#hear = hear;
+  start(receive: (batch: Batch) => void): void {
+    this.#receive = receive;
     for (const admin of this.#address.admins) this.#follow(admin);
     if (this.#address.supervisor) void this.#followSupervisor(this.#address.supervisor);
     this.#timer = setInterval(() => this.#refresh(), REFRESH_MS);
@@ -80,9 +80,9 @@ class Live implements Source {
   act(action: Action): void {
     const { supervisor } = this.#address;
     if (!supervisor) return;
-    const asking = { token: supervisor.key, signal: this.#end.signal };
+    const access = { token: supervisor.key, signal: this.#end.signal };
     const body = JSON.stringify(action);
-    ask(new URL("deeds", supervisor.url), asking, { method: "POST", body }).catch(
+    ask(new URL("actions", supervisor.url), access, { method: "POST", body }).catch(
       (error: unknown) => this.#mark({ atMs: Date.now(), kind: "fault", text: textOf(error) }),
     );
   }
@@ -101,7 +101,7 @@ class Live implements Source {
     const answers = members.map(async ({ name: node }) => {
       const admin = [...this.#nodes.values()].find(({ status }) => status?.node === node)?.admin;
       if (admin !== undefined && !this.#address.via)
-        return lookUp({ node, admin }, query, this.#asking);
+        return lookUp({ node, admin }, query, this.#access);
       return { node, sessions: [], error: "this page cannot reach its admin server" };
     });
     return Promise.all(answers);
@@ -117,14 +117,14 @@ class Live implements Source {
   #follow(admin: string): void {
     if (this.#nodes.has(admin)) return;
     const node = new WatchedNode(admin, {
-      tell: (happening) => this.#tell(happening),
+      emit: (happening) => this.#emit(happening),
       met: (met, status) => this.#met(met, status),
       changed: () => this.#assess(),
       canGiveUp: () => this.#health.members.some(({ status }) => status),
     });
     this.#nodes.set(admin, node);
-    void node.follow({ ...this.#asking, via: this.#address.via }).then(() => {
-      // Another address of a process that is followed already stays known, or it would be tried again.
+    void node.follow({ ...this.#access, via: this.#address.via }).then(() => {
+      // Keep the second address of a followed process, so that it is not tried again.
       const isDouble = this.#isFollowed(node.writer, node);
       if (!isDouble) this.#nodes.delete(admin);
     });
@@ -153,7 +153,7 @@ class Live implements Source {
     }
   }
 
-  #tell(happening: Happening): void {
+  #emit(happening: Happening): void {
     if (happening.type === "event") this.#look(happening.node, happening.event);
     this.#waiting.push({ atMs: Date.now(), ...happening });
     if (this.#waiting.length >= WAITING_MAX) this.#flush();
@@ -181,7 +181,7 @@ class Live implements Source {
     this.#assess();
     if (this.#address.via) return;
     for (const node of this.#nodes.values()) {
-      void node.refresh(this.#asking).then(() => this.#followAll(node.status?.members ?? []));
+      void node.refresh(this.#access).then(() => this.#followAll(node.status?.members ?? []));
     }
   }
 
@@ -190,7 +190,7 @@ class Live implements Source {
     this.#isOpening &&= [...this.#nodes.values()].some(({ isAwaited }) => isAwaited);
     if (this.#isOpening) return;
     const before = this.#health;
-    this.#health = healthOf([...this.#nodes.values()].map(({ sighting }) => sighting));
+    this.#health = healthOf([...this.#nodes.values()].map(({ observation }) => observation));
     for (const mark of this.#incidents.update(this.#health, Date.now())) this.#mark(mark);
     // A supervisor reports the cuts that it makes.
     if (this.#address.supervisor || cutsText(before) === cutsText(this.#health)) return;
@@ -199,8 +199,8 @@ class Live implements Source {
       ["path-cut", this.#health],
     ] as const) {
       for (const [from, to] of cuts) {
-        this.#tell({ type, from, to });
-        this.#tell({ type, from: to, to: from });
+        this.#emit({ type, from, to });
+        this.#emit({ type, from: to, to: from });
       }
     }
   }
@@ -213,7 +213,7 @@ class Live implements Source {
     const name = node.status?.node ?? node.admin;
     if (!node.status?.isRevealing) return { node: name, status: "hidden" };
     try {
-      const answer = await ask(new URL(`sessions/${session}`, node.admin), this.#asking);
+      const answer = await ask(new URL(`sessions/${session}`, node.admin), this.#access);
       return { node: name, ...((await answer.json()) as Omit<CopyLook, "node">) };
     } catch {
       return { node: name, status: "unreachable" };
@@ -223,8 +223,8 @@ class Live implements Source {
   async #followSupervisor({ url, key }: { url: string; key: string }): Promise<void> {
     const { signal } = this.#end;
     while (!signal.aborted) {
-      const tell = ({ data }: { data: unknown }): void => this.#tell(data as Happening);
-      await readEvents(new URL("happenings", url), { token: key, signal }, tell).catch(() => {});
+      const emit = ({ data }: { data: unknown }): void => this.#emit(data as Happening);
+      await readEvents(new URL("happenings", url), { token: key, signal }, emit).catch(() => {});
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
@@ -241,7 +241,11 @@ class Live implements Source {
     const facts = this.#waiting;
     this.#waiting = [];
     if (!this.#end.signal.aborted)
-      this.#hear({ nowMs: Date.now(), facts, live: { health: this.#health, marks: this.#marks } });
+      this.#receive({
+        nowMs: Date.now(),
+        facts,
+        live: { health: this.#health, marks: this.#marks },
+      });
   }
 }
 

@@ -1,6 +1,6 @@
 /** Asks a node for the sessions of a user or a cookie. */
 import type { Millis } from "@session-mesh/core";
-import { ask, type Asking, Refused } from "./event-stream.js";
+import { ask, type Access, Refused } from "./event-stream.js";
 import { ANSWER_MS } from "./watched-node.js";
 
 /** What an operator searches for. */
@@ -26,12 +26,12 @@ export interface Lookup {
 export async function lookUp(
   { node, admin }: { readonly node: string; readonly admin: string },
   { by, text }: Query,
-  { token }: Asking,
+  { token }: Access,
 ): Promise<Lookup> {
   try {
     const headers = { [`x-session-${by}`]: encodeURIComponent(text) };
-    const asking = { token, signal: AbortSignal.timeout(ANSWER_MS) };
-    return (await (await ask(new URL("lookup", admin), asking, { headers })).json()) as Lookup;
+    const access = { token, signal: AbortSignal.timeout(ANSWER_MS) };
+    return (await (await ask(new URL("lookup", admin), access, { headers })).json()) as Lookup;
   } catch (error) {
     const isExplained = error instanceof Refused && error.status !== 404;
     const reason = isExplained ? error.message : "does not answer, or is too old to search";

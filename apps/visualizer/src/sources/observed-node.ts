@@ -1,13 +1,10 @@
-/**
- * Reads a node's event stream: by HTTP, or over a data channel of WebRTC where only another node can be
- * reached, which then passes on the offer.
- */
+/** Reads a node's event stream by HTTP, or by WebRTC through another node that relays the offer. */
 import { observe } from "session-mesh/webrtc";
-import { type Asking, readEvents, type Told } from "./event-stream.js";
+import { type Access, readEvents, type StreamEvent } from "./event-stream.js";
 
 /** The relay for nodes that the page cannot reach. */
 export interface Via {
-  /** Where a member takes offers of observers. */
+  /** The URL at which a member accepts the offers of observers. */
   readonly url: string;
   /** STUN and TURN servers. */
   readonly ice: readonly string[];
@@ -21,20 +18,20 @@ export function observedAt(node: string): string {
   return `${SCHEME}${node}`;
 }
 
-/** Tells every event until the stream ends. Rejects when it breaks. */
+/** Calls `emit` for each event until the stream ends. Rejects if it breaks. */
 export async function readNode(
   admin: string,
-  { via, ...asking }: Asking & { readonly via: Via | undefined },
-  tell: (told: Told) => void,
+  { via, ...access }: Access & { readonly via: Via | undefined },
+  emit: (told: StreamEvent) => void,
 ): Promise<void> {
-  if (!via) return readEvents(new URL("events", admin), asking, tell);
-  const { token = "", signal } = asking;
+  if (!via) return readEvents(new URL("events", admin), access, emit);
+  const { token = "", signal } = access;
   const options = { via: via.url, node: admin.slice(SCHEME.length), token };
   const iceServers = via.ice.map((urls) => ({ urls }));
   return new Promise((resolve, reject) => {
     const listener = {
       told: ({ status, event }: { readonly status?: unknown; readonly event?: unknown }) =>
-        tell(status ? { kind: "status", data: status } : { kind: "message", data: event }),
+        emit(status ? { kind: "status", data: status } : { kind: "message", data: event }),
       closed: (reason: string) => (signal.aborted ? resolve() : reject(new Error(reason))),
     };
     observe({ ...options, iceServers }, listener).then((stop) => {

@@ -18,10 +18,10 @@ const TYPES: ReadonlySet<string> = new Set<Fact["type"]>([
   ...(["node-paused", "node-resumed", "path-cut", "path-mended"] as const),
 ]);
 
-/** A run that is over. */
+/** A finished run. */
 export interface Recording {
   readonly facts: readonly Fact[];
-  /** The same run of the suite, where a seed leads to it. */
+  /** The run of the suite that reproduces it, if there is one. */
   readonly run: SuiteRun | undefined;
 }
 
@@ -30,7 +30,7 @@ interface Header {
   readonly build?: string;
   readonly seed?: number;
   readonly override?: object;
-  /** A defect that was built in: the seed alone does not show it again. */
+  /** The planted defect, without which the seed does not reproduce it. */
   readonly canary?: string;
 }
 
@@ -38,8 +38,8 @@ interface Header {
 export class RecordingError extends Error {}
 
 /**
- * Reads a file; throws a {@link RecordingError} where it is no recording that is understood here.
- * `pageBuild` is this page's own build, with the defect that it has, if it has one.
+ * Reads a recording. Throws a {@link RecordingError} for any other file. `pageBuild` is this page's
+ * build, including any planted defect.
  */
 export async function readRecording(file: Blob, pageBuild: string = BUILD): Promise<Recording> {
   const reader = file.stream().pipeThrough(new TextDecoderStream()).getReader();
@@ -53,7 +53,7 @@ export async function readRecording(file: Blob, pageBuild: string = BUILD): Prom
       throw new RecordingError("This file is not a session-mesh recording.");
     }
     const lines = rest.split("\n");
-    // The last line is whole only at the end; a run that was killed may leave half of one.
+    // A killed run may leave an incomplete last line.
     rest = lines.pop() ?? "";
     for (const line of lines) {
       if (header) take(line, facts);
@@ -90,7 +90,7 @@ function parsed(line: string): object {
   }
 }
 
-/** Another build than one with the same defect would not show the same. */
+/** Only a build with the same defect reproduces the run. */
 function runIn(header: Header, pageBuild: string): SuiteRun | undefined {
   const { seed, override, canary, build } = header;
   if (seed === undefined) return undefined;

@@ -1,12 +1,12 @@
 /**
- * A run that is over, from a file or from the suite: told at once, so that one can go anywhere in it.
+ * A finished run, from a file or the suite. All facts are emitted at once, so the visitor can seek.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Recording } from "./recording.js";
 import type { Source } from "./source.js";
 import { suiteAddress } from "./suite-address.js";
 
-/** So long before the broken promise one begins to watch, unless told otherwise. */
+/** By default, playback starts this long before the violation. */
 const LEAD_IN_MS: Millis = 3_000;
 
 /** Shows a run from `atMs` on; by default from shortly before its violation, or its beginning. */
@@ -16,7 +16,7 @@ export function replay({ facts, run }: Recording, atMs?: Millis): Source {
   return {
     kind: "replay",
     actions: new Set(),
-    start: (hear) => hear({ nowMs: facts.at(-1)?.atMs ?? 0, facts, showFromMs }),
+    start: (receive) => receive({ nowMs: facts.at(-1)?.atMs ?? 0, facts, showFromMs }),
     act: () => undefined,
     setPace: () => undefined,
     // A recording holds fingerprints, not values.

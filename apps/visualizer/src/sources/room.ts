@@ -21,7 +21,7 @@ const ACTIONS: readonly Action["do"][] = [
 
 const FRAME_BYTES_MAX = 1_048_576 + 16;
 
-/** A page in the background gets no frames; what waits then is told at once when it is so much. */
+/** A background page gets no frames. Waiting facts are flushed when there are this many. */
 const WAITING_MAX = 20_000;
 
 /** Enters a room. */
@@ -36,7 +36,7 @@ class RoomSource implements Source {
   readonly #node = nameTab();
   readonly #room: Room;
   readonly #looks = new Map<number, (copies: readonly CopyLook[]) => void>();
-  #hear: (batch: Batch) => void = () => undefined;
+  #receive: (batch: Batch) => void = () => undefined;
   #worker: Worker | undefined;
   #leave: () => void = () => undefined;
   readonly #transports: Transport[] = [];
@@ -50,8 +50,8 @@ class RoomSource implements Source {
     this.ownNode = shortOf(this.#node);
   }
 
-  start(hear: (batch: Batch) => void): void {
-    this.#hear = hear;
+  start(receive: (batch: Batch) => void): void {
+    this.#receive = receive;
     const pass = passOf(this.#room);
     const worker = new Worker(new URL("../room/worker.ts", import.meta.url), { type: "module" });
     this.#worker = worker;
@@ -101,14 +101,14 @@ class RoomSource implements Source {
     cancelAnimationFrame(this.#frame);
     window.removeEventListener("pagehide", this.#onHide);
     this.#worker?.terminate();
-    // The others hear at once that it is gone, not after seconds of silence.
+    // Say goodbye, so that the others need not wait for a timeout.
     for (const transport of this.#transports) void transport.close();
     this.#leave();
   }
 
   readonly #onHide = (): void => {
     this.stop();
-    // A page that comes back by the browser's history comes back as it was, but its links do not.
+    // A page that is restored from the browser's history has lost its links.
     window.addEventListener("pageshow", () => window.location.reload(), { once: true });
   };
 
@@ -140,6 +140,6 @@ class RoomSource implements Source {
     const names = this.#names;
     this.#waiting = [];
     this.#names = {};
-    this.#hear({ nowMs: Date.now(), facts, names });
+    this.#receive({ nowMs: Date.now(), facts, names });
   }
 }

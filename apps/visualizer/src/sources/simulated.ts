@@ -1,6 +1,4 @@
-/**
- * A cluster that exists only in this page: the page's side of the worker that runs it.
- */
+/** A simulated cluster: the page's side of the worker that runs it. */
 import type { Millis } from "@session-mesh/core";
 import { type DatedAction, JOINED_MS, type Plan } from "../simulation/plan.js";
 import { BUILD } from "../build.js";
@@ -24,10 +22,10 @@ const ACTIONS: readonly Action["do"][] = [
   ...(["write", "push", "log-out", "network", "clock", "users"] as const),
 ];
 
-/** A page that was away for longer goes on where it was. */
+/** After a longer gap between frames, the run resumes where it stopped. */
 const FRAME_MS_MAX: Millis = 100;
 
-/** Runs `plan` from its beginning; what lies before `atMs` has happened when the page hears first. */
+/** Runs `plan` from its start. The first batch has everything up to `atMs`. */
 export function simulated(plan: Plan, atMs: Millis = JOINED_MS): Source {
   const earliestMs = plan.suite?.untilMs ?? JOINED_MS;
   return new Simulated(plan, Math.max(earliestMs, Math.floor(atMs)));
@@ -40,11 +38,11 @@ class Simulated implements Source {
   readonly #atMs: Millis;
   readonly #looks = new Map<number, (copies: readonly CopyLook[]) => void>();
   #worker: Worker | undefined;
-  #hear: (batch: Batch) => void = () => undefined;
+  #receive: (batch: Batch) => void = () => undefined;
   #pace = 1;
   #frame = 0;
   #lookCount = 0;
-  /** When the latest frame was asked for; the next is asked for when it has come. */
+  /** When the latest frame was requested. Only one request is pending at a time. */
   #askedAtMs: Millis = 0;
   #isWaiting = false;
   #done: readonly DatedAction[];
@@ -55,8 +53,8 @@ class Simulated implements Source {
     this.#done = plan.actions;
   }
 
-  start(hear: (batch: Batch) => void): void {
-    this.#hear = hear;
+  start(receive: (batch: Batch) => void): void {
+    this.#receive = receive;
     this.#worker = new Worker(new URL("../simulation/worker.ts", import.meta.url), {
       type: "module",
     });
@@ -111,7 +109,7 @@ class Simulated implements Source {
     if (answer.answer !== "frame") return;
     this.#isWaiting = false;
     this.#done = answer.actions ?? this.#done;
-    this.#hear(answer.batch);
+    this.#receive(answer.batch);
   }
 
   #next(): void {

@@ -14,7 +14,7 @@ export type Action =
   | { readonly do: "mute" | "unmute"; readonly node: string }
   /** Each group reaches only itself. */
   | { readonly do: "part"; readonly groups: readonly (readonly string[])[] }
-  /** Assigns attributes of a session, created where it is not there; a value of null deletes. */
+  /** Sets attributes of a session, and creates it if needed. Null deletes an attribute. */
   | {
       readonly do: "write";
       readonly node: string;
@@ -32,7 +32,7 @@ export type Action =
   | { readonly do: "network"; readonly latencyMs: number; readonly lossRate: number }
   /** How far a machine's clock is ahead of the true time. */
   | { readonly do: "clock"; readonly node: string; readonly aheadMs: Millis }
-  /** How many users roam and write by themselves. */
+  /** Sets the number of simulated users. */
   | { readonly do: "users"; readonly count: number };
 
 /** What happened since the last batch; at most one a frame. */
@@ -47,7 +47,7 @@ export interface Batch {
   readonly names?: Readonly<Record<string, string>>;
 }
 
-/** A session as one node has it, where values may be seen. */
+/** One node's copy of a session. */
 export interface CopyLook {
   readonly node: string;
   /** `hidden`: the node does not reveal values. `unseen`: they were not fetched at the time. */
@@ -69,20 +69,20 @@ export interface CopyLook {
 
 export interface Source {
   readonly kind: "simulated" | "replay" | "live" | "room";
-  /** The node that runs in this page, where one of them does and others elsewhere. */
+  /** The node that runs in this page, for a room. */
   readonly ownNode?: string;
-  /** What can be done here; the page shows no other controls. */
+  /** The supported actions. The page shows controls only for these. */
   readonly actions: ReadonlySet<Action["do"]>;
-  /** Begins to tell. */
-  start(hear: (batch: Batch) => void): void;
+  /** Starts to emit batches. */
+  start(receive: (batch: Batch) => void): void;
   act(action: Action): void;
-  /** How fast time passes: 0 stands still, 1 is real time. No effect on what is live. */
+  /** Sets the speed: 0 pauses, and 1 is real time. Live sources ignore it. */
   setPace(pace: number): void;
   /** A session on every node that is reached. */
   look(session: string): Promise<readonly CopyLook[]>;
   /** Finds sessions on every node, where the source can. */
   search?(query: Query): Promise<readonly Lookup[]>;
-  /** The same at a moment of the past, where the source can go back; nothing if that takes too long. */
+  /** Like `look` for a past moment, if the source can replay. Empty if that takes too long. */
   lookBack?(session: string, atMs: Millis): Promise<readonly CopyLook[]>;
   /** A link to this moment of the run, if the source supports links. */
   readonly address: (atMs: Millis) => string | undefined;

@@ -1,6 +1,6 @@
 /**
- * A seed of the suite as the end of an address: `?suite=8123041&at=9174`. A failing run of
- * `npm run sim` prints it.
+ * Encodes a seed of the suite in a URL: `?suite=8123041&at=9174`. `npm run sim` prints it on
+ * failure.
  */
 import type { Millis } from "@session-mesh/core";
 
@@ -14,12 +14,12 @@ export interface SuiteRun {
   readonly build?: string | undefined;
 }
 
-/** The address's end that leads to a run of the suite. */
+/** The query that leads to a run of the suite. */
 export function suiteAddress({ seed, override, atMs, build }: SuiteRun): string {
   const at = atMs === undefined ? "" : `&at=${Math.max(0, Math.floor(atMs))}`;
   const from = build ? `&build=${build}` : "";
   const isDrawn = override === undefined || Object.keys(override).length === 0;
-  // Also what encodeURIComponent leaves and a shell does not.
+  // Also escape the characters that are special to a shell.
   const text = encodeURIComponent(JSON.stringify(override)).replaceAll("'", "%27");
   return `?suite=${seed}${at}${isDrawn ? "" : `&override=${text}`}${from}`;
 }

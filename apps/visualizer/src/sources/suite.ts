@@ -1,6 +1,4 @@
-/**
- * A run of the suite, made again in this page: what `npm run sim` saw, without a file.
- */
+/** Replays a seed of `npm run sim` in this page. */
 import type { Answer, Ask } from "../simulation/messages.js";
 import type { Recording } from "./recording.js";
 import type { SuiteRun } from "./suite-address.js";

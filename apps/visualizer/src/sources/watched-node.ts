@@ -7,22 +7,22 @@
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { Happening } from "@session-mesh/sim";
-import type { NodeStatus, PeerView, Report, Sighting } from "../model/health.js";
-import { ask, type Asking, Refused, type Told } from "./event-stream.js";
+import type { NodeStatus, PeerView, Report, Observation } from "../model/health.js";
+import { ask, type Access, Refused, type StreamEvent } from "./event-stream.js";
 import { readNode, type Via } from "./observed-node.js";
 
 /** Callbacks for a node's events. */
 export interface NodeListener {
-  readonly tell: (happening: Happening) => void;
-  /** It answers; false where the same process is followed already, under another address. */
+  readonly emit: (happening: Happening) => void;
+  /** Called with its first status. Returns false if that process is followed under another address. */
   readonly met: (node: WatchedNode, status: NodeStatus) => boolean;
-  /** Its sighting has changed. */
+  /** Called when its observation has changed. */
   readonly changed: () => void;
   /** Whether another node can report its return. */
   readonly canGiveUp: () => boolean;
 }
 
-/** A node that takes longer does not answer. */
+/** The timeout of a request to a node. */
 export const ANSWER_MS: Millis = 3_000;
 
 const NEW_PEER: PeerView = {
@@ -43,7 +43,7 @@ export class WatchedNode {
   readonly #askedAtMs: Millis = performance.now();
   #status: NodeStatus | undefined;
   #peers = new Map<string, PeerView>();
-  #failure: Sighting["failure"];
+  #failure: Observation["failure"];
   #isRefreshing = false;
   #peerEventCount = 0;
   #writerWithoutReport: number | undefined;
@@ -61,7 +61,7 @@ export class WatchedNode {
     return this.#isUp ? this.#status : undefined;
   }
 
-  get sighting(): Sighting {
+  get observation(): Observation {
     return {
       admin: this.admin,
       status: this.#isDouble ? undefined : this.#status,
@@ -86,18 +86,18 @@ export class WatchedNode {
     token,
     via,
     signal: over,
-  }: Asking & { readonly via: Via | undefined }): Promise<void> {
+  }: Access & { readonly via: Via | undefined }): Promise<void> {
     const doubled = new AbortController();
     const signal = AbortSignal.any([over, doubled.signal]);
     let waitMs: Millis = RETRY_MS.min;
     let heardAtMs = performance.now();
-    const hear = (told: Told): void => {
+    const receive = (told: StreamEvent): void => {
       heardAtMs = performance.now();
       waitMs = RETRY_MS.min;
-      if (!this.#hear(told)) doubled.abort();
+      if (!this.#receive(told)) doubled.abort();
     };
     for (;;) {
-      const problem = await readNode(this.admin, { token, via, signal }, hear).catch(
+      const problem = await readNode(this.admin, { token, via, signal }, receive).catch(
         (error: unknown) => error,
       );
       if (signal.aborted) return;
@@ -109,15 +109,15 @@ export class WatchedNode {
   }
 
   /** Asks for current figures. This also finds a frozen node, whose stream stays open. */
-  async refresh({ token, signal }: Asking): Promise<void> {
+  async refresh({ token, signal }: Access): Promise<void> {
     const before = this.status;
     if (!before || this.#isRefreshing) return;
     this.#isRefreshing = true;
-    const asking = { token, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) };
+    const access = { token, signal: AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]) };
     try {
-      const report = await this.#report(asking);
+      const report = await this.#report(access);
       const peerEventCount = this.#peerEventCount;
-      const answer = await ask(new URL("members", this.admin), asking);
+      const answer = await ask(new URL("members", this.admin), access);
       const fresh = (await answer.json()) as NodeStatus;
       // An answer that an event has overtaken would bring a closed link back.
       const isCurrent = this.status === before && peerEventCount === this.#peerEventCount;
@@ -129,10 +129,10 @@ export class WatchedNode {
     }
   }
 
-  async #report(asking: Asking): Promise<Report | undefined> {
+  async #report(access: Access): Promise<Report | undefined> {
     if (this.#writerWithoutReport === this.writer) return undefined;
     try {
-      return (await (await ask(new URL("status", this.admin), asking)).json()) as Report;
+      return (await (await ask(new URL("status", this.admin), access)).json()) as Report;
     } catch (error) {
       // Mounted in an app, an older node leaves this path to the app, which may answer anything.
       if (error instanceof Refused && error.status === 404) this.#writerWithoutReport = this.writer;
@@ -140,7 +140,7 @@ export class WatchedNode {
     }
   }
 
-  #hear({ kind, data }: Told): boolean {
+  #receive({ kind, data }: StreamEvent): boolean {
     if (kind === "status") {
       const status = data as NodeStatus;
       this.#isDouble = !this.#listener.met(this, status);
@@ -148,12 +148,12 @@ export class WatchedNode {
       this.#take(status);
       if (this.#isDouble) return false;
       this.#isUp = true;
-      for (const happening of beginning(status)) this.#listener.tell(happening);
+      for (const happening of beginning(status)) this.#listener.emit(happening);
     } else if (this.#status) {
       const event = data as EventBody;
       this.#isLeaving ||= event.type === "drain-started" || event.type === "stopped";
       this.#notePeer(event);
-      this.#listener.tell({ type: "event", node: this.#status.node, event });
+      this.#listener.emit({ type: "event", node: this.#status.node, event });
     }
     return true;
   }
@@ -161,7 +161,7 @@ export class WatchedNode {
   #lost(error: unknown): void {
     const node = this.#status?.node;
     if (this.#isUp && node !== undefined) {
-      this.#listener.tell(
+      this.#listener.emit(
         this.#isLeaving
           ? { type: "node-ended", node }
           : { type: "node-crashed", node, silent: false },
@@ -219,7 +219,7 @@ export class WatchedNode {
   }
 }
 
-/** Older nodes do not say. */
+/** Older nodes do not report it. */
 function unlinkedAt(member: NodeStatus["members"][number]) {
   return member.unlinkedForMs === undefined ? undefined : Date.now() - member.unlinkedForMs;
 }

@@ -1,4 +1,4 @@
-/** Stories of what happens while nodes cannot reach one another. */
+/** Stories about partitions. */
 import type { Action } from "../sources/source.js";
 import type { Story } from "./story.js";
 
@@ -91,7 +91,7 @@ export const LOGOUT: Story = {
   endsAtMs: 30_000,
 };
 
-/** A text and an object where only one can be (M12). */
+/** A string and an object are written to the same key (M12). */
 export const KINDS: Story = {
   id: "kinds",
   title: "A string and an object under one name",

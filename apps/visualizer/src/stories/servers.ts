@@ -1,4 +1,4 @@
-/** Stories of servers that come, go and err. */
+/** Stories about deploys, crashes and wrong clocks. */
 import type { Action } from "../sources/source.js";
 import type { Step, Story } from "./story.js";
 
@@ -48,7 +48,7 @@ export const DEPLOY: Story = {
   endsAtMs: 39_000,
 };
 
-/** The only server with a write but one dies (P1). */
+/** One of the two servers that have a write dies (P1). */
 export const DEATH: Story = {
   id: "death",
   title: "A server dies right after answering",

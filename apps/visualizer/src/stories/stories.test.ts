@@ -10,7 +10,7 @@ import { planOf, speakingAt, type Story } from "./story.js";
 /** A comfortable reading speed. */
 const READ_CHARACTERS_PER_S = 32;
 
-/** What each node has of a story's session at these moments, and everything that was told. */
+/** Each node's copy of a story's session at these moments, and all facts. */
 function played(story: Story, ...momentsMs: readonly number[]): [unknown[][], readonly Fact[]] {
   const simulation = new Simulation(planOf(story));
   const seen = [...momentsMs, story.endsAtMs].map((atMs) => {

@@ -12,28 +12,28 @@ export interface Step {
   /** Since the run began. */
   readonly atMs: Millis;
   readonly action?: Action;
-  /** Stands until the next step that says something. */
+  /** Shown until the next step with a caption. */
   readonly says?: string;
 }
 
 export interface Story {
-  /** Names it in an address. */
+  /** Its name in a URL. */
   readonly id: string;
   readonly title: string;
   readonly nodes: number;
-  /** Whose session it is about; undefined where it is about many. */
+  /** The user whose session it shows. Undefined if it shows many. */
   readonly session?: string;
   readonly steps: readonly Step[];
   readonly endsAtMs: Millis;
 }
 
-/** The run that a story is. */
+/** The plan that plays a story. */
 export function planOf({ nodes, steps }: Story): Plan {
   const actions = steps.flatMap(({ atMs, action }) => (action ? [{ atMs, action }] : []));
   return { nodes, seed: 1, actions };
 }
 
-/** The step that speaks at a moment; undefined before the first. */
+/** The step whose caption is shown at a moment. Undefined before the first. */
 export function speakingAt({ steps }: Story, nowMs: Millis): Step | undefined {
   return steps.findLast(({ atMs, says }) => says !== undefined && atMs <= nowMs);
 }

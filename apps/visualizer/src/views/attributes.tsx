@@ -1,6 +1,4 @@
-/**
- * What a session holds, field by field, with its value on each node; what differs is marked.
- */
+/** A table of a session's fields with their value on each node. Differences are marked. */
 import type { JsonValue } from "@session-mesh/core";
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../sources/source.js";
@@ -14,7 +12,7 @@ type Write = (node: string, patch: Readonly<Record<string, JsonValue>>) => void;
 interface Properties {
   readonly columns: readonly CopyLook[];
   readonly sideWrites: readonly SideWrites[];
-  /** Undefined where the visitor can only look. */
+  /** Undefined for a read-only source. */
   readonly write: Write | undefined;
 }
 
@@ -46,7 +44,7 @@ export function Attributes({ columns, sideWrites, write }: Properties): preact.J
       )}
       {keys.map((key) => {
         const all = values.map((value) => value[key]);
-        // Whose values are not known has no say in what differs.
+        // Copies with unknown values are not compared.
         const held = all.filter((_, index) => !isUnknown(columns[index]));
         const differs = new Set(held.map((value) => JSON.stringify(value))).size > 1;
         const tintOf = (part: JsonValue | undefined): string | undefined =>
@@ -85,7 +83,7 @@ export function Attributes({ columns, sideWrites, write }: Properties): preact.J
   );
 }
 
-/** A row that is there as soon as it has a name and a value. */
+/** An empty row that adds a field once it has a name and a value. */
 function NewField(properties: {
   readonly columns: readonly CopyLook[];
   readonly write: Write;

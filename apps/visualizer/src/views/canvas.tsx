@@ -29,7 +29,7 @@ interface Properties {
   readonly onSize?: (size: Size) => void;
 }
 
-/** It is a picture only: whatever can be done with it has elements of its own. */
+/** Decorative: all interaction goes through other elements. */
 export function Canvas({ player, draw, isKept = false, onSize }: Properties): preact.JSX.Element {
   const element = useRef<HTMLCanvasElement>(null);
   const latest = useRef({ draw, onSize });

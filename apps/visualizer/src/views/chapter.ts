@@ -1,10 +1,10 @@
 /** Suggests the visitor's next step: cut, write on both sides, heal. */
 import type { LinkPicture, Picture, SessionPicture } from "../model/picture.js";
 
-/** How far the visitor has come. */
+/** The visitor's progress. */
 export type Chapter = "whole" | "leaky" | "parted" | "one-sided" | "diverged" | "healing" | "one";
 
-/** The moment's chapter for a session, where it was before. */
+/** The chapter for a session at this moment, given the previous one. */
 export function chapterOf(
   picture: Picture,
   session: SessionPicture | undefined,
@@ -28,7 +28,7 @@ function isOneSided(picture: Picture, { writes }: SessionPicture): boolean {
   return sides.filter((side) => latest.some(({ node }) => side.includes(node))).length < 2;
 }
 
-/** Whether nothing passes in one direction or both. */
+/** Whether a link is cut in either direction. */
 export function isCutLink(link: LinkPicture): boolean {
   return link.isCut[0] || link.isCut[1];
 }
@@ -45,7 +45,7 @@ function isBetween({ a, b }: LinkPicture, one: string, other: string): boolean {
   return (a === one && b === other) || (a === other && b === one);
 }
 
-/** Groups of running nodes that can hear one another, if only by way of others. */
+/** Groups of running nodes that reach one another, directly or not. */
 export function sidesOf({ nodes, links }: Picture): string[][] {
   const sides = new Map<string, string[]>();
   for (const { name, state } of nodes.values()) if (state !== "down") sides.set(name, [name]);

@@ -1,6 +1,6 @@
 /**
- * A session's values on each node at the moment that is shown. What was seen before is known again by
- * its fingerprint; where the source can go back, it is asked for the rest of the past.
+ * Loads a session's values on each node at the shown moment. Values are cached by fingerprint, and
+ * other past values come from the source, if it can replay.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { SessionPicture } from "../model/picture.js";

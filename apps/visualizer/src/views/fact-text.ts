@@ -3,7 +3,7 @@ import { type EventBody, hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
 import { clockText } from "./time.js";
 
-/** How nodes and sessions are called. */
+/** Looks up the readable names of nodes and sessions. */
 export interface Naming {
   /** The machine on which a node runs, by the name that the mesh has for the process. */
   readonly machineOf: (node: string) => string;

@@ -1,4 +1,4 @@
-/** A field's value that is changed where it stands: Enter, or leaving it, writes it. */
+/** Edits a field's value in place. Enter or leaving the input saves it. */
 import type { JsonValue } from "@session-mesh/core";
 import { useState } from "preact/hooks";
 

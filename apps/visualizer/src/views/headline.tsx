@@ -21,7 +21,7 @@ interface Properties {
   readonly nodes: readonly string[];
 }
 
-/** Stays in sight on a phone, where what it asks for is further down. */
+/** Sticky on a phone, where the controls that it mentions are further down. */
 export function Headline({ player, chapter, session, nodes }: Properties): preact.JSX.Element {
   const element = useRef<HTMLParagraphElement>(null);
   const { picture, story, source } = player;
@@ -45,7 +45,7 @@ export function Headline({ player, chapter, session, nodes }: Properties): preac
         <button
           type="button"
           class="heal"
-          // Kept in its place: nothing moves when something is cut.
+          // It keeps its space while hidden, so that a cut does not shift the layout.
           data-hidden={!isCut}
           disabled={!isCut}
           aria-keyshortcuts="h"
@@ -102,7 +102,7 @@ function StoryButton(properties: {
       aria-pressed={isTold}
       style={{ "--way": way }}
       title={isTold ? "End this story" : undefined}
-      onClick={() => (isTold ? launcher.visit({ nodes: 4, seed: 1 }) : launcher.tell(story))}
+      onClick={() => (isTold ? launcher.visit({ nodes: 4, seed: 1 }) : launcher.openStory(story))}
     >
       {story.title}
     </button>

@@ -1,7 +1,4 @@
-/**
- * Draws the matrix on a canvas, and only those rows again that changed: twenty thousand cells do not
- * fit into a frame.
- */
+/** Draws the matrix on a canvas. Only changed rows are redrawn, because 20,000 cells take too long. */
 import type { Copy, Picture, SessionPicture } from "../model/picture.js";
 import type { Paper } from "./canvas.js";
 import { coloursOf } from "./colours.js";
@@ -15,7 +12,7 @@ export interface MatrixScene {
   readonly rows: readonly SessionPicture[];
   readonly nodes: Picture["nodes"];
   readonly layout: MatrixLayout;
-  /** The open one. */
+  /** The selected session. */
   readonly session: string | undefined;
   readonly nameOf: (id: string) => string;
 }
@@ -37,7 +34,7 @@ export class MatrixDrawing {
     }
     pen.font = "12px system-ui, sans-serif";
     pen.textBaseline = "middle";
-    // Room for the frame around the open one.
+    // Room for the border of the selected row.
     pen.translate(0, FRAME);
     const names = [...scene.nodes.keys()];
     scene.rows.forEach((row, index) => {
@@ -74,7 +71,7 @@ function drawRow(
   });
 }
 
-/** The frame lies on its neighbours, so it comes last. */
+/** Draw the border last, because it overlaps the neighbouring rows. */
 function frameOpen({ pen, colour }: Paper, { rows, nodes, layout, session }: MatrixScene): void {
   const index = rows.findIndex(({ id }) => id === session);
   if (index < 0) return;

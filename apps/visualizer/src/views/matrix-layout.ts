@@ -1,6 +1,6 @@
 /**
- * Where each session's row lies in the matrix, so that all fit: few are large and named, hundreds are
- * small and stand in several columns.
+ * Fits the sessions' rows into the matrix. A few rows are large and named, and hundreds are small
+ * and in several columns.
  */
 import type { Point, Size } from "./mesh-layout.js";
 

@@ -9,10 +9,10 @@ import type { Point } from "./mesh-layout.js";
 const FLIGHT_MS = 600;
 /** The position of the gap in a cut link. It is off centre, because links cross in the middle. */
 const CUT_AT = 0.38;
-/** With many nodes, a dot for each frame would be a fog; each link has its share. */
+/** Limits the dots to keep a large mesh readable. They are divided among the links. */
 const DOTS_MAX = 200;
 
-/** More links than this are drawn thin, so that one sees through them. */
+/** With more links than this, lines are drawn thinner. */
 const LINKS_BOLD_MAX = 50;
 
 /** What is drawn. */
@@ -27,8 +27,8 @@ export interface MeshScene {
 }
 
 /**
- * Links are drawn when they change, and kept: without a graphics card, two
- * hundred lines in each frame would be a fifth of all that the page does.
+ * Links are cached, and redrawn only when they change. Without a GPU, 200 lines in each frame would
+ * take a fifth of the page's time.
  */
 export class MeshDrawing {
   readonly #sheet = new OffscreenCanvas(1, 1);
@@ -72,7 +72,7 @@ export class MeshDrawing {
   }
 }
 
-/** All that a link's line depends on but its place. */
+/** The state that decides how a link is drawn. */
 function lookOf(link: LinkPicture, { hovered, picture }: MeshScene) {
   const isUp = (node: string): boolean => picture.nodes.get(node)?.state !== "down";
   return {
@@ -127,7 +127,7 @@ function drawCut(pen: Pen, [a, b]: readonly [Point, Point], accent: string): voi
   pen.strokeStyle = accent;
   pen.lineWidth = 2.5;
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  // Across the link, leaning a little, as a broken wire is drawn.
+  // Two slanted strokes across the link, like a broken wire.
   const lean = { x: (-(b.y - a.y) / length) * 8, y: ((b.x - a.x) / length) * 8 };
   for (const way of [-1, 1]) {
     const at = between(a, b, CUT_AT + (4 * way) / length);

@@ -21,9 +21,9 @@ const ASPECT_MAX = 1.8;
 const HINT_MORE = 34;
 /** The largest fraction of the distance to a neighbour. More would cover it. */
 const HINT_MORE_PART = 0.15;
-/** Where it crosses the links to the node's neighbours, on the way to them. */
+/** Where the hint crosses the links to the node's neighbours, as a fraction of their length. */
 const HINT_AT = 0.4;
-/** How near a click must be to a link to mean it; a finger is about this wide. */
+/** The maximum distance of a click from a link: about a finger's width. */
 const REACH = 14;
 
 /**
@@ -56,7 +56,7 @@ export function ringOf(names: readonly string[], { width, height }: Size): Map<s
   );
 }
 
-/** The link that a click at `point` means, if it is near one. */
+/** The link near a click at `point`, if there is one. */
 export function linkAt(
   point: Point,
   links: readonly LinkPicture[],
@@ -129,7 +129,7 @@ function side(a: Point, b: Point, point: Point): boolean {
   return (b.x - a.x) * (point.y - a.y) - (b.y - a.y) * (point.x - a.x) > 0;
 }
 
-/** How far a point is from the stretch between `a` and `b`, its ends left to the nodes. */
+/** The distance of a point from the segment between `a` and `b`, without its ends. */
 function distanceTo(point: Point, a: Point, b: Point): number {
   const [x, y] = [b.x - a.x, b.y - a.y];
   const along = ((point.x - a.x) * x + (point.y - a.y) * y) / (x * x + y * y || 1);

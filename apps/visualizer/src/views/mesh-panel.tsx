@@ -1,4 +1,4 @@
-/** The mesh with what the visitor may do to all of it. */
+/** The mesh and the controls for the whole cluster. */
 import type { Player } from "../player.js";
 import { colouredSides } from "./colours.js";
 import { isApart } from "./chapter.js";

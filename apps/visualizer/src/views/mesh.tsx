@@ -1,7 +1,4 @@
-/**
- * The mesh, to look at and to break: links are cut by a click or by a line drawn through them, nodes
- * are buttons that open what can be done to them.
- */
+/** The interactive mesh. A click or a drawn line cuts links, and each node is a button with a menu. */
 import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../model/failure-site.js";
 import type { LinkPicture, NodePicture, Picture } from "../model/picture.js";

@@ -1,6 +1,6 @@
 /**
- * What can be done to one node and to each of its links, and how the others see it. It is also how a
- * keyboard cuts links.
+ * The menu of one node: its actions, its links, and how its peers see it. Keyboard users cut links
+ * here.
  */
 import { useEffect, useRef } from "preact/hooks";
 import type { NodePicture } from "../model/picture.js";
@@ -8,7 +8,7 @@ import type { Action } from "../sources/source.js";
 import type { Player } from "../player.js";
 import { isCutLink } from "./chapter.js";
 
-/** Actions that need nothing but a node, in words, and when they make sense. */
+/** The actions on a single node, with their labels and conditions. */
 const NODE_ACTIONS: readonly {
   readonly action: Extract<Action, { node: string }>["do"] &
     ("kill" | "start" | "pause" | "resume" | "deploy");
@@ -22,13 +22,13 @@ const NODE_ACTIONS: readonly {
   { action: "start", text: "Start", when: ["down"] },
 ];
 
-/** How far a lying clock may be off, for the visitor to try. */
+/** The clock offsets that the visitor can choose. */
 const CLOCKS_MS = [-30_000, 0, 30_000];
 
 interface Properties {
   readonly player: Player;
   readonly node: NodePicture;
-  /** On which side it stands: beside the node, not over it. */
+  /** The side of the node on which the menu opens. */
   readonly isLeft: boolean;
   readonly close: () => void;
 }
@@ -90,7 +90,7 @@ export function NodeMenu({ player, node, isLeft, close }: Properties): preact.JS
   );
 }
 
-/** Escape closes the menu, and so does whatever is done beside it. */
+/** Escape or a click outside closes the menu. */
 function useLeaving(close: () => void): void {
   useEffect(() => {
     const leave = (event: Event): void => {

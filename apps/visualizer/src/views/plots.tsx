@@ -146,7 +146,7 @@ function roundAbove(max: number): number {
   return ([1, 2, 5].find((each) => each * unit >= max) ?? 10) * unit;
 }
 
-/** A line where the shown moment is, when it is one of the past. */
+/** A line marks the shown moment, if it is in the past. */
 function drawMoment(view: uPlot, player: Player, ink: string): void {
   if (!player.isPast) return;
   const x = view.valToPos(player.picture.nowMs, "x", true);

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import type { CopyLook } from "../sources/source.js";
 import type { Player } from "../player.js";
 
-/** What is sold here. Nodes begin at different places, so that two sides fill a cart differently. */
+/** The products. Each node starts at another one, so that two sides add different items. */
 const GOODS = ["tea", "olives", "bread", "figs", "honey", "lemons", "cheese", "plums", "rice"];
 
 interface Properties {
@@ -14,7 +14,7 @@ interface Properties {
   readonly turn: number;
 }
 
-/** Fields are changed where they stand (value.tsx). */
+/** Fields are edited in place, in value.tsx. */
 export function SessionEdit({ player, session, copy, turn }: Properties): preact.JSX.Element {
   const { node, status } = copy;
   // Each tab of a room may show its own node first.

@@ -70,7 +70,7 @@ export function SessionHistory(properties: {
   );
 }
 
-/** The same two writes meet on every node: one line says it. */
+/** Every node merges the same two writes, so show that once. */
 function meetingsOf({ merges }: SessionPicture): { merge: MergePicture; nodes: string[] }[] {
   const meetings = new Map<string, { merge: MergePicture; nodes: string[] }>();
   for (const merge of merges) {

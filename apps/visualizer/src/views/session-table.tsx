@@ -2,7 +2,7 @@
 import type { SessionPicture } from "../model/picture.js";
 import type { Player } from "../player.js";
 
-/** More rows are not read, and would cost the page its pace. */
+/** More rows would slow the page down. */
 const ROWS_MAX = 100;
 
 interface Properties {

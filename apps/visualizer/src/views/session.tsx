@@ -1,6 +1,4 @@
-/**
- * One session on the nodes side by side: what each holds, what differs, and how to change it there.
- */
+/** Shows and edits one session on several nodes, side by side. */
 import type { Picture, SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
 import type { Player } from "../player.js";

@@ -1,7 +1,7 @@
 /** Keyboard shortcuts. They are off in text fields. */
 import type { Player } from "../player.js";
 
-/** Begins to listen. Returns how to stop. */
+/** Installs the shortcuts. Returns a function that removes them. */
 export function listenToKeys(player: Player): () => void {
   const keys: Readonly<Record<string, () => void>> = {
     " ": () => (player.isPlaying ? player.pause() : player.play()),

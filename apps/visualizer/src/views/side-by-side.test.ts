@@ -5,7 +5,7 @@ import { around, facing } from "./side-by-side.js";
 
 test("both sides of a partition face each other, and still do when it is healed", () => {
   const painter = new Painter();
-  const mesh = scenario({ nodes: 4, seed: 1, record: (fact) => painter.hear(fact) });
+  const mesh = scenario({ nodes: 4, seed: 1, record: (fact) => painter.receive(fact) });
   mesh.settle();
   const whole = facing(painter.paint(), []);
   expect(whole).toEqual(["n1", "n2"]);
@@ -18,7 +18,7 @@ test("both sides of a partition face each other, and still do when it is healed"
 
 test("the node at which a promise broke is always shown", () => {
   const painter = new Painter();
-  scenario({ nodes: 6, seed: 1, record: (fact) => painter.hear(fact) }).settle();
+  scenario({ nodes: 6, seed: 1, record: (fact) => painter.receive(fact) }).settle();
   const violation = { atMs: 1, kind: "violation", text: "P9: on n5: said that …" } as const;
   expect(around(violation, painter.paint())).toEqual(["n1", "n2", "n5"]);
   const acked = { ...violation, text: "P1 acks: on n2: n6 confirms what it lacks" };

@@ -1,6 +1,4 @@
-/**
- * Which copies of a session stand side by side until the visitor chooses: those that may differ.
- */
+/** Chooses the copies of a session to show side by side by default: those that may differ. */
 import { failureSite } from "../model/failure-site.js";
 import type { Mark, Picture } from "../model/picture.js";
 import { sidesOf } from "./chapter.js";
@@ -9,8 +7,8 @@ import { sidesOf } from "./chapter.js";
 const COLUMNS_MAX = 3;
 
 /**
- * One node of each side of a partition; the same as before for as long as nothing parts others. `own` is
- * the node that runs in this page, if one does.
+ * One node from each side of a partition. The choice stays until the sides change. `own` is the
+ * node that runs in this page, if any.
  */
 export function facing(
   picture: Picture,

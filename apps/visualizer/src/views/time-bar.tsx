@@ -1,4 +1,4 @@
-/** Time in the visitor's hand: pause, step, slow down, scrub, and jump to what matters. */
+/** The playback controls: pause, step, speed, seek and jump. */
 import type { Player } from "../player.js";
 import { Canvas, type Paper } from "./canvas.js";
 import { secondsOf } from "./time.js";

@@ -1,4 +1,4 @@
-/** Times as people read them. */
+/** Formats times and durations. */
 import type { Millis } from "@session-mesh/core";
 
 /** Times of a live cluster are dates; those of a simulation begin at 0. */
@@ -10,7 +10,7 @@ export function secondsOf(atMs: Millis): string {
   return `${(atMs / 1000).toFixed(1)} s`;
 }
 
-/** `25 hours`, `12 minutes`: as exact as one wants to know. */
+/** A rounded duration, such as `25 hours` or `12 minutes`. */
 export function spanText(spanMs: Millis): string {
   const minutes = Math.max(0, Math.round(spanMs / 60_000));
   return minutes > 120 ? `${Math.round(minutes / 60)} hours` : `${minutes} minutes`;

@@ -1,4 +1,4 @@
-/** A value in a session, with what other nodes do not have marked. */
+/** Shows a session's value, and marks the parts that other nodes lack. */
 import type { JsonValue } from "@session-mesh/core";
 import { textOf } from "./changes.js";
 

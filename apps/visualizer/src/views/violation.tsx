@@ -1,4 +1,4 @@
-/** A broken promise of a run: what was promised, what the checker saw, and what leads there. */
+/** Shows a violation: the promise, the checker's finding, and the events before it. */
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
 import { failureSite } from "../model/failure-site.js";
@@ -15,12 +15,12 @@ const TRAIL_SHOWN = 7;
 /** The number of events searched. Only the first of simultaneous ones is shown. */
 const TRAIL_SEARCHED = 60;
 
-/** They are about a session and say nothing of what it is. */
+/** Events that concern a session but do not change it. */
 const DULL_EVENTS: ReadonlySet<string> = new Set([
   ...["session-touched", "session-evicted", "acks-settled", "persisted"],
 ]);
 
-/** The broken promise of the whole time, whether the shown moment is before or after it. */
+/** The run's violation, regardless of the shown moment. */
 export function violationOf(player: Player): Mark | undefined {
   return player.picture.marks.find(({ kind }) => kind === "violation");
 }
@@ -117,7 +117,7 @@ function isAbout(fact: Fact, session: string | undefined): boolean {
   return session === undefined || event.session === session;
 }
 
-/** Things of one kind that happen to the network at one moment are one thing. */
+/** Simultaneous network events of one kind are shown as one. */
 function gathered(facts: readonly Fact[]): readonly { first: Fact; more: number }[] {
   const groups: { first: Fact; more: number }[] = [];
   for (const fact of facts) {
@@ -129,7 +129,7 @@ function gathered(facts: readonly Fact[]): readonly { first: Fact; more: number 
   return groups;
 }
 
-/** A checker's words, with writes, clocks and sessions as people know them. */
+/** A checker's message, with readable names for writes, clocks and sessions. */
 function readable(text: string, player: Player): string {
   return writesNamed(text, player.picture.nodes)
     .replace(/\b\d{15,16}\b/g, (hlc) => clockText(hlcToMillis(Number(hlc) as Stamp["hlc"])))

@@ -5,7 +5,7 @@ import { writesNamed } from "./writers.js";
 
 test("a checker's message names the writing nodes, and keeps clocks unchanged", () => {
   const painter = new Painter();
-  scenario({ nodes: 2, seed: 1, record: (fact) => painter.hear(fact) }).settle();
+  scenario({ nodes: 2, seed: 1, record: (fact) => painter.receive(fact) }).settle();
   const { nodes } = painter.paint();
   const [one, other] = [...nodes.values()].map(({ writers }) => writers[0]);
   const said = `n2 confirms the end of s and holds ${one},3,${other},1 since 1766080800000000`;

@@ -13,7 +13,7 @@ export function writersOf(
   return new Map([...running, ...known]);
 }
 
-/** Words of a checker that name writes by their writers' numbers, with nodes in place of these. */
+/** Replaces the writer ids in a checker's message with node names. */
 export function writesNamed(text: string, nodes: Picture["nodes"]): string {
   const known = [...nodes.values()].flatMap(({ name, writers }) =>
     writers.map((writer) => [String(writer), name] as const),
