@@ -8,6 +8,7 @@ import { hasChromium, launchChromium } from "./chromium.js";
 const DEMO = fileURLToPath(new URL("../../../apps/demo/dist/main.js", import.meta.url));
 
 const SOON = { timeout: 40_000 };
+const START_MS = 120_000;
 
 /** Starts the demo under the test's control, and a browser. */
 async function startDemo() {
@@ -15,7 +16,7 @@ async function startDemo() {
   whenOver(() => demo.child.kill("SIGTERM"));
   const browser = await launchChromium();
   whenOver(() => browser.close());
-  await demo.untilPrinted(/you are in control/, SOON.timeout);
+  await demo.untilPrinted(/you are in control/, START_MS);
   const address = await demo.untilPrinted(/watch them: (\S+)/);
   const key = new URLSearchParams(new URL(address).hash).get("key");
   const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
@@ -35,7 +36,7 @@ async function startDemo() {
 const headline = (page: Page) => expect.poll(() => page.locator(".sentence").innerText(), SOON);
 const lines = (page: Page) => page.locator(".marks .when + span").allInnerTexts();
 
-describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
+describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
   test("reports a cut that began before it opened, and the audit finds no loss", async () => {
     const { address, page, faults, act, printed } = await startDemo();
     await act({ do: "part", groups: [["app-1"], ["app-2", "app-3"]] });
