@@ -19,18 +19,38 @@ const ALONE = [
   "test/cluster/demo/*.test.ts",
 ];
 
-/** Canaries, installation routes, foreign clients, further Tomcats, and runs on networks of their own. */
-const EXTENDED = [
-  "test/simulation/canaries.test.ts",
-  "test/repo/package/*.test.ts",
-  "test/sidecar/interop/{install,express,php,python,rails,lock,two-machines}.test.ts",
-  "test/sidecar/interop/{applications,memcached-clients,memcached-suite,redis-suite}.test.ts",
-  "test/tomcat/{tomcat9,tomcat11,jars,differential,releases,previous}.test.ts",
-  "test/cluster/demo-tomcat/*.test.ts",
-  "test/cluster/demo/sabotage.test.ts",
-  "test/cluster/processes/{nat,networks}.test.ts",
-  "test/visualizer/browser/room-soak.test.ts",
+/** Tests that need more than Node: a browser, a server, another language, a registry, root or git. */
+const NEED_MORE = [
+  "test/cluster/demo-tomcat/**",
+  "test/cluster/processes/{nat,networks,simulated-users}.test.ts",
+  "test/compat/versions/{released,removal-ranges,sidecar-storage,upgrade,*doors.property}.test.ts",
+  "test/repo/package/**",
+  "test/session-mesh/admin/{alerts,situations}.test.ts",
+  "test/session-mesh/compliance/transport-webrtc-browser.test.ts",
+  "test/sidecar/{beside-redis,transfer}.test.ts",
+  "test/sidecar/interop/**",
+  "test/tomcat/**",
+  "test/visualizer/browser/**",
 ];
+
+/** Files that take more than about ten seconds, except the main simulation and process tests. */
+const SLOW = [
+  "test/cluster/{blackbox,demo,five}/**",
+  "test/cluster/processes/workers.test.ts",
+  "test/cluster/scenarios/processes.test.ts",
+  "test/repo/readme.test.ts",
+  "test/security/fuzz/mesh-port.test.ts",
+  "test/session-mesh/admin/events.test.ts",
+  "test/session-mesh/command/{backup,command}.test.ts",
+  "test/session-mesh/failures/disk.test.ts",
+  "test/session-mesh/storage/{development,power-cut}.test.ts",
+  "test/sidecar/{hostile,lifecycle}.test.ts",
+  "test/simulation/{canaries,year}.test.ts",
+  "test/visualizer/{live,promise-checker,replay}.test.ts",
+];
+
+/** `.ci/run` runs these too. Plain `npm test` leaves them out, and takes about five minutes. */
+const EXTENDED = [...NEED_MORE, ...SLOW];
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
 const isExtended = namesTests || process.env["SESSION_MESH_TESTS"] === "all";
@@ -51,6 +71,8 @@ export default defineConfig({
     reporters: [isExtended ? "default" : "dot", retriesReporter],
     slowTestThreshold: 30_000,
     silent: "passed-only",
+    // Tests provoke warnings on purpose. They still arrive as events.
+    execArgv: ["--no-warnings"],
     // Node loads finished bundles itself. Vite would take seconds to transform each one.
     server: { deps: { external: [/session-mesh-sim-.*\.mjs$/, /\/versions\/releases\/.*\.mjs$/] } },
     // Long enough for a property test on a machine that is busy with others.

@@ -2,6 +2,10 @@
 import { type ChildProcess, fork, type ForkOptions } from "node:child_process";
 import { once } from "node:events";
 
+const OUTPUT_LENGTH_MAX = 20_000;
+
+let output = "";
+
 /**
  * Starts a Node program with `settings` as JSON in its first argument. It gets none of the test
  * runner's flags, so it imports what was built. `env` is added to this process' environment.
@@ -11,12 +15,29 @@ export function startChild(
   settings: unknown,
   options: ForkOptions = {},
 ): ChildProcess {
-  return fork(program, [JSON.stringify(settings)], {
+  const isInTest = process.env["VITEST"] !== undefined;
+  const child = fork(program, [JSON.stringify(settings)], {
     execArgv: [],
-    stdio: ["ignore", 2, 2, "ipc"],
+    stdio: isInTest ? ["ignore", "pipe", "pipe", "ipc"] : ["ignore", 2, 2, "ipc"],
     ...options,
     env: { ...process.env, ...options.env },
   });
+  if (!options.stdio) keepOutputOf(child);
+  return child;
+}
+
+/** Collects what a child prints, to be shown if the test fails. */
+function keepOutputOf({ stdout, stderr }: ChildProcess): void {
+  for (const stream of [stdout, stderr]) {
+    stream?.on("data", (chunk) => (output = `${output}${chunk}`.slice(-OUTPUT_LENGTH_MAX)));
+  }
+}
+
+/** Returns the end of what children have printed since the last call. */
+export function takeChildOutput(): string {
+  const taken = output;
+  output = "";
+  return taken;
 }
 
 /** The next message of a child. Rejects if the child ends first. */

@@ -1,6 +1,7 @@
 /** Closes what a test opened. */
 import type { SpawnOptions } from "node:child_process";
 import { afterEach } from "vitest";
+import { takeChildOutput } from "./children.js";
 import { scratchDirectory } from "./folders.js";
 import { Program } from "./program.js";
 
@@ -25,7 +26,9 @@ export function runNode(args: readonly string[], options?: SpawnOptions): Progra
   return program;
 }
 
-afterEach(async () => {
+afterEach(async ({ task }) => {
+  const output = takeChildOutput();
+  if (task.result?.state === "fail") process.stderr.write(output);
   const errors: unknown[] = [];
   for (const close of closers.splice(0).reverse()) {
     try {
