@@ -10,7 +10,6 @@
  * Losing a peer is not among these: the peer cannot be asked, and this node missed nothing of the
  * others. Nor is the start of another node, which has nothing new.
  */
-import { setNewest } from "./config.js";
 import type { Context } from "./context.js";
 import type { NodeId, SessionId } from "./ids.js";
 import type { Filling } from "./lifecycle.js";
@@ -28,7 +27,7 @@ export class CatchUp {
   /** Linked peers that may have changes which this node missed, and whether an audit is requested. */
   readonly #ahead = new Map<NodeId, boolean>();
   /** Sessions that were fetched or created since this node last fell behind. */
-  readonly #current = new Map<SessionId, true>();
+  readonly #current = new Set<SessionId>();
   /** Grows with each stall, which outdates the answers that are under way. */
   #epoch = 0;
   /** The cluster went on without this node, and it has not compared with any peer since. */
@@ -94,13 +93,18 @@ export class CatchUp {
       [...peers].some((peer) => roster.get(peer)?.isFilled) ||
       roster.expectedNodes().every((member) => peers.has(member));
     if (this.#isReturning && !isVouchedFor) return false;
-    setNewest(this.#current, session, true, CURRENT_MAX);
+    this.#markCurrent(session);
     return true;
   }
 
   /** This node created a session, so no peer knows more of it. */
   created(session: SessionId): void {
-    if (this.isBehind) setNewest(this.#current, session, true, CURRENT_MAX);
+    if (this.isBehind) this.#markCurrent(session);
+  }
+
+  #markCurrent(session: SessionId): void {
+    if (this.#current.size === CURRENT_MAX) this.#current.clear();
+    this.#current.add(session);
   }
 
   peerUp(peer: NodeId): void {

@@ -68,12 +68,12 @@ describe("a message", () => {
     expect(Object.keys(MESSAGE_CODES).sort()).toEqual([...MESSAGE_TYPES].sort());
   });
 
-  test("keeps no reference to its frame", () => {
+  test("keeps no reference to its frame, except for updates", () => {
     const named = new Map([
       ["f", { join: "last", value: [Uint8Array.of(1, 2)], stamp: { hlc: 1, writer: 1 } }],
     ]);
     const property = fc.property(ENVELOPE, SESSION, (envelope, session) => {
-      const update = new Uint8Array(3);
+      const update = new Uint8Array(0);
       const item = {
         kind: "state",
         session,

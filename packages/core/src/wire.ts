@@ -111,10 +111,10 @@ type Wire = readonly unknown[];
 
 const packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
 
-// Bytes are copied, or a few of them would keep their whole frame or record alive.
+// Bytes are copied, or a few of them would keep their whole record alive.
 const unpackr = new Unpackr({ useRecords: false, copyBuffers: true });
-// Except in a push: merging an update copies what it keeps.
-const pushUnpackr = new Unpackr({ useRecords: false, copyBuffers: false });
+// Not so in a frame: merging an update copies what it keeps.
+const frameUnpackr = new Unpackr({ useRecords: false, copyBuffers: false });
 
 // Encoding
 
@@ -437,17 +437,13 @@ export interface DecodeError {
   readonly unknownType: number | undefined;
 }
 
-/** The first byte of a push: an array of four. */
-const PUSH_HEAD = 0x94;
-
-/** Decodes a frame; never throws. The updates in a push share its memory. */
+/** Decodes a frame; never throws. The bytes in the message share its memory. */
 export function decodeFrame(frame: Uint8Array): Message | DecodeError {
   // A plain view: a Buffer would make its copies Buffers too.
   const bytes = new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength);
   if (!isWellFormed(bytes)) return failure("not one well-formed MessagePack value");
   try {
-    const isPush = bytes[0] === PUSH_HEAD && bytes[1] === MESSAGE_CODES.push;
-    const wire = readArray((isPush ? pushUnpackr : unpackr).unpack(bytes), "message");
+    const wire = readArray(frameUnpackr.unpack(bytes), "message");
     const [code] = wire;
     const decode = typeof code === "number" ? DECODERS.get(code) : undefined;
     if (decode) return decode(wire);

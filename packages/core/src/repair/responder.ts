@@ -87,7 +87,7 @@ export class Responder {
     for (const partition of new Set(list.partitions)) {
       if (partition >= PARTITION_COUNT) continue;
       if (comparedCount >= sliceSizeOf(this.#context)) {
-        yield toSend;
+        yield toSend.sort();
         [toSend, comparedCount] = [[], 0];
       }
       comparedCount += table.sizeOf(partition);
@@ -100,7 +100,8 @@ export class Responder {
     const lacking = [...theirs.values()]
       .filter((entry) => !isSkipEntry(entry) && (list.isThorough || !unreadable.has(entry.session)))
       .map(({ session }) => session);
-    yield toSend;
+    // In the order of their ids, the sessions fill the pages of the peer's disk one after another.
+    yield toSend.sort();
     return { type: "listed", round: list.round, wanted, lacking };
   }
 

@@ -60,9 +60,17 @@ export function rawClock(raw: unknown): Hlc {
   return isHlc(hlc) ? hlc : HLC_ZERO;
 }
 
+/** Every update that is read or written needs one, and few processes write (bench: scale). */
+const rootNames = new Map<WriterId, string>();
+const ROOT_NAMES_MAX = 1_024;
+
 /** The name of a writer's root array. */
 export function rootName(writer: WriterId): string {
-  return writer.toString(36);
+  let name = rootNames.get(writer);
+  if (name !== undefined) return name;
+  if (rootNames.size === ROOT_NAMES_MAX) rootNames.clear();
+  rootNames.set(writer, (name = writer.toString(36)));
+  return name;
 }
 
 // The info byte of a Yjs item.
@@ -135,6 +143,13 @@ export class ByteWriter {
     return this.bytes.slice(0, this.length);
   }
 
+  /** See {@link pooledBytes}. */
+  pooledCopy(): Uint8Array<ArrayBuffer> {
+    const bytes = pooledBytes(this.length);
+    copy(this.bytes, 0, bytes, 0, this.length);
+    return bytes;
+  }
+
   byte(value: number): this {
     this.#reserve(1);
     this.bytes[this.length++] = value;
@@ -181,17 +196,27 @@ export class ByteWriter {
   }
 
   text(text: string): this {
-    const length = utf8Bytes(text);
-    if (length === text.length && length <= SHORT_TEXT_MAX) {
-      this.uint(length).#reserve(length);
-      for (let i = 0; i < length; i++) this.bytes[this.length++] = text.charCodeAt(i);
-      return this;
-    }
+    if (text.length <= SHORT_TEXT_MAX && this.#ascii(text)) return this;
     // A lone surrogate becomes a replacement character, which takes one byte more.
-    const exact = hasLoneSurrogate(text) ? encodedBytes(text) : length;
+    const exact = hasLoneSurrogate(text) ? encodedBytes(text) : utf8Bytes(text);
     this.uint(exact).#reserve(exact);
     this.length += textEncoder.encodeInto(text, this.bytes.subarray(this.length)).written;
     return this;
+  }
+
+  /** Writes a short text unless it has other characters than ASCII, and returns whether it did. */
+  #ascii(text: string): boolean {
+    const { length } = text;
+    this.#reserve(1 + length);
+    const { bytes, length: at } = this;
+    for (let i = 0; i < length; i++) {
+      const unit = text.charCodeAt(i);
+      if (unit >= 0x80) return false;
+      bytes[at + 1 + i] = unit;
+    }
+    bytes[at] = length;
+    this.length = at + 1 + length;
+    return true;
   }
 
   value(value: unknown): this {
@@ -299,24 +324,25 @@ export function encodeAppended({ writer, index, entries }: Appended): Uint8Array
   out.uint(entries.length);
   for (const entry of entries) out.value(entry);
   // An empty delete set.
-  return pooledCopy(out.uint(0));
+  return out.uint(0).pooledCopy();
 }
 
 const POOL_BYTES: Bytes = 16_384;
 const POOLED_BYTES_MAX: Bytes = 2_048;
 const pool = { buffer: new ArrayBuffer(POOL_BYTES), usedBytes: 0 };
 
-/** Small commits share a buffer, because allocating one costs more than filling it. */
-function pooledCopy({ bytes, length }: ByteWriter): Uint8Array {
-  if (length > POOLED_BYTES_MAX) return bytes.slice(0, length);
+/**
+ * Room for bytes that are needed briefly. They share a buffer, because allocating one costs more
+ * than filling it.
+ */
+function pooledBytes(length: Bytes): Uint8Array<ArrayBuffer> {
+  if (length > POOLED_BYTES_MAX) return new Uint8Array(length);
   if (pool.usedBytes + length > POOL_BYTES) {
     pool.buffer = new ArrayBuffer(POOL_BYTES);
     pool.usedBytes = 0;
   }
-  const copy = new Uint8Array(pool.buffer, pool.usedBytes, length);
-  copy.set(bytes.subarray(0, length));
   pool.usedBytes += length;
-  return copy;
+  return new Uint8Array(pool.buffer, pool.usedBytes - length, length);
 }
 
 // Writing a whole document
@@ -347,7 +373,7 @@ function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefined {
   writeColumns(out, [range], [[{ index: 0, isKept: true, length }]]);
   // One writer with one item, from index 0 on.
   out.uint(1).uint(1).uint(0);
-  return out.raw(commit, entriesAt, commit.length - entriesAt).copy();
+  return out.raw(commit, entriesAt, commit.length - entriesAt).pooledCopy();
 }
 
 /** One of several updates that make up a document. */
@@ -664,8 +690,15 @@ class UpdateReader {
         return this.#text();
       case BYTES:
         return new Uint8Array(this.arr.subarray(this.#skip(this.#uint()), this.pos));
+      case INTEGER: {
+        // Up to 63, as in the tag of every object and list, it is the next byte.
+        const byte = this.#byte();
+        if (byte < 0x40) return byte;
+        this.pos -= 2;
+        return new Y.UpdateDecoderV1(this).readAny();
+      }
       case FLOAT64:
-        for (let i = 0; i < 8; i++) float.setUint8(i, this.#byte());
+        copy(this.arr, this.#skip(8), floatBytes, 0, 8);
         return float.getFloat64(0);
       case ARRAY: {
         const length = this.#uint();
@@ -673,6 +706,7 @@ class UpdateReader {
         const inner = depth + 1;
         // Most arrays are entries. A literal, unlike a pushed array, has no spare capacity.
         if (length === 3) return [this.#value(inner), this.#value(inner), this.#value(inner)];
+        if (length === 1) return [this.#value(inner)];
         const parts: unknown[] = [];
         for (let i = 0; i < length; i++) parts.push(this.#value(inner));
         return parts.slice();
@@ -795,7 +829,7 @@ export class PackedDocument {
 
   static of(base: Uint8Array): PackedDocument {
     const document = new PackedDocument();
-    document.#bytes = packUpdate(packWriter.reset(), base).copy();
+    document.#bytes = packUpdate(packWriter.reset(), base).pooledCopy();
     document.#hasBase = true;
     document.length = document.#bytes.length;
     return document;
@@ -814,9 +848,14 @@ export class PackedDocument {
     document.deltaCount = head >>> 1;
     document.#hasBase = head % 2 === 1;
     document.#tailLength = reader.number();
-    document.#bytes = new Uint8Array(length + DELTA_ROOM_BYTES);
+    document.#bytes = pooledBytes(length + DELTA_ROOM_BYTES);
     reader.copyTo(document.#bytes, 0, length);
     return document;
+  }
+
+  /** Call this to keep the document for long. Until then it may share a larger buffer. */
+  unshare(): void {
+    if (this.#bytes.buffer.byteLength > this.#bytes.length) this.#bytes = this.#bytes.slice();
   }
 
   write(out: ByteWriter): void {
@@ -875,7 +914,7 @@ export class PackedDocument {
 
   unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {
     const bytes = this.#bytes;
-    const view = new DataView(bytes.buffer);
+    const view = new DataView(bytes.buffer, bytes.byteOffset);
     const reader = new RecordReader({ bytes, view, fromInclusive: 0, toExclusive: this.length });
     const base = this.#hasBase ? unpackUpdate(reader) : undefined;
     const deltas: Uint8Array[] = [];
@@ -944,7 +983,7 @@ function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes)
 
 function unpackUpdate(reader: RecordReader): Uint8Array {
   const head = reader.number();
-  const out = new Uint8Array(Math.floor(head / 2));
+  const out = pooledBytes(Math.floor(head / 2));
   let at = 0;
   let lastKeyAt = 0;
   let lastClockAt = 0;

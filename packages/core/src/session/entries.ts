@@ -188,8 +188,6 @@ type Attribute = Branch | ParsedEntry;
 
 /** The winning entry of each attribute and list element, by key. It may be a deletion. */
 export class Entries extends Map<string, ParsedEntry> {
-  /** How many entries were superseded. */
-  droppedCount = 0;
   /** A lower bound on the size of the long values that were overwritten. */
   overwrittenBytes = 0;
   /** A sum over the ids of the entries in the map. */
@@ -471,7 +469,6 @@ export class Entries extends Map<string, ParsedEntry> {
 
   #drop(count: number): undefined {
     this.#keptCount -= count;
-    this.droppedCount += count;
   }
 
   // What is shown
@@ -523,12 +520,14 @@ export class Entries extends Map<string, ParsedEntry> {
     if (!fields) return Fields.EMPTY;
     let views = branch.fieldViews;
     if (!views) {
-      const live = fields
-        .map((key) => (this.#branches?.get(key) ?? this.get(key)) as Attribute)
-        .filter((attribute) => this.#viewOf(attribute))
-        .sort((a, b) => (a.name < b.name ? -1 : 1));
+      const live: Attribute[] = [];
+      for (const key of fields) {
+        const attribute = (this.#branches?.get(key) ?? this.get(key)) as Attribute;
+        if (this.#viewOf(attribute)) live.push(attribute);
+      }
+      sortBy(live, nameIn);
       views = Fields.of(
-        live.map(({ name }) => name),
+        live.map(nameIn),
         live.map((attribute) => this.#viewOf(attribute) as View),
       );
     } else if (staleFields) {
@@ -545,11 +544,27 @@ export class Entries extends Map<string, ParsedEntry> {
       const view = this.#viewOf(slot);
       if (view) items.push(view);
     }
-    return items.sort((a, b) => ((a.rank as string) < (b.rank as string) ? -1 : 1));
+    return sortBy(items, rankIn);
   }
 }
 
 const indexOf = ({ index }: StoredEntry): number => index;
+
+const nameIn = ({ name }: Attribute): string => name;
+const rankIn = ({ rank }: View): string => rank as string;
+
+/** Sorts in place. For a few parts, the set-up of `sort` costs more than the sorting (bench: scale). */
+function sortBy<T>(parts: T[], textOf: (part: T) => string): T[] {
+  if (parts.length > SHORT_LIST_MAX) return parts.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
+  for (let next = 1; next < parts.length; next++) {
+    const part = parts[next] as T;
+    let at = next;
+    for (; at > 0 && textOf(parts[at - 1] as T) > textOf(part); at--)
+      parts[at] = parts[at - 1] as T;
+    parts[at] = part;
+  }
+  return parts;
+}
 
 function longValueLength(leaf: Leaf): number {
   const value = leaf.kind === "scalar" ? leaf.value : null;

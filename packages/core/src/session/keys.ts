@@ -130,20 +130,23 @@ export interface Path {
 }
 
 /** An app's sessions have the same attributes, so they share parsed paths and their strings. */
-const cachedPaths = new Map<string, Path>();
-const CACHED_PATHS_MAX = 4_096;
+const NAMED_PATHS = { paths: new Map<string, Path>(), sizeMax: 4_096 };
+/**
+ * The keys of list elements and generations recur only where one process fills sessions alike, as
+ * at logins (bench: scale). They must not push the others out.
+ */
+const NUMBERED_PATHS = { paths: new Map<string, Path>(), sizeMax: 256 };
 const CACHED_KEY_LENGTH_MAX = 96;
 
 /** Parses a key. Returns undefined if this version does not understand it. */
 export function parseKey(key: string): Path | undefined {
-  const cached = cachedPaths.get(key);
+  const cached = NAMED_PATHS.paths.get(key) ?? NUMBERED_PATHS.paths.get(key);
   if (cached) return cached;
   const path = parsePath(key);
-  if (!path) return undefined;
-  // The key of a list element or of a generation rarely occurs in a second session.
-  if (key.length > CACHED_KEY_LENGTH_MAX || key.includes("@")) return path;
-  if (cachedPaths.size === CACHED_PATHS_MAX) cachedPaths.clear();
-  cachedPaths.set(key, path);
+  if (!path || key.length > CACHED_KEY_LENGTH_MAX) return path;
+  const { paths, sizeMax } = key.includes("@") ? NUMBERED_PATHS : NAMED_PATHS;
+  if (paths.size === sizeMax) paths.clear();
+  paths.set(key, path);
   return path;
 }
 
@@ -198,9 +201,13 @@ export function slotIdOf(writer: WriterId, index: number): string {
   return slotPrefixOf(writer) + integerText(index);
 }
 
+/** A process mostly writes under one id. */
+let lastPrefix = { writer: 0, text: digits(0, WRITER_DIGITS) };
+
 /** What the ids of all elements that `writer` inserts begin with. */
 function slotPrefixOf(writer: WriterId): string {
-  return digits(writer, WRITER_DIGITS);
+  if (lastPrefix.writer !== writer) lastPrefix = { writer, text: digits(writer, WRITER_DIGITS) };
+  return lastPrefix.text;
 }
 
 /** The inverse of `slotIdOf`. Returns undefined if a peer chose another kind of id. */

@@ -111,3 +111,20 @@ test("visits exactly the records that are due, through growth, rewrites and remo
     expect(visited.sort()).toEqual(due.sort());
   }
 });
+
+test("the order of a large map is no order of a small one, where it would fill a single cluster", () => {
+  const ids = Array.from(
+    { length: 2_000 },
+    (_, i) => `AA${String(i).padStart(20, "0")}` as SessionId,
+  );
+  const [large, small] = [new RecordMap(), new RecordMap()];
+  for (const id of ids) large.set(id, recordOf(8, 0));
+  const sample = large.sessionsOf(0).filter((_, i) => i % 20 === 0);
+  for (const id of sample) small.set(id, recordOf(8, 0));
+  const firstHalf = new Set(sample.slice(0, 50));
+  const sharedCount = small
+    .sessionsOf(0)
+    .slice(0, 50)
+    .filter((id) => firstHalf.has(id)).length;
+  expect(sharedCount).toBeLessThan(40);
+});

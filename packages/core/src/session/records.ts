@@ -16,11 +16,13 @@ import type { RecordView } from "./codec.js";
 // Records by session id
 //
 // Each partition is a hash table of addresses with linear probing, so an audit can list one without
-// walking the others. An entry costs its id and twelve bytes, where a Map of objects costs two hundred.
+// walking the others. An entry costs its id and twenty bytes, where a Map of objects costs two hundred.
 
 /** A slot contains an address plus one, or 0 if it is empty. */
 interface Partition {
   slots: Uint32Array;
+  /** For each slot, the hash of its id. It spares probing a look at the records that it passes. */
+  hashes: Uint32Array;
   /** For each slot, the second in which its record falls due. */
   dues: Uint32Array;
   /** No record falls due before this second. */
@@ -35,14 +37,14 @@ const SLOTS_MIN = 8;
 const SPARE_BYTES_MAX = 256;
 /** A record that grew is likely to grow again, so it gets this share as extra room. */
 const ROOM_SHARE = 1 / 4;
-const TWO_32 = 2 ** 32;
-const NEVER_DUE = TWO_32 - 1;
+const NEVER_DUE = 2 ** 32 - 1;
 
 /** Session → bytes, divided by {@link partitionOf}. */
 export class RecordMap {
   readonly #slab = new Slab((from, to) => this.#moved(from, to));
   readonly #partitions: readonly Partition[] = Array.from({ length: PARTITION_COUNT }, () => ({
     slots: NO_SLOTS,
+    hashes: NO_SLOTS,
     dues: NO_SLOTS,
     dueMin: NEVER_DUE,
     count: 0,
@@ -98,8 +100,7 @@ export class RecordMap {
     }
     if (partition.count + 1 > partition.slots.length * LOAD_MAX) this.#grow(partition);
     const address = this.#store(session, record, 0);
-    slot = vacantSlot(partition, hashOf(session));
-    partition.slots[slot] = address + 1;
+    slot = occupySlot(partition, hashOf(session), address);
     partition.count += 1;
     this.#count += 1;
     return slot;
@@ -159,12 +160,13 @@ export class RecordMap {
     return partition;
   }
 
-  #slotOf({ slots }: Partition, session: SessionId): number {
+  #slotOf({ slots, hashes }: Partition, session: SessionId): number {
     if (slots.length === 0) return -1;
-    for (let slot = firstSlot(slots, hashOf(session)); ; slot = after(slots, slot)) {
+    const hash = hashOf(session);
+    for (let slot = firstSlot(slots, hash); ; slot = after(slots, slot)) {
       const address = slots[slot] as number;
       if (address === 0) return -1;
-      if (this.#isAt(address - 1, session)) return slot;
+      if (hashes[slot] === hash && this.#isAt(address - 1, session)) return slot;
     }
   }
 
@@ -206,36 +208,28 @@ export class RecordMap {
   }
 
   #grow(partition: Partition): void {
-    const { slots, dues } = partition;
-    partition.slots = new Uint32Array(Math.max(SLOTS_MIN, Math.ceil(slots.length * GROWTH)));
-    partition.dues = new Uint32Array(partition.slots.length);
-    slots.forEach((address, from) => {
-      if (address === 0) return;
-      const slot = vacantSlot(partition, this.#hashAt(address - 1));
-      partition.slots[slot] = address;
+    const { slots, hashes, dues } = partition;
+    const length = Math.max(SLOTS_MIN, Math.ceil(slots.length * GROWTH));
+    partition.slots = new Uint32Array(length);
+    partition.hashes = new Uint32Array(length);
+    partition.dues = new Uint32Array(length);
+    for (let from = 0; from < slots.length; from++) {
+      if (slots[from] === 0) continue;
+      const slot = occupySlot(partition, hashes[from] as number, (slots[from] as number) - 1);
       partition.dues[slot] = dues[from] as number;
-    });
-  }
-
-  /** {@link hashOf} a record's id, without making a string of it. */
-  #hashAt(address: Address): number {
-    const { bytes, fromInclusive } = this.#slab.viewOf(address);
-    let hash = HASH_START;
-    for (let i = 0; i < SESSION_ID_LENGTH; i++) {
-      hash = Math.imul(hash ^ (bytes[fromInclusive + i] as number), HASH_PRIME);
     }
-    return finishHash(hash);
   }
 
   /** Empties a slot, and moves up the entries that probing would no longer reach. */
-  #closeGap({ slots, dues }: Partition, from: number): void {
+  #closeGap({ slots, hashes, dues }: Partition, from: number): void {
     let gap = from;
     for (let slot = after(slots, gap); slots[slot] !== 0; slot = after(slots, slot)) {
-      const first = firstSlot(slots, this.#hashAt((slots[slot] as number) - 1));
+      const first = firstSlot(slots, hashes[slot] as number);
       const fromFirst = (slot - first + slots.length) % slots.length;
       const fromGap = (slot - gap + slots.length) % slots.length;
       if (fromFirst < fromGap) continue;
       slots[gap] = slots[slot] as number;
+      hashes[gap] = hashes[slot] as number;
       dues[gap] = dues[slot] as number;
       gap = slot;
     }
@@ -268,17 +262,23 @@ function addressIn({ slots }: Partition, slot: number): Address {
   return (slots[slot] as number) - 1;
 }
 
+/**
+ * The remainder gives each size of table another order. With one order for all, a node that gets the
+ * sessions in the order of a peer's table would put them all into one cluster of its smaller one.
+ */
 function firstSlot(slots: Uint32Array, hash: number): number {
-  return Math.floor((hash / TWO_32) * slots.length);
+  return hash % slots.length;
 }
 
 function after(slots: Uint32Array, slot: number): number {
   return slot + 1 === slots.length ? 0 : slot + 1;
 }
 
-function vacantSlot({ slots }: Partition, hash: number): number {
+function occupySlot({ slots, hashes }: Partition, hash: number, address: Address): number {
   let slot = firstSlot(slots, hash);
   while (slots[slot] !== 0) slot = after(slots, slot);
+  slots[slot] = address + 1;
+  hashes[slot] = hash;
   return slot;
 }
 
@@ -290,18 +290,14 @@ function secondOf(atMs: Millis): number {
 const HASH_START = 0x811c9dc5;
 const HASH_PRIME = 0x01000193;
 
-/** Hashes all characters, because a peer's ids need not be random. */
-function hashOf(session: SessionId): number {
+/** 31 bits of all characters, because a peer's ids need not be random. */
+export function hashOf(session: SessionId): number {
   let hash = HASH_START;
   for (let i = 0; i < SESSION_ID_LENGTH; i++) {
     hash = Math.imul(hash ^ session.charCodeAt(i), HASH_PRIME);
   }
-  return finishHash(hash);
-}
-
-function finishHash(hash: number): number {
   const mixed = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  return (mixed ^ (mixed >>> 13)) >>> 0;
+  return (mixed ^ (mixed >>> 13)) >>> 1;
 }
 
 // The slab

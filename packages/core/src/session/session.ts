@@ -137,7 +137,6 @@ export class SessionDocument {
     this.#entries = new Entries();
     this.stateVector = EMPTY_VECTOR;
     if (base) this.apply(base, 2);
-    if (this.#entries.droppedCount === 0) this.#encoded = base;
     for (const delta of deltas) this.apply(delta, 1);
     return this;
   }
@@ -272,10 +271,7 @@ export class SessionDocument {
 
   #add(entry: StoredEntry, context: UpdateContext | undefined): Merge | undefined {
     const { ended } = this;
-    if (ended !== undefined && isEndedEntry(entry.raw, ended)) {
-      this.#loaded.droppedCount += 1;
-      return undefined;
-    }
+    if (ended !== undefined && isEndedEntry(entry.raw, ended)) return undefined;
     this.#merged?.add(entry);
     return this.#loaded.add(entry, context);
   }
@@ -502,8 +498,10 @@ export class Session extends SessionDocument {
     const isFirst = this.revisions.length === 0;
     const rev = versionOf(this.revisions, stamp.writer) + 1;
     const { operations, counterWriter, removalsMax } = change;
+    const wasEmpty = this.stateVector.length === 0;
     const update = this.open().commit(operations, stamp, rev, counterWriter, removalsMax);
-    if (update) this.#documentChanged(update.length);
+    if (update && wasEmpty && update.length <= HOT_ADDED_BYTES) this.#packFirstCommit(update);
+    else if (update) this.#documentChanged(update.length);
     // The next commit must be above this one even if it left no entry.
     this.raiseHlc(stamp.hlc);
     const { envelope, changed } = withChange(this, change, rev);
@@ -732,7 +730,7 @@ export class Session extends SessionDocument {
     const { base, deltas = [] } = this.packed?.unpack() ?? {};
     this.load(base, deltas);
     assert(this.stateVector.length >= writerCount, "a session forgot a writer", this.id);
-    if (deltas.length > 0) {
+    if (deltas.length > (base ? 0 : 1)) {
       // The folded document replaces the record, so that the next reader need not fold again.
       this.packed = undefined;
       this.isRecorded = false;
@@ -749,6 +747,13 @@ export class Session extends SessionDocument {
   #pack(encoded: Uint8Array): void {
     this.packed = PackedDocument.of(encoded);
     this.measuredBytes = this.packed.length;
+    this.addedBytes = 0;
+  }
+
+  /** Many sessions get no second commit. They are then never encoded again (bench: login). */
+  #packFirstCommit(update: Uint8Array): void {
+    this.packed = new PackedDocument();
+    this.measuredBytes = this.packed.append(update, true);
     this.addedBytes = 0;
   }
 

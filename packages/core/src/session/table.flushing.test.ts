@@ -155,11 +155,17 @@ test("P4: the table collects a session by its shortened idle time, hot or packed
   }
 });
 
-test("the table packs a burst of new sessions, except those that are written again", () => {
-  const node = new TableNode(11, { hotBytesMax: 1_000_000 });
-  for (const i of [0, 1, 1]) node.write(sessionId(i), (value) => (value["n"] = i));
-  for (let i = 2; i < 300; i++) node.write(sessionId(i), (value) => (value["n"] = i));
-  expect(node.table.counts.hot).toBeLessThan(100);
-  expect([0, 1, 299].map((i) => node.table.get(sessionId(i))?.isHot)).toEqual([false, true, true]);
-  expect(node.read(sessionId(0))).toEqual({ n: 0 });
+test("the table keeps a session hot only if it is needed again within seconds", () => {
+  const node = new TableNode(11, { hotBytesMax: 4_000_000 });
+  const ids = Array.from({ length: 400 }, (_, i) => sessionId(i));
+  const writeAll = (n: number): number => {
+    for (const id of ids) node.write(id, (value) => (value["n"] = n));
+    return node.table.counts.hot;
+  };
+  expect(writeAll(1)).toBeLessThan(120);
+  node.nowMs += 60_000;
+  expect(writeAll(2)).toBeLessThan(120);
+  node.nowMs += 1_000;
+  expect(writeAll(3)).toBeGreaterThan(300);
+  expect(ids.map((id) => node.read(id))).toEqual(ids.map(() => ({ n: 3 })));
 });

@@ -57,6 +57,7 @@ import {
 import { isDeleted } from "./generations.js";
 import { isSurelyOf } from "./lives.js";
 import { replaced } from "./named-fields.js";
+import { RecentUses } from "./recent-uses.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
 import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
 import { Tombstones } from "./tombstones.js";
@@ -84,7 +85,7 @@ const IDLE_SHARE = 1 / 64;
 const OVERLOAD_MS: Millis = 5_000;
 /** The room for newcomers under overload. It lets a session stay hot from read to commit. */
 const NEWCOMERS_MAX = 256;
-/** A new session is packed if this many more are created before its second commit. */
+/** A session that was not in use lately is packed again when this many more have been unpacked. */
 const UNPROVEN_MAX = 64;
 /** Packing several in a row is cheaper, because the code is then in the processor's cache. */
 const UNPROVEN_BATCH = 16;
@@ -146,8 +147,9 @@ export class SessionTable {
   #newest: Session | undefined;
   /** The latest sessions for which others were evicted, oldest first. */
   readonly #newcomers = new Set<Session>();
-  /** The latest sessions that were created here, oldest first. */
-  readonly #created: SessionId[] = [];
+  /** The latest sessions that were created or unpacked for a single use, oldest first. */
+  readonly #unproven: Session[] = [];
+  readonly #recentUses = new RecentUses(IDLE_MS);
   /** When the latest idle sessions ended that this node had written to and has dropped. */
   readonly #dropped = new Map<SessionId, Millis>();
   #hotCount = 0;
@@ -220,9 +222,6 @@ export class SessionTable {
 
   /** The caller has checked that the id has neither a session nor a tombstone. */
   create(id: SessionId, envelope: Envelope): Session {
-    if (this.#created.push(id) > UNPROVEN_MAX + UNPROVEN_BATCH) {
-      for (const each of this.#created.splice(0, UNPROVEN_BATCH)) this.#packIfUnproven(each);
-    }
     this.#records.set(id, PLACEHOLDER);
     const session = this.use(new Session(id, envelope, this.digester));
     this.#changed(session);
@@ -659,6 +658,7 @@ export class SessionTable {
 
   #keep(session: Session): void {
     this.#assertOnlyObject(session);
+    session.packed?.unshare();
     this.#objects.set(session.id, session);
   }
 
@@ -680,6 +680,7 @@ export class SessionTable {
     if (isInHotList(session)) {
       this.#moveToNewest(session);
     } else {
+      this.#putOnTrial(session);
       this.#keep(session);
       this.#hotCount += 1;
       this.#link(session);
@@ -728,13 +729,18 @@ export class SessionTable {
     }
   }
 
-  /** Many visitors never return. A burst of them must not fill the heap or evict other sessions. */
-  #packIfUnproven(id: SessionId): void {
+  /**
+   * On a large site, most sessions get one request in a while, and many visitors never return. Kept
+   * hot, they would only be work for the garbage collector (bench: scale). So a session stays hot
+   * from the second time that it is needed within `IDLE_MS`, as in the 2Q policy.
+   */
+  #putOnTrial(session: Session): void {
     if (this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE) return;
-    const session = this.#objects.get(id);
-    if (!session || !isInHotList(session)) return;
-    const hasOneCommit = session.revisions.length === 2 && session.revisions[1] === 1;
-    if (hasOneCommit) this.#pack(session);
+    if (this.#recentUses.isSecondUse(session.id, this.#context.elapsedMs())) return;
+    if (this.#unproven.push(session) <= UNPROVEN_MAX + UNPROVEN_BATCH) return;
+    for (const each of this.#unproven.splice(0, UNPROVEN_BATCH)) {
+      if (isInHotList(each)) this.#pack(each);
+    }
   }
 
   #pack(session: Session): void {

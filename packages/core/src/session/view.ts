@@ -106,6 +106,9 @@ type ViewMap = ReadonlyMap<string, View>;
 /** From this many attributes on, an object counts as wide. */
 const WIDE_FIELDS_MIN = 64;
 
+/** Assigning is quicker (bench: scale), but V8 makes a dictionary of an object that gets more so. */
+const ASSIGNED_FIELDS_MAX = 12;
+
 /** From this many attributes on, an object that no request reads as a whole becomes a tree. */
 const TREE_FIELDS_MIN = 128;
 
@@ -251,7 +254,13 @@ export class Fields implements ViewMap {
   }
 
   #build(): object {
-    return Object.fromEntries(this.names.map((name, i) => [name, this.primitives[i]]));
+    const { names, primitives } = this;
+    if (names.length > ASSIGNED_FIELDS_MAX) {
+      return Object.fromEntries(names.map((name, i) => [name, primitives[i]]));
+    }
+    const object = {};
+    for (let i = 0; i < names.length; i++) setOwn(object, names[i] as string, primitives[i]);
+    return object;
   }
 
   /** The index of `name`, or -1. `guess` is tried first. */

@@ -1,0 +1,32 @@
+/** Tells the table which sessions are worth keeping hot. */
+import type { Millis, SessionId } from "../ids.js";
+import { hashOf } from "./records.js";
+
+/** Several times the sessions that one process serves in ten seconds. */
+const SLOTS = 2 ** 17;
+
+/** Remembers in fixed memory which sessions were used lately. It misses some of them. */
+export class RecentUses {
+  readonly #windowMs: Millis;
+  /** For each slot, the hash of an id or 0, and the time of its use, modulo 2^32. */
+  #slots: Uint32Array | undefined;
+
+  constructor(windowMs: Millis) {
+    this.#windowMs = windowMs;
+  }
+
+  /**
+   * Notes a use, and returns whether it is the second within the window. The first session keeps a
+   * slot until then, so two that share one cannot keep each other out for ever.
+   */
+  isSecondUse(session: SessionId, nowMs: Millis): boolean {
+    const slots = (this.#slots ??= new Uint32Array(2 * SLOTS));
+    const hash = hashOf(session) + 1;
+    const at = 2 * (hash % SLOTS);
+    const isTaken = slots[at] !== 0 && (nowMs - (slots[at + 1] as number)) >>> 0 < this.#windowMs;
+    if (isTaken && slots[at] !== hash) return false;
+    slots[at] = isTaken ? 0 : hash;
+    slots[at + 1] = nowMs;
+    return isTaken;
+  }
+}
