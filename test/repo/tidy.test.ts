@@ -1,4 +1,5 @@
 /** The repository's own rules, checked over its files, and each rule checked on a bad sample. */
+import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -137,8 +138,8 @@ describe("documents", () => {
   });
 
   test("exist where the code and the alerts name them", () => {
-    const files = sources(".ts", ".tsx", ".js", ".java", ".json", ".yml", ".yaml", ".service");
-    const named = files.flatMap(({ text }) => text.match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+    const search = ["grep", "-hoIE", "docs/(guides|reference|internals)/[A-Za-z_/-]+\\.md"];
+    const named = execFileSync("git", search, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
     expect(named.length).toBeGreaterThan(20);
     expect(named.filter(isMissing)).toEqual([]);
   });
