@@ -1,6 +1,8 @@
 /** `npm run bench`: our figures beside our peers', in one run. */
 import { writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { againstBench } from "./against.bench.js";
 import { expressBench } from "./express.bench.js";
 import { filesBench } from "./files.bench.js";
 import { firstKeysBench } from "./first-keys.bench.js";
@@ -46,12 +48,14 @@ const benches: Record<
 
 const BRIEF = ["store", "growth", "express", "files", "memory", "sidecar", "first-keys", "tomcat"];
 
-const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--report FILE]
+const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
+                 [--report FILE]
 
   --only NAME    one part, or several; without it all, which takes half an hour
   --brief        only the headline figures, which take about six minutes
   --sessions N   how many sessions the part "scale" has (${DEFAULT_SCALE.sessions}); 1000000 takes ten minutes
   --visits N     how many visits its returning node gets in a second (${DEFAULT_SCALE.visits})
+  --against DIR  in place of the parts, compares this build with the one in another checkout
   --report FILE  writes the figures as JSON
 
 Parts: ${Object.keys(benches).join(", ")}`;
@@ -60,6 +64,7 @@ interface Options {
   readonly only: readonly string[];
   readonly brief: boolean;
   readonly scale: Scale;
+  readonly against: string | undefined;
   readonly report: string | undefined;
 }
 
@@ -69,6 +74,7 @@ function readOptions(): Options {
     const { values } = parseArgs({
       options: {
         report: { type: "string" },
+        against: { type: "string" },
         only: { type: "string", multiple: true },
         sessions: { type: "string" },
         visits: { type: "string" },
@@ -76,7 +82,8 @@ function readOptions(): Options {
         help: { type: "boolean" },
       },
     });
-    const { brief = false, only = brief ? BRIEF : Object.keys(benches), report } = values;
+    const { brief = false, against, report } = values;
+    const { only = against ? [] : brief ? BRIEF : Object.keys(benches) } = values;
     const unknown = only.find((name) => !(name in benches));
     if (unknown !== undefined) throw new Error(`there is no part called ${unknown}`);
     const scale = {
@@ -86,7 +93,7 @@ function readOptions(): Options {
     for (const [name, count] of Object.entries(scale)) {
       if (!Number.isInteger(count) || count < 1) throw new Error(`--${name} takes a count from 1`);
     }
-    if (!values.help) return { only, brief, scale, report };
+    if (!values.help) return { only, brief, scale, against, report };
     console.log(HELP);
     process.exit(0);
   } catch (error) {
@@ -95,7 +102,7 @@ function readOptions(): Options {
   }
 }
 
-const { only, brief, scale, report } = readOptions();
+const { only, brief, scale, against, report } = readOptions();
 const isRedisWanted = ["store", "scale", "login", "memory", "first-keys", "transfer"].some((name) =>
   only.includes(name),
 );
@@ -103,7 +110,7 @@ const redis = isRedisWanted ? await startRedis() : undefined;
 if (isRedisWanted && !redis)
   console.warn("redis-server is not installed: what compares with connect-redis is left out");
 
-const results: Result[] = [];
+const results: Result[] = against ? await againstBench(resolve(against)) : [];
 for (const [name, bench] of Object.entries(benches)) {
   if (!only.includes(name)) continue;
   console.warn(`measuring ${name} …`);
