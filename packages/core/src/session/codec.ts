@@ -123,6 +123,31 @@ function copy(from: Uint8Array, fromAt: number, to: Uint8Array, toAt: number, co
   else for (let i = 0; i < count; i++) to[toAt + i] = from[fromAt + i] as number;
 }
 
+const POOL_BYTES: Bytes = 16_384;
+const POOLED_BYTES_MAX: Bytes = 2_048;
+
+/**
+ * Hands out parts of shared buffers, because allocating one costs more than filling it. A part keeps
+ * its whole buffer in memory.
+ */
+export class BytePool {
+  #buffer = new ArrayBuffer(POOL_BYTES);
+  #usedBytes: Bytes = 0;
+
+  take(length: Bytes): Uint8Array<ArrayBuffer> {
+    if (length > POOLED_BYTES_MAX) return new Uint8Array(length);
+    if (this.#usedBytes + length > POOL_BYTES) {
+      this.#buffer = new ArrayBuffer(POOL_BYTES);
+      this.#usedBytes = 0;
+    }
+    this.#usedBytes += length;
+    return new Uint8Array(this.#buffer, this.#usedBytes - length, length);
+  }
+}
+
+/** For bytes that are needed only within one input. */
+export const briefPool: BytePool = new BytePool();
+
 /** A reusable buffer that writes the encodings of lib0, and those of records. */
 export class ByteWriter {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(BUFFER_BYTES_MIN);
@@ -143,9 +168,8 @@ export class ByteWriter {
     return this.bytes.slice(0, this.length);
   }
 
-  /** See {@link pooledBytes}. */
-  pooledCopy(): Uint8Array<ArrayBuffer> {
-    const bytes = pooledBytes(this.length);
+  copyInto(pool: BytePool): Uint8Array<ArrayBuffer> {
+    const bytes = pool.take(this.length);
     copy(this.bytes, 0, bytes, 0, this.length);
     return bytes;
   }
@@ -324,26 +348,11 @@ export function encodeAppended({ writer, index, entries }: Appended): Uint8Array
   out.uint(entries.length);
   for (const entry of entries) out.value(entry);
   // An empty delete set.
-  return out.uint(0).pooledCopy();
+  return out.uint(0).copyInto(commitPool);
 }
 
-const POOL_BYTES: Bytes = 16_384;
-const POOLED_BYTES_MAX: Bytes = 2_048;
-const pool = { buffer: new ArrayBuffer(POOL_BYTES), usedBytes: 0 };
-
-/**
- * Room for bytes that are needed briefly. They share a buffer, because allocating one costs more
- * than filling it.
- */
-function pooledBytes(length: Bytes): Uint8Array<ArrayBuffer> {
-  if (length > POOLED_BYTES_MAX) return new Uint8Array(length);
-  if (pool.usedBytes + length > POOL_BYTES) {
-    pool.buffer = new ArrayBuffer(POOL_BYTES);
-    pool.usedBytes = 0;
-  }
-  pool.usedBytes += length;
-  return new Uint8Array(pool.buffer, pool.usedBytes - length, length);
-}
+/** The change log keeps these until the peers have them, so nothing else shares their buffers. */
+const commitPool = new BytePool();
 
 // Writing a whole document
 
@@ -373,7 +382,7 @@ function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefined {
   writeColumns(out, [range], [[{ index: 0, isKept: true, length }]]);
   // One writer with one item, from index 0 on.
   out.uint(1).uint(1).uint(0);
-  return out.raw(commit, entriesAt, commit.length - entriesAt).pooledCopy();
+  return out.raw(commit, entriesAt, commit.length - entriesAt).copyInto(briefPool);
 }
 
 /** One of several updates that make up a document. */
@@ -829,7 +838,7 @@ export class PackedDocument {
 
   static of(base: Uint8Array): PackedDocument {
     const document = new PackedDocument();
-    document.#bytes = packUpdate(packWriter.reset(), base).pooledCopy();
+    document.#bytes = packUpdate(packWriter.reset(), base).copyInto(briefPool);
     document.#hasBase = true;
     document.length = document.#bytes.length;
     return document;
@@ -848,7 +857,7 @@ export class PackedDocument {
     document.deltaCount = head >>> 1;
     document.#hasBase = head % 2 === 1;
     document.#tailLength = reader.number();
-    document.#bytes = pooledBytes(length + DELTA_ROOM_BYTES);
+    document.#bytes = briefPool.take(length + DELTA_ROOM_BYTES);
     reader.copyTo(document.#bytes, 0, length);
     return document;
   }
@@ -983,7 +992,7 @@ function sharedLength(bytes: Uint8Array, a: number, b: number, lengthMax: Bytes)
 
 function unpackUpdate(reader: RecordReader): Uint8Array {
   const head = reader.number();
-  const out = pooledBytes(Math.floor(head / 2));
+  const out = briefPool.take(Math.floor(head / 2));
   let at = 0;
   let lastKeyAt = 0;
   let lastClockAt = 0;

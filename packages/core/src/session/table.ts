@@ -86,9 +86,9 @@ const OVERLOAD_MS: Millis = 5_000;
 /** The room for newcomers under overload. It lets a session stay hot from read to commit. */
 const NEWCOMERS_MAX = 256;
 /** A session that was not in use lately is packed again when this many more have been unpacked. */
-const UNPROVEN_MAX = 64;
+const UNPROVEN_MAX = 32;
 /** Packing several in a row is cheaper, because the code is then in the processor's cache. */
-const UNPROVEN_BATCH = 16;
+const UNPROVEN_BATCH = 8;
 
 /** How many dropped sessions are remembered as written here. About 100 bytes each. */
 const DROPPED_SESSIONS_MAX = 16_384;
