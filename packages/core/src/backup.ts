@@ -4,7 +4,7 @@ import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { expiresAtMs } from "./session/expiry.js";
 import type { DiskQueue } from "./disk-queue.js";
-import { decodeRecord, encodeRecord } from "./wire.js";
+import { decodeRecord, encodeRecord } from "./stored-records.js";
 
 /**
  * What happened to a record of a backup. `merged`: a session, whether or not it was here. `ended`:

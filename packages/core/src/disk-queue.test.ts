@@ -11,7 +11,7 @@ import type { Persister } from "./persister.js";
 import { createEnvelope } from "./session/envelope.js";
 import type { SessionTable } from "./session/table.js";
 import type { DiskQueue } from "./disk-queue.js";
-import { decodeRecord } from "./wire.js";
+import { decodeRecord } from "./stored-records.js";
 
 const named = (name: string): SessionId => name.padEnd(SESSION_ID_LENGTH, "_") as SessionId;
 const nameOf = (session: SessionId): string => session.replaceAll("_", "");

@@ -10,7 +10,7 @@ import { type Membership, silentForMsMax } from "./membership.js";
 import type { Contact, HistoryFacts, Horizons, MemberFact, VanishedMember } from "./messages.js";
 import type { Session } from "./session/session.js";
 import type { DiskQueue } from "./disk-queue.js";
-import { MEMBERS_RECORD } from "./wire.js";
+import { MEMBERS_RECORD } from "./stored-records.js";
 
 export const NO_HORIZONS: Horizons = { horizonMs: 0, deletionHorizonMs: 0 };
 

@@ -39,7 +39,7 @@ import { generationsIn } from "./session/generations.js";
 import { isPinned, TOMBSTONE_BYTES } from "./session/tombstones.js";
 import type { DiskQueue } from "./disk-queue.js";
 import type { Upgrade } from "./upgrade.js";
-import { MEMBERS_RECORD } from "./wire.js";
+import { MEMBERS_RECORD } from "./stored-records.js";
 
 /** The field of a session that holds a cutoff of "log out everywhere" (P13). */
 const CUTOFF_FIELD = "cutoff";

@@ -148,5 +148,6 @@ export {
   VersionCookies,
   type VersionToken,
 } from "./version-cookies.js";
-export { decodeFrame, encodeMessage, sealRecord } from "./wire.js";
+export { sealRecord } from "./stored-records.js";
+export { decodeFrame, encodeMessage } from "./wire.js";
 export { GROWN_DEADLINE_MS_MAX } from "./deadlines.js";

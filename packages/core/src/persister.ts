@@ -27,7 +27,7 @@ import {
   RECORD_MARKS,
   sessionOfReplaced,
   sessionOfUnreadable,
-} from "./wire.js";
+} from "./stored-records.js";
 
 /** How often a node that stops flushes again because its app is still writing. */
 const STORE_ROUNDS_MAX = 8;

@@ -30,7 +30,8 @@ import { expiresAtMs } from "./session/expiry.js";
 import { hasLives, outlived } from "./session/lives.js";
 import { SessionTable } from "./session/table.js";
 import type { DiskQueue } from "./disk-queue.js";
-import { nameOfReplaced, nameOfUnreadable, packItem } from "./wire.js";
+import { nameOfReplaced, nameOfUnreadable } from "./stored-records.js";
+import { packItem } from "./wire.js";
 
 /** How an item arrived. */
 export type MergePath = "push" | "catch-up" | "audit" | "pull" | "join";

@@ -11,7 +11,7 @@ import type { MemberState } from "./events.js";
 import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
 import type { MemberFact, Message } from "./messages.js";
 import type { DiskQueue } from "./disk-queue.js";
-import { MEMBERS_RECORD } from "./wire.js";
+import { MEMBERS_RECORD } from "./stored-records.js";
 
 /** A member other than this node. Times are on the monotonic clock. */
 export interface Member {

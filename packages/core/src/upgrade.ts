@@ -12,7 +12,7 @@ import type { Millis, NodeId } from "./ids.js";
 import type { Membership, Refusal } from "./membership.js";
 import type { HelloMessage, UpgradeFacts } from "./messages.js";
 import type { DiskQueue } from "./disk-queue.js";
-import { MEMBERS_RECORD } from "./wire.js";
+import { MEMBERS_RECORD } from "./stored-records.js";
 
 /** While an old node is linked, the facts change twenty times in a window, within these bounds. */
 const STEP_MS_MIN: Millis = 1_000;

@@ -1,16 +1,14 @@
 /**
- * The only place where messages and stored records become bytes, and bytes become them again.
+ * The only place where messages become bytes, and bytes become them again.
  *
  * A message is a MessagePack array that starts with the number of its type. Fields are positional,
  * and `null` if absent. A newer version appends fields, which older ones ignore. Decoding validates
  * every field, so no later code checks a shape again.
  */
-import { Packr, Unpackr } from "msgpackr";
 import { type KeyHashes, LIFE_MS_MAX } from "./config.js";
 import { assert } from "./errors.js";
 import type { MemberState, RefusalCode } from "./events.js";
 import {
-  type Bytes,
   type Hlc,
   isHlc,
   isNodeId,
@@ -18,7 +16,6 @@ import {
   isWriterId,
   type NodeId,
   PARTITION_COUNT,
-  SESSION_ID_LENGTH,
   type SessionId,
   type Stamp,
   type WriterId,
@@ -48,13 +45,19 @@ import {
   type PushMessage,
   type ReadableItem,
   SIGNAL_LENGTH_MAX,
-  type StateItem,
-  type TombstoneItem,
   type NamedField,
   type UnreadableItem,
   type UpgradeFacts,
   type WholeItem,
 } from "./messages.js";
+import {
+  FrameWriter,
+  frameUnpackr,
+  HEAD_BYTES_MAX,
+  isWellFormed,
+  packr,
+  unpackr,
+} from "./message-pack.js";
 
 /** The number of each message type on the wire. Numbers are never reused. */
 export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
@@ -94,7 +97,7 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
 };
 
 /** The number of each kind of item on the wire. */
-const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
+export const ITEM_CODES: Readonly<Record<Item["kind"], number>> = {
   tombstone: 0,
   state: 1,
   delta: 2,
@@ -108,13 +111,6 @@ const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left
 const HISTORY_STEPS: readonly HistoryMessage["step"][] = ["none", "ask", "offered"];
 
 type Wire = readonly unknown[];
-
-const packr = new Packr({ useRecords: false, encodeUndefinedAsNil: true });
-
-// Bytes are copied, or a few of them would keep their whole record alive.
-const unpackr = new Unpackr({ useRecords: false, copyBuffers: true });
-// Not so in a frame: merging an update copies what it keeps.
-const frameUnpackr = new Unpackr({ useRecords: false, copyBuffers: false });
 
 // Encoding
 
@@ -224,11 +220,11 @@ function decisionToWire(message: Extract<Message, { afterSeq: number }>): Wire {
   return [message.request, DECISION_STATUSES.indexOf(message.status), message.answer];
 }
 
-function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
+export function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFacts): Wire {
   return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
 }
 
-function historyToWire(history: HistoryFacts): Wire {
+export function historyToWire(history: HistoryFacts): Wire {
   const { horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished } = history;
   return [
     horizonMs,
@@ -239,13 +235,13 @@ function historyToWire(history: HistoryFacts): Wire {
   ];
 }
 
-function memberToWire(member: MemberFact): Wire {
+export function memberToWire(member: MemberFact): Wire {
   const state = MEMBER_STATES.indexOf(member.state);
   const { node, incarnation, draining, writer, address } = member;
   return [node, incarnation, state, draining, writer, address];
 }
 
-function itemToWire(item: Item): Wire {
+export function itemToWire(item: Item): Wire {
   const code = ITEM_CODES[item.kind];
   switch (item.kind) {
     case "tombstone": {
@@ -286,7 +282,7 @@ function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "re
 }
 
 /** Absent fields at the end are not sent. */
-function withoutTail(wire: unknown[]): Wire {
+export function withoutTail(wire: unknown[]): Wire {
   while (wire.length > 0 && wire.at(-1) === null) wire.pop();
   return wire;
 }
@@ -307,94 +303,6 @@ function commitToWire(commit: Commit): Wire {
 //
 // Every write causes one of each. Writing their commits by hand gives the bytes of msgpackr in a
 // quarter of the time, because no arrays have to be built first.
-
-const FRAME_POOL_BYTES: Bytes = 32_768;
-/** The longest head of a value, or the longest number. */
-const HEAD_BYTES_MAX: Bytes = 9;
-
-/** Writes MessagePack. Small frames share a buffer, which is never written over. */
-class FrameWriter {
-  #bytes = new Uint8Array(0);
-  #view = new DataView(this.#bytes.buffer);
-  #start = 0;
-  #at = 0;
-
-  /** Begins a frame. With a good estimate of its size, a large one is copied only once. */
-  begin(expectedBytes: Bytes = 0): this {
-    this.#at = this.#start;
-    return this.#reserve(expectedBytes);
-  }
-
-  #reserve(count: Bytes): this {
-    if (this.#at + count <= this.#bytes.length) return this;
-    const written = this.#bytes.subarray(this.#start, this.#at);
-    this.#bytes = new Uint8Array(Math.max(FRAME_POOL_BYTES, 2 * written.length + count));
-    this.#view = new DataView(this.#bytes.buffer);
-    this.#bytes.set(written);
-    this.#start = 0;
-    this.#at = written.length;
-    return this;
-  }
-
-  end(): Uint8Array {
-    const frame = new Uint8Array(this.#bytes.buffer, this.#start, this.#at - this.#start);
-    this.#start = this.#at;
-    // The rest of a large buffer is not used, or small frames would keep it alive.
-    if (this.#bytes.length > FRAME_POOL_BYTES)
-      this.#bytes = new Uint8Array((this.#start = this.#at = 0));
-    return frame;
-  }
-
-  array(length: number): this {
-    if (length < 0x10) return this.#head(0x90 | length, 0, 0);
-    return length < 0x1_0000 ? this.#head(0xdc, 2, length) : this.#head(0xdd, 4, length);
-  }
-
-  /** `value` must not be negative. */
-  number(value: number): this {
-    if (value >>> 0 !== value) return this.#head(0xcb, 8, value);
-    if (value < 0x80) return this.#head(value, 0, 0);
-    if (value < 0x100) return this.#head(0xcc, 1, value);
-    return value < 0x1_0000 ? this.#head(0xcd, 2, value) : this.#head(0xce, 4, value);
-  }
-
-  session(id: SessionId): this {
-    this.#head(0xa0 | SESSION_ID_LENGTH, 0, 0).#reserve(SESSION_ID_LENGTH);
-    for (let i = 0; i < SESSION_ID_LENGTH; i++) this.#bytes[this.#at + i] = id.charCodeAt(i);
-    this.#at += SESSION_ID_LENGTH;
-    return this;
-  }
-
-  binary(bytes: Uint8Array): this {
-    const { length } = bytes;
-    if (length < 0x100) this.#head(0xc4, 1, length);
-    else if (length < 0x1_0000) this.#head(0xc5, 2, length);
-    else this.#head(0xc6, 4, length);
-    return this.#raw(bytes);
-  }
-
-  /** Any other value, through msgpackr. */
-  value(value: unknown): this {
-    return this.#raw(packr.pack(value));
-  }
-
-  #raw(bytes: Uint8Array): this {
-    this.#reserve(bytes.length).#bytes.set(bytes, this.#at);
-    this.#at += bytes.length;
-    return this;
-  }
-
-  #head(code: number, size: 0 | 1 | 2 | 4 | 8, value: number): this {
-    const at = this.#reserve(HEAD_BYTES_MAX).#at + 1;
-    this.#bytes[at - 1] = code;
-    if (size === 1) this.#bytes[at] = value;
-    else if (size === 2) this.#view.setUint16(at, value);
-    else if (size === 4) this.#view.setUint32(at, value);
-    else if (size === 8) this.#view.setFloat64(at, value);
-    this.#at = at + size;
-    return this;
-  }
-}
 
 const frames = new FrameWriter();
 
@@ -624,7 +532,7 @@ function readDecided(w: readonly unknown[]): Message {
   };
 }
 
-function readUpgrade(value: unknown): UpgradeFacts {
+export function readUpgrade(value: unknown): UpgradeFacts {
   const w = readArray(value, "upgrade");
   return {
     sinceMs: readTime(w[0], "sinceMs"),
@@ -634,7 +542,7 @@ function readUpgrade(value: unknown): UpgradeFacts {
   };
 }
 
-function readHistory(value: unknown): HistoryFacts {
+export function readHistory(value: unknown): HistoryFacts {
   const [horizon, deletionHorizon, beganAt, contacts, vanished] = readArray(value, "history");
   return {
     horizonMs: readTime(horizon, "horizonMs"),
@@ -766,7 +674,7 @@ function readMemberSums(value: unknown): readonly number[] {
   return sums;
 }
 
-function readMemberFact(value: unknown): MemberFact {
+export function readMemberFact(value: unknown): MemberFact {
   const w = readArray(value, "member");
   const state = MEMBER_STATES[readCount(w[2], "state")];
   if (!state) throw new Malformed("unknown member state");
@@ -781,7 +689,7 @@ function readMemberFact(value: unknown): MemberFact {
 }
 
 /** Items of a kind that this version does not know are left out. */
-function readItems(value: unknown): Item[] {
+export function readItems(value: unknown): Item[] {
   return readArray(value, "items")
     .map(readItem)
     .filter((known) => known !== undefined);
@@ -797,7 +705,7 @@ function isWhole(item: Item): item is WholeItem {
 }
 
 /** Returns undefined for an unknown kind. A malformed item costs only its own session. */
-function readItem(value: unknown): Item | undefined {
+export function readItem(value: unknown): Item | undefined {
   const w = readArray(value, "item");
   const id = readSession(w[0]);
   if (w[1] === ITEM_CODES.unreadable) return readPassedOn(id, w);
@@ -938,7 +846,7 @@ function readCommit(value: unknown): Commit {
 const TEXT_LENGTH_MAX = 1_024;
 
 /** An untrusted value did not have the shape that its message needs. */
-class Malformed extends Error {}
+export class Malformed extends Error {}
 
 /** A version vector: sorted pairs of writer and count. */
 function readVector(value: unknown): readonly number[] {
@@ -959,12 +867,12 @@ function readStamp(hlcValue: unknown, writerValue: unknown): Stamp {
   return { hlc: readHlc(hlcValue), writer: readWriter(writerValue) };
 }
 
-const isPresent = (value: unknown): boolean => value !== null && value !== undefined;
+export const isPresent = (value: unknown): boolean => value !== null && value !== undefined;
 
 const isCount = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0;
 
-function readArray(value: unknown, what: string): readonly unknown[] {
+export function readArray(value: unknown, what: string): readonly unknown[] {
   if (!Array.isArray(value)) throw new Malformed(`${what} must be an array`);
   return value;
 }
@@ -1016,262 +924,4 @@ function readWriter(value: unknown): WriterId {
 function readHlc(value: unknown): Hlc {
   if (!isHlc(value)) throw new Malformed("not a hybrid logical clock");
   return value;
-}
-
-/** How deeply arrays and maps may nest. */
-export const NESTING_MAX = 32;
-
-/** For each open array or map, the values that remain in its parent. Reused between calls. */
-const outerCounts = new Float64Array(NESTING_MAX);
-
-/**
- * Whether `bytes` are exactly one MessagePack value without extensions. This runs before decoding,
- * so that a false length cannot make the decoder allocate.
- * Format: https://github.com/msgpack/msgpack/blob/master/spec.md
- */
-export function isWellFormed(bytes: Uint8Array): boolean {
-  let depth = 0;
-  let remaining = 1;
-  let at = 0;
-  while (at < bytes.length) {
-    const code = bytes[at++] as number;
-    let children = 0;
-    if (code <= 0x7f || code >= 0xe0 || code === 0xc0 || code === 0xc2 || code === 0xc3) {
-      // A small integer, nil or a boolean: the code is the value.
-    } else if (code <= 0x8f) children = (code & 0x0f) * 2; // fixmap
-    else if (code <= 0x9f) children = code & 0x0f; // fixarray
-    else if (code <= 0xbf) at += code & 0x1f; // fixstr
-    else if (code >= 0xca && code <= 0xd3) at += 1 << (code & 3); // float, uint, int
-    else if (code >= 0xdc) {
-      // array 16 and 32, map 16 and 32
-      const size = 2 << (code & 1);
-      children = unsigned(bytes, at, size) * (code >= 0xde ? 2 : 1);
-      at += size;
-    } else if (code >= 0xd9 || (code >= 0xc4 && code <= 0xc6)) {
-      // str and bin 8, 16 and 32
-      const size = 1 << (code - (code >= 0xd9 ? 0xd9 : 0xc4));
-      at += size + unsigned(bytes, at, size);
-    } else return false;
-    remaining -= 1;
-    if (children > 0) {
-      outerCounts[depth++] = remaining;
-      if (depth >= NESTING_MAX) return false;
-      remaining = children;
-    }
-    while (remaining === 0) {
-      if (depth === 0) return at === bytes.length;
-      remaining = outerCounts[--depth] as number;
-    }
-  }
-  return false;
-}
-
-function unsigned(bytes: Uint8Array, at: number, size: number): number {
-  let value = 0;
-  for (let i = 0; i < size; i++) value = value * 256 + (bytes[at + i] ?? 0);
-  return value;
-}
-
-// Stored records: `version[1] checksum[8] body`. The body is an item as on the wire, the members, or
-// a session's unreadable copies. The checksum is keyed, so records of another cluster fail it.
-
-/** The version that this build writes. Fields appended to items need no new one. */
-const RECORD_VERSION = 1;
-
-/** What keys the checksum: the cluster's digest key. */
-export type RecordKey = readonly [number, number];
-
-/**
- * Why a record is not taken. `damaged`: torn, altered, or of another cluster. `newer`: a version or
- * a kind of item that this build does not know.
- */
-export type RecordProblem = "damaged" | "newer";
-
-const HEADER_BYTES = 9;
-
-/** The record of a whole copy or of a tombstone. */
-export function encodeRecord(item: StateItem | TombstoneItem, key: RecordKey): Uint8Array {
-  return packRecord(itemToWire(item), key);
-}
-
-export function packRecord(body: readonly unknown[], key: RecordKey): Uint8Array {
-  const packed = packr.pack(body);
-  assert(packed.length > 0, "a record encoded to nothing", String(body[0]));
-  return sealRecord(packed, { version: RECORD_VERSION, key });
-}
-
-/** Puts version and checksum before a body: this header is the same in every version. */
-export function sealRecord(
-  body: Uint8Array,
-  { version, key }: { version: number; key: RecordKey },
-): Uint8Array {
-  const record = new Uint8Array(HEADER_BYTES + body.length);
-  record.set(body, HEADER_BYTES);
-  record[0] = version;
-  const view = new DataView(record.buffer);
-  const [a, b] = checksum(record, key);
-  view.setUint32(1, a);
-  view.setUint32(5, b);
-  return record;
-}
-
-/** The item in a record that was stored under `session`; never throws. */
-export function decodeRecord(
-  record: Uint8Array,
-  { session, key }: { session: SessionId; key: RecordKey },
-): StateItem | TombstoneItem | RecordProblem {
-  return openRecord(record, key, (body) => {
-    const item = readItem(body);
-    if (!item) return "newer";
-    const isOwn = item.session === session;
-    return isOwn && item.kind !== "delta" && item.kind !== "unreadable" ? item : "damaged";
-  });
-}
-
-/** Checks a record and passes its body to `read`. If that throws, the record is damaged. */
-function openRecord<T>(
-  record: Uint8Array,
-  key: RecordKey,
-  read: (body: unknown) => T | RecordProblem,
-): T | RecordProblem {
-  // A plain view: a Buffer would make its copies Buffers too.
-  const bytes = new Uint8Array(record.buffer, record.byteOffset, record.byteLength);
-  if (bytes.length <= HEADER_BYTES) return "damaged";
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const [a, b] = checksum(bytes, key);
-  if (view.getUint32(1) !== a || view.getUint32(5) !== b) return "damaged";
-  const version = bytes[0] as number;
-  if (version > RECORD_VERSION) return "newer";
-  const body = bytes.subarray(HEADER_BYTES);
-  if (version !== RECORD_VERSION || !isWellFormed(body)) return "damaged";
-  try {
-    return read(unpackr.unpack(body));
-  } catch {
-    return "damaged";
-  }
-}
-
-/** A keyed 64-bit hash. It detects accidents, not forgery. */
-function checksum(record: Uint8Array, key: RecordKey): readonly [number, number] {
-  const size = record.length;
-  let a = (key[0] ^ size) | 0;
-  let b = (key[1] + (record[0] ?? 0)) | 0;
-  for (let i = HEADER_BYTES; i < size; i += 4) {
-    const low = (record[i] ?? 0) | ((record[i + 1] ?? 0) << 8);
-    const word = low | ((record[i + 2] ?? 0) << 16) | ((record[i + 3] ?? 0) << 24);
-    a = Math.imul(a ^ word, 0xcc9e2d51);
-    a = (a << 15) | (a >>> 17);
-    b = Math.imul((b + word) ^ (a >>> 16), 0x85ebca6b);
-    b ^= b >>> 13;
-  }
-  return [scramble(a) >>> 0, scramble(b ^ a) >>> 0];
-}
-
-function scramble(x: number): number {
-  let z = x | 0;
-  z = Math.imul(z ^ (z >>> 16), 0x85ebca6b);
-  z = Math.imul(z ^ (z >>> 13), 0xc2b2ae35);
-  return z ^ (z >>> 16);
-}
-
-/** The name of the record of members. Session ids are hashes, so none equals it. */
-export const MEMBERS_RECORD = "members_______________" as SessionId;
-
-/** No item has this code, so older versions leave the record alone. */
-const MEMBERS_CODE = 3;
-
-/** What a node remembers of its cluster. Version 0.5 reads the members, and stores nothing else. */
-export interface ClusterRecord {
-  readonly members: readonly MemberFact[];
-  readonly upgrade?: UpgradeFacts | undefined;
-  readonly history?: HistoryFacts | undefined;
-}
-
-export function encodeMembers(cluster: ClusterRecord, key: RecordKey): Uint8Array {
-  const { members, upgrade, history } = cluster;
-  const body = [
-    members.map(memberToWire),
-    upgrade ? upgradeToWire(upgrade) : null,
-    history ? historyToWire(history) : null,
-  ];
-  return packRecord(withoutTail([MEMBERS_RECORD, MEMBERS_CODE, ...body]), key);
-}
-
-/** Never throws. */
-export function decodeMembers(record: Uint8Array, key: RecordKey): ClusterRecord | RecordProblem {
-  return openRecord(record, key, (body) => {
-    const [name, code, members, upgrade, history] = readArray(body, "members");
-    if (name !== MEMBERS_RECORD) throw new Malformed("another record");
-    if (code !== MEMBERS_CODE) return "newer";
-    return {
-      members: readArray(members, "members").map(readMemberFact),
-      upgrade: isPresent(upgrade) ? readUpgrade(upgrade) : undefined,
-      history: isPresent(history) ? readHistory(history) : undefined,
-    };
-  });
-}
-
-/** Occurs in no session id. */
-const MARK = "!";
-
-/** The name of the record with a session's unreadable copies. */
-export function nameOfUnreadable(session: SessionId): SessionId {
-  return `${MARK}${session}` as SessionId;
-}
-
-/** The reverse; undefined for other records. */
-export function sessionOfUnreadable(name: SessionId): SessionId | undefined {
-  return name.startsWith(MARK) ? (name.slice(MARK.length) as SessionId) : undefined;
-}
-
-export function encodeUnreadable(copies: readonly UnreadableItem[], key: RecordKey): Uint8Array {
-  return packRecord([copies[0]?.session, ITEM_CODES.unreadable, copies.map(itemToWire)], key);
-}
-
-/** Copies that this version can read come back as ordinary items. Never throws. */
-export function decodeUnreadable(
-  record: Uint8Array,
-  { session, key }: { session: SessionId; key: RecordKey },
-): readonly Item[] | RecordProblem {
-  return openRecord(record, key, (body) => {
-    const [name, code, copies] = readArray(body, "unreadable");
-    if (name !== session) throw new Malformed("another record");
-    return code === ITEM_CODES.unreadable ? readItems(copies) : "newer";
-  });
-}
-
-/** Occurs in no session id. */
-const REPLACED_MARK = "?";
-
-/** The first characters of the records that accompany a session's own. */
-export const RECORD_MARKS: readonly string[] = [MARK, REPLACED_MARK];
-
-/** No item has this code, so older versions leave the record alone. */
-const REPLACED_CODE = 5;
-
-/** The name of the record with the expired copy that a stand-in replaced. */
-export function nameOfReplaced(session: SessionId): SessionId {
-  return `${REPLACED_MARK}${session}` as SessionId;
-}
-
-/** The reverse; undefined for other records. */
-export function sessionOfReplaced(name: SessionId): SessionId | undefined {
-  return name.startsWith(REPLACED_MARK) ? (name.slice(1) as SessionId) : undefined;
-}
-
-export function encodeReplaced(copy: StateItem, key: RecordKey): Uint8Array {
-  return packRecord([copy.session, REPLACED_CODE, itemToWire(copy)], key);
-}
-
-/** Never throws. */
-export function decodeReplaced(
-  record: Uint8Array,
-  { session, key }: { session: SessionId; key: RecordKey },
-): StateItem | RecordProblem {
-  return openRecord(record, key, (body) => {
-    const [, code, copy] = readArray(body, "replaced");
-    if (code !== REPLACED_CODE) return "newer";
-    const item = readItem(copy);
-    return item?.kind === "state" && item.session === session ? item : "damaged";
-  });
 }

@@ -179,14 +179,14 @@ export const CORE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a frame is overwritten by the next one",
-    file: "packages/core/src/wire.ts",
+    file: "packages/core/src/message-pack.ts",
     find: "    this.#start = this.#at;\n",
     replace: "",
     tests: ["packages/core/src/wire.codec.property.test.ts"],
   },
   {
     name: "a length of 256 is written in one byte",
-    file: "packages/core/src/wire.ts",
+    file: "packages/core/src/message-pack.ts",
     find: "if (length < 0x100)",
     replace: "if (length <= 0x100)",
     tests: ["packages/core/src/wire.codec.property.test.ts"],

@@ -39,7 +39,9 @@ const CORE_LAYERS = [
   "config",
   "events",
   "messages",
+  "message-pack",
   "wire",
+  "stored-records",
   "context",
   "disk-queue",
   "session",
@@ -90,7 +92,11 @@ const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
     owner: /^packages\/session-mesh\/src\/storage\/lmdb(-writer)?\.ts$/,
     said: "session-mesh/lmdb",
   },
-  { module: /^msgpackr/, owner: /^packages\/core\/src\/wire\.ts$/, said: "core/wire" },
+  {
+    module: /^msgpackr/,
+    owner: /^packages\/core\/src\/message-pack\.ts$/,
+    said: "core/message-pack",
+  },
   { module: /^@session-mesh\/sim$/, owner: /^(packages\/sim|apps|test)\//, said: "apps and tests" },
   { module: /^(apps|test)\//, owner: /^(apps|test)\//, said: "its own app or tests" },
 ];

@@ -3,17 +3,17 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import type { Hlc, WriterId } from "../ids.js";
+import { utf8Bytes } from "./bytes.js";
 import {
   type Appended,
   encodeAppended,
   encodeDocument,
   inspectUpdate,
-  PackedDocument,
   parseUpdate,
   rootName,
   type StoredEntry,
-  utf8Bytes,
 } from "./codec.js";
+import { PackedDocument } from "./packed-document.js";
 import { Mesh, stepsArbitrary } from "./model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "./model/requests.suite.js";
 import { SessionDocument } from "./session.js";

@@ -185,7 +185,10 @@ class Extension {
   }
 }
 
-/** All objects share one getter. With a closure each, V8 would turn them into dictionaries. */
+/**
+ * All objects share one getter. With a closure each, V8 would turn them into dictionaries, and the
+ * benchmarks' row "acknowledged write … with a listener for events" would lose a seventh.
+ */
 class LazyDigest extends Extension {
   #digest: Digest | (() => Digest);
 

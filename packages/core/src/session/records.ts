@@ -11,7 +11,7 @@ import {
   SESSION_ID_LENGTH,
   type SessionId,
 } from "../ids.js";
-import type { RecordView } from "./codec.js";
+import type { RecordView } from "./bytes.js";
 
 // Records by session id
 //

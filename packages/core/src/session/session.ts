@@ -21,23 +21,20 @@ import {
   type WriterId,
 } from "../ids.js";
 import type { Commit, DeltaItem, Envelope, StateItem, VersionVector } from "../messages.js";
+import type { RecordView } from "./bytes.js";
 import {
-  digestIn,
   type DocumentPart,
   encodeAppended,
   encodeDocument,
   encodeParts,
   inspectUpdate,
-  PackedDocument,
-  packSession,
   parseUpdate,
   rawClock,
-  type RecordedFields,
-  type RecordView,
   type StoredEntry,
-  unpackSession,
   type UpdateFormat,
 } from "./codec.js";
+import { PackedDocument } from "./packed-document.js";
+import { digestIn, packSession, type RecordedFields, unpackSession } from "./record-codec.js";
 import { type DeletedNames, forgottenUpTo } from "./deleted-names.js";
 import type { Operation } from "./diff.js";
 import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js";

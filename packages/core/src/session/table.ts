@@ -34,7 +34,7 @@ import type {
   TombstoneItem,
 } from "../messages.js";
 import type { DiskQueue } from "../disk-queue.js";
-import { changedAtIn, digestIn, lifetimesIn } from "./codec.js";
+import { changedAtIn, digestIn, lifetimesIn } from "./record-codec.js";
 import type { Operation } from "./diff.js";
 import {
   type AuditElement,

@@ -8,7 +8,8 @@
  */
 import { errorMessage, plainText } from "../errors.js";
 import type { Bytes } from "../ids.js";
-import { encodeUints, parseUints, utf8Bytes } from "./codec.js";
+import { utf8Bytes } from "./bytes.js";
+import { encodeUints, parseUints } from "./codec.js";
 import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
 
 /** A value without parts. */

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SessionId } from "./ids.js";
-import { decodeRecord, encodeRecord, type RecordKey, sealRecord } from "./wire.js";
+import { decodeRecord, encodeRecord, type RecordKey, sealRecord } from "./stored-records.js";
 import { WHOLE } from "./model/arbitraries.suite.js";
 
 const KEY: RecordKey = [11, 22];

@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { Packr, Unpackr } from "msgpackr";
 import { expect, test } from "vitest";
-import { isWellFormed, NESTING_MAX } from "./wire.js";
+import { isWellFormed, NESTING_MAX } from "./message-pack.js";
 import { PLAIN } from "./model/arbitraries.suite.js";
 
 const packr = new Packr({ useRecords: false });

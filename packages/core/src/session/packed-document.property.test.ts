@@ -2,7 +2,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import { encodeAppended, PackedDocument, RecordReader, ByteWriter } from "./codec.js";
+import { ByteWriter, RecordReader } from "./bytes.js";
+import { encodeAppended } from "./codec.js";
+import { PackedDocument } from "./packed-document.js";
 import { sessionId, TableNode } from "./model/table.suite.js";
 import { SessionDocument } from "./session.js";
 

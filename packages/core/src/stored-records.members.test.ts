@@ -10,7 +10,7 @@ import {
   packRecord,
   type RecordKey,
   sealRecord,
-} from "./wire.js";
+} from "./stored-records.js";
 
 const KEY: RecordKey = [11, 22];
 
