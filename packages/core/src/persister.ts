@@ -157,7 +157,7 @@ export class Persister {
       const copy = this.#sessions.replaced.of(standIn);
       return copy && encodeReplaced(copy, key);
     }
-    const item = this.#sessions.table.toItem(name);
+    const item = this.#sessions.table.toStoredItem(name);
     return item && encodeRecord(item, key);
   }
 

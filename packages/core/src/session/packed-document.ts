@@ -133,9 +133,14 @@ export class PackedDocument {
     this.#bytes = bytes;
   }
 
+  /** Whether it is one update, so that `toUpdate` can give it. */
+  get isWhole(): boolean {
+    return this.deltaCount + Number(this.#hasBase) === 1;
+  }
+
   /** The document in format 2, if that takes no merging. */
   toUpdate(): Uint8Array | undefined {
-    if (this.deltaCount + Number(this.#hasBase) !== 1) return undefined;
+    if (!this.isWhole) return undefined;
     const { base, deltas } = this.unpack();
     return base ?? documentOfFirstCommit(deltas[0] as Uint8Array);
   }

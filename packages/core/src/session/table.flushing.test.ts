@@ -155,6 +155,16 @@ test("P4: the table collects a session by its shortened idle time, hot or packed
   }
 });
 
+test("a session that a peer keeps changing is not unpacked for each copy that goes to the disk", () => {
+  const [writer, peer] = [new TableNode(11), new TableNode(22)];
+  peer.integrate(writer.write(S, (value) => (value["n"] = 0)));
+  expect(peer.table.toStoredItem(S)).toEqual(writer.table.toItem(S));
+  expect(peer.table.counts.hot).toBe(0);
+  peer.integrate(writer.write(S, (value) => (value["n"] = 1)));
+  expect(peer.table.toStoredItem(S)).toEqual(writer.table.toItem(S));
+  expect(peer.table.counts.hot).toBe(1);
+});
+
 test("the table keeps a session hot only if it is needed again within seconds", () => {
   const node = new TableNode(11, { hotBytesMax: 4_000_000 });
   const ids = Array.from({ length: 400 }, (_, i) => sessionId(i));

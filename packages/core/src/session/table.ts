@@ -373,11 +373,26 @@ export class SessionTable {
 
   /** A whole copy of a session, or its tombstone. */
   toItem(id: SessionId): StateItem | TombstoneItem | undefined {
-    const tombstone = this.tombstone(id);
-    if (tombstone) return { kind: "tombstone", session: id, ...tombstone };
+    return this.#itemOf(id, this.get(id));
+  }
+
+  /**
+   * Like `toItem`, for the disk, which takes a copy after every change. So a session that has to be
+   * opened for it counts as used (bench: storage).
+   */
+  toStoredItem(id: SessionId): StateItem | TombstoneItem | undefined {
     const session = this.get(id);
-    const item = session?.toState();
-    if (session?.isHot && !isInHotList(session)) this.#save(session);
+    if (session && !session.isHot && session.packed?.isWhole !== true) this.use(session);
+    return this.#itemOf(id, session);
+  }
+
+  #itemOf(id: SessionId, session: Session | undefined): StateItem | TombstoneItem | undefined {
+    if (!session) {
+      const tombstone = this.tombstone(id);
+      return tombstone && { kind: "tombstone", session: id, ...tombstone };
+    }
+    const item = session.toState();
+    if (session.isHot && !isInHotList(session)) this.#save(session);
     return item;
   }
 
