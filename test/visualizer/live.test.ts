@@ -9,7 +9,7 @@ import manifest from "session-mesh/package.json" with { type: "json" };
 import type { Fact } from "../../apps/visualizer/src/model/fact.js";
 import { live } from "../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../apps/visualizer/src/sources/live-address.js";
-import { Browser, runNode, until, whenOver } from "../kit/index.js";
+import { Browser, Program, runNode, until, whenOver } from "../kit/index.js";
 
 const APP_SERVER = fileURLToPath(new URL("../../apps/demo/dist/app-server.js", import.meta.url));
 const TOKEN = "the-token-of-every-admin-in-this-test";
@@ -149,4 +149,16 @@ test("the live view shows a session's values on every node when `reveal` is set"
     expect(copies).toContainEqual(expect.objectContaining({ node: "b", status: "found", value }));
     return true;
   });
+});
+
+test("an app server exits if its supervisor is gone before it has started", async () => {
+  const args = [APP_SERVER, "--node", "a", "--port", "0", "--admin-port", "0"];
+  const { child } = new Program(process.execPath, args, {
+    env: { ...process.env, ADMIN_TOKEN: TOKEN, COOKIE_SECRET: "a secret of this test" },
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
+  });
+  // `stop` waits for the event "close", which Node does not emit after `disconnect`.
+  whenOver(() => child.kill("SIGKILL"));
+  child.disconnect();
+  expect(await until("it exits", () => child.exitCode)).toBe(1);
 });

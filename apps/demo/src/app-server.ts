@@ -50,6 +50,8 @@ const { values } = parseArgs({
 });
 
 process.on("disconnect", () => process.exit(1));
+// The supervisor may have died while this process was loading its modules.
+if (process.send && !process.connected) process.exit(1);
 try {
   await start();
 } catch (error) {
