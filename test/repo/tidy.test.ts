@@ -4,6 +4,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ENTRY_POINTS, withEntryPoints } from "../../scripts/entry-points.js";
+import { MUTANTS } from "./mutants/list.js";
+import { whyOutdated } from "./mutants/mutant.js";
 import { kitCopies } from "./tidy/kit-copies.js";
 import * as rules from "./tidy/rules.js";
 import { ROOT, sources } from "./tidy/sources.js";
@@ -70,6 +72,11 @@ test("both package.json are as `npm run manifests` writes them", () => {
   // As text, because the order of conditions matters.
   const textOf = (value: object): string => JSON.stringify(value, undefined, 2);
   expect(textOf(manifests)).toBe(textOf(withEntryPoints(manifests)));
+});
+
+test("every saved defect of `npm run mutants` still applies", () => {
+  expect(MUTANTS.flatMap((mutant) => whyOutdated(mutant) ?? [])).toEqual([]);
+  expect(whyOutdated({ ...MUTANTS[0]!, find: "no such text" })).toContain("occurs 0 times");
 });
 
 describe("style", () => {

@@ -1,5 +1,5 @@
 /** Saved defects in the adapters, MeshStore and the index of users. */
-import type { Mutant } from "./runner.js";
+import type { Mutant } from "./mutant.js";
 
 export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {

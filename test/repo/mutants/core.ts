@@ -1,5 +1,5 @@
 /** Saved defects in the core. */
-import type { Mutant } from "./runner.js";
+import type { Mutant } from "./mutant.js";
 
 export const CORE_MUTANTS: readonly Mutant[] = [
   {

@@ -1,11 +1,10 @@
 /** `npm run mutants [-- WORDS...]`: replays the saved defects whose name or file has one of the words. */
-import { ADAPTERS_MUTANTS } from "./adapters.js";
-import { CORE_MUTANTS } from "./core.js";
-import { MutantRunner, whyOutdated } from "./runner.js";
-import { SIDECAR_MUTANTS } from "./sidecar.js";
+import { MUTANTS } from "./list.js";
+import { whyOutdated } from "./mutant.js";
+import { MutantRunner } from "./runner.js";
 
 const words = process.argv.slice(2);
-const mutants = [...CORE_MUTANTS, ...ADAPTERS_MUTANTS, ...SIDECAR_MUTANTS].filter(
+const mutants = MUTANTS.filter(
   ({ name, file }) => words.length === 0 || words.some((word) => `${name} ${file}`.includes(word)),
 );
 if (mutants.length === 0) {

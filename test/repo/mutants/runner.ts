@@ -2,35 +2,19 @@
  * Runs tests against a saved defect. The source is patched while Vitest loads it, so the checkout
  * never changes, and only tests that run the source in their own process can see the defect.
  */
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createVitest, type Vitest } from "vitest/node";
 import config from "../../../vitest.config.js";
-import { type Edit, patched } from "../../simulation/canaries/patch.js";
+import { patched } from "../../simulation/canaries/patch.js";
 import { ROOT } from "../tidy/sources.js";
+import { type Mutant, whyOutdated } from "./mutant.js";
 
 /** How often a file is run when its first failure has nothing to do with the defect. */
 const ATTEMPTS_MAX = 3;
 
-export interface Mutant extends Edit {
-  /** What goes wrong with the defect. */
-  readonly name: string;
-  /** Test files, from the root of the repository. One of them must fail. */
-  readonly tests: readonly string[];
-}
-
 export interface Verdict {
   readonly status: "killed" | "SURVIVED" | "OUTDATED" | "UNPROVEN";
   readonly detail: string;
-}
-
-/** Why a mutant no longer fits the checkout, if it does not. */
-export function whyOutdated({ file, find, tests }: Mutant): string | undefined {
-  const missing = [file, ...tests].find((path) => !existsSync(join(ROOT, path)));
-  if (missing) return `${missing} does not exist. Update the path in test/repo/mutants.`;
-  const count = readFileSync(join(ROOT, file), "utf8").split(find).length - 1;
-  if (count === 1) return undefined;
-  return `\`${find}\` occurs ${count} times in ${file}, not once. Update it in test/repo/mutants.`;
 }
 
 /** One Vitest for all mutants, so that unchanged files are compiled once. */

@@ -1,5 +1,5 @@
 /** Saved defects in the sidecar. */
-import type { Mutant } from "./runner.js";
+import type { Mutant } from "./mutant.js";
 
 export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {

@@ -1,0 +1,11 @@
+/** All saved defects. */
+import { ADAPTERS_MUTANTS } from "./adapters.js";
+import { CORE_MUTANTS } from "./core.js";
+import type { Mutant } from "./mutant.js";
+import { SIDECAR_MUTANTS } from "./sidecar.js";
+
+export const MUTANTS: readonly Mutant[] = [
+  ...CORE_MUTANTS,
+  ...ADAPTERS_MUTANTS,
+  ...SIDECAR_MUTANTS,
+];

@@ -1,0 +1,21 @@
+/** A saved defect, and whether it still fits the checkout. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Edit } from "../../simulation/canaries/patch.js";
+import { ROOT } from "../tidy/sources.js";
+
+export interface Mutant extends Edit {
+  /** What goes wrong with the defect. */
+  readonly name: string;
+  /** Test files, from the root of the repository. One of them must fail. */
+  readonly tests: readonly string[];
+}
+
+/** Why a mutant no longer fits the checkout, if it does not. */
+export function whyOutdated({ file, find, tests }: Mutant): string | undefined {
+  const missing = [file, ...tests].find((path) => !existsSync(join(ROOT, path)));
+  if (missing) return `${missing} does not exist. Update the path in test/repo/mutants.`;
+  const count = readFileSync(join(ROOT, file), "utf8").split(find).length - 1;
+  if (count === 1) return undefined;
+  return `\`${find}\` occurs ${count} times in ${file}, not once. Update it in test/repo/mutants.`;
+}
