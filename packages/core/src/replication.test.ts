@@ -229,6 +229,22 @@ describe("a follower", () => {
     },
   );
 
+  test("acknowledges up to the oldest gap while later ones are open", () => {
+    const { node, acks } = following();
+    const author = new TableNode(writerOf("b"));
+    for (const seq of [1, 2, 3]) {
+      author.write(sessionId(seq), (value) => (value["n"] = 0));
+      const items = [author.write(sessionId(seq), (value) => (value["n"] = 1))];
+      node.hear("b", { type: "push", fromSeqExclusive: seq - 1, toSeqInclusive: seq, items });
+    }
+    const [first, second, third] = node.take("b", "pull");
+    const answer = ({ request, session }: NonNullable<typeof first>): number[] => {
+      node.hear("b", { type: "pulled", request, item: author.table.toItem(session) });
+      return acks();
+    };
+    expect([answer(first!), answer(third!), answer(second!)]).toEqual([[1], [], [3]]);
+  });
+
   test("P3: answers a change to a destroyed session with the tombstone", () => {
     const { node, push, acks } = following();
     node.replica.destroy(sessionId(1));

@@ -486,14 +486,19 @@ interface Following {
   readonly writer: WriterId;
   /** The last change that arrived in order. */
   receivedSeq: number;
-  /** Sessions that are being fetched whole. */
-  readonly gaps: Set<SessionId>;
+  /** Sessions that are being fetched whole, oldest first, each with the last change before it. */
+  readonly gaps: Map<SessionId, number>;
   /** Merged changes that wait for the disk: the last one of each point. */
   readonly unacked: { seq: number; readonly point: number }[];
   /** The last number sent in an `ack` or `integrated`. */
   reportedSeq: number;
   /** False once an item had to be dropped. Acknowledgements are cumulative and would cover it. */
   mayAck: boolean;
+}
+
+/** The last change before the first gap. A node that joins under load is never without one. */
+function mergedSeqOf({ gaps, receivedSeq }: Following): number {
+  return gaps.size === 0 ? receivedSeq : (gaps.values().next().value as number);
 }
 
 /** Acknowledges the changes of peers, once they are merged without a gap and are durable. */
@@ -521,7 +526,7 @@ export class Follower {
   /** Whether the peer's changes up to `seq` are merged, on disk or not. */
   hasMerged(peer: NodeId, seq: number): boolean {
     const following = this.#followings.get(peer);
-    return following !== undefined && following.receivedSeq >= seq && following.gaps.size === 0;
+    return following !== undefined && mergedSeqOf(following) >= seq;
   }
 
   /** Asks a peer to send everything again that this node has not acknowledged. */
@@ -537,9 +542,9 @@ export class Follower {
   /** Returns whether the gap is new, so that the session must be fetched. */
   addGap(peer: NodeId, session: SessionId): boolean {
     this.#context.emit({ type: "gap-found", session, peer });
-    const gaps = this.#followings.get(peer)?.gaps;
-    if (!gaps || gaps.has(session)) return false;
-    gaps.add(session);
+    const following = this.#followings.get(peer);
+    if (!following || following.gaps.has(session)) return false;
+    following.gaps.set(session, following.receivedSeq);
     return true;
   }
 
@@ -554,10 +559,11 @@ export class Follower {
     const following = this.#followings.get(peer);
     if (!following) return;
     following.receivedSeq = Math.max(following.receivedSeq, toSeq);
-    const { gaps, unacked, receivedSeq: seq } = following;
-    if (gaps.size > 0) return;
-    const point = this.#diskQueue.ackPoint;
+    const { gaps, unacked, reportedSeq } = following;
+    const seq = mergedSeqOf(following);
     const last = unacked.at(-1);
+    if (gaps.size > 0 && seq <= (last?.seq ?? reportedSeq)) return;
+    const point = this.#diskQueue.ackPoint;
     if (last?.point === point) last.seq = seq;
     else unacked.push({ seq, point });
     this.#sendAck(following);
@@ -578,7 +584,7 @@ export class Follower {
       peer,
       writer,
       receivedSeq: haveSeq,
-      gaps: new Set(),
+      gaps: new Map(),
       unacked: [],
       reportedSeq: haveSeq,
       mayAck: true,

@@ -26,8 +26,8 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/replication.ts`,
-        find: "    if (gaps.size > 0) return;\n",
-        replace: "",
+        find: "    const seq = mergedSeqOf(following);\n",
+        replace: "    const seq = following.receivedSeq;\n",
       },
     ],
   },
