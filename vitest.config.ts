@@ -42,14 +42,16 @@ const SLOW = [
   "test/security/fuzz/mesh-port.test.ts",
   "test/session-mesh/admin/events.test.ts",
   "test/session-mesh/command/{backup,command}.test.ts",
+  "test/session-mesh/express/types.test.ts",
+  "test/session-mesh/express-session/migration.test.ts",
   "test/session-mesh/failures/disk.test.ts",
-  "test/session-mesh/storage/{development,power-cut}.test.ts",
+  "test/session-mesh/storage/{behind,development,large-directory,power-cut}.test.ts",
   "test/sidecar/{hostile,lifecycle}.test.ts",
   "test/simulation/{canaries,year}.test.ts",
   "test/visualizer/{live,promise-checker,replay}.test.ts",
 ];
 
-/** `.ci/run` runs these too. Plain `npm test` leaves them out, and takes about five minutes. */
+/** `.ci/run` runs these too. Plain `npm test` leaves them out. */
 const EXTENDED = [...NEED_MORE, ...SLOW];
 
 const namesTests = parseCLI(["vitest", ...process.argv.slice(2)]).filter.length > 0;
