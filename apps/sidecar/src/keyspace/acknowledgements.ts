@@ -18,9 +18,8 @@ export class Acknowledgements {
     this.#acks = acks;
   }
 
-  /** The acknowledgements of change `seq`; at once if there is nothing to wait for. */
+  /** The acknowledgements of change `seq`; at once if no peer and no disk is waited for. */
   of(seq: number): AckResult | Promise<AckResult> {
-    if (this.#acks === 0) return { acks: 0, degraded: false };
     if (this.#waiting) {
       this.#waiting.seq = Math.max(this.#waiting.seq, seq);
       return this.#waiting.outcome;
