@@ -1,7 +1,7 @@
 /** A Redis client without a socket: it runs commands on a keyspace and returns plain values. */
 import { type CommandContext, CommandTable } from "../../resp/command.js";
 import { dataCommands } from "../../resp/commands/table.js";
-import type { Reply } from "../../resp/reply.js";
+import type { Outcome, Reply } from "../../resp/reply.js";
 
 const table = new CommandTable(dataCommands);
 
@@ -11,16 +11,24 @@ export class ErrorReply {
 }
 
 /** A client of one sidecar: every connection is one. */
-export type Client = (...args: readonly (string | Buffer | number)[]) => Promise<unknown>;
+export type Client = (...args: Arguments) => Promise<unknown>;
+
+type Arguments = readonly (string | Buffer | number)[];
 
 export function clientOf(context: CommandContext): Client {
-  return async (...args) => {
-    const bytes = args.map((arg) => (Buffer.isBuffer(arg) ? arg : Buffer.from(String(arg))));
-    const found = table.lookUp(bytes);
-    if ("kind" in found) return plain(found);
-    const outcome = await found.run(bytes, context);
-    return plain(outcome.kind === "deferred" ? await outcome.reply : outcome);
-  };
+  return async (...args) => replyOf(run(context, args));
+}
+
+/** Starts a command. */
+export function run(context: CommandContext, args: Arguments): Outcome {
+  const bytes = args.map((arg) => (Buffer.isBuffer(arg) ? arg : Buffer.from(String(arg))));
+  const found = table.lookUp(bytes);
+  return "kind" in found ? found : found.run(bytes, context);
+}
+
+export async function replyOf(outcome: Outcome): Promise<unknown> {
+  const reply = await outcome;
+  return plain(reply.kind === "deferred" ? await reply.reply : reply);
 }
 
 /** A reply as a test wants to see it; bytes as latin1 text. */
