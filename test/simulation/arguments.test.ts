@@ -1,8 +1,8 @@
 /** The simulator's command line, and its usage errors. */
 import { expect, test } from "vitest";
-import { wishOf } from "./arguments.js";
+import { parseCommand } from "./arguments.js";
 
-const ask = (line: string): unknown => wishOf(line === "" ? [] : line.split(" "));
+const ask = (line: string): unknown => parseCommand(line === "" ? [] : line.split(" "));
 
 test("the simulator runs seeds 1 to 100 by default", () => {
   expect(ask("")).toMatchObject({ kind: "seeds", seeds: 100, from: 1, minutes: undefined });

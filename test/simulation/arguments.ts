@@ -2,12 +2,12 @@
 import { parseArgs } from "node:util";
 import type { Override, SwarmOptions } from "@session-mesh/sim";
 
-/** What is asked of the command. */
-export type Wish =
+/** The parsed arguments. */
+export type Command =
   | {
       readonly kind: "seeds";
       readonly from: number;
-      /** Infinite where minutes say when to end. */
+      /** Infinite if only `--minutes` is given. */
       readonly seeds: number;
       readonly minutes: number | undefined;
       readonly report: string | undefined;
@@ -53,7 +53,7 @@ export const USAGE = `npm run sim -- [what]
   --seeds N           runs N seeds (100), with all cores; exits 1 when a promise breaks
     --from S          the first of them (1)
     --minutes M       goes on for M minutes, however many seeds that are
-    --report FILE     writes what came of it as JSON
+    --report FILE     writes the results as JSON
     --shrink SECONDS  how long to look for a smaller run that still fails (20)
   --seed S            runs one seed and shows its trace, a line for each thing that happens
   --scenario NAME     plays the scenarios whose names hold NAME, with their traces
@@ -82,7 +82,7 @@ const SIZE_MIN = 5;
 const SIZE_MAX = 1_000;
 
 /** Reads the words; throws a {@link UsageError}. */
-export function wishOf(words: readonly string[]): Wish {
+export function parseCommand(words: readonly string[]): Command {
   const values = parsed(words);
   const { seed, scenario, canary, record, report, minutes, seeds, from } = values;
   if (values.help) return { kind: "help" };
@@ -219,7 +219,7 @@ function objectOf(text: string): Override<SwarmOptions> {
     const value: unknown = JSON.parse(text);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
   } catch {
-    // Said below.
+    // The error below covers this case.
   }
   throw new UsageError(`--override takes JSON in quotes, such as '{"nodes":3}', not ${text}`);
 }

@@ -18,7 +18,6 @@ export interface Bundle extends Disposable {
   readonly path: string;
 }
 
-/** How to bundle. */
 export interface BundleOptions {
   /** A defect to build in. */
   readonly canary?: Defect | undefined;

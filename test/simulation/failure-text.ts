@@ -2,17 +2,17 @@
 import type { Override, SeedResult, SwarmOptions } from "@session-mesh/sim";
 import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
 import { suiteAddress } from "../../apps/visualizer/src/sources/suite-address.js";
-import { meaningOf } from "./meaning.js";
+import { descriptionOf } from "./checker-descriptions.js";
 
 /** How a run was made, beside its seed. */
-export interface RunTerms {
+export interface RunSettings {
   readonly override?: Override<SwarmOptions> | undefined;
   readonly canary?: string | undefined;
   readonly isApps?: boolean;
 }
 
 /** The command that runs a seed again. */
-export function replayCommand(seed: number, { override, canary, isApps }: RunTerms): string {
+export function replayCommand(seed: number, { override, canary, isApps }: RunSettings): string {
   return [
     `npm run sim -- --seed ${seed}${isApps ? " --apps" : ""}`,
     ...(canary === undefined ? [] : [`--canary ${canary}`]),
@@ -26,20 +26,20 @@ export function replayCommand(seed: number, { override, canary, isApps }: RunTer
 const WATCHED_MS = 3_000;
 
 /** How to see a failing run: by its address or, where a defect was built in, from a recording. */
-function watchText({ seed, failure }: SeedResult, { override, canary }: RunTerms): string {
+function watchText({ seed, failure }: SeedResult, { override, canary }: RunSettings): string {
   if (canary !== undefined) return "add --record FILE, and open the file in npm run visualizer";
   const atMs = (failure?.atMs ?? 0) - WATCHED_MS;
   return `npm run visualizer, then open /${suiteAddress({ seed, override, atMs })}`;
 }
 
 /** The report of a failed run. */
-export function failureText(report: SeedResult, terms: RunTerms): string {
+export function failureText(report: SeedResult, terms: RunSettings): string {
   const { seed, failure } = report;
   if (!failure) return "";
   const { node, session } = failureSite(failure);
   return [
     `FAILED   ${failure.checker}: ${failure.detail}`,
-    `  promise  ${meaningOf(failure.checker) ?? "(see docs/internals/SIMULATOR.md)"}`,
+    `  promise  ${descriptionOf(failure.checker) ?? "(see docs/internals/SIMULATOR.md)"}`,
     `  when     ${(failure.atMs / 1_000).toFixed(3)} s of virtual time`,
     `  node     ${node ?? "- (the whole cluster)"}`,
     `  session  ${session ?? "- (none in particular)"}`,

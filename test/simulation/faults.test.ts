@@ -13,7 +13,7 @@ function alone(seed: number, fault: string) {
   const off = Object.fromEntries(FAULTS.map(({ name }) => [name, 0]));
   // Versions are only rolled back where they were rolled out.
   const helper = fault === "downgrade" ? { upgrade: 1 } : {};
-  const nemesis = { pauseMs: 300, spellMsMax: 2_000, isSealed: true, areClocksWild: true };
+  const nemesis = { pauseMs: 300, durationMsMax: 2_000, isSealed: true, areClocksFarOff: true };
   const limits = { suspicionMs: 500, goneAfterMs: 1_500 };
   return runSeed(seed, {
     override: {

@@ -1,4 +1,4 @@
-/** P9: a node that comes empty is filled by several at once, whatever happens to them meanwhile. */
+/** P9: an empty node is filled by several donors at once, even if they fail meanwhile. */
 import { DIGEST_VERSION, type EventBody } from "@session-mesh/core";
 import { nextVersion, scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";

@@ -20,8 +20,8 @@ test("20 nodes discover each other and spread a change within a second", () => {
     expect(news.hopsMax).toBeLessThanOrEqual(2);
   }
   // Of two nodes that both see it one tells the other; of a crash twice: suspected, and given up.
-  for (const news of [join, leave]) expect(news.tellings).toBeLessThan(NODES * 0.6);
-  expect(crash.tellings).toBeLessThan(NODES * 1.2);
+  for (const news of [join, leave]) expect(news.receipts).toBeLessThan(NODES * 0.6);
+  expect(crash.receipts).toBeLessThan(NODES * 1.2);
   const { suspected, downMs } = scale.powerLoss();
   expect(suspected.allMs).toBeLessThan(5_000);
   expect(downMs).toBeLessThan(10_000);
@@ -39,7 +39,7 @@ test("a write reaches each node once, in one hop", () => {
   scale.coldStart();
   const write = scale.write();
   expect(write.allMs).toBeLessThan(10);
-  expect(write).toMatchObject({ hopsMax: 1, tellings: 1, frames: NODES - 1 });
+  expect(write).toMatchObject({ hopsMax: 1, receipts: 1, frames: NODES - 1 });
 });
 
 test("the membership simulation gives the same result when it is repeated", () => {

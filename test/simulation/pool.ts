@@ -1,6 +1,4 @@
-/**
- * Threads that run seeds side by side, on as many cores as there are.
- */
+/** Threads that run seeds side by side, on as many cores as there are. */
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
@@ -8,7 +6,6 @@ import { Worker } from "node:worker_threads";
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
 import type { Bundle } from "./bundle.js";
 
-/** One run. */
 export interface Task {
   readonly seed: number;
   readonly override?: Override<SwarmOptions> | undefined;
@@ -23,7 +20,6 @@ const RUN_MS_MAX = 180_000;
 /** The checker of runs that throw or do not end: the fault may be the simulator's own. */
 const RUNS = "the run comes to an end";
 
-/** The threads. */
 export class Pool implements AsyncDisposable {
   readonly #url: string;
   readonly #runMsMax: number;
@@ -39,7 +35,7 @@ export class Pool implements AsyncDisposable {
     this.#idle = Array.from({ length: threads }, () => this.#thread());
   }
 
-  /** Runs one seed when a thread is free; what throws or never ends is a failure too. */
+  /** Runs one seed when a thread is free. An exception or a time-out is a failure too. */
   async run(task: Task): Promise<Report> {
     let worker = this.#idle.pop() ?? (await this.#nextIdle());
     let answer: Answer;
@@ -57,7 +53,7 @@ export class Pool implements AsyncDisposable {
     return "report" in answer ? answer.report : broken(task.seed, answer.error);
   }
 
-  /** Runs seeds until there are none left, or `reported` says that it is enough. */
+  /** Runs seeds until none is left or `reported` returns false. */
   async runAll(tasks: Iterable<Task>, reported: (report: Report) => boolean): Promise<void> {
     let isEnough = false;
     const iterator = tasks[Symbol.iterator]();

@@ -1,6 +1,6 @@
 /** Runs the apps of many seeds or of one, and prints failures and the harms that were allowed. */
 import type { SeedResult } from "@session-mesh/sim";
-import type { Wish } from "./arguments.js";
+import type { Command } from "./arguments.js";
 import { APPS_ENTRY, bundleSimulation } from "./bundle.js";
 import { isExpectedFailure } from "./expected-failures.js";
 import { failureText } from "./failure-text.js";
@@ -35,24 +35,24 @@ export async function tallyApps(tasks: Iterable<Task>, canaryName?: string): Pro
 
 export function appsText(
   { seeds, failures, counts }: AppsTally,
-  wish: Wish & { kind: "seeds" },
+  command: Command & { kind: "seeds" },
 ): string {
   const rows = Object.entries(counts).sort(([a], [b]) => a.localeCompare(b));
   return [
-    ...failures.map((result) => failureText(result, { ...wish, isApps: true })),
-    `apps of ${seeds} seeds from ${wish.from} on: ${failures.length} failed`,
+    ...failures.map((result) => failureText(result, { ...command, isApps: true })),
+    `apps of ${seeds} seeds from ${command.from} on: ${failures.length} failed`,
     ...rows.map(([name, count]) => `  ${String(count).padStart(7)}  ${name}`),
   ].join("\n");
 }
 
 /** Shows the trace of one seed. Returns whether it kept its promises. */
-export async function replayApps(wish: Wish & { kind: "seed" }): Promise<boolean> {
-  const canary = wish.canary === undefined ? undefined : canaryNamed(wish.canary);
-  const override = wish.override ?? canary?.override;
+export async function replayApps(command: Command & { kind: "seed" }): Promise<boolean> {
+  const canary = command.canary === undefined ? undefined : canaryNamed(command.canary);
+  const override = command.override ?? canary?.override;
   using bundle = await bundleSimulation({ canary, entry: APPS_ENTRY });
   const { runSeed } = (await import(bundle.url)) as typeof import("./apps/entry.js");
   const lines: string[] = [];
-  const result = await runSeed(wish.seed, { override, log: (line) => lines.push(line) });
-  console.info([...lines, failureText(result, { ...wish, override, isApps: true })].join("\n"));
+  const result = await runSeed(command.seed, { override, log: (line) => lines.push(line) });
+  console.info([...lines, failureText(result, { ...command, override, isApps: true })].join("\n"));
   return result.failure === undefined;
 }

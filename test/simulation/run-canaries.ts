@@ -17,7 +17,7 @@ export function isInApps(name: string | undefined): boolean {
   return name !== undefined && canaryNamed(name).isInApps === true;
 }
 
-/** Hunts each; says whether all were caught. */
+/** Returns whether all were caught. */
 export async function huntAll(): Promise<boolean> {
   await using healthy = await startHealthyPools();
   let isAllCaught = true;

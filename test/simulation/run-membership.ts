@@ -15,7 +15,7 @@ export async function measureMembership(sizes: readonly number[]): Promise<boole
   const { MembershipScale } = (await import(bundle.url)) as Simulation;
   const columns = sizes.map((nodes) => {
     console.info(`\n${nodes} nodes`);
-    return Object.fromEntries(said(cellsOf(new MembershipScale(nodes), nodes)));
+    return Object.fromEntries(printed(cellsOf(new MembershipScale(nodes), nodes)));
   });
   const heads = Object.keys(columns[0] ?? {});
   console.info(`\n| | ${sizes.map((nodes) => `${nodes} nodes`).join(" | ")} |`);
@@ -28,8 +28,8 @@ export async function measureMembership(sizes: readonly number[]): Promise<boole
 
 type Cell = readonly [head: string, text: string];
 
-/** Large clusters take minutes: what is measured is said at once. */
-function* said(cells: Iterable<Cell>): Iterable<Cell> {
+/** Large clusters take minutes, so each result is printed at once. */
+function* printed(cells: Iterable<Cell>): Iterable<Cell> {
   for (const [head, text] of cells) {
     console.info(`  ${head}: ${text}`);
     yield [head, text];
@@ -71,9 +71,9 @@ function idleCell({ result, cpuMs }: Timed<Idle>, nodes: number): string {
   return `${sent}; ${bytesPerPeerSecond.toFixed(1)} B; ${cpuMsPerSecond.toFixed(1)} ms`;
 }
 
-function spreadCell({ allMs, hopsMax, tellings, frames, bytes }: Spread): string {
+function spreadCell({ allMs, hopsMax, receipts, frames, bytes }: Spread): string {
   const hops = hopsMax === 1 ? "1 hop" : `${hopsMax} hops`;
-  return `${time(allMs)}, ${hops}; told ${tellings.toFixed(0)}×; ${count(frames)} frames, ${size(bytes)}`;
+  return `${time(allMs)}, ${hops}; told ${receipts.toFixed(0)}×; ${count(frames)} frames, ${size(bytes)}`;
 }
 
 function timed<T>(measure: () => T): Timed<T> {

@@ -1,15 +1,15 @@
 /**
- * Hunts mutants for people: says of each whether and by what it was found, and shows those that live.
+ * Prints which check killed each mutant, and shows the survivors.
  *
- * A mutant that lives is no proof of a hole: some change nothing that anybody could notice.
+ * A survivor is not always a gap in the checks: some mutants have no visible effect.
  */
-import { UsageError, type Wish } from "./arguments.js";
+import { UsageError, type Command } from "./arguments.js";
 import { allMutants, changeText, drawMutants, hunt, type Mutant } from "./mutants/hunt.js";
 
-type MutantsWish = Wish & { kind: "mutants" };
+type MutantsCommand = Command & { kind: "mutants" };
 
-/** Hunts them; says whether all were found. */
-export async function huntMutants({ which, from, seeds }: MutantsWish): Promise<boolean> {
+/** Returns whether all mutants were killed. */
+export async function huntMutants({ which, from, seeds }: MutantsCommand): Promise<boolean> {
   const mutants =
     typeof which === "number" ? drawMutants(which, from) : which.split(",").flatMap(mutantsAt);
   const finders = new Map<string, number>();

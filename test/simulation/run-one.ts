@@ -1,16 +1,16 @@
 /** Runs one seed, or some scenarios, with a line for each thing that happens. */
 import { execFileSync } from "node:child_process";
-import { UsageError, type Wish } from "./arguments.js";
+import { UsageError, type Command } from "./arguments.js";
 import { bundleSimulation, type Simulation } from "./bundle.js";
 import { failureText } from "./failure-text.js";
 import { Recording } from "./recording.js";
 import { canaryNamed } from "./run-canaries.js";
 
-/** Shows a seed; says whether it kept its promises. */
-export async function replay(wish: Wish & { kind: "seed" }): Promise<boolean> {
-  const { seed, canary: name, record } = wish;
+/** Prints the trace of a seed. Returns whether it passed. */
+export async function replay(command: Command & { kind: "seed" }): Promise<boolean> {
+  const { seed, canary: name, record } = command;
   const canary = name === undefined ? undefined : canaryNamed(name);
-  const override = wish.override ?? canary?.override;
+  const override = command.override ?? canary?.override;
   using bundle = await bundleSimulation({ canary });
   const { drawOptions, overridden, runSeed } = (await import(bundle.url)) as Simulation;
   const options = overridden(drawOptions(seed), override);
@@ -21,7 +21,7 @@ export async function replay(wish: Wish & { kind: "seed" }): Promise<boolean> {
   const report = runSeed(seed, { override, log: lines.write, record: recording?.record });
   const { failure, hash, happenings, virtualMs, convergenceMs } = report;
   const virtualS = (virtualMs / 1_000).toFixed(1);
-  lines.write(`${happenings} things in ${virtualS} s of virtual time, trace hash ${hash}`);
+  lines.write(`${happenings} events in ${virtualS} s of virtual time, trace hash ${hash}`);
   if (convergenceMs !== undefined) {
     lines.write(`all nodes were equal ${(convergenceMs / 1_000).toFixed(1)} s after the heal`);
   }
@@ -29,39 +29,37 @@ export async function replay(wish: Wish & { kind: "seed" }): Promise<boolean> {
   return failure === undefined;
 }
 
-/** Plays the scenarios whose names hold these words; says whether all is as they say. */
-export async function playScenario(wish: Wish & { kind: "scenario" }): Promise<boolean> {
+/** Plays the scenarios whose names contain these words. Returns whether all passed. */
+export async function playScenario(command: Command & { kind: "scenario" }): Promise<boolean> {
   using bundle = await bundleSimulation();
   const { SCENARIOS, scenario, SimulationFailure } = (await import(bundle.url)) as Simulation;
   const all = Object.values(SCENARIOS).flat();
-  const wanted = wish.name.toLowerCase();
+  const wanted = command.name.toLowerCase();
   const found = all.filter(({ name }) => name.toLowerCase().includes(wanted));
-  if (found.length === 0 || (wish.record !== undefined && found.length > 1)) {
+  if (found.length === 0 || (command.record !== undefined && found.length > 1)) {
     const names = (found.length === 0 ? all : found).map(({ name }) => `  ${name}`);
     const why =
       found.length === 0 ? "no scenario's name holds" : "--record takes one, and several hold";
-    throw new UsageError(`${why} "${wish.name}":\n${names.join("\n")}`);
+    throw new UsageError(`${why} "${command.name}":\n${names.join("\n")}`);
   }
   using lines = new Lines();
-  let isAllSo = true;
+  let haveAllPassed = true;
   for (const { name, play } of found) {
     lines.write(`\n${name}`);
     using recording =
-      wish.record === undefined
+      command.record === undefined
         ? undefined
-        : new Recording(wish.record, { scenario: name, build: build() });
+        : new Recording(command.record, { scenario: name, build: build() });
     try {
       play((options) => scenario({ ...options, log: lines.write, record: recording?.record }));
     } catch (error) {
       if (!(error instanceof SimulationFailure)) throw error;
-      isAllSo = false;
+      haveAllPassed = false;
       lines.write(`FAILED   ${error.message}`);
     }
   }
-  lines.write(
-    `\n${found.length} played, ${isAllSo ? "and all is as they say" : "NOT as they say"}`,
-  );
-  return isAllSo;
+  lines.write(`\n${found.length} played, ${haveAllPassed ? "all passed" : "some FAILED"}`);
+  return haveAllPassed;
 }
 
 /** The commit that runs, where git knows it. */

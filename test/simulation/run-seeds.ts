@@ -1,7 +1,7 @@
 /** Runs many seeds, and prints progress, failures and a smaller run for each failure. */
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
-import type { Wish } from "./arguments.js";
+import type { Command } from "./arguments.js";
 import { bundleSimulation, type Simulation } from "./bundle.js";
 import type { Canary } from "./canaries/patch.js";
 import { isExpectedFailure } from "./expected-failures.js";
@@ -10,10 +10,10 @@ import { Pool, type Task } from "./pool.js";
 import { appsText, tallyApps } from "./run-apps.js";
 import { canaryNamed } from "./run-canaries.js";
 import { shrink } from "./shrink.js";
-import { storyOf } from "./story.js";
+import { traceExcerptOf } from "./trace-excerpt.js";
 import { type SuiteReport, Tally } from "./tally.js";
 
-type SeedsWish = Wish & { kind: "seeds" };
+type SeedsCommand = Command & { kind: "seeds" };
 
 /** How often to print the progress. */
 const PROGRESS_MS = 10_000;
@@ -21,38 +21,38 @@ const PROGRESS_MS = 10_000;
 /** After this many failures no more seeds are started. */
 const FAILURES_MAX = 5;
 
-/** Runs seeds; says whether every promise was kept and everything happened that must. */
-export async function runSeeds(asked: SeedsWish): Promise<boolean> {
+/** Runs seeds. Returns whether all passed, and every fault and path occurred. */
+export async function runSeeds(asked: SeedsCommand): Promise<boolean> {
   const canary = asked.canary === undefined ? undefined : canaryNamed(asked.canary);
-  const wish = { ...asked, override: asked.override ?? canary?.override };
+  const command = { ...asked, override: asked.override ?? canary?.override };
   const hasCore = !asked.isApps && !canary?.isInApps;
   // An override or a canary is written for one kind of run.
-  const hasApps = !hasCore || (!wish.override && !canary);
-  if (hasCore && hasApps && wish.minutes !== undefined) wish.minutes /= 2;
-  const isCoreSound = !hasCore || (await runCore(wish, canary));
+  const hasApps = !hasCore || (!command.override && !canary);
+  if (hasCore && hasApps && command.minutes !== undefined) command.minutes /= 2;
+  const isCoreSound = !hasCore || (await runCore(command, canary));
   if (!hasApps) return isCoreSound;
-  const tally = await tallyApps(tasksOf(wish, performance.now()), wish.canary);
-  console.info(appsText(tally, wish));
-  if (wish.report !== undefined) {
-    const core: object = hasCore ? JSON.parse(readFileSync(wish.report, "utf8")) : {};
-    writeFileSync(wish.report, `${JSON.stringify({ ...core, apps: tally }, null, 2)}\n`);
+  const tally = await tallyApps(tasksOf(command, performance.now()), command.canary);
+  console.info(appsText(tally, command));
+  if (command.report !== undefined) {
+    const core: object = hasCore ? JSON.parse(readFileSync(command.report, "utf8")) : {};
+    writeFileSync(command.report, `${JSON.stringify({ ...core, apps: tally }, null, 2)}\n`);
   }
   return isCoreSound && tally.failures.length === 0;
 }
 
-async function runCore(wish: SeedsWish, canary: Canary | undefined): Promise<boolean> {
+async function runCore(command: SeedsCommand, canary: Canary | undefined): Promise<boolean> {
   using bundle = await bundleSimulation({ canary });
   const simulation = (await import(bundle.url)) as Simulation;
   await using pool = new Pool(bundle);
   const startedAtMs = performance.now();
   const tally = new Tally(simulation.SOMETIMES);
-  let saidAtMs = startedAtMs;
-  await pool.runAll(tasksOf(wish, startedAtMs), (report) => {
+  let printedAtMs = startedAtMs;
+  await pool.runAll(tasksOf(command, startedAtMs), (report) => {
     if (isExpectedFailure(report, "core")) return true;
     tally.add(report);
-    if (report.failure) console.info(failureText(report, wish));
-    if (performance.now() - saidAtMs > PROGRESS_MS) {
-      saidAtMs = performance.now();
+    if (report.failure) console.info(failureText(report, command));
+    if (performance.now() - printedAtMs > PROGRESS_MS) {
+      printedAtMs = performance.now();
       console.info(`${tally.seeds} seeds so far, ${tally.failures.length} failed`);
     }
     return tally.failures.length < (canary ? 1 : FAILURES_MAX);
@@ -60,15 +60,16 @@ async function runCore(wish: SeedsWish, canary: Canary | undefined): Promise<boo
   const { user, system } = process.cpuUsage();
   const took = { wallMs: performance.now() - startedAtMs, cpuMs: (user + system) / 1_000 };
   const report = tally.report(took);
-  if (wish.report !== undefined) writeFileSync(wish.report, `${JSON.stringify(report, null, 2)}\n`);
-  console.info(summaryOf(report, wish.from));
+  if (command.report !== undefined)
+    writeFileSync(command.report, `${JSON.stringify(report, null, 2)}\n`);
+  console.info(summaryOf(report, command.from));
   const [failing] = tally.failures;
-  if (failing) await showSmaller(failing, { wish, simulation, pool });
-  const isMissing = !wish.override && !canary && sayMissing(tally, simulation);
+  if (failing) await showSmaller(failing, { command, simulation, pool });
+  const isMissing = !command.override && !canary && reportMissing(tally, simulation);
   return !failing && !isMissing;
 }
 
-function* tasksOf({ from, seeds, minutes, override }: SeedsWish, nowMs: number): Iterable<Task> {
+function* tasksOf({ from, seeds, minutes, override }: SeedsCommand, nowMs: number): Iterable<Task> {
   const untilMs = minutes === undefined ? Infinity : nowMs + minutes * 60_000;
   for (let i = 0; i < seeds && performance.now() < untilMs; i++) yield { seed: from + i, override };
 }
@@ -90,8 +91,8 @@ function summaryOf(report: SuiteReport, from: number): string {
   ].join("\n");
 }
 
-/** Says what must have happened and did not, where there were seeds enough for it to. */
-function sayMissing(
+/** Prints the faults and paths that never occurred, if enough seeds ran to expect them. */
+function reportMissing(
   { seeds, totals, failures }: Tally,
   { neverHappened, SOMETIMES_SEEDS_MIN }: Simulation,
 ): boolean {
@@ -103,13 +104,13 @@ function sayMissing(
 
 async function showSmaller(
   report: Report,
-  { wish, simulation, pool }: { wish: SeedsWish; simulation: Simulation; pool: Pool },
+  { command, simulation, pool }: { command: SeedsCommand; simulation: Simulation; pool: Pool },
 ): Promise<void> {
   const { drawOptions, overridden } = simulation;
   const { seed } = report;
-  const untilMs = performance.now() + wish.shrinkSeconds * 1_000;
+  const untilMs = performance.now() + command.shrinkSeconds * 1_000;
   const smaller = await shrink(
-    { report, override: wish.override },
+    { report, override: command.override },
     {
       optionsOf: (override) => overridden(drawOptions(seed), override),
       run: (override) => pool.run({ seed, override }),
@@ -122,11 +123,11 @@ async function showSmaller(
   console.info(
     [
       `SMALLER  after ${runs} tries: ${sizeOf(override)}`,
-      `  was      ${sizeOf(wish.override ?? {})}`,
+      `  was      ${sizeOf(command.override ?? {})}`,
       `  ${smaller.report.failure?.checker}: ${smaller.report.failure?.detail}`,
-      `  replay   ${replayCommand(seed, { override, canary: wish.canary })}`,
+      `  replay   ${replayCommand(seed, { override, canary: command.canary })}`,
       `WHAT LED TO IT  (the last lines of the session and the faults; the replay shows all)`,
-      ...storyOf(simulation, seed, override),
+      ...traceExcerptOf(simulation, seed, override),
     ].join("\n"),
   );
 }

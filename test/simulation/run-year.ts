@@ -1,6 +1,6 @@
 /** `npm run sim -- --year`: plays the year, and prints what a node holds every ten days. */
 import type { DayReport } from "@session-mesh/sim";
-import type { Wish } from "./arguments.js";
+import type { Command } from "./arguments.js";
 import { bundleSimulation, type Simulation } from "./bundle.js";
 
 const COLUMNS: Readonly<Record<keyof DayReport, string>> = {
@@ -22,7 +22,10 @@ function printDay(report: DayReport): void {
 }
 
 /** Returns whether every promise was kept. */
-export async function runYear({ days, seed }: Extract<Wish, { kind: "year" }>): Promise<boolean> {
+export async function runYear({
+  days,
+  seed,
+}: Extract<Command, { kind: "year" }>): Promise<boolean> {
   using bundle = await bundleSimulation();
   const { playYear, SimulationFailure } = (await import(bundle.url)) as Simulation;
   console.info(Object.values(COLUMNS).join("   "));

@@ -1,4 +1,4 @@
-/** Particular bad days, written down: what is cut, what is written meanwhile, and what must be true. */
+/** Plays every scripted scenario. */
 import { scenario } from "@session-mesh/sim";
 import { describe, test } from "vitest";
 import { SCENARIOS } from "./scenarios/list.js";

@@ -42,7 +42,7 @@ export async function shrink(
       tried.add(name);
       runs += 1;
       const report = await port.run(override).catch(() => undefined);
-      // Another failure is another story: it would lead readers away from this one.
+      // A failure of another checker probably has another cause.
       if (report && report.failure?.checker === checker) smallest = { override, report, runs };
     }
     if (smallest === before) return { ...smallest, runs };
@@ -63,7 +63,7 @@ function changesOf(options: SwarmOptions, { failure }: Report): Change[] {
     ...ratesOf(workload).map((rate) => ({ workload: { [rate]: 0 } })),
     ...ratesOf(network).map((rate) => ({ network: { [rate]: 0 } })),
     { clockErrorMsMax: 0 },
-    { nemesis: { areClocksWild: false } },
+    { nemesis: { areClocksFarOff: false } },
     { disks: null },
     { driftMax: 0 },
     { network: { jitterMs: 0 } },
@@ -79,12 +79,12 @@ function fewer(count: number, least: number): number[] {
   return [...new Set([least, half, count - 1])].filter((each) => each >= least && each < count);
 }
 
-/** What is there and not nought. */
+/** The names with a value above zero. */
 function namesOf(parts: object): string[] {
   return Object.entries(parts).flatMap(([name, value]) => (value === 0 ? [] : [name]));
 }
 
-/** Chances that are not nought. */
+/** The rates above zero. */
 function ratesOf(parts: object): string[] {
   return namesOf(parts).filter((name) => name.endsWith("Rate"));
 }

@@ -2,7 +2,7 @@
  * `npm run sim`: runs seeds, replays one with its trace, plays scenarios, hunts canaries and
  * mutants, measures membership.
  */
-import { UsageError, USAGE, type Wish, wishOf } from "./arguments.js";
+import { UsageError, USAGE, type Command, parseCommand } from "./arguments.js";
 import { compareBuilds } from "./comparison/compare.js";
 import { replayApps } from "./run-apps.js";
 import { huntAll, isInApps } from "./run-canaries.js";
@@ -12,28 +12,28 @@ import { playScenario, replay } from "./run-one.js";
 import { runSeeds } from "./run-seeds.js";
 import { runYear } from "./run-year.js";
 
-/** Says whether all was well. */
-async function grant(wish: Wish): Promise<boolean> {
-  switch (wish.kind) {
+/** Returns whether everything passed. */
+async function execute(command: Command): Promise<boolean> {
+  switch (command.kind) {
     case "seeds":
-      return runSeeds(wish);
+      return runSeeds(command);
     case "seed":
-      return wish.isApps || isInApps(wish.canary) ? replayApps(wish) : replay(wish);
+      return command.isApps || isInApps(command.canary) ? replayApps(command) : replay(command);
     case "scenario":
-      return playScenario(wish);
+      return playScenario(command);
     case "compare": {
-      const problem = await compareBuilds(wish);
-      console.info(problem ?? `${wish.seeds} seeds: no difference from ${wish.commit}`);
+      const problem = await compareBuilds(command);
+      console.info(problem ?? `${command.seeds} seeds: no difference from ${command.commit}`);
       return problem === undefined;
     }
     case "canaries":
       return huntAll();
     case "mutants":
-      return huntMutants(wish);
+      return huntMutants(command);
     case "membership":
-      return measureMembership(wish.sizes);
+      return measureMembership(command.sizes);
     case "year":
-      return runYear(wish);
+      return runYear(command);
     case "help":
       console.info(USAGE);
       return true;
@@ -41,7 +41,7 @@ async function grant(wish: Wish): Promise<boolean> {
 }
 
 try {
-  process.exitCode = (await grant(wishOf(process.argv.slice(2)))) ? 0 : 1;
+  process.exitCode = (await execute(parseCommand(process.argv.slice(2)))) ? 0 : 1;
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;
   console.error(error.message);

@@ -1,6 +1,6 @@
 /**
  * P10: with disks, a power cut to the whole cluster loses nothing that was acknowledged as durable,
- * and nothing that comes from a disk undoes what the living know.
+ * and an old disk undoes nothing that running nodes know.
  */
 import { sealRecord, type SessionId, type VersionVector } from "@session-mesh/core";
 import { scenario, type Scenario, sessionIdOf } from "@session-mesh/sim";

@@ -1,4 +1,4 @@
-/** The swarm: random clusters that suffer, heal, and must have kept every promise. */
+/** Random clusters under faults keep every promise. */
 import { EXCUSES, type Report, runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation } from "./bundle.js";
@@ -8,7 +8,7 @@ import { failureText } from "./failure-text.js";
 import { neverHappened, SOMETIMES } from "./paths.js";
 import { Pool } from "./pool.js";
 import { pinnedSeeds } from "./seeds.js";
-import { storyOf } from "./story.js";
+import { traceExcerptOf } from "./trace-excerpt.js";
 import { Tally } from "./tally.js";
 
 /** These never change. The rarest fault is missing from one in twenty samples of this size. */
@@ -30,7 +30,7 @@ async function run(seeds: readonly number[]): Promise<{ tally: Tally; reports: R
     return report.failure === undefined;
   });
   const failures = tally.failures.map((report) =>
-    [failureText(report, {}), ...storyOf({ runSeed }, report.seed)].join("\n"),
+    [failureText(report, {}), ...traceExcerptOf({ runSeed }, report.seed)].join("\n"),
   );
   if (failures.length > 0) expect.unreachable(`\n${failures.join("\n")}\n`);
   return { tally, reports };

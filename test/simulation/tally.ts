@@ -29,12 +29,11 @@ export interface SuiteReport {
 }
 
 /** How long the runs took. */
-export interface Took {
+export interface Elapsed {
   readonly wallMs: number;
   readonly cpuMs: number;
 }
 
-/** Adds up reports. */
 export class Tally {
   readonly failures: Report[] = [];
   readonly #sometimes: Readonly<Record<string, string>>;
@@ -72,7 +71,7 @@ export class Tally {
     this.#addCounts("event", report.events);
   }
 
-  report({ wallMs, cpuMs }: Took): SuiteReport {
+  report({ wallMs, cpuMs }: Elapsed): SuiteReport {
     const totals = this.#totals;
     const faults = Object.entries(totals).filter(([name]) => name.startsWith("fault."));
     const checks = Object.entries(totals).filter(([name]) => name.startsWith("check."));

@@ -14,7 +14,7 @@ import { History } from "./model/history.js";
 import { Ledger } from "./model/ledger.js";
 import { Accounts } from "./users/accounts.js";
 import { Commits } from "./users/commits.js";
-import type { ClusterPort, Course } from "./users/node-port.js";
+import type { ClusterPort, Timeline } from "./users/node-port.js";
 import { Requests } from "./users/requests.js";
 import { noCounts, type WorkloadCounts } from "./users/workload-counts.js";
 import type { WorkloadOptions } from "./users/workload-draw.js";
@@ -24,7 +24,6 @@ import type { Network } from "./world/network.js";
 /** The chance of inspecting all copies in one second, in seeds that inspect them at all. */
 const INSPECTION_RATE = 0.1;
 
-/** Users and checkers. */
 export class CheckedWorkload {
   readonly ledger: Ledger = new Ledger();
   readonly counts: WorkloadCounts = noCounts();
@@ -48,7 +47,7 @@ export class CheckedWorkload {
   readonly #inspectionRate: number;
 
   constructor(
-    simulator: Course,
+    simulator: Timeline,
     { cluster, network }: { cluster: ClusterPort; network?: Network },
     options: WorkloadOptions,
   ) {
@@ -115,7 +114,7 @@ export class CheckedWorkload {
   /** All nodes are equal. */
   converged(): void {
     this.#traffic.converged();
-    this.everything();
+    this.checkAll();
   }
 
   /** From now on only heartbeats may be sent. */
@@ -135,16 +134,16 @@ export class CheckedWorkload {
 
   /** The last checks, once the cluster is idle. */
   atRest(): void {
-    this.everything();
+    this.checkAll();
     // A cutoff's session is none of the users': only equal fingerprints say that it is everywhere.
-    for (const run of this.#cluster.runs()) this.#accounts.everything(run);
+    for (const run of this.#cluster.runs()) this.#accounts.checkAll(run);
     this.#bounds.queues();
     this.#lifetimes.clocks();
   }
 
   /** Checks every session on every node. */
-  everything(): void {
-    this.#durability.everything();
+  checkAll(): void {
+    this.#durability.checkAll();
     this.#copies.inspect();
     for (const run of this.#cluster.runs()) {
       for (const { session } of this.ledger.records()) {

@@ -33,12 +33,17 @@ export {
 } from "./next/next-writes.js";
 export { ExclusiveCommands, type RaceResult } from "./checks/exclusivity.js";
 export { Scenario, scenario } from "./scenario.js";
-export type { ScenarioOptions } from "./scenario-terms.js";
-export type { ClusterPort, Course, NodePort, ReplicaPort } from "./users/node-port.js";
+export type { ScenarioOptions } from "./scenario-options.js";
+export type { ClusterPort, Timeline, NodePort, ReplicaPort } from "./users/node-port.js";
 export { sessionIdOf } from "./users/session-id.js";
 export type { WorkloadOptions } from "./users/workload-draw.js";
 export { type Failure, SimulationFailure, Simulator } from "./world/simulator.js";
-export { type AppRequest, type AppResponse, type DoorTerms, UserView } from "./checks/user-view.js";
+export {
+  type AppRequest,
+  type AppResponse,
+  type DoorPromises,
+  UserView,
+} from "./checks/user-view.js";
 export { EXCUSES } from "./checks/excuses.js";
 export { FaultSchedule, SETTLED_MS } from "./model/fault-schedule.js";
 export { FAULTS, Nemesis, type NemesisOptions } from "./faults/nemesis.js";

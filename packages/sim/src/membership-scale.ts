@@ -20,7 +20,7 @@ import type { NodeRun } from "./world/node-run.js";
 import { sessionIdOf } from "./users/session-id.js";
 import { Simulator } from "./world/simulator.js";
 
-/** What a cold start took. */
+/** The time and traffic of a cold start. */
 export interface ColdStart {
   /** From the last node's start until every node knew every other. */
   readonly knownMs: Millis;
@@ -121,7 +121,7 @@ export class MembershipScale {
     return { knownMs: took(this.#alive), linkedMs: took(this.#linked), frames, bytes };
   }
 
-  /** Nothing happens for so long. */
+  /** Measures an idle cluster. */
   idle(durationMs: Millis): Idle {
     const before = { ...this.#network.counts };
     this.#simulator.runFor(durationMs);
@@ -135,7 +135,7 @@ export class MembershipScale {
     };
   }
 
-  /** A node more. */
+  /** Adds a node. */
   join(): Spread {
     const name = `n${this.#nodes + 1}`;
     const audience = this.#names();
@@ -144,7 +144,7 @@ export class MembershipScale {
     return this.#spread(news, () => this.#cluster.start(name));
   }
 
-  /** A node drains and leaves; counted from its farewell on. */
+  /** A node drains and leaves. The measurement starts at its `leave` message. */
   leave(): Spread {
     const { name, ...news } = this.#without(["left"]);
     this.#simulator.note("-", `${name} leaves`);
@@ -187,7 +187,7 @@ export class MembershipScale {
         simulator: this.#simulator,
         network: this.#network,
         isCounted: (frame) => frame[1] === PUSH,
-        isTelling: (frame) => frame[1] === PUSH,
+        carriesNews: (frame) => frame[1] === PUSH,
       },
       others.map(({ machine }) => machine),
     );
@@ -211,7 +211,7 @@ export class MembershipScale {
         simulator: this.#simulator,
         network: this.#network,
         isCounted: (frame) => ABOUT_MEMBERS.has(frame[1]),
-        isTelling: (frame) => isTelling(frame, subject, states),
+        carriesNews: (frame) => carriesNews(frame, subject, states),
       },
       audience,
     );
@@ -233,10 +233,10 @@ export class MembershipScale {
     return news.end();
   }
 
-  /** How long until that is so; infinite where that does not come. */
-  #until(isSo: () => boolean): Millis {
+  /** The time until the condition holds; infinite if it never does. */
+  #until(isMet: () => boolean): Millis {
     const beganAtMs = this.#simulator.nowMs;
-    while (!isSo()) {
+    while (!isMet()) {
       if (this.#simulator.nowMs - beganAtMs > SPREAD_MS_MAX) return Number.POSITIVE_INFINITY;
       this.#simulator.runFor(STEP_MS);
     }
@@ -264,7 +264,7 @@ export class MembershipScale {
   }
 }
 
-/** Pairs of nodes of which something is so, and when that last changed. */
+/** The pairs of nodes for which a condition holds, and when they last changed. */
 class Pairs {
   readonly #pairs = new Set<string>();
   changedAtMs: Millis = 0;
@@ -273,15 +273,15 @@ class Pairs {
     return this.#pairs.size;
   }
 
-  put(pair: string, isSo: boolean, nowMs: Millis): void {
-    if (this.#pairs.has(pair) === isSo) return;
-    if (isSo) this.#pairs.add(pair);
+  put(pair: string, isMet: boolean, nowMs: Millis): void {
+    if (this.#pairs.has(pair) === isMet) return;
+    if (isMet) this.#pairs.add(pair);
     else this.#pairs.delete(pair);
     this.changedAtMs = nowMs;
   }
 }
 
-function isTelling(frame: Uint8Array, subject: NodeId, states: readonly MemberState[]): boolean {
+function carriesNews(frame: Uint8Array, subject: NodeId, states: readonly MemberState[]): boolean {
   if (frame[1] !== MEMBERS) return false;
   const message = decodeFrame(frame);
   if (message.type !== "members") return false;

@@ -15,7 +15,7 @@ export interface Spread {
   /** Through how many links it came at most: 1 is first hand. */
   readonly hopsMax: number;
   /** How many frames a node received that said it, on average. */
-  readonly tellings: number;
+  readonly receipts: number;
   /** Frames that all nodes sent on account of it, and their bytes, those of the news among them. */
   readonly frames: number;
   readonly bytes: Bytes;
@@ -28,7 +28,7 @@ export interface NewsPort {
   /** Whether a frame is sent on account of it. */
   isCounted(frame: Uint8Array): boolean;
   /** Whether a frame says it. */
-  isTelling(frame: Uint8Array): boolean;
+  carriesNews(frame: Uint8Array): boolean;
 }
 
 /** One piece of news, from now on until {@link News.end}. */
@@ -38,8 +38,8 @@ export class News {
   readonly #beganAtMs: Millis;
   /** When each node knew, and by how many hops. */
   readonly #knows = new Map<string, { readonly afterMs: Millis; readonly hops: number }>();
-  #teller: string | undefined;
-  #tellings = 0;
+  #sender: string | undefined;
+  #receipts = 0;
   #frames = 0;
   #bytes: Bytes = 0;
 
@@ -50,8 +50,8 @@ export class News {
     this.#beganAtMs = port.simulator.nowMs;
     port.network.onSend = (_from, _to, frame) => this.#sent(frame);
     port.network.onReceive = (from, to, frame) => {
-      this.#teller = from.machine;
-      if (this.#audience.has(to.machine) && port.isTelling(frame)) this.#tellings += 1;
+      this.#sender = from.machine;
+      if (this.#audience.has(to.machine) && port.carriesNews(frame)) this.#receipts += 1;
     };
   }
 
@@ -62,9 +62,9 @@ export class News {
   /** A machine knows it: from its own observation, or from the frame that it takes in now. */
   learned(machine: string, { isFirstHand }: { isFirstHand: boolean }): void {
     if (!this.#audience.has(machine) || this.#knows.has(machine)) return;
-    const teller = isFirstHand ? undefined : this.#knows.get(this.#teller ?? "");
+    const sender = isFirstHand ? undefined : this.#knows.get(this.#sender ?? "");
     const afterMs = this.#port.simulator.nowMs - this.#beganAtMs;
-    this.#knows.set(machine, { afterMs, hops: 1 + (teller?.hops ?? (isFirstHand ? 0 : 1)) });
+    this.#knows.set(machine, { afterMs, hops: 1 + (sender?.hops ?? (isFirstHand ? 0 : 1)) });
   }
 
   /** Stops counting, and says how it spread. */
@@ -77,7 +77,7 @@ export class News {
       halfMs: half?.afterMs ?? Number.POSITIVE_INFINITY,
       allMs: this.isKnownToAll ? known.at(-1)?.afterMs : undefined,
       hopsMax: Math.max(0, ...known.map(({ hops }) => hops)),
-      tellings: this.#tellings / this.#audience.size,
+      receipts: this.#receipts / this.#audience.size,
       frames: this.#frames,
       bytes: this.#bytes,
     };

@@ -1,6 +1,4 @@
-/**
- * A change of what a seed draws, as data: for `--nodes`, and for smaller runs that still fail.
- */
+/** A change of what a seed draws, as data: for `--nodes`, and for smaller runs that still fail. */
 
 /** Parts of `T` in place of those drawn; null takes a part away. */
 export type Override<T> = {

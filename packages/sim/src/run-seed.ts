@@ -1,6 +1,4 @@
-/**
- * Runs a seed: to its end, or up to a moment at which others take it over.
- */
+/** Runs a seed: to its end, or up to a moment at which others take it over. */
 import type { Millis } from "@session-mesh/core";
 import type { Report } from "./trace/report.js";
 import { type RunOptions, SwarmRun } from "./swarm.js";

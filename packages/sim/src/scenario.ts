@@ -1,5 +1,5 @@
 /**
- * Readable scripts of a particular bad day: what a node is told, what is cut, and what must be true
+ * Scripted failures: what is written, what is cut, and what must be true
  * at the end.
  *
  *   scenario({ nodes: 3, seed: 1 })
@@ -38,10 +38,10 @@ import {
   pathsBetween,
   type ScenarioOptions,
   type Settling,
-} from "./scenario-terms.js";
+} from "./scenario-options.js";
 import { sessionIdOf } from "./users/session-id.js";
-import { Cluster, type Farewell } from "./world/cluster.js";
-import type { Death } from "./world/endpoint.js";
+import { Cluster, type StopOutcome } from "./world/cluster.js";
+import type { CrashOptions } from "./world/endpoint.js";
 import { Network } from "./world/network.js";
 import type { NodeRun } from "./world/node-run.js";
 import { Simulator } from "./world/simulator.js";
@@ -53,11 +53,11 @@ export function scenario(options: ScenarioOptions): Scenario {
   return new Scenario(options);
 }
 
-/** A script; each step says what happens and returns the script. */
+/** A cluster under a script. Most steps return the scenario, so they can be chained. */
 export class Scenario {
-  /** What the replicas told, newest last. */
+  /** The events of the replicas, newest last. */
   readonly events: { readonly node: string; readonly event: EventBody }[] = [];
-  /** What became of the last write. */
+  /** The result of the last write. */
   last: CommitResult = { status: "unchanged" };
   readonly network: Network;
   readonly cluster: Cluster;
@@ -237,7 +237,7 @@ export class Scenario {
   }
 
   /** kill -9; `silent` takes the machine's power. */
-  crash(node: string, options: Death = {}): this {
+  crash(node: string, options: CrashOptions = {}): this {
     this.cluster.crash(node, options);
     return this;
   }
@@ -264,14 +264,14 @@ export class Scenario {
   }
 
   /** Tells nodes to stop, all at once; returns when they have ended, with how each did. */
-  stop(...nodes: string[]): Farewell[] {
-    const farewells: Farewell[] = [];
-    this.cluster.onEnd((_run, farewell) => {
-      if (farewell) farewells.push(farewell);
+  stop(...nodes: string[]): StopOutcome[] {
+    const outcomes: StopOutcome[] = [];
+    this.cluster.onEnd((_run, outcome) => {
+      if (outcome) outcomes.push(outcome);
     });
     for (const node of nodes) this.cluster.drain(node);
-    while (farewells.length < nodes.length) this.run("100ms");
-    return farewells;
+    while (outcomes.length < nodes.length) this.run("100ms");
+    return outcomes;
   }
 
   /** Drain, end, and a new process; returns when the new one runs, with how the drain ended. */
@@ -305,7 +305,7 @@ export class Scenario {
     return this;
   }
 
-  /** Runs until all nodes are equal; fails where they are not in time. */
+  /** Runs until all nodes are equal, and fails if that takes too long. */
   settle({ within = "10s", among = this.cluster.names }: Settling = {}): this {
     const untilMs = this.nowMs + millis(within);
     for (;;) {
@@ -317,13 +317,13 @@ export class Scenario {
     }
   }
 
-  /** The session is so on every node. */
+  /** Expects this value or status on every node. */
   expectEverywhere(session: string, expected: Expected): this {
     for (const node of this.cluster.names) this.expect(node, session, expected);
     return this;
   }
 
-  /** The session is so on this node. */
+  /** Expects this value or status on one node. */
   expect(node: string, session: string, expected: Expected): this {
     const result = this.read(node, session);
     const seen = result.status === "found" ? canonical(result.value) : result.status;
@@ -334,9 +334,9 @@ export class Scenario {
     return this;
   }
 
-  /** It is so; `says` is what is, in words. */
-  that(says: string, isSo: boolean): this {
-    if (!isSo) this.#simulator.fail("expectation", `it is not so that ${says}`);
+  /** Asserts a condition. `says` describes it. */
+  that(says: string, isMet: boolean): this {
+    if (!isMet) this.#simulator.fail("expectation", `expected that ${says}`);
     return this;
   }
 

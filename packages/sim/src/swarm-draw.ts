@@ -13,11 +13,11 @@ import type { ClusterOptions, Seeding } from "./world/cluster.js";
 import { FAULTS, type NemesisOptions } from "./faults/nemesis.js";
 import type { NetworkOptions } from "./world/network.js";
 import { type Override, overridden } from "./override.js";
-import type { StrangersOptions } from "./users/strangers.js";
+import type { BulkSessionsOptions } from "./users/bulk-sessions.js";
 import {
-  ABSENTEES,
-  BRIMFUL,
-  CROSSERS,
+  ABSENT_USERS,
+  OVERFLOWING_USERS,
+  CUT_CROSSING_USERS,
   drawCrowd,
   drawWorkload,
   drawWorkloadLimits,
@@ -33,7 +33,7 @@ export interface SwarmOptions extends ClusterOptions {
   readonly nemesis: NemesisOptions;
   readonly workload: WorkloadOptions;
   /** Sessions that nobody reads, beside those of the users. */
-  readonly strangers?: StrangersOptions;
+  readonly bulkSessions?: BulkSessionsOptions;
   /** How far clocks are off at most, and how fast they drift. */
   readonly clockErrorMsMax: Millis;
   readonly driftMax: number;
@@ -43,27 +43,27 @@ export interface SwarmOptions extends ClusterOptions {
 
 type DiskSettings = NonNullable<ClusterOptions["disks"]>;
 
-/** How many seeds are of a crowd in one session that does the same few things on both sides of cuts. */
+/** The share of seeds in which all users change one session, on both sides of cuts. */
 const CROWD_RATE = 0.1;
 
 /** How many seeds have queues that overflow again and again, all of them at once. */
-const BRIM_RATE = 0.08;
+const OVERFLOW_RATE = 0.08;
 
 /** The share of seeds in which users stay away for longer than their sessions live. */
-const ABSENTEES_RATE = 0.06;
+const ABSENCE_RATE = 0.06;
 
 /** How many seeds have cuts that outlast sessions, and users on both sides. */
-const CROSSERS_RATE = 0.08;
+const CUT_CROSSING_RATE = 0.08;
 
 /** How many of those whose sessions last have one clock that is wrong from the start, and by how much. */
 const WRONG_CLOCK_RATE = 0.05;
 const WRONG_MS: Millis = 180_000;
 
 /** How many seeds have hundreds of sessions, and how fast the links of half of these are. */
-const STRANGERS_RATE = 0.08;
+const BULK_RATE = 0.08;
 const SLOW_BYTES_PER_MS = 50;
 
-const BRIM_LIMITS: Partial<Limits> = {
+const TINY_QUEUES: Partial<Limits> = {
   changeLogEntriesMax: 5,
   changeLogBytesMax: 1_000,
   pushWindowBytesMax: 300,
@@ -71,25 +71,25 @@ const BRIM_LIMITS: Partial<Limits> = {
   syncChunkBytesMax: 300,
 };
 
-/** How people name seeds to their nodes, the most usual way most often. */
+/** The ways to configure seeds. Common ones appear twice. */
 const SEEDINGS: readonly Seeding[] = ["first", "first", "itself", "name", "others", "others"];
 
 /** How many seeds have a balancer that sends requests to whatever process runs. */
 const PLAIN_BALANCER_RATE = 0.3;
 
-/** Faults that are drawn so often at most. */
+/** The highest weight of a fault. */
 const WEIGHT_MAX = 4;
 
 /** What clocks drift apart in a run, and the time that a heartbeat takes. */
 const MARGIN_MS_MIN: Millis = 1_500;
 
-/** Clocks that are an hour off end sessions that live for less than this. */
-const WILD_LIFE_MS_MIN: Millis = 86_400_000;
+/** A clock that is an hour off would end sessions with a shorter lifetime. */
+const FAR_OFF_LIFE_MS_MIN: Millis = 86_400_000;
 
 /** What a seed draws. */
 export function drawOptions(seed: number): SwarmOptions {
   const random = createPrng(seed * 4_096 + 4_037);
-  const drawn = overridden(drawCourse(seed), drawScale(random));
+  const drawn = overridden(drawSituation(seed), drawScale(random));
   const isReadGradually = random.chance(0.7) && drawn.workload.accounts === 0;
   return drawn.disks ? { ...drawn, disks: { ...drawn.disks, isReadGradually } } : drawn;
 }
@@ -97,26 +97,27 @@ export function drawOptions(seed: number): SwarmOptions {
 /** Workers that share a computer, and now and then a large difference, which may travel slowly. */
 function drawScale(random: Prng): Override<SwarmOptions> {
   const sharing = { workers: random.pick([1, 1, 2, 3]), areDeadlinesFixed: random.chance(0.5) };
-  if (!random.chance(STRANGERS_RATE)) return sharing;
+  if (!random.chance(BULK_RATE)) return sharing;
   return {
     ...sharing,
-    strangers: { perWave: random.range(40, 160), waves: random.range(2, 5) },
+    bulkSessions: { perWave: random.range(40, 160), waves: random.range(2, 5) },
     limits: { rangeChunkBytesMax: random.pick([400, 1_500]) },
     ...(random.chance(0.5) && { network: { bytesPerMs: SLOW_BYTES_PER_MS } }),
   };
 }
 
-function drawCourse(seed: number): SwarmOptions {
+function drawSituation(seed: number): SwarmOptions {
   const drawn = drawCluster(seed);
   const random = createPrng(seed * 4_096 + 4_089);
-  if (random.chance(ABSENTEES_RATE)) return overridden(drawn, drawAbsentees(random));
-  if (random.chance(CROSSERS_RATE)) return overridden(drawn, drawCrossers(random));
-  const isLasting = Math.min(drawn.workload.idleMs, drawn.workload.absoluteMs) >= WILD_LIFE_MS_MIN;
+  if (random.chance(ABSENCE_RATE)) return overridden(drawn, drawAbsences(random));
+  if (random.chance(CUT_CROSSING_RATE)) return overridden(drawn, drawCutCrossing(random));
+  const isLasting =
+    Math.min(drawn.workload.idleMs, drawn.workload.absoluteMs) >= FAR_OFF_LIFE_MS_MIN;
   if (isLasting && random.chance(WRONG_CLOCK_RATE)) {
     return overridden(drawn, drawWrongClock(random));
   }
-  // What an id says of its age is of no use where clocks are wild.
-  return drawn.nemesis.areClocksWild ? overridden(drawn, { workload: UNDATED }) : drawn;
+  // The creation time in an id is useless if clocks are far off.
+  return drawn.nemesis.areClocksFarOff ? overridden(drawn, { workload: UNDATED }) : drawn;
 }
 
 /** One of two clocks is wrong all the time, or one of three. */
@@ -126,13 +127,13 @@ function drawWrongClock(random: Prng): Override<SwarmOptions> {
   return {
     nodes,
     wrongClock: { machine: `n${random.range(1, nodes + 1)}`, offsetMs },
-    nemesis: { areClocksWild: false, jumpMsMax: 0 },
+    nemesis: { areClocksFarOff: false, jumpMsMax: 0 },
     workload: UNDATED,
   };
 }
 
 /** Draws cuts that outlast idle sessions, with users that change sides. */
-function drawCrossers(random: Prng): Override<SwarmOptions> {
+function drawCutCrossing(random: Prng): Override<SwarmOptions> {
   const deploys = random.chance(0.5) ? { crash: 1, deploy: 2 } : {};
   return {
     nodes: random.range(2, 6),
@@ -147,16 +148,16 @@ function drawCrossers(random: Prng): Override<SwarmOptions> {
     nemesis: {
       weights: { halves: 4, isolation: 4, ...deploys },
       pauseMs: 1_500,
-      spellMsMax: 8_000,
+      durationMsMax: 8_000,
       jumpMsMax: 0,
-      areClocksWild: false,
+      areClocksFarOff: false,
     },
-    workload: CROSSERS,
+    workload: CUT_CROSSING_USERS,
   };
 }
 
-/** Sessions that are over on one side of a cut, where only their users' last writes are. */
-function drawAbsentees(random: Prng): Override<SwarmOptions> {
+/** Draws sessions that expire on the only side of a cut that has their last writes. */
+function drawAbsences(random: Prng): Override<SwarmOptions> {
   return {
     nodes: random.range(3, 5),
     faultsMs: 14_000,
@@ -166,11 +167,11 @@ function drawAbsentees(random: Prng): Override<SwarmOptions> {
     nemesis: {
       weights: { halves: 4, isolation: 4 },
       pauseMs: 600,
-      spellMsMax: 8_000,
+      durationMsMax: 8_000,
       jumpMsMax: 0,
-      areClocksWild: false,
+      areClocksFarOff: false,
     },
-    workload: ABSENTEES,
+    workload: ABSENT_USERS,
   };
 }
 
@@ -180,20 +181,20 @@ function drawCluster(seed: number): SwarmOptions {
   const errorMsMax = random.pick([0, 50, 5_000, 20_000]);
   const isLong = random.chance(0.06);
   const isShortLived = random.chance(0.2);
-  // Nothing is dropped before the margin is over, so in some the clocks are good and it is short.
+  // Sessions are dropped only after the clock margin, so some seeds have a short one.
   const isCollectedSoon = isShortLived && createPrng(seed * 4_096 + 4_093).chance(0.7);
   const clockErrorMsMax = isCollectedSoon ? Math.min(errorMsMax, 50) : errorMsMax;
   const drawn = drawWorkload(seed, { isShortLived });
   const crowds = createPrng(seed * 4_096 + 4_090);
   const isCrowded = crowds.chance(CROWD_RATE);
-  const isBrimful = !isCrowded && crowds.chance(BRIM_RATE);
+  const isOverflowing = !isCrowded && crowds.chance(OVERFLOW_RATE);
   const workload = {
     ...drawn,
     ...(isCrowded && drawCrowd(crowds)),
-    ...(isBrimful && BRIMFUL),
+    ...(isOverflowing && OVERFLOWING_USERS),
   };
-  // A node that is an hour off ends for good what is to live for seconds: that is what P4 excepts.
-  const isOverSoon = workload.absoluteMs < WILD_LIFE_MS_MIN;
+  // A clock that is an hour off ends short sessions for good. That is outside the fault model.
+  const isOverSoon = workload.absoluteMs < FAR_OFF_LIFE_MS_MIN;
   const setups = createPrng(seed * 4_096 + 4_088);
   const isReadinessIgnored = setups.chance(PLAIN_BALANCER_RATE);
   return {
@@ -203,15 +204,19 @@ function drawCluster(seed: number): SwarmOptions {
     nemesis: {
       weights: drawWeights(random),
       pauseMs: random.pick([200, 500, 1_000, 2_500]),
-      spellMsMax: random.pick([500, 2_000, isLong ? 30_000 : 6_000]),
+      durationMsMax: random.pick([500, 2_000, isLong ? 30_000 : 6_000]),
       pauseMsMax: random.pick([500, 5_000, 60_000]),
       jumpMsMax: clockErrorMsMax,
       // Only readiness checks keep users away from a node with a wrong clock.
-      areClocksWild: random.chance(0.5) && !isOverSoon && !isReadinessIgnored,
+      areClocksFarOff: random.chance(0.5) && !isOverSoon && !isReadinessIgnored,
       isSealed: random.chance(0.5),
       nodesMax: nodes + 2,
       // Short, frequent cuts make concurrent writes meet often.
-      ...(isCrowded && { weights: { halves: 3, isolation: 3 }, pauseMs: 300, spellMsMax: 2_000 }),
+      ...(isCrowded && {
+        weights: { halves: 3, isolation: 3 },
+        pauseMs: 300,
+        durationMsMax: 2_000,
+      }),
     },
     workload,
     limits: {
@@ -220,7 +225,7 @@ function drawCluster(seed: number): SwarmOptions {
       ...drawWorkloadLimits(seed),
       // Makes a new node receive the sessions of one partition in several chunks.
       ...(workload.areNeighbours && { rangeChunkBytesMax: 300 }),
-      ...(isBrimful && BRIM_LIMITS),
+      ...(isOverflowing && TINY_QUEUES),
       ...(isShortLived && { collectIntervalMs: random.range(300, 2_000) }),
       ...(isCollectedSoon && { clockMarginMs: clockErrorMsMax * 2 + MARGIN_MS_MIN }),
     },
@@ -260,7 +265,7 @@ function drawWeights(random: Prng): Record<string, number> {
   for (const { name, isRare } of on) {
     weights[name] = isRare === true ? 1 : random.range(1, WEIGHT_MAX + 1);
   }
-  // What is deployed is mostly taken back, too.
+  // Most seeds with an upgrade also roll it back.
   const isDeployed = "upgrade" in weights || "upgrade-digests" in weights;
   if (isDeployed && random.chance(0.7)) weights["downgrade"] = WEIGHT_MAX;
   return weights;

@@ -21,14 +21,14 @@ import { Cluster } from "./world/cluster.js";
 import type { DiskCounts } from "./world/disk.js";
 import type { LinkEnd } from "./world/link-end.js";
 import { Network } from "./world/network.js";
-import { sendStrangers } from "./users/strangers.js";
+import { writeBulkSessions } from "./users/bulk-sessions.js";
 import type { NodeRun } from "./world/node-run.js";
 import { type Failure, Halted, SimulationFailure, Simulator } from "./world/simulator.js";
 
 /** How long after the heal all nodes must be equal, in virtual time. */
 export const CONVERGENCE_MS_MAX: Millis = 60_000;
 
-/** For how many audits a converged cluster is watched for documents that should not travel any more. */
+/** For how many audits a converged cluster is watched for needless traffic. */
 const QUIET_AUDITS = 2;
 const QUIET_MS_MAX: Millis = 20_000;
 
@@ -49,7 +49,7 @@ const CHECK_INTERVAL_MS: Millis = 250;
 /** How to run a seed. */
 export interface RunOptions {
   readonly log?: TraceLog | undefined;
-  /** Hears of everything that happens. */
+  /** Receives every event. */
   readonly record?: Recorder | undefined;
   /** Replaces parts of the draw. */
   readonly override?: Override<SwarmOptions> | undefined;
@@ -94,9 +94,9 @@ export class SwarmRun {
   /** Runs to the end. Returns the first broken promise, if any. */
   play(): Failure | undefined {
     try {
-      this.#suffer();
+      this.#runFaults();
       this.#converge();
-      this.#rest();
+      this.#runQuiet();
       this.retire();
       this.#recovery.check();
     } catch (error) {
@@ -113,12 +113,12 @@ export class SwarmRun {
   retire(): void {
     this.#isQuiet = false;
     this.#unknown.stop();
-    this.#nemesis.rest();
+    this.#nemesis.stop();
     this.#checked.retire();
   }
 
   /** Faults and users together. */
-  #suffer(): void {
+  #runFaults(): void {
     this.simulator.tell({ type: "phase", phase: "faults" });
     const random = this.simulator.fork();
     const { nodes, faultsMs, clockErrorMsMax, driftMax, wrongClock } = this.#options;
@@ -132,11 +132,11 @@ export class SwarmRun {
     for (const name of this.cluster.names) this.cluster.start(name);
     this.#checked.workload.start();
     this.#unknown.start();
-    const { strangers, workload } = this.#options;
-    if (strangers) {
-      sendStrangers(this.simulator, this.cluster, {
+    const { bulkSessions, workload } = this.#options;
+    if (bulkSessions) {
+      writeBulkSessions(this.simulator, this.cluster, {
         ...workload,
-        ...strangers,
+        ...bulkSessions,
         durationMs: faultsMs,
       });
     }
@@ -157,8 +157,8 @@ export class SwarmRun {
     finishRollout(this.simulator, this.cluster);
     const { sendBufferBytesMax: _tiny, ...network } = this.#options.network;
     this.network.options = { ...network, dialFailureRate: 0 };
-    const arePrintsCompared = this.#shortLifeMs === 0;
-    this.#convergenceMs = this.#untilEqual(CONVERGENCE_MS_MAX, { arePrintsCompared });
+    const areFingerprintsCompared = this.#shortLifeMs === 0;
+    this.#convergenceMs = this.#untilEqual(CONVERGENCE_MS_MAX, { areFingerprintsCompared });
     this.simulator.note("-", "has converged");
     this.#checked.converged();
     this.#unknown.check();
@@ -177,10 +177,10 @@ export class SwarmRun {
   }
 
   /** A converged cluster exchanges no documents. */
-  #rest(): void {
+  #runQuiet(): void {
     this.#finishJoins();
     this.#finishRequests();
-    // What is owed by one node to another may cross with the last audit round.
+    // A last push may cross with the last audit round.
     // A link that a fault left half open may also be replaced only now.
     for (let left = SETTLING_SECONDS_MAX; left > 0; left--) {
       this.simulator.runFor(1_000);
@@ -193,11 +193,11 @@ export class SwarmRun {
     this.simulator.runFor(this.#quietMs());
     // Each node drops what has expired in its own time, once it has audited all others.
     // But not as long as it misses one that may still come back and revive it (P4).
-    const arePrintsCompared = !this.#checked.ledger.excuses.use(
+    const areFingerprintsCompared = !this.#checked.ledger.excuses.use(
       "fingerprints: expired copies are kept for a missing member",
       this.#shortLifeMs > 0 && this.#isAnyoneMissed(),
     );
-    this.#untilEqual(CONVERGENCE_MS_MAX * 2 + this.#shortLifeMs, { arePrintsCompared });
+    this.#untilEqual(CONVERGENCE_MS_MAX * 2 + this.#shortLifeMs, { areFingerprintsCompared });
     this.#checked.atRest();
     this.#checkReadiness();
   }
@@ -251,7 +251,7 @@ export class SwarmRun {
     }
   }
 
-  /** Some audits, and where sessions are over soon until they are dropped, unless that takes long. */
+  /** A few audits, or until short-lived sessions are dropped if that happens soon. */
   #quietMs(): Millis {
     const { auditIntervalMs, clockMarginMs, collectIntervalMs } = this.cluster.limits;
     const { idleMs, absoluteMs } = this.#options.workload;
@@ -297,7 +297,7 @@ export class SwarmRun {
     return { "lost-batch": sum("lost"), "failed-batch": sum("failures") };
   }
 
-  /** How long sessions live that end while a run lasts; 0 where none does. */
+  /** Twice the lifetime of sessions that can end within a run; 0 if none can. */
   get #shortLifeMs(): Millis {
     const { idleMs, absoluteMs } = this.#options.workload;
     const lives = [idleMs, absoluteMs].filter((lifeMs) => lifeMs < RUN_MS_MAX);
@@ -307,7 +307,7 @@ export class SwarmRun {
   #difference(comparison: Comparison): string | undefined {
     const isLate = ({ peer }: LinkEnd): boolean => !peer.owner.isAlive && peer.bufferedBytes > 0;
     const late = this.cluster.runs().find((run) => this.network.endsOf(run).some(isLate));
-    if (late) return `${late.machine} has yet to hear the last words of a process that ended`;
+    if (late) return `${late.machine} still has frames to receive from a process that ended`;
     const sessions = [...this.#checked.ledger.records()].map(({ session }) => session);
     return difference(this.cluster.runs(), sessions, comparison);
   }

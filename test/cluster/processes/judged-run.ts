@@ -85,7 +85,7 @@ export class JudgedRun {
     const { clockMarginMs } = this.cluster.limits;
     const isShortLived = idleMs < EQUAL_WITHIN_MS;
     // Each drops what has expired in its own time.
-    await this.#untilEqual({ arePrintsCompared: !isShortLived });
+    await this.#untilEqual({ areFingerprintsCompared: !isShortLived });
     course.step(() => this.checked.converged());
     if (isShortLived) await sleep(idleMs * 2 + clockMarginMs * 2);
     await this.#untilEqual();

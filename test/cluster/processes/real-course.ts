@@ -3,11 +3,11 @@
  * the first broken promise ends the run.
  */
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
-import { type Course, type Failure, SimulationFailure } from "@session-mesh/sim";
+import { type Timeline, type Failure, SimulationFailure } from "@session-mesh/sim";
 import { NodeGone } from "./node-files.js";
 
 /** The course of one run. */
-export class RealCourse implements Course {
+export class RealCourse implements Timeline {
   readonly #seed: number;
   readonly #startedAtMs = performance.now();
   readonly #timers = new Set<NodeJS.Timeout>();

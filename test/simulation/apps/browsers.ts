@@ -11,6 +11,10 @@ export interface BrowserOptions {
   readonly thinkMs: Millis;
   /** How likely a click sends six requests at once, which uses up the names of version cookies. */
   readonly burstRate: number;
+  /** The share of ordinary clicks that write. */
+  readonly writeRate: number;
+  /** How likely a user leaves a page before the response to its write arrives. */
+  readonly abortRate: number;
   readonly logoutRate: number;
   readonly revokeRate: number;
   /** How likely a user stays away for longer than the idle time. */
@@ -113,7 +117,7 @@ export class Browsers {
   }
 
   #click(browser: Browser): void {
-    const { logoutRate, revokeRate, burstRate } = this.#options;
+    const { logoutRate, revokeRate, burstRate, writeRate } = this.#options;
     const random = this.#random;
     const run = this.#pickServer();
     const login = browser.logins.at(-1);
@@ -134,7 +138,7 @@ export class Browsers {
     } else if (random.chance(burstRate)) {
       for (let i = 0; i < BURST_REQUESTS; i++) this.#send(browser, run, "write", login);
     } else {
-      this.#send(browser, run, random.pick(["view", "write"]), login);
+      this.#send(browser, run, random.chance(writeRate) ? "write" : "view", login);
     }
   }
 
@@ -162,11 +166,16 @@ export class Browsers {
       tokens: new Map(live.map(([name, { value }]) => [name, value])),
       think: () => new Promise((resolve) => processes.after(run, thinkMs, resolve)),
     };
+    const isAborted = action === "write" && this.#random.chance(this.#options.abortRate);
     const answered = view.sent(request);
     const what = `${action} ${request.mark} of browser ${browser.number} ${login?.id ?? ""}`;
     simulator.note(run.machine, `gets ${what} with ${[...request.tokens.keys()].join()}`);
     const receive = (response: SentResponse): void => {
-      simulator.note(run.machine, `answers ${what}: ${JSON.stringify(response)}`);
+      simulator.note(
+        run.machine,
+        `answers ${what}${isAborted ? ", too late" : ""}: ${JSON.stringify(response)}`,
+      );
+      if (isAborted) return;
       answered(response);
       this.#receive(browser, request, response);
     };

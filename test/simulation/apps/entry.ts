@@ -2,16 +2,13 @@
  * The second run of each seed: apps on the library and the sidecar as they ship, on simulated nodes.
  * {@link UserView} judges it from outside.
  */
-import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
+import type { Millis } from "@session-mesh/core";
 import {
   Cluster,
-  type ClusterOptions,
   type Failure,
   FaultSchedule,
   Nemesis,
-  type NemesisOptions,
   Network,
-  type NetworkOptions,
   type NodeRun,
   type Override,
   overridden,
@@ -21,86 +18,22 @@ import {
   Simulator,
   UserView,
 } from "@session-mesh/sim";
-import { type BrowserOptions, Browsers } from "./browsers.js";
+import { Browsers } from "./browsers.js";
 import { type App, DOORS } from "./doors.js";
+import { type AppsOptions, drawAppsOptions } from "./draw.js";
 import { KeysRun } from "./keys.js";
 import { Server } from "./server.js";
 import { VirtualProcesses } from "./virtual-process.js";
-
-export interface AppsOptions extends ClusterOptions {
-  readonly door: keyof typeof DOORS;
-  /** Whether clients of the sidecar's keys get a run after the apps, or in their place. */
-  readonly keys: "none" | "also" | "only";
-  readonly nodes: number;
-  readonly acks: number | "all";
-  readonly network: NetworkOptions;
-  readonly nemesis: NemesisOptions;
-  readonly users: BrowserOptions;
-}
 
 interface AppsRunOptions {
   readonly override?: Override<AppsOptions> | undefined;
   readonly log?: ((line: string) => void) | undefined;
 }
 
-/** The faults that an observer without access to the nodes can put into a schedule. */
-const CUTS = ["halves", "isolation", "hole", "one-way", "reset"];
-const OUTAGES = ["crash", "power-loss", "deploy", "pause"];
-
-/** Users are alone at first, when nothing can be excused. */
-const CALM_MS: Millis = SETTLED_MS + 2_000;
 const FAULTS_MS: Millis = 8_000;
-const DAY_MS: Millis = 86_400_000;
 
 /** The longest drain, so that every deploy is over afterwards. */
 const DEPLOY_MS_MAX: Millis = 30_000;
-
-export function drawAppsOptions(seed: number): AppsOptions {
-  const random = createPrng(seed * 4_096 + 4_086);
-  const doors = ["adapter", "tomcat", "adapter", "store", "tomcat", "redis"] as const;
-  const door = doors[seed % doors.length] as AppsOptions["door"];
-  const nodes = random.pick([2, 3, 3, 4]);
-  const faults = random.pick([CUTS, OUTAGES, [...CUTS, ...OUTAGES]]);
-  const idleMs = random.chance(0.25) ? 3_000 : DAY_MS;
-  const latencyMs = random.pick([0.5, 5, 20]);
-  const durability = random.pick(["memory", "disk"] as const);
-  return {
-    door,
-    keys: seed % 5 < 2 ? "also" : "none",
-    nodes,
-    acks: random.pick([0, 1, 1]),
-    limits: {
-      auditIntervalMs: 2_000,
-      // Some runs leave the fault model.
-      goneAfterMs: random.chance(0.15) ? 2_000 : DEFAULT_LIMITS.goneAfterMs,
-    },
-    keepsNodeIds: random.chance(0.5),
-    seedsMax: nodes,
-    isReadinessIgnored: random.chance(0.7),
-    ...(random.chance(0.5) && { disks: { durability, latencyMs: 2, jitterMs: 2, failureRate: 0 } }),
-    network: { latencyMs, jitterMs: latencyMs, bytesPerMs: 100_000, dialFailureRate: 0 },
-    nemesis: {
-      weights: Object.fromEntries(faults.map((name) => [name, random.range(0, 3)])),
-      pauseMs: random.pick([800, 2_500]),
-      spellMsMax: random.pick([2_000, 8_000]),
-      pauseMsMax: 8_000,
-      jumpMsMax: 0,
-      areClocksWild: false,
-      isSealed: true,
-      nodesMax: nodes,
-    },
-    users: {
-      browsers: 3,
-      pauseMs: random.pick([200, 400]),
-      thinkMs: random.pick([0, 20]),
-      burstRate: random.pick([0, 0.05]),
-      logoutRate: random.pick([0.02, 0.15]),
-      revokeRate: DOORS[door].hasUsers ? random.pick([0, 0.05]) : 0,
-      absenceRate: idleMs < DAY_MS ? 0.04 : 0,
-      idleMs,
-    },
-  };
-}
 
 /** Runs one seed to its end or its first broken promise. */
 export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise<SeedResult> {
@@ -177,7 +110,7 @@ class AppsRun {
     const cluster = this.#cluster;
     for (let i = 1; i <= this.#options.nodes; i++) cluster.add(`n${i}`);
     for (const name of cluster.names) cluster.start(name);
-    await this.#runFor(CALM_MS);
+    await this.#runFor(this.#options.calmMs);
     this.#nemesis.start();
     await this.#runFor(FAULTS_MS);
     this.#nemesis.heal();
@@ -204,7 +137,7 @@ class AppsRun {
     if (!started) {
       const { door, acks, users } = this.#options;
       const server = new Server(run, this.#processes, acks);
-      started = { server, app: DOORS[door].start(server.mesh, { idleMs: users.idleMs, acks }) };
+      started = { server, app: DOORS[door].start(server, { idleMs: users.idleMs, acks }) };
       this.#servers.set(run, started);
     }
     return started;

@@ -70,6 +70,8 @@ class SimulatedRuntime extends SystemRuntime {
 export class Server {
   /** Has the members of a mesh that sessions use. */
   readonly mesh: Mesh;
+  /** The same mesh as it was before the app set `userAttribute`. */
+  readonly meshWithoutUsers: Mesh;
   readonly #run: NodeRun;
   readonly #processes: VirtualProcesses;
   readonly #records: SessionRecords;
@@ -87,31 +89,32 @@ export class Server {
     this.#processes = processes;
     this.#users = new Users({ ...own, path: ["user"] });
     this.#records = new SessionRecords({ ...own, ids, frames: new PeerFrames(runtime) });
-    const sessions = new Sessions({
+    const context = {
       ...own,
       ids,
-      users: this.#users,
       nameOf: rawIdHasher(ID_KEY),
       acks,
       isStorageAwaited: durability === "disk",
-    });
-    const mesh = {
-      node: run.node,
-      limits,
-      sessions,
-      records: this.#records,
-      inspector: { prefixes: new Set<string>() },
-      nowMs: () => run.wallMs(),
-      get isUpgraded() {
-        return run.replica.isUpgraded;
-      },
-      health: () => run.replica.health(),
-      note: ignore,
-      noteCookieSecrets: ignore,
-      warn: ignore,
-      on: ignore,
     };
-    this.mesh = mesh as unknown as Mesh;
+    const meshWith = (users: Users | undefined): Mesh =>
+      ({
+        node: run.node,
+        limits,
+        sessions: new Sessions({ ...context, users }),
+        records: this.#records,
+        inspector: { prefixes: new Set<string>() },
+        nowMs: () => run.wallMs(),
+        get isUpgraded() {
+          return run.replica.isUpgraded;
+        },
+        health: () => run.replica.health(),
+        note: ignore,
+        noteCookieSecrets: ignore,
+        warn: ignore,
+        on: ignore,
+      }) as unknown as Mesh;
+    this.mesh = meshWith(this.#users);
+    this.meshWithoutUsers = meshWith(undefined);
     this.#users.restored(run.replica.held());
   }
 

@@ -3,7 +3,7 @@
  * makes its situation frequent, so that it does not depend on what one seed draws.
  */
 import type { Override } from "@session-mesh/sim";
-import type { AppsOptions } from "../apps/entry.js";
+import type { AppsOptions } from "../apps/draw.js";
 import type { Canary, Edit } from "./patch.js";
 
 const CORE = "packages/core/src";
@@ -38,7 +38,7 @@ const LASTING = { idleMs: 86_400_000, absenceRate: 0 };
 const CUTS: Situation = {
   nodes: 3,
   limits: { goneAfterMs: 600_000 },
-  nemesis: { weights: only({ isolation: 1 }), pauseMs: 800, spellMsMax: 8_000 },
+  nemesis: { weights: only({ isolation: 1 }), pauseMs: 800, durationMsMax: 8_000 },
   users: { ...LASTING, pauseMs: 200, logoutRate: 0.15 },
 };
 
@@ -48,7 +48,7 @@ const RESTARTS: Situation = {
   limits: { goneAfterMs: 600_000 },
   disks: { durability: "disk", latencyMs: 2, jitterMs: 2, failureRate: 0 },
   network: { latencyMs: 20, jitterMs: 5 },
-  nemesis: { weights: only({ crash: 1 }), pauseMs: 1_500, spellMsMax: 2_000 },
+  nemesis: { weights: only({ crash: 1 }), pauseMs: 1_500, durationMsMax: 2_000 },
   users: { ...LASTING, browsers: 3, pauseMs: 200, logoutRate: 0.3, burstRate: 0 },
 };
 
@@ -60,7 +60,7 @@ const EMPTY_BEHIND_CUT: Situation = {
   acks: 1,
   disks: null,
   isReadinessIgnored: true,
-  nemesis: { weights: only({ crash: 1, pause: 1 }), pauseMs: 400, spellMsMax: 500 },
+  nemesis: { weights: only({ crash: 1, pause: 1 }), pauseMs: 400, durationMsMax: 500 },
   users: { ...LASTING, browsers: 6, pauseMs: 200, logoutRate: 0, revokeRate: 0, burstRate: 0 },
 };
 

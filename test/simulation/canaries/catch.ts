@@ -4,12 +4,12 @@ import { APPS_ENTRY, bundleSimulation } from "../bundle.js";
 import { Pool } from "../pool.js";
 import type { Canary } from "./patch.js";
 
-/** How a canary fared. */
+/** The result of a search for a canary. */
 export interface Catch {
   readonly canary: Canary;
   /** The first seed tried that failed by one of its checkers; undefined when none did. */
   readonly seed: number | undefined;
-  /** What that seed said. */
+  /** The report of that seed. */
   readonly report: Report | undefined;
   /** Failures of other checkers before, which prove nothing. */
   readonly others: readonly string[];

@@ -12,9 +12,9 @@ const CUTS: NonNullable<Canary["override"]> = {
   nemesis: {
     weights: { halves: 4, isolation: 4 },
     pauseMs: 1_500,
-    spellMsMax: 8_000,
+    durationMsMax: 8_000,
     jumpMsMax: 0,
-    areClocksWild: false,
+    areClocksFarOff: false,
   },
   workload: {
     users: 4,
@@ -29,7 +29,6 @@ const CUTS: NonNullable<Canary["override"]> = {
   },
 };
 
-/** The canaries of existence. */
 export const EXISTENCE_CANARIES: readonly Canary[] = [
   {
     name: "expired-proof",
@@ -80,7 +79,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
       nemesis: {
         only: ["deploy", "halves"],
         pauseMs: 5_000,
-        spellMsMax: 20_000,
+        durationMsMax: 20_000,
       },
       workload: {
         ...CUTS.workload,

@@ -1,6 +1,6 @@
 /** Defects in how the sidecar deletes, reuses and expires keys. */
 import type { Override } from "@session-mesh/sim";
-import type { AppsOptions } from "../apps/entry.js";
+import type { AppsOptions } from "../apps/draw.js";
 import type { Canary, Edit } from "./patch.js";
 
 const SESSION = "packages/core/src/session";

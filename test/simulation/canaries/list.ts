@@ -8,7 +8,6 @@ import type { Canary } from "./patch.js";
 import { PROTOCOL_CANARIES } from "./protocol.js";
 import { SESSION_CANARIES } from "./sessions.js";
 
-/** All canaries. */
 export const CANARIES: readonly Canary[] = [
   ...PROTOCOL_CANARIES,
   ...EXISTENCE_CANARIES,

@@ -16,7 +16,6 @@ export interface Edit {
   readonly replace: string;
 }
 
-/** A defect. */
 export interface Defect {
   readonly name: string;
   readonly edits: readonly Edit[];

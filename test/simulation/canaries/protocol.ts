@@ -3,7 +3,6 @@ import type { Canary } from "./patch.js";
 
 const CORE = "packages/core/src";
 
-/** The canaries of what passes between nodes. */
 export const PROTOCOL_CANARIES: readonly Canary[] = [
   {
     name: "no-audit",
@@ -42,7 +41,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       nemesis: {
         weights: { "slow-disk": 4, "power-loss": 4, "power-cut": 2, "empty-disk": 4 },
         pauseMs: 200,
-        spellMsMax: 500,
+        durationMsMax: 500,
       },
       workload: { pauseMs: 100, acks: 1 },
     },
@@ -63,7 +62,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       disks: { durability: "disk", latencyMs: 2, jitterMs: 0, failureRate: 0 },
       nodes: 4,
       seedsMax: 1,
-      nemesis: { weights: { "power-cut": 2, isolation: 2 }, pauseMs: 500, spellMsMax: 2_000 },
+      nemesis: { weights: { "power-cut": 2, isolation: 2 }, pauseMs: 500, durationMsMax: 2_000 },
       workload: { pauseMs: 50 },
     },
     edits: [
@@ -166,7 +165,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     override: {
       nodes: 4,
-      nemesis: { weights: { hole: 4, "one-way": 3, stall: 3 }, pauseMs: 300, spellMsMax: 3_000 },
+      nemesis: { weights: { hole: 4, "one-way": 3, stall: 3 }, pauseMs: 300, durationMsMax: 3_000 },
       workload: { users: 2, tabs: 3, pauseMs: 150, roamRate: 1, modelRate: 1 },
     },
     edits: [
@@ -211,7 +210,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 150,
     override: {
       limits: { changeLogBytesMax: 500, syncChunkBytesMax: 300, auditIntervalMs: 20_000 },
-      nemesis: { weights: { halves: 4, reset: 3 }, pauseMs: 400, spellMsMax: 1_500 },
+      nemesis: { weights: { halves: 4, reset: 3 }, pauseMs: 400, durationMsMax: 1_500 },
       workload: { users: 6, companionRate: 0, pauseMs: 200 },
     },
     edits: [
@@ -234,7 +233,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       nemesis: {
         weights: { hole: 4, "one-way": 3, stall: 3, bridge: 2 },
         pauseMs: 300,
-        spellMsMax: 3_000,
+        durationMsMax: 3_000,
       },
       workload: {
         users: 4,
@@ -278,7 +277,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     override: {
       areDeadlinesFixed: true,
       nodes: 3,
-      nemesis: { only: ["isolation"], pauseMs: 1_000, spellMsMax: 2_000 },
+      nemesis: { only: ["isolation"], pauseMs: 1_000, durationMsMax: 2_000 },
       workload: { pauseMs: 200, roamRate: 1, acks: 0, tokensMax: 8 },
     },
     edits: [

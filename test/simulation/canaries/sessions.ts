@@ -3,7 +3,6 @@ import type { Canary } from "./patch.js";
 
 const CORE = "packages/core/src";
 
-/** The canaries of what a session holds. */
 export const SESSION_CANARIES: readonly Canary[] = [
   {
     name: "early-oblivion",
@@ -70,7 +69,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 200,
     override: {
       limits: { changeLogEntriesMax: 4 },
-      nemesis: { weights: { halves: 4, isolation: 4 }, spellMsMax: 8_000, pauseMs: 500 },
+      nemesis: { weights: { halves: 4, isolation: 4 }, durationMsMax: 8_000, pauseMs: 500 },
       workload: { idleChangeRate: 0.5, pauseMs: 300, users: 3, idleMs: 86_400_000 },
     },
     edits: [
@@ -93,7 +92,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: {
       nemesis: {
         weights: { "clock-ahead": 4, "clock-leap": 4 },
-        areClocksWild: true,
+        areClocksFarOff: true,
         pauseMs: 500,
       },
       workload: { pauseMs: 150, roamRate: 1, idleMs: 86_400_000 },
@@ -155,7 +154,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     says: "what has expired here is dropped without asking whether someone touched it elsewhere",
     checkers: ["P4", "P1", "P8"],
     seedsMax: 250,
-    // Users of one session on both sides of a cut: those of one are idle, and only they hold what they wrote.
+    // A session has users on both sides of a cut. One side is idle, and alone holds its writes.
     override: {
       nodes: 4,
       faultsMs: 14_000,
@@ -165,9 +164,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
       nemesis: {
         weights: { halves: 4, isolation: 4 },
         pauseMs: 600,
-        spellMsMax: 8_000,
+        durationMsMax: 8_000,
         jumpMsMax: 0,
-        areClocksWild: false,
+        areClocksFarOff: false,
       },
       workload: {
         idleMs: 2_500,
@@ -223,7 +222,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 150,
     override: {
       nodes: 3,
-      nemesis: { weights: { halves: 4, isolation: 4 }, pauseMs: 300, spellMsMax: 2_000 },
+      nemesis: { weights: { halves: 4, isolation: 4 }, pauseMs: 300, durationMsMax: 2_000 },
       workload: {
         users: 3,
         tabs: 2,

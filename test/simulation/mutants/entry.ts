@@ -1,4 +1,4 @@
-/** What a mutant is put to: seeds as always, and as seed 0 all scenarios. */
+/** The entry for mutants. Seed 0 plays all scenarios. */
 import { type Report, runSeed as run, scenario } from "@session-mesh/sim";
 import { SCENARIOS } from "../scenarios/list.js";
 

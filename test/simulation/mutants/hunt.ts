@@ -1,6 +1,4 @@
-/**
- * Puts mutants to the simulation, one at a time, each until a seed fails or all have passed.
- */
+/** Runs the simulation on each mutant, until a seed fails or all have passed. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,7 +37,7 @@ export function allMutants(): Mutant[] {
 export function* drawMutants(count: number, seed: number): Iterable<Mutant> {
   using types = new TypeCheck(ROOT);
   let left = count;
-  // By lot, and by the same one as long as its file stays as it is.
+  // The order is random, and stable while the file is unchanged.
   const lots = allMutants().map((mutant) => {
     const { file, start, end, text } = mutant;
     const lot = createHash("sha1").update([seed, file, start, end, text].join()).digest("hex");

@@ -1,6 +1,6 @@
 /**
  * Mutants: all the small mistakes that a source file could hold, one at a time, such as a statement
- * that somebody dropped, a condition that he turned round, or a boundary that is off by one.
+ * that is missing, a negated condition, or a boundary that is off by one.
  *
  * Libraries that make mutants (Stryker) drop whole blocks, never one statement, one field or one
  * operand, which are the mistakes that people make.
@@ -73,7 +73,7 @@ export function mutated(source: string, { start, end, text }: Mutation): string 
   return source.slice(0, start) + text + source.slice(end);
 }
 
-/** Types vanish before anything runs, and an assertion only says what is so. */
+/** Types and assertions do not affect behaviour. */
 function isRun({ type, start }: Syntax, source: string): boolean {
   if (type === "ExpressionStatement") return !/^(assert|super)\(/.test(source.slice(start));
   return !type.startsWith("TS") || CASTS.includes(type);

@@ -1,6 +1,4 @@
-/**
- * Asks the compiler about mutants: a mistake that it refuses is none that anybody could land.
- */
+/** Type-checks mutants. One that does not compile could never be committed. */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

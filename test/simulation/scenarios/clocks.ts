@@ -1,7 +1,6 @@
 /** What happens when the clocks of machines do not agree. */
 import type { Script } from "./script.js";
 
-/** Clocks. */
 export const CLOCKS: readonly Script[] = [
   {
     name: "M2: a write supersedes the value it has read, although that was written by a clock 10 min ahead",

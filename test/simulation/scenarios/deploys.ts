@@ -65,7 +65,7 @@ export const DEPLOYS: readonly Script[] = [
         .write("n3", "ada", { cart: ["tea"] });
       mesh.that("n2 alone has what ada wrote", mesh.acks("n3", 1).acks === 1);
       mesh.cluster.deploy("n3", { downMs: 60_000 });
-      // Nothing of n2 reaches n3 any more; that n2 is a new process, and empty, n1 tells.
+      // n3 no longer reaches n2, and learns from n1 that n2 has restarted empty.
       mesh.run("50ms").partition(["n2"], ["n3"]).crash("n2", { silent: true }).restart("n2");
       mesh.run("500ms").reset("n1", "n3").run("100ms");
       mesh
@@ -79,7 +79,7 @@ export const DEPLOYS: readonly Script[] = [
   {
     name: "P7: writes during a shutdown reach the other nodes before the node exits",
     play: (begin) => {
-      // So little goes at a time that it takes a while after the audit that began before.
+      // Small chunks make the transfer outlast the running audit.
       const limits = { pushWindowBytesMax: 300, pushBatchBytesMax: 300 };
       const mesh = begin({ nodes: 3, limits, network: { latencyMs: 20 } }).run("1s");
       mesh.cluster.deploy("n1", { downMs: 60_000 });

@@ -1,7 +1,6 @@
 /** What survives on disks, and what disks must not undo. */
 import type { Script } from "./script.js";
 
-/** Disks. */
 export const DISKS: readonly Script[] = [
   {
     name: "P10, P9: the first nodes back after a power failure do not call a session absent that a later one has",

@@ -1,7 +1,6 @@
 /** How sessions end: idle, too old, logged out, or refused for want of room. */
 import type { Script } from "./script.js";
 
-/** Lifetimes. */
 export const LIFETIMES: readonly Script[] = [
   {
     name: "P4: a session expires on all nodes at the same time, although their clocks differ",

@@ -1,7 +1,6 @@
 /** What happens while nodes cannot reach one another, and when they can again. */
 import type { Script } from "./script.js";
 
-/** Partitions. */
 export const PARTITIONS: readonly Script[] = [
   {
     name: "P8: a network cut of more than an hour heals by itself",

@@ -1,17 +1,14 @@
-/**
- * A particular bad day, written down: its name says what is promised, its script what happens.
- */
+/** A scripted failure. Its name states the promise that it checks. */
 import type { Scenario, ScenarioOptions } from "@session-mesh/sim";
 
 /** Starts a cluster for a script. */
-export type Begin = (options: ScenarioOptions) => Scenario;
+export type StartCluster = (options: ScenarioOptions) => Scenario;
 
-/** A scenario. */
 export interface Script {
-  /** `P3: a logout on the minority side wins …`: the promises and laws it holds, and in which words. */
+  /** Starts with the promises and laws, as in `P3: a logout on the minority side wins`. */
   readonly name: string;
-  /** Throws where it is not so. */
-  play(begin: Begin): void;
+  /** Throws if an expectation fails. */
+  play(begin: StartCluster): void;
 }
 
 /** By which rungs nodes caught up. */

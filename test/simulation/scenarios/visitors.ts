@@ -88,8 +88,8 @@ export const VISITORS: readonly Script[] = [
     play: (begin) => {
       const mesh = begin({ nodes: 3, disks: {} });
       for (const node of ["n1", "n2", "n3"]) mesh.write(node, `of ${node}`, { user: "ada" });
-      const farewells = mesh.stop("n1", "n2", "n3");
-      mesh.that("none reports a loss", farewells.every(isSafeEnd));
+      const outcomes = mesh.stop("n1", "n2", "n3");
+      mesh.that("none reports a loss", outcomes.every(isSafeEnd));
       mesh.run("10s").restart("n3").restart("n1").restart("n2").settle();
       for (const node of ["n1", "n2", "n3"]) mesh.expectEverywhere(`of ${node}`, { user: "ada" });
     },

@@ -10,7 +10,7 @@ import {
   type VersionVector,
 } from "@session-mesh/core";
 import type { Ledger, SessionRecord } from "../model/ledger.js";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import { meshMs, ROUNDING_MS } from "./expiry.js";
 
 /** A change that a request waited for. A node that acknowledges it must keep it. */
@@ -22,9 +22,8 @@ export interface AwaitedChange {
   readonly wrote: VersionVector | undefined;
 }
 
-/** Checks acknowledgements. */
 export class AckChecker {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
   readonly #areMembersExact: boolean;
@@ -37,7 +36,7 @@ export class AckChecker {
 
   /** `areMembersExact`: the members can be read at the moment when a wait ends. */
   constructor(
-    simulator: Course,
+    simulator: Timeline,
     { cluster, ledger }: { cluster: ClusterPort; ledger: Ledger },
     options: { areMembersExact: boolean },
   ) {
@@ -45,7 +44,7 @@ export class AckChecker {
     this.#areMembersExact = options.areMembersExact;
     this.#cluster = cluster;
     this.#ledger = ledger;
-    ledger.onSaid = (origin, acker, seq) => this.#said(origin, acker, seq);
+    ledger.onAck = (origin, acker, seq) => this.#onAck(origin, acker, seq);
     cluster.onEvent((run, event) => {
       const isBelieved = event.type === "member-changed" && event.to === "alive";
       if (event.type !== "link-opened" && !isBelieved) return;
@@ -80,7 +79,7 @@ export class AckChecker {
       this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
     }
     if (!degraded && wanted === "all" && this.#areMembersExact) this.#checkAll(origin, change);
-    const holding = this.#ledger.sayers({ origin, seq }).filter((acker) => {
+    const holding = this.#ledger.ackers({ origin, seq }).filter((acker) => {
       return !this.#ledger.wasSkipped(origin, acker, seq) || this.#isHeld(acker, change);
     });
     if (!degraded && wanted !== "all" && wanted > 0) this.#checkApart(origin, change, holding);
@@ -127,8 +126,8 @@ export class AckChecker {
     this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
   }
 
-  /** Looks into what is said of each change for the first time, also long after it was waited for. */
-  #said(origin: NodePort, acker: NodePort, seq: number): void {
+  /** Checks the first acknowledgement of each change by each peer, however late it comes. */
+  #onAck(origin: NodePort, acker: NodePort, seq: number): void {
     const changes = this.#changes.get(origin) ?? [];
     const checked = this.#checked.get(origin) ?? new Map<NodePort, number>();
     this.#checked.set(origin, checked);

@@ -1,8 +1,6 @@
-/**
- * Checks that memory and queues keep their limits, and that every wait keeps its deadline.
- */
+/** Checks that memory and queues keep their limits, and that every wait keeps its deadline. */
 import type { Bytes, Millis, NodeId } from "@session-mesh/core";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
 
@@ -11,12 +9,11 @@ const PUSH_CODE = 7;
 /** Windows above this are never full in a run, and looking at each push costs time. */
 const WINDOW_BYTES_MAX: Bytes = 10_000;
 
-/** Checks bounds. */
 export class Bounds {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
 
-  constructor(simulator: Course, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort) {
     this.#simulator = simulator;
     this.#cluster = cluster;
     cluster.onEvent((run, event) => {
@@ -98,14 +95,13 @@ function isQueueLimit(limit: string): limit is "ackWaitersMax" | "pullsMax" | "t
 /** Deadlines are checked only once a second. */
 const SLACK_MS: Millis = 1_000;
 
-/** Checks deadlines. */
 export class Deadlines {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   /** Since when each node has counted each member as down, on its monotonic clock. */
   readonly #downSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
 
-  constructor(simulator: Course, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort) {
     this.#simulator = simulator;
     this.#cluster = cluster;
     cluster.onEvent((run, event) => {

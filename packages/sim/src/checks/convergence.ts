@@ -11,7 +11,7 @@ import type {
   ReplicaStatus,
   SessionId,
 } from "@session-mesh/core";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 
 /** The part of a replica that is compared. */
 export interface ComparedReplica {
@@ -19,7 +19,7 @@ export interface ComparedReplica {
   read(session: SessionId): ReadResult;
 }
 
-/** A node, in this process or as a picture of one elsewhere. */
+/** A node in this process, or a snapshot of a remote one. */
 export interface ComparedNode {
   readonly machine: string;
   readonly node: string;
@@ -27,21 +27,20 @@ export interface ComparedNode {
   input<T>(run: (replica: ComparedReplica) => T): T;
 }
 
-/** What is compared. */
 export interface Comparison {
-  /** Each node drops in its own time what has expired, and fingerprints differ meanwhile. */
-  readonly arePrintsCompared?: boolean;
+  /** Nodes drop expired sessions at different times, and their fingerprints differ meanwhile. */
+  readonly areFingerprintsCompared?: boolean;
 }
 
 /** What two nodes do not agree on; undefined when all agree. */
 export function difference(
   runs: readonly ComparedNode[],
   sessions: Iterable<SessionId>,
-  { arePrintsCompared = true }: Comparison = {},
+  { areFingerprintsCompared = true }: Comparison = {},
 ): string | undefined {
   return (
     differenceOfMembers(runs) ??
-    (arePrintsCompared ? differenceOfPrints(runs) : undefined) ??
+    (areFingerprintsCompared ? differenceOfFingerprints(runs) : undefined) ??
     differenceOfValues(runs, sessions)
   );
 }
@@ -61,7 +60,7 @@ function differenceOfMembers(runs: readonly ComparedNode[]): string | undefined 
   return undefined;
 }
 
-function differenceOfPrints(runs: readonly ComparedNode[]): string | undefined {
+function differenceOfFingerprints(runs: readonly ComparedNode[]): string | undefined {
   const prints = runs.map((run) => `${run.machine}=${run.replica.status().fingerprint}`);
   const distinct = new Set(prints.map((print) => print.slice(print.indexOf("="))));
   return distinct.size > 1 ? `fingerprints differ: ${prints.join(" ")}` : undefined;
@@ -84,7 +83,7 @@ function differenceOfValues(
   return undefined;
 }
 
-/** What no value shows: touches, and writes that changed nothing a reader sees. */
+/** The state beside the value: lifetimes and revisions. */
 function surroundings(found: Extract<ReadResult, { status: "found" }>): string {
   const { revisions, idleMs, expiresAtMs, absoluteExpiresAtMs } = found;
   return `${revisions.join()} until ${expiresAtMs} idle ${idleMs} at most ${absoluteExpiresAtMs}`;
@@ -114,13 +113,13 @@ export interface Difference {
  * Looking encodes every session, so a seed says how often it is done.
  */
 export class Copies {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   /** What was seen under each digest of each session. */
   readonly #seen = new Map<string, string>();
   #count = 0;
 
-  constructor(simulator: Course, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort) {
     this.#simulator = simulator;
     this.#cluster = cluster;
   }
@@ -130,7 +129,7 @@ export class Copies {
     return this.#count;
   }
 
-  /** Looks at all nodes, and says how far they differ. */
+  /** Inspects all nodes, and returns how much they differ. */
   inspect(): Difference {
     const runs = this.#cluster.runs();
     const held = runs.map((run) => this.#inspectOne(run));
@@ -150,7 +149,7 @@ export class Copies {
     const { copies, faults } = run.input((replica) => replica.inspect());
     this.#count += copies.size;
     if (faults.length > 0) {
-      const detail = `on ${run.machine}: not as it is afresh: ${faults.join("; ")}`;
+      const detail = `on ${run.machine}: differs from a fresh computation: ${faults.join("; ")}`;
       this.#simulator.fail("kept sums", detail);
     }
     for (const [session, { digest }] of copies) this.#compare(run, session, digest);

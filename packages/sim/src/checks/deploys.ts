@@ -11,7 +11,7 @@ import {
   type SessionId,
 } from "@session-mesh/core";
 import type { Ledger } from "../model/ledger.js";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
 import { type Lifetimes, meshMs } from "./expiry.js";
 
@@ -21,14 +21,13 @@ const LIFE_MS_MIN: Millis = 4 * 3_600_000;
 /** What each other run held when a join began for the first time. */
 type Begun = ReadonlyMap<NodePort, ReadonlySet<SessionId>>;
 
-/** Checks joins and drains. */
 export class HandoverChecker {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #joins = new Map<NodePort, Begun>();
   #count = 0;
 
-  constructor(simulator: Course, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort) {
     this.#simulator = simulator;
     this.#cluster = cluster;
     cluster.onEvent((run, event) => this.#onEvent(run, event));
@@ -80,7 +79,7 @@ export class HandoverChecker {
     }
   }
 
-  /** What others wrote may have come here a moment before it comes there. */
+  /** Checks only this node's own writes. Those of others may still be on their way to the peer. */
   #checkLeft(run: NodePort, peer: NodePort, session: SessionId): void {
     const { writer } = run.config;
     const revisions = run.replica.describe(session)?.revisions ?? [];
@@ -148,7 +147,7 @@ interface Start {
  * must have this from every ready peer that it was linked to, and on a calm network from all of them.
  */
 export class ReadinessChecker {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #network: Network;
   readonly #ledger: Ledger;
@@ -158,7 +157,7 @@ export class ReadinessChecker {
   #count = 0;
 
   constructor(
-    simulator: Course,
+    simulator: Timeline,
     parts: { cluster: ClusterPort; network: Network; ledger: Ledger; lifetimes: Lifetimes },
   ) {
     this.#simulator = simulator;

@@ -21,24 +21,23 @@ import {
   type Times,
   type Write,
 } from "../model/ledger.js";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import { givenUpBy, mayAgeMislead, RememberedMembers } from "./existence.js";
 import { type Lifetimes, ROUNDING_MS } from "./expiry.js";
 
-/** The checkers of one run. */
 export class DurabilityChecker {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
   readonly #lifetimes: Lifetimes;
   readonly #remembered: RememberedMembers;
-  /** Of each run, the clock of its last commit to each session: whose clock ran ahead raises only its own. */
+  /** For each process, the clock of its last commit to each session. */
   readonly #clocks = new Map<NodePort, Map<SessionId, Hlc>>();
   readonly #drainedAtMs = new Map<NodePort, Millis>();
   #readCount = 0;
 
   constructor(
-    simulator: Course,
+    simulator: Timeline,
     parts: { cluster: ClusterPort; ledger: Ledger; lifetimes: Lifetimes },
   ) {
     this.#simulator = simulator;
@@ -109,7 +108,7 @@ export class DurabilityChecker {
    * exceptions: the session has arrived by another way, a process with the same name answered for
    * its holder, or a peer wrote or inherited it just after it answered.
    */
-  #saidAbsent(run: NodePort, { session, tookMs }: EventBody & { type: "pull-finished" }): void {
+  #checkAbsent(run: NodePort, { session, tookMs }: EventBody & { type: "pull-finished" }): void {
     const record = this.#ledger.record(session);
     if (!record || record.isDestroyTried) return;
     const status = run.replica.status();
@@ -146,8 +145,8 @@ export class DurabilityChecker {
     }
   }
 
-  /** After heal and quiet: everything that is owed is on every node, and what was destroyed on none. */
-  everything(): void {
+  /** After the heal, every node has all surviving writes and no destroyed session. */
+  checkAll(): void {
     for (const run of this.#cluster.runs()) {
       for (const record of this.#ledger.records()) this.#everywhere(run, record);
     }
@@ -216,7 +215,7 @@ export class DurabilityChecker {
         this.#drainedAtMs.set(run, this.#simulator.nowMs);
         return;
       case "pull-finished":
-        if (event.outcome === "absent") this.#saidAbsent(run, event);
+        if (event.outcome === "absent") this.#checkAbsent(run, event);
         return;
       case "session-committed":
         this.#lives(run, event.session);
@@ -233,19 +232,19 @@ export class DurabilityChecker {
     if (record && origin === run.node) record.endCount += 1;
   }
 
-  /** Whether what goes by the id now may have begun after the session that was destroyed was forgotten. */
+  /** Whether the logout may be forgotten, so that the id now belongs to another session. */
   #mayBeAnother(run: NodePort, { times }: SessionRecord): boolean {
     return this.#lifetimes.mayBeForgotten(run, times);
   }
 
-  /** A node that has heard that a session was destroyed takes nothing of it any more. */
+  /** A node that knows of a logout accepts no more changes to that session. */
   #lives(run: NodePort, session: SessionId): void {
     const record = this.#ledger.record(session);
     if (record?.destroyedOn.has(run) !== true || this.#mayBeAnother(run, record)) return;
     this.#fail("P3", run, `${session} is written to again`);
   }
 
-  /** Nothing is dropped before its time, of what this node itself is known to hold. */
+  /** Checks that a node drops no session before the writes that it holds have expired. */
   #collected(run: NodePort, { session, reason }: EventBody & { type: "session-collected" }): void {
     const record = this.#ledger.record(session);
     if (!record) return;
@@ -295,7 +294,7 @@ export class DurabilityChecker {
   }
 }
 
-/** Of a session as a node shows it. */
+/** A session as a node shows it. */
 interface Shown {
   readonly createdAtMs: Millis;
   readonly revisions: VersionVector;

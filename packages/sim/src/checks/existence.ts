@@ -14,7 +14,7 @@ import {
 } from "@session-mesh/core";
 import type { FilledValue } from "../model/expected-values.js";
 import type { Ledger, SessionRecord, Write } from "../model/ledger.js";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
 import type { Excuses } from "./excuses.js";
 import { type Lifetimes, meshMs, ROUNDING_MS } from "./expiry.js";
@@ -30,7 +30,7 @@ export interface Missed {
 /** A node times its waits with its own clock, which runs at most this fast. */
 const CLOCK_RATE_MAX = 1.01;
 
-/** What a node thinks of a member. */
+/** A node's view of a member. */
 interface Opinion {
   readonly state: MemberState;
   /** Since when it has counted as a member without a break. */
@@ -53,7 +53,7 @@ const NOTICED_MS: Millis = 4_000;
 
 /** Checks what happens to a request whose session its node does not hold. */
 export class ExistenceChecker {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #lifetimes: Lifetimes;
   readonly #network: Network | undefined;
@@ -67,7 +67,7 @@ export class ExistenceChecker {
   readonly #answeredAtMs = new Map<NodePort, Map<SessionId, Millis | undefined>>();
   readonly #startedAtMs = new Map<NodePort, Millis>();
 
-  constructor(simulator: Course, parts: ExistenceParts) {
+  constructor(simulator: Timeline, parts: ExistenceParts) {
     this.#network = parts.network;
     this.#excuses = parts.ledger.excuses;
     this.#simulator = simulator;
@@ -211,7 +211,7 @@ export class ExistenceChecker {
     return this.#linkedSinceMs.has(run) && !linked.some(knew);
   }
 
-  /** Whether a node has answered that was asked for a session last: none was silent. */
+  /** Whether the holder answered the last pull of this session. */
   #hasAnswered(run: NodePort, holder: NodePort, session: SessionId): boolean {
     const askedAtMs = this.#answeredAtMs.get(run)?.get(session) ?? Number.NEGATIVE_INFINITY;
     const linkedSinceMs = this.#linkedSinceMs.get(run)?.get(holder.node) ?? Infinity;

@@ -7,7 +7,7 @@
  */
 import { beyond, type Millis } from "@session-mesh/core";
 import type { Mark, SessionRecord, Times, Write } from "../model/ledger.js";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 
 /** Touches move in steps of the idle time over this. */
 const QUANTA_PER_IDLE = 20;
@@ -28,7 +28,7 @@ export function meshMs(run: NodePort): Millis {
   return run.wallMs() + run.replica.status().clockOffsetMs;
 }
 
-/** What a touch does beside touching. */
+/** Further effects of a touch. */
 export interface Touch {
   readonly isBirth?: boolean;
   readonly idleMs?: Millis | undefined;
@@ -46,20 +46,20 @@ export function timesOf(idleMs: Millis, absoluteMs: Millis): Times {
   return { touchedAtMsMax, ...created, ...idle, absoluteMs, isShort, isCollected: false };
 }
 
-/** Whether a session has certainly been unused for so long that it has ended by every clock. */
+/** Whether a session has been idle for so long that it has expired by every clock. */
 export function hasSurelyEnded(times: Times, nowMs: Millis, clockMarginMs: Millis): boolean {
   return times.touchedAtMsMax + times.idleMsMax + 2 * clockMarginMs < nowMs;
 }
 
 /** Checks verdicts on lifetimes. */
 export class Lifetimes {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   /** How far the times by which nodes marked touches were ahead of the true one. */
   #offMsMin = Number.POSITIVE_INFINITY;
   #offMsMax = Number.NEGATIVE_INFINITY;
 
-  constructor(simulator: Course, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort) {
     this.#simulator = simulator;
     this.#cluster = cluster;
   }
@@ -150,7 +150,7 @@ export class Lifetimes {
     this.#fail("P4 early", run, `${record.session} expired ${sinceMs} ms after a touch held here`);
   }
 
-  /** In a healed, quiet cluster all take the median of their clocks for the time: one of the middle two. */
+  /** In a healed cluster, all nodes use the median of their clocks as the time. */
   clocks(): void {
     const runs = this.#cluster.runs();
     const walls = runs.map((run) => run.wallMs()).sort((a, b) => a - b);

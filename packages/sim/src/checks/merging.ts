@@ -12,10 +12,10 @@ import {
 import type { History } from "../model/history.js";
 import { unordered } from "../model/merge-facts.js";
 import { type ModelView, textOf } from "../model/merge-model.js";
-import type { Course, NodePort } from "../users/node-port.js";
+import type { Timeline, NodePort } from "../users/node-port.js";
 import { ROUNDING_MS } from "./expiry.js";
 
-/** What users write beside their data, of each join (users/acts.ts). */
+/** What users write beside their data, of each join (users/actions.ts). */
 const FIELDS = ["most", "least", "latest"];
 
 type Found = Extract<ReadResult, { status: "found" }>;
@@ -23,13 +23,12 @@ type Found = Extract<ReadResult, { status: "found" }>;
 /** How much of two values a failure shows. */
 const SHOWN_MAX = 600;
 
-/** Checks reads and commits. */
 export class MergeChecker {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #history: History;
   #modelCount = 0;
 
-  constructor(simulator: Course, history: History) {
+  constructor(simulator: Timeline, history: History) {
     this.#simulator = simulator;
     this.#history = history;
   }

@@ -25,7 +25,7 @@ interface Parts {
   readonly commits: Commits;
 }
 
-/** Writes what is unknown, and looks for it. */
+/** Writes data of a newer version, and checks that it is kept. */
 export class NewerVersions {
   readonly #simulator: Simulator;
   readonly #parts: Parts;
@@ -39,7 +39,7 @@ export class NewerVersions {
     this.#random = simulator.fork();
   }
 
-  /** How often something unknown was written. */
+  /** How many such writes were made. */
   get writeCount(): number {
     return this.#writes;
   }
@@ -69,7 +69,7 @@ export class NewerVersions {
         return result.status === "found" ? [result.createdAtMs] : [];
       });
       if (begun.length < runs.length) continue;
-      // What was written to a session that has expired is not owed by the next one of its name.
+      // A later session with the same id need not contain the writes of an expired one.
       const former = endedBefore(record.times, record.writes, Math.min(...begun));
       const owing = writes.filter((write) => !former.includes(write));
       if (owing.length > 0) this.#checkSession(runs, record.session, owing);

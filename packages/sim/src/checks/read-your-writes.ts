@@ -10,7 +10,7 @@ import {
   type VersionVector,
 } from "@session-mesh/core";
 import { type Jar, pairsOf } from "../users/jar.js";
-import type { ClusterPort, Course, NodePort } from "../users/node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Excuses } from "./excuses.js";
 import { meshMs } from "./expiry.js";
 
@@ -49,11 +49,11 @@ export class ReadYourWritesChecker {
     markedStale: 0,
     waits: 0,
   };
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #excuses: Excuses;
 
-  constructor(simulator: Course, cluster: ClusterPort, excuses: Excuses) {
+  constructor(simulator: Timeline, cluster: ClusterPort, excuses: Excuses) {
     this.#simulator = simulator;
     this.#cluster = cluster;
     this.#excuses = excuses;
@@ -98,7 +98,7 @@ export class ReadYourWritesChecker {
     if (excuses.use("older read: a full jar, and a holder was given up", isGivenUp)) return;
     if (excuses.use("older read: two processes had one name", isNameShared)) return;
     if (has(brought)) this.#fail(jar, visited, `${writer}:${rev}, which was asked for`);
-    if (jar.isSaidToHold(run, writer, rev)) {
+    if (jar.isReportedToHold(run, writer, rev)) {
       this.#fail(jar, visited, `${writer}:${rev}, which it was said to hold`);
     }
     const isNewcomer = jar.isShared(writer, rev);

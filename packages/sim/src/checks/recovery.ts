@@ -20,20 +20,20 @@ import type { NodeRun } from "../world/node-run.js";
 import type { Simulator } from "../world/simulator.js";
 import { difference } from "./convergence.js";
 
-/** After this all that was sent over long ways has arrived: frames of one link do not overtake. */
+/** By then, all frames that were sent with the old latency have arrived. */
 const CALM_MS: Millis = 500;
 
-/** What an answer may take: some ways to and fro, and writes to disks, one after the other. */
+/** The limit for an answer: a few round trips and disk writes. */
 const ANSWER_MS_MAX: Millis = 300;
 
-/** Until all hold what was written in haste, through however small a window. */
-const HASTE_MS_MAX: Millis = 1_000;
+/** The limit for a burst of writes to reach all nodes, even through a tiny window. */
+const BURST_MS_MAX: Millis = 1_000;
 
-/** Until a link is there again that broke, and until a node is that was deployed. */
+/** The limits for a broken link and for a deployed node to come back. */
 const RELINK_MS_MAX: Millis = 2_000;
 const DEPLOY_MS_MAX: Millis = 5_000;
 
-/** Until a machine is given up that was taken away without a word, and a disk written that failed. */
+/** The limit for giving up a removed machine, and for retrying a failed disk. */
 const SILENCE_MS_MAX: Millis = 30_000;
 
 const STEP_MS: Millis = 2;
@@ -67,7 +67,7 @@ export class Recovery {
     });
     this.#cluster.onEnd((run, drained) => {
       const isNeedless = this.#isCalm && drained?.confirmed !== true;
-      if (isNeedless) this.#fail(run, `drained in vain: ${JSON.stringify(drained)}`);
+      if (isNeedless) this.#fail(run, `has an unconfirmed drain: ${JSON.stringify(drained)}`);
     });
   }
 
@@ -90,7 +90,7 @@ export class Recovery {
     this.#destroy(first, session);
   }
 
-  /** Ways are short from now on, and disks quick. */
+  /** Makes the network and the disks fast. */
   #calm(): void {
     this.#network.options = { ...this.#network.options, latencyMs: 1, jitterMs: 0 };
     for (const name of this.#cluster.names) {
@@ -100,22 +100,22 @@ export class Recovery {
     this.#simulator.runFor(CALM_MS);
     for (const run of this.#cluster.runs()) {
       // A disk that failed is tried again after a while.
-      const isSo = (): boolean =>
-        !this.#isMisled(run) && run.replica.status().storage.waiting === 0;
+      const isMet = (): boolean =>
+        !this.#countsOnDeadNode(run) && run.replica.status().storage.waiting === 0;
       const what = "has stored all, and given up who is not there";
-      this.#until(run, SILENCE_MS_MAX, { what, isSo, stepMs: 100 });
+      this.#until(run, SILENCE_MS_MAX, { what, isMet, stepMs: 100 });
     }
     this.#isCalm = true;
   }
 
-  /** One writes, and all hold it at once. */
+  /** One node writes, and all nodes get it at once. */
   #write(run: NodeRun, session: SessionId): void {
     const { seq } = this.#commit(run, session);
     this.#acknowledged(run, seq);
     this.#everywhere(session, (result) => result.status === "found" && run.node in result.value);
   }
 
-  /** One writes, and another has seen it before it can be there. */
+  /** One node writes, and another one waits for that revision before it has arrived. */
   #await(run: NodeRun, reader: NodeRun, session: SessionId): void {
     const { rev } = this.#commit(run, session);
     const revisions = [run.config.writer, rev];
@@ -145,9 +145,9 @@ export class Recovery {
     const isAnyoneMissed = members.some(({ state }) => state === "down" || state === "suspect");
     // A process that lost its name to another one is missed like a member that is down.
     if (!knowsMembers || isAnyoneMissed || this.#cluster.hasSharedNames) return;
-    // Some may ask for one thing at a time, and what was waited for is asked for a while longer.
-    const isSo = (): boolean => run.replica.status().pullCount === 0;
-    this.#until(run, ANSWER_MS_MAX, { what: "has asked for all it lacked", isSo });
+    // `pullsMax` may be 1, and the pull of an earlier wait may still be running.
+    const isMet = (): boolean => run.replica.status().pullCount === 0;
+    this.#until(run, ANSWER_MS_MAX, { what: "has asked for all it lacked", isMet });
     const outcome = this.#ask(run, (ticket) => {
       run.input((replica) => replica.pull(ticket, sessionIdOf("nobody's")));
     });
@@ -155,23 +155,23 @@ export class Recovery {
     this.#fail(run, `asked for what nobody holds: ${JSON.stringify(outcome)}`);
   }
 
-  /** A link breaks; what was written meanwhile, and is written as soon as it is back, is with both. */
+  /** Breaks a link. Writes from during and just after the break must reach both ends. */
   #relink(run: NodeRun, other: NodeRun, session: SessionId): void {
     this.#network.reset(run.machine, other.machine);
     // So many changes of so few sessions that these go whole …
-    this.#writeInHaste(run, { commits: 24, sessions: 3 });
+    this.#writeBurst(run, { commits: 24, sessions: 3 });
     this.#simulator.runFor(DOWN_MS);
     const isBack = (): boolean => this.#areLinked();
-    this.#until(run, RELINK_MS_MAX, { what: "is linked again", isSo: isBack });
+    this.#until(run, RELINK_MS_MAX, { what: "is linked again", isMet: isBack });
     // … and change on their way.
-    this.#writeInHaste(run, { commits: 12, sessions: 3 });
-    const isSo = (): boolean => this.#areEqual();
-    this.#until(run, HASTE_MS_MAX, { what: "has all hold what it wrote", isSo, stepMs: 10 });
+    this.#writeBurst(run, { commits: 12, sessions: 3 });
+    const isMet = (): boolean => this.#areEqual();
+    this.#until(run, BURST_MS_MAX, { what: "has replicated its writes", isMet, stepMs: 10 });
     this.#write(other, session);
     this.#write(run, session);
   }
 
-  #writeInHaste(run: NodeRun, { commits, sessions }: { commits: number; sessions: number }): void {
+  #writeBurst(run: NodeRun, { commits, sessions }: { commits: number; sessions: number }): void {
     for (let i = 0; i < commits; i++) this.#commit(run, NEIGHBOURS[i % sessions] as SessionId);
   }
 
@@ -180,13 +180,13 @@ export class Recovery {
     let isBack = false;
     const [first] = this.#cluster.runs();
     if (!first) return;
-    this.#writeInHaste(first, { commits: NEIGHBOURS.length, sessions: NEIGHBOURS.length });
+    this.#writeBurst(first, { commits: NEIGHBOURS.length, sessions: NEIGHBOURS.length });
     this.#cluster.deploy(machine, { downMs: DOWN_MS, done: () => (isBack = true) });
-    // What is confirmed is so in order: first all that was changed before.
-    const isSo = (): boolean => isBack && this.#areLinked() && this.#areEqual();
+    // Acknowledgements come in order, so the earlier changes must arrive first.
+    const isMet = (): boolean => isBack && this.#areLinked() && this.#areEqual();
     this.#until(first, DEPLOY_MS_MAX, {
       what: `is linked to the new ${machine}, which has caught up`,
-      isSo,
+      isMet,
       stepMs: 10,
     });
     for (const run of this.#cluster.runs()) this.#write(run, session);
@@ -194,7 +194,7 @@ export class Recovery {
 
   /** Sessions that are over are dropped by each node in its own time. */
   #areEqual(): boolean {
-    const comparison = { arePrintsCompared: false };
+    const comparison = { areFingerprintsCompared: false };
     return difference(this.#cluster.runs(), NEIGHBOURS, comparison) === undefined;
   }
 
@@ -207,8 +207,8 @@ export class Recovery {
     });
   }
 
-  /** Whether it counts on a node that does not live. */
-  #isMisled(run: NodeRun): boolean {
+  /** Whether it lists a stopped node as alive or suspect. */
+  #countsOnDeadNode(run: NodeRun): boolean {
     const living = this.#cluster.runs().map(({ node }) => node);
     const { members } = run.replica.status();
     return members.some(({ node, state }) => {
@@ -219,10 +219,11 @@ export class Recovery {
   #until(
     run: NodeRun,
     maxMs: Millis,
-    { what, isSo, stepMs = STEP_MS }: { what: string; isSo: () => boolean; stepMs?: Millis },
+    { what, isMet, stepMs = STEP_MS }: { what: string; isMet: () => boolean; stepMs?: Millis },
   ): void {
-    for (const untilMs = this.#simulator.nowMs + maxMs; !isSo();) {
-      if (this.#simulator.nowMs > untilMs) this.#fail(run, `not within ${maxMs} ms it ${what}`);
+    for (const untilMs = this.#simulator.nowMs + maxMs; !isMet();) {
+      if (this.#simulator.nowMs > untilMs)
+        this.#fail(run, `expected within ${maxMs} ms: it ${what}`);
       this.#simulator.runFor(stepMs);
     }
   }
@@ -248,12 +249,12 @@ export class Recovery {
     return result;
   }
 
-  /** What a wait ends with. */
+  /** Returns the outcome of a wait. */
   #ask(run: NodeRun, ask: (ticket: Ticket) => void): Outcome | undefined {
     const asked: { outcome: Outcome | undefined } = { outcome: undefined };
     ask(run.ticket((outcome) => (asked.outcome = outcome), ANSWER_MS_MAX));
-    const isSo = (): boolean => asked.outcome !== undefined;
-    this.#until(run, ANSWER_MS_MAX, { what: "answers", isSo });
+    const isMet = (): boolean => asked.outcome !== undefined;
+    this.#until(run, ANSWER_MS_MAX, { what: "answers", isMet });
     return asked.outcome;
   }
 
@@ -269,10 +270,10 @@ export class Recovery {
     this.#fail(run, `${others} are to acknowledge a write: ${JSON.stringify(outcome)}`);
   }
 
-  #everywhere(session: SessionId, isSo: (result: ReadResult) => boolean): void {
+  #everywhere(session: SessionId, isMet: (result: ReadResult) => boolean): void {
     for (const run of this.#cluster.runs()) {
       const result = run.input((replica) => replica.read(session));
-      if (!isSo(result)) this.#fail(run, `a write is not there: ${result.status}`);
+      if (!isMet(result)) this.#fail(run, `a write is not there: ${result.status}`);
     }
   }
 

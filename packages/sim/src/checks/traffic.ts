@@ -17,7 +17,7 @@ import {
   type Millis,
   type SessionId,
 } from "@session-mesh/core";
-import type { ClusterPort, Course } from "../users/node-port.js";
+import type { ClusterPort, Timeline } from "../users/node-port.js";
 import type { Endpoint } from "../world/endpoint.js";
 import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
@@ -65,9 +65,8 @@ interface Repair {
   readonly byType: Map<number, number>;
 }
 
-/** Watches what is sent. */
 export class Traffic {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   #repair: Repair | undefined;
   #isQuiet = false;
@@ -78,7 +77,7 @@ export class Traffic {
   /** Smaller frames are no chunk that is too large. */
   readonly #chunkBytesMin: Bytes;
 
-  constructor(simulator: Course, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort) {
     this.#simulator = simulator;
     this.#cluster = cluster;
     const { frameBytesMax, ...limits } = cluster.limits;
@@ -239,10 +238,10 @@ interface Heard {
  * Judged at the moment of the comparison: a copy may become equal while it is on its way.
  */
 export class ListAnswers {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   #heard: Heard | undefined;
 
-  constructor(simulator: Course) {
+  constructor(simulator: Timeline) {
     this.#simulator = simulator;
   }
 

@@ -7,7 +7,7 @@
  */
 import type { Millis } from "@session-mesh/core";
 import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
-import type { Course } from "../users/node-port.js";
+import type { Timeline } from "../users/node-port.js";
 
 export interface AppRequest {
   readonly action: "login" | "view" | "write" | "logout" | "revoke";
@@ -33,12 +33,14 @@ export interface AppResponse {
 }
 
 /** What the contract promises through a door. */
-export interface DoorTerms {
+export interface DoorPromises {
   readonly marksStale: boolean;
   readonly keepsId: boolean;
+  /** A request that only reads restarts the idle time too. */
+  readonly renewsOnRead: boolean;
 }
 
-interface Terms extends DoorTerms {
+interface Terms extends DoorPromises {
   readonly idleMs: Millis;
   readonly goneAfterMs: Millis;
   /** Acknowledged writes are on disk (P10). */
@@ -71,7 +73,7 @@ const SPREAD_MS: Millis = 1_000;
 export class UserView {
   /** What was checked, and how many sessions suffered each harm in each circumstance. */
   readonly counts: Record<string, number> = {};
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #schedule: FaultSchedule;
   readonly #terms: Terms;
   readonly #sessions = new Map<string, History>();
@@ -79,7 +81,7 @@ export class UserView {
   readonly #harmed = new Set<string>();
   readonly #revokes: Exchange[] = [];
 
-  constructor(simulator: Course, schedule: FaultSchedule, terms: Terms) {
+  constructor(simulator: Timeline, schedule: FaultSchedule, terms: Terms) {
     this.#simulator = simulator;
     this.#schedule = schedule;
     this.#terms = terms;
@@ -119,7 +121,9 @@ export class UserView {
     if (response.isStale) this.#count("stale responses");
     const logouts = this.#logoutsOf(history);
     const isShown = response.marks.includes(history.login.mark);
-    if (isShown) this.#checkExpiry(history, read);
+    // Without faults, an empty session under the old id is no stand-in.
+    if (isShown || (response.id !== undefined && this.#isCalm(read)))
+      this.#checkExpiry(history, read);
     if (response.isStale) this.#checkStaleMark(read);
     if (logouts.length > 0) return this.#checkLogout(history, read, logouts);
     if (isShown && response.isListed === false) {
@@ -164,8 +168,8 @@ export class UserView {
         "a cut": () => this.#isTroubled(read, { kinds: ["cut"], of }),
         "marked as stale": () => read.response?.isStale === true,
         "all nodes that confirmed it may have crashed": () => this.#mayBeLost(logout),
-        "an outage, through a door without the stale mark": () =>
-          !marksStale && this.#hasTwoOutages(read),
+        "no peer in reach, through a door without the stale mark": () =>
+          !marksStale && !this.#schedule.machines.some((each) => this.#couldAsk(read, each)),
         "beyond the fault model": () => this.#isBeyondModel(),
       },
       logout,
@@ -199,8 +203,7 @@ export class UserView {
       .filter((each) => isWritten(each) && each.answeredAtMs < read.sentAtMs)
       .map(({ server }) => server)
       .filter(({ endedAtMs }) => endedAtMs === Infinity);
-    const isReached = ({ machine }: Process): boolean =>
-      !this.#isTroubled(read, { of: [machine, read.machine] });
+    const isReached = ({ machine }: Process): boolean => this.#couldAsk(read, machine);
     this.#harm("a live session gets a new id", read, {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
       "no holder in reach, through a door that cannot keep ids": () =>
@@ -235,17 +238,23 @@ export class UserView {
     ];
   }
 
-  /** Whether the writes that surely survived have left a gap of the idle time. */
+  /** Whether the uses that surely counted have left a gap of the idle time. */
   #mayHaveExpired({ login, exchanges }: History, read: Exchange): boolean {
     const { idleMs } = this.#terms;
     if (read.answeredAtMs - login.sentAtMs < idleMs) return false;
     let endsAtMs = login.sentAtMs + idleMs;
-    for (const write of exchanges) {
-      if (!isWritten(write) || write.answeredAtMs >= endsAtMs || this.#mayBeLost(write)) continue;
-      if (write.answeredAtMs < read.sentAtMs)
-        endsAtMs = Math.max(endsAtMs, write.sentAtMs + idleMs);
+    for (const use of exchanges) {
+      const isInTime = use.answeredAtMs < Math.min(endsAtMs, read.sentAtMs);
+      if (isInTime && this.#hasRenewed(use)) endsAtMs = Math.max(endsAtMs, use.sentAtMs + idleMs);
     }
     return read.answeredAtMs >= endsAtMs;
+  }
+
+  #hasRenewed(use: Exchange): boolean {
+    if (isWritten(use)) return !this.#mayBeLost(use);
+    if (!this.#terms.renewsOnRead || use.response?.id === undefined) return false;
+    // No response waits for a touch, so a fault just after the read can lose it.
+    return !this.#schedule.hasFault(use.sentAtMs - SETTLED_MS, use.answeredAtMs + SPREAD_MS);
   }
 
   /** A change that k peers confirmed survives k crashes, and any number of orderly stops (P1, P7). */
@@ -267,11 +276,10 @@ export class UserView {
     );
   }
 
-  /** Whether the reading node was away, and may have found no peer to ask on its return. */
-  #hasTwoOutages(read: Exchange): boolean {
-    const others = this.#schedule.machines.filter((each) => each !== read.machine);
-    if (this.#isTroubled(read, { kinds: ["pause"], of: [read.machine] })) return true;
-    return this.#isTroubled(read, { of: [read.machine] }) && this.#isTroubled(read, { of: others });
+  /** Whether the reading node could ask this machine, even if it has only just restarted. */
+  #couldAsk(read: Exchange, machine: string): boolean {
+    const isCutOff = this.#isTroubled(read, { kinds: ["cut", "pause"], of: [read.machine] });
+    return !isCutOff && !this.#isTroubled(read, { of: [machine] });
   }
 
   #isTroubled(read: Exchange, filter: Parameters<FaultSchedule["hasFault"]>[2]): boolean {

@@ -3,7 +3,7 @@
  * node is not ready.
  */
 import type { Millis } from "@session-mesh/core";
-import { type Fault, type Field, pickRun, type Struck } from "./fault.js";
+import { type Fault, type FaultContext, pickRun, type InjectedFault } from "./fault.js";
 import type { NodeClock } from "../world/node-clock.js";
 
 const HOUR_MS: Millis = 3_600_000;
@@ -12,44 +12,45 @@ const TEN_MINUTES_MS: Millis = 600_000;
 /** A fault of one clock. */
 function ofClock(
   name: string,
-  strike: (field: Field, clock: NodeClock) => Omit<Struck, "victims"> | undefined,
+  inject: (context: FaultContext, clock: NodeClock) => Omit<InjectedFault, "targets"> | undefined,
 ): Fault {
   return {
     name,
-    strike: (field) => {
-      const machine = pickRun(field)?.machine;
+    inject: (context) => {
+      const machine = pickRun(context)?.machine;
       if (machine === undefined) return undefined;
-      const struck = strike(field, field.cluster.clockOf(machine));
-      return struck && { victims: machine, ...struck };
+      const injected = inject(context, context.cluster.clockOf(machine));
+      return injected && { targets: machine, ...injected };
     },
   };
 }
 
-/** Lets a clock go beyond the margin, where seeds allow it. */
-function leadAstray({ bounds }: Field, clock: NodeClock, offsetMs: Millis) {
-  if (!bounds.areClocksWild || clock.astrayMs !== undefined) return undefined;
-  clock.astrayMs = offsetMs;
-  return { undo: () => (clock.astrayMs = undefined) };
+/** Moves a clock beyond the margin, if the seed allows that. */
+function setFarOff({ bounds }: FaultContext, clock: NodeClock, offsetMs: Millis) {
+  if (!bounds.areClocksFarOff || clock.farOffMs !== undefined) return undefined;
+  clock.farOffMs = offsetMs;
+  return { undo: () => (clock.farOffMs = undefined) };
 }
 
-const mildOffset = ({ random, bounds }: Field): Millis =>
+const mildOffset = ({ random, bounds }: FaultContext): Millis =>
   random.range(-bounds.jumpMsMax, bounds.jumpMsMax + 1);
 
-/** The faults of clocks. */
 export const CLOCK_FAULTS: readonly Fault[] = [
-  ofClock("clock-jump", (field, clock) => {
-    const offsetMs = mildOffset(field);
+  ofClock("clock-jump", (context, clock) => {
+    const offsetMs = mildOffset(context);
     if (offsetMs === clock.offsetMs) return undefined;
     clock.offsetMs = offsetMs;
     return {};
   }),
-  ofClock("clock-leap", (field, clock) =>
-    leadAstray(field, clock, field.random.pick([-HOUR_MS, HOUR_MS])),
+  ofClock("clock-leap", (context, clock) =>
+    setFarOff(context, clock, context.random.pick([-HOUR_MS, HOUR_MS])),
   ),
-  ofClock("clock-ahead", (field, clock) => leadAstray(field, clock, TEN_MINUTES_MS)),
-  ofClock("clock-strobe", (field, clock) => {
-    const { bounds, random } = field;
-    const offsetMs = bounds.areClocksWild ? random.range(-HOUR_MS, HOUR_MS + 1) : mildOffset(field);
+  ofClock("clock-ahead", (context, clock) => setFarOff(context, clock, TEN_MINUTES_MS)),
+  ofClock("clock-strobe", (context, clock) => {
+    const { bounds, random } = context;
+    const offsetMs = bounds.areClocksFarOff
+      ? random.range(-HOUR_MS, HOUR_MS + 1)
+      : mildOffset(context);
     if (clock.strobe || offsetMs === clock.offsetMs) return undefined;
     clock.strobe = { offsetMs, periodMs: random.range(20, 400) };
     return { undo: () => (clock.strobe = undefined) };

@@ -1,53 +1,63 @@
 /** Faults of disks: slow, full, torn, empty, or restored from an old image. */
 import type { Disk } from "../world/disk.js";
-import { type Fault, type Field, pickRun, revive, type Struck } from "./fault.js";
+import { type Fault, type FaultContext, pickRun, revive, type InjectedFault } from "./fault.js";
 
 /** A fault of the disk beneath a node that runs. */
 function ofDisk(
   name: string,
-  strike: (field: Field, machine: string, disk: Disk) => Omit<Struck, "victims"> | undefined,
+  inject: (
+    context: FaultContext,
+    machine: string,
+    disk: Disk,
+  ) => Omit<InjectedFault, "targets"> | undefined,
 ): Fault {
   return {
     name,
-    strike: (field) => {
-      const machine = pickRun(field)?.machine;
-      const disk = machine === undefined ? undefined : field.cluster.diskOf(machine);
+    inject: (context) => {
+      const machine = pickRun(context)?.machine;
+      const disk = machine === undefined ? undefined : context.cluster.diskOf(machine);
       if (machine === undefined || !disk) return undefined;
-      const struck = strike(field, machine, disk);
-      return struck && { victims: machine, ...struck };
+      const injected = inject(context, machine, disk);
+      return injected && { targets: machine, ...injected };
     },
   };
 }
 
 /** The machine stops, and restarts with a changed disk. */
 function crashAnd(
-  field: Field,
+  context: FaultContext,
   { machine, disk }: { machine: string; disk: Disk },
-  spoil: () => void,
-): Omit<Struck, "victims"> {
-  field.cluster.crash(machine, { silent: field.random.chance(0.5) });
-  spoil();
-  field.spoiled(disk);
-  return { undo: () => revive(field, machine) };
+  corrupt: () => void,
+): Omit<InjectedFault, "targets"> {
+  context.cluster.crash(machine, { silent: context.random.chance(0.5) });
+  corrupt();
+  context.damaged(disk);
+  return { undo: () => revive(context, machine) };
 }
 
 /** The disk is restored from an earlier snapshot. */
-function goBack(field: Field, machine: string, disk: Disk): Omit<Struck, "victims"> | undefined {
+function restoreOldImage(
+  context: FaultContext,
+  machine: string,
+  disk: Disk,
+): Omit<InjectedFault, "targets"> | undefined {
   if (disk.recordCount === 0) return undefined;
   const image = disk.image();
-  field.simulator.after(field.spellMs(), () => {
-    const { cluster } = field;
-    if (!field.isRunning() || !cluster.has(machine) || !cluster.runOn(machine)) return;
-    const { undo } = crashAnd(field, { machine, disk }, () => disk.replace(image));
-    field.happened("old-disk");
-    field.simulator.after(field.random.range(100, 2_000), () => field.isRunning() && undo?.());
+  context.simulator.after(context.durationMs(), () => {
+    const { cluster } = context;
+    if (!context.isRunning() || !cluster.has(machine) || !cluster.runOn(machine)) return;
+    const { undo } = crashAnd(context, { machine, disk }, () => disk.replace(image));
+    context.happened("old-disk");
+    context.simulator.after(
+      context.random.range(100, 2_000),
+      () => context.isRunning() && undo?.(),
+    );
   });
   return { isCountedLater: true };
 }
 
-/** The faults of disks. */
 export const DISK_FAULTS: readonly Fault[] = [
-  ofDisk("slow-disk", (field, _machine, disk) => {
+  ofDisk("slow-disk", (context, _machine, disk) => {
     const before = disk.options;
     if (before.latencyMs >= 300) return undefined;
     disk.options = { ...before, latencyMs: 300, jitterMs: 300 };
@@ -58,13 +68,13 @@ export const DISK_FAULTS: readonly Fault[] = [
     disk.problem = "no space left on device";
     return { undo: () => (disk.problem = undefined) };
   }),
-  ofDisk("torn-disk", (field, machine, disk) =>
-    disk.recordCount === 0 ? undefined : crashAnd(field, { machine, disk }, () => disk.tear(0.5)),
+  ofDisk("torn-disk", (context, machine, disk) =>
+    disk.recordCount === 0 ? undefined : crashAnd(context, { machine, disk }, () => disk.tear(0.5)),
   ),
-  ofDisk("empty-disk", (field, machine, disk) =>
+  ofDisk("empty-disk", (context, machine, disk) =>
     disk.recordCount === 0
       ? undefined
-      : crashAnd(field, { machine, disk }, () => disk.replace(new Map())),
+      : crashAnd(context, { machine, disk }, () => disk.replace(new Map())),
   ),
-  ofDisk("old-disk", goBack),
+  ofDisk("old-disk", restoreOldImage),
 ];

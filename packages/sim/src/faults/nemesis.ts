@@ -9,12 +9,11 @@ import type { Simulator } from "../world/simulator.js";
 import { CLOCK_FAULTS } from "./clock-faults.js";
 import { DEPLOY_FAULTS } from "./deploy-faults.js";
 import { DISK_FAULTS } from "./disk-faults.js";
-import type { Fault, FaultBounds, Field, Struck } from "./fault.js";
+import type { Fault, FaultBounds, FaultContext, InjectedFault } from "./fault.js";
 import { LINK_FAULTS } from "./link-faults.js";
 import { NETWORK_FAULTS } from "./network-faults.js";
 import { NODE_FAULTS } from "./node-faults.js";
 
-/** The faults that it knows. */
 export const FAULTS: readonly Fault[] = [
   ...NETWORK_FAULTS,
   ...LINK_FAULTS,
@@ -24,17 +23,18 @@ export const FAULTS: readonly Fault[] = [
   ...DISK_FAULTS,
 ];
 
-/** When to do what. */
+/** Which faults are injected, and how often. */
 export interface NemesisOptions extends FaultBounds {
-  /** How likely each fault is drawn, by its name; those not named never are. */
+  /** The weight of each fault, by name. A fault without a weight is never drawn. */
   readonly weights: Readonly<Record<string, number>>;
   /** Draws just these faults, equally often, whatever the weights. */
   readonly only?: readonly string[];
+  /** Injects these faults once, in this order, and no others. */
+  readonly sequence?: readonly string[];
   /** The mean pause between two faults. */
   readonly pauseMs: Millis;
 }
 
-/** The nemesis of one run. */
 export class Nemesis {
   /** How often each fault really happened. */
   readonly counts: Map<string, number> = new Map();
@@ -44,8 +44,9 @@ export class Nemesis {
   readonly #ledger: Ledger | undefined;
   readonly #options: NemesisOptions;
   readonly #random: Prng;
-  readonly #field: Field;
+  readonly #context: FaultContext;
   readonly #bag: readonly Fault[];
+  readonly #sequence: string[] | undefined;
   readonly #undos = new Set<() => void>();
   #newNames = 0;
   #isRunning = false;
@@ -61,8 +62,9 @@ export class Nemesis {
     this.#ledger = parts.ledger;
     this.#options = options;
     this.#random = simulator.fork();
-    this.#field = this.#openField();
-    const { only, weights } = options;
+    this.#context = this.#createContext();
+    const { sequence, only = sequence, weights } = options;
+    this.#sequence = sequence && [...sequence];
     this.#bag = only
       ? FAULTS.filter(({ name }) => only.includes(name))
       : FAULTS.flatMap((fault) => Array.from({ length: weights[fault.name] ?? 0 }, () => fault));
@@ -86,55 +88,60 @@ export class Nemesis {
     }
   }
 
-  /** Starts no further fault, and undoes none. */
-  rest(): void {
+  /** Injects no further faults, and leaves the active ones in place. */
+  stop(): void {
     this.#isRunning = false;
     this.#undos.clear();
-    for (const run of this.#cluster.runs()) run.spare();
+    for (const run of this.#cluster.runs()) run.cancelCrash();
   }
 
   #next(): void {
     this.#simulator.after(this.#random.range(1, this.#options.pauseMs * 2), () => {
       if (!this.#isRunning) return;
-      this.#strike(this.#random.pick(this.#bag));
+      const next = this.#sequence?.shift();
+      const fault = this.#sequence
+        ? this.#bag.find(({ name }) => name === next)
+        : this.#random.pick(this.#bag);
+      if (!fault) return;
+      this.#inject(fault);
       this.#next();
     });
   }
 
-  #strike(fault: Fault): void {
-    const struck = fault.strike(this.#field);
-    if (!struck) return;
-    this.#simulator.note("-", `${fault.name} ${struck.victims}`);
-    if (struck.isCountedLater !== true) this.#count(fault.name);
-    if (struck.undo) this.#undoLater(struck.undo, struck);
+  #inject(fault: Fault): void {
+    const injected = fault.inject(this.#context);
+    if (!injected) return;
+    this.#simulator.note("-", `${fault.name} ${injected.targets}`);
+    if (injected.isCountedLater !== true) this.#count(fault.name);
+    if (injected.undo) this.#undoLater(injected.undo, injected);
   }
 
-  #undoLater(undo: () => void, { lastsMs }: Struck): void {
+  #undoLater(undo: () => void, { lastsMs }: InjectedFault): void {
     this.#undos.add(undo);
-    this.#simulator.after(lastsMs ?? this.#spellMs(), () => {
+    this.#simulator.after(lastsMs ?? this.#durationMs(), () => {
       if (this.#undos.delete(undo)) undo();
     });
   }
 
-  #spellMs(): Millis {
-    return this.#random.range(100, this.#options.spellMsMax);
+  #durationMs(): Millis {
+    return this.#random.range(100, this.#options.durationMsMax);
   }
 
   #count(name: string): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
   }
 
-  #openField(): Field {
+  #createContext(): FaultContext {
     return {
       simulator: this.#simulator,
       network: this.#network,
       cluster: this.#cluster,
       random: this.#random,
       bounds: this.#options,
-      spellMs: () => this.#spellMs(),
+      durationMs: () => this.#durationMs(),
       isRunning: () => this.#isRunning,
       happened: (name) => this.#count(name),
-      spoiled: (disk) => this.#ledger?.diskLost(disk),
+      damaged: (disk) => this.#ledger?.diskLost(disk),
       newName: () => `m${(this.#newNames += 1)}`,
     };
   }

@@ -1,8 +1,6 @@
-/**
- * Faults of paths: partitions of every shape, and paths that are slow.
- */
+/** Faults of paths: partitions of every shape, and paths that are slow. */
 import type { Millis } from "@session-mesh/core";
-import type { Fault, Field, Struck } from "./fault.js";
+import type { Fault, FaultContext, InjectedFault } from "./fault.js";
 
 type Path = readonly [from: string, to: string];
 
@@ -16,32 +14,35 @@ function between(left: readonly string[], right: readonly string[]): Path[] {
   return left.flatMap((a) => right.flatMap((b) => bothWays(a, b)));
 }
 
-/** Whether something is open that a cut would close. */
-function isFelt({ network }: Field, paths: readonly Path[]): boolean {
+/** Whether a cut of these paths would affect an open link. */
+function hasOpenLinks({ network }: FaultContext, paths: readonly Path[]): boolean {
   return paths.some(([from, to]) => network.linksBetween(from, to).length > 0);
 }
 
 /** Cuts paths until the returned function is called. */
-function cut({ network }: Field, paths: readonly Path[]): () => void {
+function cut({ network }: FaultContext, paths: readonly Path[]): () => void {
   for (const [from, to] of paths) network.cut(from, to);
   return () => {
     for (const [from, to] of paths) network.mend(from, to);
   };
 }
 
-function partition(field: Field, paths: readonly Path[]): Struck | undefined {
-  if (!isFelt(field, paths)) return undefined;
-  return { victims: paths.map(([from, to]) => `${from}>${to}`).join(" "), undo: cut(field, paths) };
+function partition(context: FaultContext, paths: readonly Path[]): InjectedFault | undefined {
+  if (!hasOpenLinks(context, paths)) return undefined;
+  return {
+    targets: paths.map(([from, to]) => `${from}>${to}`).join(" "),
+    undo: cut(context, paths),
+  };
 }
 
-function halvesOf({ cluster, random }: Field): Path[] {
+function halvesOf({ cluster, random }: FaultContext): Path[] {
   const names = random.shuffle(cluster.names);
   const leftCount = random.range(1, Math.max(2, names.length));
   return between(names.slice(0, leftCount), names.slice(leftCount));
 }
 
-/** Every node reaches a majority, and no two the same: a circle in which only neighbours meet. */
-function majoritiesOf({ cluster, random }: Field): Path[] {
+/** A ring in which each node reaches a different majority. */
+function majoritiesOf({ cluster, random }: FaultContext): Path[] {
   const circle = random.shuffle(cluster.names);
   const { length } = circle;
   const reach = Math.ceil(Math.floor(length / 2) / 2);
@@ -53,30 +54,30 @@ function majoritiesOf({ cluster, random }: Field): Path[] {
   );
 }
 
-function bridgeOf({ cluster, random }: Field): Path[] {
+function bridgeOf({ cluster, random }: FaultContext): Path[] {
   const [, ...names] = random.shuffle(cluster.names);
   const half = names.length >> 1;
   return between(names.slice(0, half), names.slice(half));
 }
 
-function pairOf({ cluster, random }: Field): Path {
+function pairOf({ cluster, random }: FaultContext): Path {
   const [a = "", b = ""] = random.shuffle(cluster.names);
   return [a, b];
 }
 
 /** Cuts and mends the same paths again and again, and counts from the third cut on. */
-function flap(field: Field, paths: readonly Path[]): Struck | undefined {
-  if (!isFelt(field, paths)) return undefined;
-  const { random, simulator } = field;
+function flap(context: FaultContext, paths: readonly Path[]): InjectedFault | undefined {
+  if (!hasOpenLinks(context, paths)) return undefined;
+  const { random, simulator } = context;
   let mend: (() => void) | undefined;
   let cuts = 0;
   let isOver = false;
   const turn = (): void => {
     if (isOver) return;
     if (mend) mend();
-    mend = mend ? undefined : cut(field, paths);
+    mend = mend ? undefined : cut(context, paths);
     cuts += Number(mend !== undefined);
-    if (cuts === 3 && mend) field.happened("flapping");
+    if (cuts === 3 && mend) context.happened("flapping");
     simulator.after(random.range(50, 700), turn);
   };
   turn();
@@ -84,82 +85,86 @@ function flap(field: Field, paths: readonly Path[]): Struck | undefined {
     isOver = true;
     mend?.();
   };
-  return { victims: `${paths.length} paths`, undo, isCountedLater: true };
+  return { targets: `${paths.length} paths`, undo, isCountedLater: true };
 }
 
-/** Longer than it takes until the other side is given up for gone. */
-function longPartition(field: Field): Struck | undefined {
-  const { simulator, cluster, random } = field;
+/** A cut that lasts until the other side counts as gone. */
+function longPartition(context: FaultContext): InjectedFault | undefined {
+  const { simulator, cluster, random } = context;
   const { suspicionMs, goneAfterMs } = cluster.limits;
   const neededMs: Millis = suspicionMs + goneAfterMs;
   const lastsMs: Millis = neededMs + random.range(200, 2_000);
-  const paths = halvesOf(field);
-  if (lastsMs > 60_000 || !isFelt(field, paths)) return undefined;
-  const mend = cut(field, paths);
+  const paths = halvesOf(context);
+  if (lastsMs > 60_000 || !hasOpenLinks(context, paths)) return undefined;
+  const mend = cut(context, paths);
   const sinceMs = simulator.nowMs;
   const undo = (): void => {
     mend();
-    if (simulator.nowMs - sinceMs >= neededMs) field.happened("long-partition");
+    if (simulator.nowMs - sinceMs >= neededMs) context.happened("long-partition");
   };
-  return { victims: `${paths.length} paths`, undo, lastsMs, isCountedLater: true };
+  return { targets: `${paths.length} paths`, undo, lastsMs, isCountedLater: true };
 }
 
 /** Gives the paths between two machines another speed. */
-function slow(field: Field, speed: { latencyMs: Millis; jitterMs: Millis; bytesPerMs: number }) {
-  const paths = bothWays(...pairOf(field));
-  if (!isFelt(field, paths)) return undefined;
-  const undos = paths.map(([from, to]) => field.network.paths.setSpeed(from, to, speed));
-  return { victims: paths[0]?.join(" ") ?? "", undo: () => undos.forEach((undo) => undo()) };
+function slow(
+  context: FaultContext,
+  speed: { latencyMs: Millis; jitterMs: Millis; bytesPerMs: number },
+) {
+  const paths = bothWays(...pairOf(context));
+  if (!hasOpenLinks(context, paths)) return undefined;
+  const undos = paths.map(([from, to]) => context.network.paths.setSpeed(from, to, speed));
+  return { targets: paths[0]?.join(" ") ?? "", undo: () => undos.forEach((undo) => undo()) };
 }
 
-/** The faults of paths. */
 export const NETWORK_FAULTS: readonly Fault[] = [
-  { name: "halves", strike: (field) => partition(field, halvesOf(field)) },
+  { name: "halves", inject: (context) => partition(context, halvesOf(context)) },
   {
     name: "isolation",
-    strike: (field) => {
-      const [alone = "", ...others] = field.random.shuffle(field.cluster.names);
-      return partition(field, between([alone], others));
+    inject: (context) => {
+      const [alone = "", ...others] = context.random.shuffle(context.cluster.names);
+      return partition(context, between([alone], others));
     },
   },
-  { name: "majorities", strike: (field) => partition(field, majoritiesOf(field)) },
+  { name: "majorities", inject: (context) => partition(context, majoritiesOf(context)) },
   {
     name: "bridge",
-    strike: (field) =>
-      field.cluster.names.length < 4 ? undefined : partition(field, bridgeOf(field)),
+    inject: (context) =>
+      context.cluster.names.length < 4 ? undefined : partition(context, bridgeOf(context)),
   },
   {
     name: "hole",
-    strike: (field) =>
-      field.cluster.names.length < 3 ? undefined : partition(field, bothWays(...pairOf(field))),
+    inject: (context) =>
+      context.cluster.names.length < 3
+        ? undefined
+        : partition(context, bothWays(...pairOf(context))),
   },
-  { name: "one-way", strike: (field) => partition(field, [pairOf(field)]) },
+  { name: "one-way", inject: (context) => partition(context, [pairOf(context)]) },
   {
     name: "flapping",
-    strike: (field) =>
-      flap(field, field.random.chance(0.5) ? halvesOf(field) : bothWays(...pairOf(field))),
+    inject: (context) =>
+      flap(context, context.random.chance(0.5) ? halvesOf(context) : bothWays(...pairOf(context))),
   },
-  { name: "long-partition", strike: longPartition },
+  { name: "long-partition", inject: longPartition },
   {
     name: "slow-link",
-    strike: (field) =>
-      slow(field, {
-        latencyMs: field.random.range(5, 200),
+    inject: (context) =>
+      slow(context, {
+        latencyMs: context.random.range(5, 200),
         jitterMs: 20,
-        bytesPerMs: field.random.range(1, 30),
+        bytesPerMs: context.random.range(1, 30),
       }),
   },
   {
     name: "jitter",
-    strike: (field) => slow(field, { latencyMs: 0, jitterMs: 500, bytesPerMs: 10_000 }),
+    inject: (context) => slow(context, { latencyMs: 0, jitterMs: 500, bytesPerMs: 10_000 }),
   },
   {
     name: "slowness",
-    strike: ({ network }) => {
+    inject: ({ network }) => {
       const before = network.options;
       if (before.latencyMs >= 200) return undefined;
       network.options = { ...before, latencyMs: 200, jitterMs: 300, bytesPerMs: 20 };
-      return { victims: "all", undo: () => (network.options = before) };
+      return { targets: "all", undo: () => (network.options = before) };
     },
   },
 ];

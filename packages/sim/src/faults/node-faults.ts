@@ -1,44 +1,44 @@
 /**
  * Faults of nodes: crashes at any point, power that fails, pauses, and a name that is given twice.
  */
-import { type Fault, type Field, pickRun, revive, type Struck } from "./fault.js";
+import { type Fault, type FaultContext, pickRun, revive, type InjectedFault } from "./fault.js";
 import type { NodeRun } from "../world/node-run.js";
 
 /** A fault of one node that runs. */
 function ofRun(
   name: string,
-  strike: (field: Field, run: NodeRun) => Omit<Struck, "victims"> | undefined,
+  inject: (context: FaultContext, run: NodeRun) => Omit<InjectedFault, "targets"> | undefined,
 ): Fault {
   return {
     name,
-    strike: (field) => {
-      const run = pickRun(field);
-      const struck = run && strike(field, run);
-      return run && struck && { victims: run.machine, ...struck };
+    inject: (context) => {
+      const run = pickRun(context);
+      const injected = run && inject(context, run);
+      return run && injected && { targets: run.machine, ...injected };
     },
   };
 }
 
-/** Crashes while an input is half sent: after it was applied, before the world has heard of it. */
-function crashWithin(field: Field, run: NodeRun): Omit<Struck, "victims"> {
-  const { cluster, random } = field;
+/** Crashes after an input was applied, and before all of its frames are sent. */
+function crashWithin(context: FaultContext, run: NodeRun): Omit<InjectedFault, "targets"> {
+  const { cluster, random } = context;
   const { machine } = run;
   run.crashAfter(random.range(0, 20), () => {
     cluster.crash(machine, { lossy: random.chance(0.5) });
-    field.happened("crash-within");
-    field.simulator.after(field.spellMs(), () => {
-      if (field.isRunning()) revive(field, machine);
+    context.happened("crash-within");
+    context.simulator.after(context.durationMs(), () => {
+      if (context.isRunning()) revive(context, machine);
     });
   });
-  return { undo: () => run.spare(), isCountedLater: true };
+  return { undo: () => run.cancelCrash(), isCountedLater: true };
 }
 
 /** A second process with the name of a running one, as after a copied configuration. */
-function twin(field: Field, run: NodeRun): Omit<Struck, "victims"> | undefined {
-  const { cluster } = field;
-  const isFull = cluster.names.length >= field.bounds.nodesMax;
+function twin(context: FaultContext, run: NodeRun): Omit<InjectedFault, "targets"> | undefined {
+  const { cluster } = context;
+  const isFull = cluster.names.length >= context.bounds.nodesMax;
   if (isFull || cluster.isTwin(run.machine)) return undefined;
-  const name = field.newName();
+  const name = context.newName();
   cluster.add(name, {}, run.node);
   cluster.start(name);
   const undo = (): void => {
@@ -49,38 +49,37 @@ function twin(field: Field, run: NodeRun): Omit<Struck, "victims"> | undefined {
   return { undo };
 }
 
-/** All machines lose their power at one moment; when it is back, each takes its time to start. */
-function powerCut(field: Field): Struck | undefined {
-  const { cluster, random, simulator } = field;
+/** All machines lose power at once, and restart after different delays. */
+function powerCut(context: FaultContext): InjectedFault | undefined {
+  const { cluster, random, simulator } = context;
   const { names } = cluster;
   if (cluster.runs().length < names.length) return undefined;
   for (const name of names) cluster.crash(name, { silent: true });
   const boot = (name: string): void => {
-    const delayMs = random.chance(0.5) ? 0 : field.spellMs();
-    simulator.after(delayMs, () => field.isRunning() && revive(field, name));
+    const delayMs = random.chance(0.5) ? 0 : context.durationMs();
+    simulator.after(delayMs, () => context.isRunning() && revive(context, name));
   };
-  return { victims: "all", undo: () => names.forEach(boot) };
+  return { targets: "all", undo: () => names.forEach(boot) };
 }
 
-/** The faults of nodes. */
 export const NODE_FAULTS: readonly Fault[] = [
-  ofRun("crash", (field, { machine }) => {
-    field.cluster.crash(machine, { lossy: field.random.chance(0.5) });
-    return { undo: () => revive(field, machine) };
+  ofRun("crash", (context, { machine }) => {
+    context.cluster.crash(machine, { lossy: context.random.chance(0.5) });
+    return { undo: () => revive(context, machine) };
   }),
-  ofRun("power-loss", (field, { config }) => {
-    const workers = field.cluster.runs().filter((run) => run.config.zone === config.zone);
-    for (const { machine } of workers) field.cluster.crash(machine, { silent: true });
-    return { undo: () => workers.forEach(({ machine }) => revive(field, machine)) };
+  ofRun("power-loss", (context, { config }) => {
+    const workers = context.cluster.runs().filter((run) => run.config.zone === config.zone);
+    for (const { machine } of workers) context.cluster.crash(machine, { silent: true });
+    return { undo: () => workers.forEach(({ machine }) => revive(context, machine)) };
   }),
   ofRun("crash-within", crashWithin),
-  ofRun("pause", (field, run) => {
-    field.cluster.pause(run.machine);
+  ofRun("pause", (context, run) => {
+    context.cluster.pause(run.machine);
     const undo = (): void => {
-      if (run.isAlive && run.isPaused) field.cluster.resume(run.machine);
+      if (run.isAlive && run.isPaused) context.cluster.resume(run.machine);
     };
-    return { undo, lastsMs: field.random.range(100, field.bounds.pauseMsMax) };
+    return { undo, lastsMs: context.random.range(100, context.bounds.pauseMsMax) };
   }),
   ofRun("twin", twin),
-  { name: "power-cut", isRare: true, strike: powerCut },
+  { name: "power-cut", isRare: true, inject: powerCut },
 ];

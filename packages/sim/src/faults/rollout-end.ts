@@ -25,7 +25,7 @@ export function isHalfDeployed(cluster: Cluster): boolean {
   return others(cluster).length > 0;
 }
 
-/** Deploys to all what the first node speaks, one after the other, drained. */
+/** Deploys the first node's version to the others in turn, each with a drain. */
 export function finishRollout(simulator: Simulator, cluster: Cluster): void {
   for (const machine of others(cluster)) {
     const before = cluster.runOn(machine);

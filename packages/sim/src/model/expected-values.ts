@@ -3,7 +3,7 @@ import type { JsonValue } from "@session-mesh/core";
 import type { Comparison } from "../trace/happening.js";
 import type { Trace } from "./ledger.js";
 
-/** A session as its users fill it, as far as traces are looked for in it. */
+/** The attributes of a session in which writes leave their traces. */
 export interface FilledValue {
   readonly marks?: Readonly<Record<string, JsonValue>>;
   readonly log?: readonly JsonValue[];
@@ -11,7 +11,7 @@ export interface FilledValue {
   readonly count?: number;
 }
 
-/** What a value is held against. */
+/** The writes that a value is compared with. */
 export interface Account<Write extends { readonly trace: Trace }> {
   readonly writes: readonly Write[];
   readonly isOwed: (write: Write) => boolean;

@@ -6,7 +6,7 @@ import type { Recorder } from "../trace/happening.js";
 export const SETTLED_MS: Millis = 4_000;
 
 /** A time in which machines could not reach each other. `untilMs` is infinite while it lasts. */
-interface Spell {
+interface Outage {
   readonly kind: "cut" | "pause" | "down";
   readonly machines: readonly string[];
   readonly fromMs: Millis;
@@ -25,13 +25,13 @@ export interface Process {
 
 /** Which spells to look for. By default, all kinds on all machines. */
 interface Filter {
-  readonly kinds?: readonly Spell["kind"][];
+  readonly kinds?: readonly Outage["kind"][];
   /** At least one of these machines is affected. */
   readonly of?: readonly string[];
 }
 
 export class FaultSchedule {
-  readonly #spells: Spell[] = [];
+  readonly #outages: Outage[] = [];
   readonly #processes: Process[] = [];
 
   record(happening: Parameters<Recorder>[0]): void {
@@ -45,7 +45,7 @@ export class FaultSchedule {
       }
       case "links-reset": {
         const machines = [happening.a, happening.b];
-        return void this.#spells.push({ kind: "cut", machines, fromMs: atMs, untilMs: atMs });
+        return void this.#outages.push({ kind: "cut", machines, fromMs: atMs, untilMs: atMs });
       }
       case "node-paused":
         return this.#begin("pause", [happening.node], atMs);
@@ -78,21 +78,21 @@ export class FaultSchedule {
 
   /** Whether such a fault lasted at any moment from `fromMs` to `untilMs`. */
   hasFault(fromMs: Millis, untilMs: Millis, { kinds, of }: Filter = {}): boolean {
-    return this.#spells.some(
-      (spell) =>
-        spell.untilMs >= fromMs &&
-        spell.fromMs <= untilMs &&
-        (kinds?.includes(spell.kind) ?? true) &&
-        (of?.some((machine) => spell.machines.includes(machine)) ?? true),
+    return this.#outages.some(
+      (outage) =>
+        outage.untilMs >= fromMs &&
+        outage.fromMs <= untilMs &&
+        (kinds?.includes(outage.kind) ?? true) &&
+        (of?.some((machine) => outage.machines.includes(machine)) ?? true),
     );
   }
 
   /** The longest time so far in which faults followed each other without time to reconnect. */
   longestOutageMs(nowMs: Millis): Millis {
     let [fromMs, untilMs, longestMs] = [0, Number.NEGATIVE_INFINITY, 0];
-    for (const spell of this.#spells) {
-      if (spell.fromMs > untilMs + SETTLED_MS) fromMs = spell.fromMs;
-      untilMs = Math.max(untilMs, Math.min(spell.untilMs, nowMs));
+    for (const outage of this.#outages) {
+      if (outage.fromMs > untilMs + SETTLED_MS) fromMs = outage.fromMs;
+      untilMs = Math.max(untilMs, Math.min(outage.untilMs, nowMs));
       longestMs = Math.max(longestMs, untilMs - fromMs);
     }
     return longestMs;
@@ -125,15 +125,15 @@ export class FaultSchedule {
     this.#begin("down", [machine], atMs);
   }
 
-  #begin(kind: Spell["kind"], machines: readonly string[], fromMs: Millis): void {
-    this.#spells.push({ kind, machines, fromMs, untilMs: Infinity });
+  #begin(kind: Outage["kind"], machines: readonly string[], fromMs: Millis): void {
+    this.#outages.push({ kind, machines, fromMs, untilMs: Infinity });
   }
 
   /** Ends the spells of these machines, or of all if none is named. */
-  #end(kind: Spell["kind"], machines: readonly string[], atMs: Millis): void {
-    for (const spell of this.#spells) {
-      const isMeant = machines.every((machine, at) => spell.machines[at] === machine);
-      if (spell.kind === kind && spell.untilMs === Infinity && isMeant) spell.untilMs = atMs;
+  #end(kind: Outage["kind"], machines: readonly string[], atMs: Millis): void {
+    for (const outage of this.#outages) {
+      const isMeant = machines.every((machine, at) => outage.machines[at] === machine);
+      if (outage.kind === kind && outage.untilMs === Infinity && isMeant) outage.untilMs = atMs;
     }
   }
 }

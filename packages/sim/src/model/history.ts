@@ -2,7 +2,7 @@
  * Every commit of a run: its writer, its base and its content, so that what a node shows can be
  * derived once more from exactly the commits that it holds.
  *
- * Modelling costs about as much as what it checks, so a seed says which part of the sessions is.
+ * The model costs about as much as the replica, so each seed models only a share of its sessions.
  */
 import {
   beyond,
@@ -17,25 +17,24 @@ import {
 import type { NodePort } from "../users/node-port.js";
 import { type Fact, ModelSession, type ModelView } from "./merge-model.js";
 
-/** One commit. */
 export interface Committed {
   readonly writer: WriterId;
-  /** Its author's how-many-th to this session, from 1. */
+  /** The writer's commit number in this session, starting at 1. */
   readonly rev: number;
   readonly hlc: Hlc;
-  /** All that its author's node held of the session then, itself included. */
+  /** The revisions that its node held, including this one. */
   readonly past: VersionVector;
   /** The idle time that it set. */
   readonly idleMs: Millis | undefined;
   /** The fields of the envelope that it wrote. */
   readonly fields: ShellFields | undefined;
-  /** What it states; nothing where the session is not modelled. */
+  /** Its facts; empty if the session is not modelled. */
   readonly facts: readonly Fact[];
   /** Whether its clock is in the session from now on: a commit that writes nothing leaves none. */
   readonly isClocked: boolean;
   /** The clock from which its node showed the session then, if that was a stand-in. */
   readonly since?: Hlc | undefined;
-  /** Where it created the session: by its node's time. */
+  /** Set if it created the session. Times are those of its node. */
   readonly birth?: Birth | undefined;
 }
 
@@ -70,7 +69,7 @@ class SessionHistory {
     this.isModelled = isModelled;
   }
 
-  /** How often it was created: more than once where a node could not know that it was there. */
+  /** How often it was created. A node that could not reach the holder creates it again. */
   get births(): number {
     return this.#births.length;
   }
@@ -92,7 +91,7 @@ class SessionHistory {
     return this.#fieldChanges.length > 0;
   }
 
-  /** False where its writer counts from one again, since the session before was dropped there. */
+  /** Returns false if the writer's numbers start again, because its node dropped the session. */
   add(commit: Committed): boolean {
     const before = this.#commits.get(commit.writer);
     if (commit.rev !== (before?.length ?? 0) + 1) return false;
@@ -106,7 +105,7 @@ class SessionHistory {
     return true;
   }
 
-  /** Those of the last commits in `revisions` that follow something which is not in there. */
+  /** A commit in `revisions` that depends on a commit outside of them. */
   unfounded(revisions: VersionVector): Committed | undefined {
     return this.#lastOf(revisions).find(({ past }) => !dominates(revisions, past));
   }
@@ -126,7 +125,7 @@ class SessionHistory {
     return latest?.idleMs;
   }
 
-  /** What a field is by the commits in `revisions`, of numbers; undefined where none wrote it. */
+  /** The value of a numeric field after the commits in `revisions`; undefined if none wrote it. */
   field(name: string, revisions: VersionVector): number | undefined {
     let winner: { readonly commit: Committed; readonly value: number } | undefined;
     for (const commit of this.#fieldChanges) {
@@ -184,7 +183,6 @@ class SessionHistory {
   }
 }
 
-/** The commits of one run. */
 export class History {
   readonly #sessions = new Map<SessionId, SessionHistory>();
 
@@ -197,17 +195,17 @@ export class History {
     return this.#sessions.get(session);
   }
 
-  /** A session was committed to; one that cannot be told from those before is known no more. */
+  /** Records a commit. If its number was used before, the session is no longer modelled. */
   add(session: SessionId, commit: Committed): void {
     if (this.#sessions.get(session)?.add(commit) === false) this.drop(session);
   }
 
-  /** Knows nothing of a session any more. */
+  /** Forgets a session. */
   drop(session: SessionId): void {
     this.#sessions.delete(session);
   }
 
-  /** Knows no session any more. */
+  /** Forgets all sessions. */
   forget(): void {
     this.#sessions.clear();
   }

@@ -29,21 +29,20 @@ const PUSH_CODE = 7;
 /** Longer ones carry something. */
 const EMPTY_PUSH_BYTES_MAX = 40;
 
-/** The ledger. */
 export class Ledger {
   /** What the checkers that read this ledger have let pass. */
   readonly excuses: Excuses = new Excuses();
   readonly #records = new Map<SessionId, SessionRecord>();
-  /** By origin, then by acker: how far it has said that it holds the origin's changes. */
-  readonly #said = new Map<NodePort, Map<NodePort, number>>();
+  /** By origin, then by acker: the last change that it acknowledged. */
+  readonly #acked = new Map<NodePort, Map<NodePort, number>>();
   /** By origin, then by acker: changes for which nothing was sent. */
   readonly #skipped = new Map<NodePort, Map<NodePort, Skipped[]>>();
   /** For each set of holders, the disks on which the write was durable when it was acknowledged. */
   readonly #disks = new Map<Set<NodePort>, Set<object>>();
   /** For each set of holders, the first change that it was made for. */
   readonly #origins = new WeakMap<Set<NodePort>, Settlement>();
-  /** Hears of every acknowledgement that leaves. */
-  onSaid: ((origin: NodePort, acker: NodePort, seq: number) => void) | undefined;
+  /** Called for every acknowledgement that is sent. */
+  onAck: ((origin: NodePort, acker: NodePort, seq: number) => void) | undefined;
   /** Disks that were lost at some time. */
   readonly #lost = new Set<object>();
   #ackedCount = 0;
@@ -67,7 +66,7 @@ export class Ledger {
         : message.type === "heartbeat" || message.type === "resume"
           ? message.haveSeq
           : 0;
-    // What a node says that is about to leave is no promise to anyone.
+    // The acknowledgements of a draining node do not count.
     if (seq > 0 && !from.isDraining) this.#hear(to, from, seq);
   }
 
@@ -75,7 +74,7 @@ export class Ledger {
     return this.#ackedCount;
   }
 
-  /** Whether it sees what is sent, and so which confirmation is of something that was left out. */
+  /** Whether it watches the network, and so knows which changes a push skipped. */
   get seesFrames(): boolean {
     return this.#seesFrames;
   }
@@ -182,14 +181,14 @@ export class Ledger {
 
   /** The runs known to hold the change `seq` of `origin`. */
   holders({ origin, seq }: Pick<Settlement, "origin" | "seq">): Set<NodePort> {
-    const sayers = this.sayers({ origin, seq });
-    return new Set([origin, ...sayers.filter((run) => !this.wasSkipped(origin, run, seq))]);
+    const ackers = this.ackers({ origin, seq });
+    return new Set([origin, ...ackers.filter((run) => !this.wasSkipped(origin, run, seq))]);
   }
 
   /** The runs that reported following `origin` beyond the change `seq`. */
-  sayers({ origin, seq }: Pick<Settlement, "origin" | "seq">): NodePort[] {
-    const said = [...(this.#said.get(origin) ?? [])];
-    return said.flatMap(([run, saidSeq]) => (saidSeq >= seq ? [run] : []));
+  ackers({ origin, seq }: Pick<Settlement, "origin" | "seq">): NodePort[] {
+    const acked = [...(this.#acked.get(origin) ?? [])];
+    return acked.flatMap(([run, ackedSeq]) => (ackedSeq >= seq ? [run] : []));
   }
 
   /**
@@ -225,10 +224,10 @@ export class Ledger {
   }
 
   #hear(origin: NodePort, acker: NodePort, seq: number): void {
-    const said = this.#said.get(origin) ?? new Map<NodePort, number>();
-    said.set(acker, Math.max(seq, said.get(acker) ?? 0));
-    this.#said.set(origin, said);
-    this.onSaid?.(origin, acker, seq);
+    const acked = this.#acked.get(origin) ?? new Map<NodePort, number>();
+    acked.set(acker, Math.max(seq, acked.get(acker) ?? 0));
+    this.#acked.set(origin, acked);
+    this.onAck?.(origin, acker, seq);
   }
 }
 
@@ -239,7 +238,7 @@ export interface Settlement {
   readonly isDegraded: boolean;
 }
 
-/** Whether one of them lives. */
+/** Whether one of the holders is running. */
 export function isHeld(holders: ReadonlySet<NodePort>): boolean {
   return [...holders].some((run) => run.isAlive);
 }
@@ -268,7 +267,7 @@ export type Trace =
   /** What a newer version wrote, which no reader of this one shows. */
   | { readonly kind: "unknown"; readonly mark: string; readonly number: number };
 
-/** What a write says of its session's lifetime: every write is a touch. */
+/** The effect of a write on its session's lifetime. Every write is a touch. */
 export interface Mark {
   /** When it was made, by the clock of its node. */
   readonly markedMs: Millis;
@@ -279,7 +278,7 @@ export interface Mark {
 /** An acknowledged write. */
 export interface Write extends Mark {
   readonly trace: Trace;
-  /** When its user heard that it is kept, in true time. */
+  /** When its user got the acknowledgement, in true time. */
   readonly acknowledgedAtMs: Millis;
   readonly holders: Set<NodePort>;
 }
@@ -321,7 +320,7 @@ export interface SessionRecord {
   readonly regenerations: Regeneration[];
 }
 
-/** An end that says that its session lives on under another id (M13). */
+/** The end of a session that continues under another id (M13). */
 export interface Regeneration {
   readonly atMs: Millis;
   /** The runs known to hold it; empty until it is acknowledged. */

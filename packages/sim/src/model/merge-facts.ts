@@ -43,7 +43,7 @@ export function factsFor(
 }
 
 class Writing {
-  /** By what they are about: of two in one commit the second counts. */
+  /** By subject. Of two facts about one subject in a commit, the second counts. */
   readonly facts = new Map<string, Fact>();
   readonly #intents: Intents;
   readonly #commit: string;
@@ -54,7 +54,7 @@ class Writing {
     this.#commit = commit;
   }
 
-  /** Writes attributes; whether anything was to be written. */
+  /** Writes attributes, and returns whether any changed. */
   fields(path: Path, had: ReadonlyMap<string, ModelView>, wanted: JsonObject): boolean {
     let isChanged = false;
     const values = new Map(Object.entries(wanted));
@@ -119,7 +119,7 @@ class Writing {
     return isChanged;
   }
 
-  /** A write beneath clears what hid there, and says that the object or list is there. */
+  /** A write to a child clears hidden values, and states that the object or list exists. */
   #passThrough(path: Path, view: ModelView, shown: "object" | "list"): void {
     const isElement = path.at(-1)?.startsWith("#") === true;
     if (shown !== "object")
@@ -151,7 +151,7 @@ class Writing {
     return true;
   }
 
-  /** Writes where nothing lived. */
+  /** Writes to a path that has no value. */
   #put(path: Path, value: JsonValue): true {
     const name = path.length === 1 ? (path[0] as string).slice(1) : undefined;
     if (name !== undefined && this.#intents.counters.has(name)) {

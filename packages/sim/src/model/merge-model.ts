@@ -21,7 +21,7 @@ export type Own =
   | { readonly kind: "scalar" | "atomic"; readonly text: string; readonly number?: number }
   | { readonly kind: "object" | "list" };
 
-/** One thing that a commit says. */
+/** One effect of a commit. */
 export type Fact =
   | { readonly t: "own"; readonly path: Path; readonly value: Own | undefined }
   | { readonly t: "gone"; readonly path: Path }
@@ -54,7 +54,7 @@ interface Register<T> {
   readonly stamp: FactStamp;
 }
 
-/** Everything that was ever said of one path. */
+/** All facts about one path. */
 class Place {
   own: Register<Own | undefined> | undefined;
   start: Register<number | undefined> | undefined;
@@ -63,7 +63,7 @@ class Place {
   readonly forgotten = new Set<string>();
   readonly fields = new Map<string, Place>();
   readonly items = new Map<string, Place>();
-  /** The view as last built; cleared when anything at or beneath the path is said. */
+  /** The cached view. A new fact at or beneath the path clears it. */
   view: ModelView | null | undefined;
 
   at(part: string): Place {
@@ -84,7 +84,7 @@ export function isLater(a: FactStamp, b: FactStamp): boolean {
 export class ModelSession {
   readonly #root = new Place();
 
-  /** Takes in what a commit states; the order of commits does not matter, nor does a second time. */
+  /** Applies the facts of a commit. Order and repetition do not matter. */
   add(facts: readonly Fact[], stamp: FactStamp): void {
     for (const fact of facts) {
       let place = this.#root;
@@ -97,12 +97,12 @@ export class ModelSession {
     }
   }
 
-  /** What shows; undefined for a session that holds nothing. */
+  /** The visible value; undefined for an empty session. */
   view(): ModelView | undefined {
     return viewOf(this.#root, false, 0);
   }
 
-  /** What shows where only that counts which was said from this clock on. */
+  /** The visible value if only facts from this clock on count. */
   viewSince(since: number): ModelView | undefined {
     return build(this.#root, false, since);
   }
@@ -135,13 +135,16 @@ function viewOf(place: Place, isElement: boolean, since: number): ModelView | un
   return place.view ?? undefined;
 }
 
-/** What was said of a path, if it was said from a clock on. */
-function said<T>(register: Register<T> | undefined, since: number): Register<T> | undefined {
+/** The register, if it was written at or after `since`. */
+function writtenSince<T>(
+  register: Register<T> | undefined,
+  since: number,
+): Register<T> | undefined {
   return register && register.stamp.hlc >= since ? register : undefined;
 }
 
 function build(place: Place, isElement: boolean, since: number): ModelView | undefined {
-  const latestOwn = said(place.own, since);
+  const latestOwn = writtenSince(place.own, since);
   if (isElement && (place.isGone || !latestOwn)) return undefined;
   const fields = viewsOf(place.fields, false, since);
   const items = viewsOf(place.items, true, since);
@@ -179,7 +182,7 @@ function counterOf(
   since: number,
   offer: (stamp: FactStamp) => void,
 ): ModelCounter | undefined {
-  const latestStart = said(place.start, since);
+  const latestStart = writtenSince(place.start, since);
   const start = latestStart?.value;
   if (latestStart && start !== undefined) offer(latestStart.stamp);
   let total = start ?? 0;
@@ -194,7 +197,7 @@ function counterOf(
   return { total, isStarted: start !== undefined, ids };
 }
 
-/** A text for what shows, equal to `unordered` of an equal value. */
+/** The view as text, in the format of `unordered`. */
 export function textOf(view: ModelView): string {
   switch (view.shown) {
     case "scalar":

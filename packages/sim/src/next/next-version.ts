@@ -36,17 +36,17 @@ const ENVELOPE_FIELDS = 8;
 /** How many fields this version's hello has at most, its code among them. */
 const HELLO_FIELDS = 15;
 
-/** What a made-up version says of itself. */
+/** The properties of a made-up version. */
 export interface NextVersionOptions {
   /** The protocols that it speaks. @default [1, 2] */
   readonly protocols?: readonly [min: number, max: number];
   /** Its way to compute digests; by default this version's. */
   readonly digestVersion?: number;
-  /** Says that it lives in no other way than by the new message. */
+  /** It sends the new message in place of heartbeats. */
   readonly hasNewHeartbeat?: boolean;
 }
 
-/** Makes a version up. */
+/** Creates a made-up version. */
 export function nextVersion({
   protocols = [1, 2],
   digestVersion = DIGEST_VERSION,
@@ -67,7 +67,7 @@ export function nextVersion({
       const wire = wireOf(frame);
       const [min = 0, max = 0, theirs = 0] = wire.slice(1, 4).map(numberIn);
       const isUnderstood = min <= protocols[1] && max >= protocols[0];
-      // Its replica is one of this version: told by what it must conclude.
+      // The replica is of this version, so it gets the hello that leads to the right result.
       const told = isUnderstood ? [1, 1] : [max + 1, max + 1];
       wire.splice(
         1,
@@ -79,7 +79,7 @@ export function nextVersion({
   };
 }
 
-/** A message with more in it; vectors and sums are flat and have no room. */
+/** Adds unknown fields to a message. Vectors and sums are flat and get none. */
 function grown(wire: Wire[]): Wire[] {
   const code = numberIn(wire[0]);
   if (code === CODES.hello) wire[5] = [...(wire[5] as Wire[]), NEWER];

@@ -52,7 +52,7 @@ export function small(value: Small): Uint8Array {
   return Uint8Array.from(smallBytes(value));
 }
 
-/** The number that a leaf of one byte is; undefined of everything else. */
+/** The number in a one-byte leaf; undefined for other leaves. */
 export function numberIn(wire: Wire | undefined): number | undefined {
   const isNumber = wire instanceof Uint8Array && wire.length === 1 && Number(wire[0]) < 0x80;
   return isNumber ? wire[0] : undefined;

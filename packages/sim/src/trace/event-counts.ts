@@ -1,5 +1,5 @@
 /**
- * How often each event of the replicas was told, and how often with which outcome: the proof that a
+ * Counts the events of the replicas, also by outcome. The counts prove that a
  * path of the protocol was really taken.
  *
  *   catch-up-started            41
@@ -13,16 +13,15 @@ const TELLING_FIELDS: ReadonlySet<string> = new Set([
   ...["safe", "byPeer"],
 ]);
 
-/** Counts events. */
 export class EventCounts {
   readonly #counts = new Map<string, number>();
 
   add(event: EventBody): void {
     this.#count(event.type);
     for (const [field, value] of Object.entries(event)) {
-      const isTelling =
+      const carriesNews =
         TELLING_FIELDS.has(field) || (field === "reason" && event.type === "session-collected");
-      if (isTelling) this.#count(`${event.type} ${field}=${String(value)}`);
+      if (carriesNews) this.#count(`${event.type} ${field}=${String(value)}`);
     }
   }
 

@@ -1,14 +1,11 @@
-/**
- * What a frame says, in a few words, for readers of a trace.
- */
+/** Formats a frame as a line of the trace. */
 import { decodeFrame, type Message } from "@session-mesh/core";
 
-/** A line about a frame. */
 export function frameLine(frame: Uint8Array): string {
   const message = decodeFrame(frame);
   if (message.type === "decode-error") return `? ${message.reason} (${frame.length} B)`;
-  const said = wordsOf(message);
-  return `${message.type}${said === "" ? "" : ` ${said}`} (${frame.length} B)`;
+  const details = wordsOf(message);
+  return `${message.type}${details === "" ? "" : ` ${details}`} (${frame.length} B)`;
 }
 
 function wordsOf(message: Message): string {

@@ -1,7 +1,7 @@
 /** The events of a run as data, for recording and replay. */
 import type { EventBody, Millis } from "@session-mesh/core";
 
-/** Something that happened to a node, to the network, or to the whole. */
+/** An event of a node, the network or the run. */
 export type Happening =
   | { readonly type: "phase"; readonly phase: "faults" | "heal" | "quiet" | "end" }
   /** A process begins on a machine; `as` is the node's id, `version` its program's, where it is known. */
@@ -17,7 +17,7 @@ export type Happening =
   | { readonly type: "node-paused"; readonly node: string }
   | { readonly type: "node-resumed"; readonly node: string }
   | { readonly type: "path-cut"; readonly from: string; readonly to: string }
-  /** All paths where none is named. */
+  /** Without `from` and `to`, all paths. */
   | { readonly type: "path-mended"; readonly from?: string; readonly to?: string }
   | { readonly type: "links-reset"; readonly a: string; readonly b: string }
   | {
@@ -27,9 +27,9 @@ export type Happening =
       readonly code: number;
       readonly bytes: number;
     }
-  /** What a replica told, in the vocabulary of all nodes. */
+  /** An event that a replica emitted. */
   | { readonly type: "event"; readonly node: string; readonly event: EventBody }
-  /** A line of the trace, for people: faults among them. `node` is `-` for the whole. */
+  /** A line of the trace, such as a fault. `node` is `-` for the whole cluster. */
   | { readonly type: "note"; readonly node: string; readonly text: string }
   | {
       readonly type: "violation";
@@ -44,5 +44,5 @@ export interface Comparison {
   readonly seen: string;
 }
 
-/** Hears of everything that happens, when it happens in true time. */
+/** Receives every event of a run, with its true time. */
 export type Recorder = (happened: { readonly atMs: Millis } & Happening) => void;

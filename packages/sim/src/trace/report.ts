@@ -1,6 +1,4 @@
-/**
- * What came of a run: what happened in it, and what broke.
- */
+/** The result of a run: its counts and its failure. */
 import type { Millis } from "@session-mesh/core";
 import type { NetworkCounts } from "../world/network.js";
 import type { Failure } from "../world/simulator.js";
@@ -33,6 +31,6 @@ export interface Report {
   };
   /** How much each checker looked at, and what it excused. */
   readonly checks: Readonly<Record<string, number>>;
-  /** How often each event of the replicas was told, and with which outcome. */
+  /** How often the replicas emitted each event, also by outcome. */
   readonly events: Readonly<Record<string, number>>;
 }

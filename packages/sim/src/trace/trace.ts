@@ -1,6 +1,6 @@
 /**
  * The trace of a run: a hash over everything that happened, in order, and a readable line for each
- * thing when someone reads along. Equal hashes mean equal runs.
+ * event if a log is given. Equal hashes mean equal runs.
  */
 import type { Millis } from "@session-mesh/core";
 
@@ -18,7 +18,7 @@ export class Trace {
     this.#log = log;
   }
 
-  /** How many things happened. */
+  /** The number of entries. */
   get count(): number {
     return this.#count;
   }
@@ -56,7 +56,7 @@ export class Trace {
   }
 }
 
-/** A virtual time as people read it. */
+/** Formats a virtual time. */
 export function stamp(atMs: Millis): string {
   return `${(atMs / 1_000).toFixed(3).padStart(9)} s`;
 }

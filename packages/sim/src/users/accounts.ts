@@ -12,7 +12,7 @@ import {
   type UserName,
 } from "@session-mesh/core";
 import type { Ledger } from "../model/ledger.js";
-import type { ClusterPort, Course, NodePort } from "./node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "./node-port.js";
 import { sessionIdOf } from "./session-id.js";
 
 /** A user of several sessions. */
@@ -40,9 +40,8 @@ interface Index {
 
 const nameOf = (account: AccountName): UserName => sessionIdOf(account) as string as UserName;
 
-/** The accounts of one run. */
 export class Accounts {
-  readonly #simulator: Course;
+  readonly #simulator: Timeline;
   readonly #ledger: Ledger;
   readonly #indexes = new Map<NodePort, Index>();
   /** What really happened, which no node knows all of. */
@@ -50,7 +49,7 @@ export class Accounts {
   readonly #cutoffs = new Map<AccountName, Millis>();
   readonly #acked: AckedCutoff[] = [];
 
-  constructor(simulator: Course, parts: { cluster: ClusterPort; ledger: Ledger }) {
+  constructor(simulator: Timeline, parts: { cluster: ClusterPort; ledger: Ledger }) {
     this.#simulator = simulator;
     this.#ledger = parts.ledger;
     const { cluster } = parts;
@@ -117,7 +116,7 @@ export class Accounts {
   }
 
   /** After heal and quiet: every node knows the latest cutoff that is owed, and shows nothing before it. */
-  everything(run: NodePort): void {
+  checkAll(run: NodePort): void {
     this.settle(run);
     const { index } = this.#indexOf(run).revocations;
     for (const { account, atMs, holders } of this.#acked) {

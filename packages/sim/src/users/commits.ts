@@ -30,12 +30,11 @@ import type { Ledger, Mark, SessionRecord } from "../model/ledger.js";
 import { factsFor } from "../model/merge-facts.js";
 import { type Fact, type ModelView, textOf } from "../model/merge-model.js";
 import type { Draft, Mutation } from "./mutations.js";
-import type { ClusterPort, Course, NodePort } from "./node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
-/** What commits need. */
 export interface CommitParts {
-  readonly simulator: Course;
+  readonly simulator: Timeline;
   readonly cluster: ClusterPort;
   readonly ledger: Ledger;
   readonly history: History;
@@ -57,10 +56,10 @@ export interface Change {
   readonly commit?: Omit<LocalCommit, "operations">;
 }
 
-/** A commit or a touch that was made. */
+/** The result of a commit or a touch. */
 export interface Made {
   readonly seq: number;
-  /** The revision that it is; nothing for a touch. */
+  /** Its revision; empty for a touch. */
   readonly wrote: VersionVector;
   /** What its node held of the session before. */
   readonly held: VersionVector;
@@ -69,10 +68,9 @@ export interface Made {
 
 const NOTHING: VersionVector = [];
 
-/** How far the length of a value as text may be from its size: for a check that knows no encoding. */
+/** The tolerance between a value's length as text and its encoded size. */
 const SIZE_FACTOR = 4;
 
-/** The commits of one run. */
 export class Commits {
   readonly #parts: CommitParts;
   #stamp: Stamp | undefined;
@@ -85,7 +83,7 @@ export class Commits {
     });
   }
 
-  /** Commits; undefined where nothing was written. */
+  /** Commits a change. Returns undefined if nothing was written. */
   make(run: NodePort, record: SessionRecord, change: Change): Made | undefined {
     const { counts } = this.#parts;
     const { session } = record;
@@ -168,7 +166,7 @@ export class Commits {
     }
   }
 
-  /** What the commit states, where its session is modelled. */
+  /** The facts of the commit, if its session is modelled. */
   #facts(
     session: SessionId,
     { snapshot, view, mutation: { intents } }: Change,
@@ -240,7 +238,7 @@ export class Commits {
     this.#fail("P14", run, `${session} grew to ${grownTo} bytes as text, above ${max}`);
   }
 
-  /** Limits refuse growth where they are reached, and only there. */
+  /** Checks that a write is refused exactly when a limit is reached. */
   #checkRoom(run: NodePort, result: CommitResult, { isBirth }: { isBirth: boolean }): void {
     if (result.status !== "full" && !(isBirth && result.status === "committed")) return;
     const { sessions } = run.replica.status();
@@ -259,7 +257,7 @@ export class Commits {
   }
 }
 
-/** Whether a commit's clock stays in its session: with an operation, or with what counts as the last. */
+/** Whether a commit stores its clock in the session: with an operation or a last-writer field. */
 function leavesClock({ operations, idleMs, fields }: LocalCommit, hadIdleMs?: Millis): boolean {
   const isLast = [...(fields?.values() ?? [])].some(({ join }) => join === "last");
   return operations.length > 0 || (idleMs ?? hadIdleMs) !== hadIdleMs || isLast;

@@ -61,7 +61,7 @@ export class Jar {
     this.#tokensMax = tokensMax;
   }
 
-  /** Forgets everything if the session's name belongs to another session by now, and says so. */
+  /** Clears the jar if the id belongs to another session by now. Returns whether it did. */
   openFor(record: SessionRecord | undefined): boolean {
     const isOther = this.#record !== undefined && this.#record !== record;
     if (isOther) {
@@ -99,13 +99,13 @@ export class Jar {
     return cookies;
   }
 
-  /** Whether a node said that all members held this revision already. */
+  /** Whether a node reported that all members held this revision. */
   isShared(writer: WriterId, rev: number): boolean {
     return (this.#shared.get(writer)?.rev ?? 0) >= rev;
   }
 
-  /** Whether a node said that `run` held this revision, and `run` has not dropped it as expired. */
-  isSaidToHold(run: NodePort, writer: WriterId, rev: number): boolean {
+  /** Whether a node reported that `run` held this revision, and `run` has not dropped it since. */
+  isReportedToHold(run: NodePort, writer: WriterId, rev: number): boolean {
     const known = this.#shared.get(writer);
     if (!known || known.rev < rev || !known.members.includes(run)) return false;
     return known.atMs > (this.#record?.collectedAtMs.get(run) ?? Number.NEGATIVE_INFINITY);

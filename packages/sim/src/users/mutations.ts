@@ -9,7 +9,7 @@ import type { JsonValue, Prng } from "@session-mesh/core";
 import type { Trace } from "../model/ledger.js";
 import type { Intents } from "../model/merge-facts.js";
 
-interface Thing {
+interface ListItem {
   id: string;
   size?: number;
   colour?: string;
@@ -20,18 +20,18 @@ export interface Draft {
   marks?: Record<string, JsonValue>;
   log?: string[];
   count?: number;
-  things?: Thing[];
+  things?: ListItem[];
   /** Overwritten and deleted, with no trace. */
   scratch?: Record<string, JsonValue>;
   /** Counted up and reset. */
   visits?: number;
-  /** Of another kind every now and then (M12). */
+  /** Changes its type now and then (M12). */
   shape?: JsonValue;
   /** One leaf, whatever is in it. */
   whole?: JsonValue;
   /** Equal elements, never removed (M5). */
   same?: string[];
-  /** Names and texts that are trouble for careless code. */
+  /** Names and texts that break careless code, such as `__proto__`. */
   hostile?: Record<string, JsonValue>;
   /** Objects in objects, which come and go (M1, M4). */
   tree?: Record<string, JsonValue>;
@@ -60,15 +60,13 @@ export const ACTIVITIES = [
 /** A kind of change. */
 export type Activity = (typeof ACTIVITIES)[number];
 
-/** What was done. */
 export interface Mutation {
   readonly traces: readonly Trace[];
   readonly intents: Intents;
 }
 
-/** What to do. */
 export interface MutationOptions {
-  /** The how-many-th write of the run it is: names made of it are unique. */
+  /** The number of this write in the run, from which unique names are made. */
   readonly number: number;
   readonly bag: readonly Activity[];
   readonly blobBytesMax: number;
@@ -168,7 +166,7 @@ class Mutating {
       return;
     }
     const things = (this.#draft.things ??= []);
-    // Few enough that users mean the same one now and then.
+    // Few enough that concurrent requests sometimes pick the same one.
     const index = random.range(0, Math.min(things.length, THINGS_MAX) + 1);
     const thing = things[index];
     if (!thing) things.push({ id: name });
@@ -212,7 +210,7 @@ class Mutating {
     const draft = this.#draft;
     this.counters.delete("shape");
     const was = draft.shape;
-    // Now of another kind, now more of the same: what meets must be of two kinds (M12).
+    // Concurrent writes must sometimes have different types (M12).
     const more = Array.isArray(was) ? "list" : isPlain(was) ? "object" : "counter";
     const kind = random.pick(["scalar", "object", "list", "counter", "none", more, more] as const);
     if (kind === "none") delete draft.shape;

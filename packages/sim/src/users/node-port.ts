@@ -2,7 +2,7 @@
  * The interface through which users and checkers reach nodes. The simulator implements it, and so
  * do real processes (test/cluster/processes).
  *
- * A callback of {@link Course.after}, of a ticket or of an event is one step. Nothing else happens
+ * A callback of {@link Timeline.after}, of a ticket or of an event is one step. Nothing else happens
  * to the nodes that it reaches until it ends.
  */
 import type {
@@ -19,7 +19,7 @@ import type {
 import type { Comparison } from "../trace/happening.js";
 
 /** The clock, randomness and failure of a run. */
-export interface Course {
+export interface Timeline {
   /** True time since the start of the run, which no node can see. */
   readonly nowMs: Millis;
   /** A generator of its own for each part. */
@@ -73,7 +73,7 @@ export interface NodePort {
   elapsedMs(): Millis;
   /** For how long the oldest unsettled ticket is past its deadline, where that is known. */
   readonly overdueMs?: Millis;
-  /** Gives the replica an input; what it throws is a broken promise. */
+  /** Gives the replica an input. An exception fails the run. */
   input<T>(run: (replica: ReplicaPort) => T): T;
   /** A ticket whose outcome goes to `settled`, in a step of its own, unless this run ends before. */
   ticket(settled: (outcome: Outcome) => void): Ticket;
@@ -84,14 +84,14 @@ export interface ClusterPort {
   readonly names: readonly string[];
   /** The limits that all nodes have. */
   readonly limits: Limits;
-  /** Every run that lives. */
+  /** All running processes. */
   runs(): readonly NodePort[];
-  /** The run that lives on a machine. */
+  /** The running process on a machine. */
   runOn(name: string): NodePort | undefined;
   /** Whether two processes have had its name at once. */
   isNameShared(run: NodePort): boolean;
-  /** Hears of everything that happens in any replica, in the order in which it happens there. */
+  /** Subscribes to the events of all replicas, in the order in which they are emitted. */
   onEvent(listener: (run: NodePort, event: EventBody) => void): void;
-  /** Hears of runs that began on what was on their disk. */
+  /** Calls the listener when a process has started from its disk. */
   onRestore(listener: (run: NodePort) => void): void;
 }

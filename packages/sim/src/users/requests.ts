@@ -26,14 +26,14 @@ import type { ModelView } from "../model/merge-model.js";
 import type { Accounts } from "./accounts.js";
 import type { Made } from "./commits.js";
 import { type Jar, pairsOf, PLAIN_TOKENS } from "./jar.js";
-import type { ClusterPort, Course, NodePort } from "./node-port.js";
+import type { ClusterPort, Timeline, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
 type Found = Extract<ReadResult, { status: "found" }>;
 
 /** What the requests of one run share. */
 export interface RequestParts {
-  readonly simulator: Course;
+  readonly simulator: Timeline;
   readonly cluster: ClusterPort;
   readonly ledger: Ledger;
   readonly durability: DurabilityChecker;
@@ -47,7 +47,7 @@ export interface RequestParts {
   readonly counts: WorkloadCounts;
 }
 
-/** What a request found, and what its user takes along. */
+/** What a request found, and the cookies of its user. */
 export interface Visit {
   readonly run: NodePort;
   readonly session: SessionId;
@@ -77,7 +77,6 @@ interface Visiting extends Pick<Visit, "run" | "session" | "jar" | "cookies"> {
 
 const NOTHING: VersionVector = [];
 
-/** The requests of one run. */
 export class Requests {
   readonly #parts: RequestParts;
   readonly #acks: number | "all";
@@ -135,7 +134,7 @@ export class Requests {
     return new VersionCookies(jar.cookies(this.#parts.simulator.nowMs), PLAIN_TOKENS, slots);
   }
 
-  /** Says that the session was used. */
+  /** Restarts the session's idle time. */
   touch({ run, session }: Visit): Made | undefined {
     const record = this.#parts.ledger.record(session);
     const result = run.input((replica) => replica.touch(session));
@@ -150,7 +149,7 @@ export class Requests {
     return { seq: result.seq, wrote: NOTHING, held: NOTHING, mark };
   }
 
-  /** Waits for acknowledgements, writes down what they are for, and answers. */
+  /** Waits for acknowledgements, records the write in the ledger, and responds. */
   answer(visit: Visit, made: Made, traces: readonly Trace[]): void {
     const { run, session } = visit;
     const record = this.#parts.ledger.record(session);
@@ -158,7 +157,7 @@ export class Requests {
     this.settle(run, made, { record, traces }, () => this.respond(visit, made.wrote));
   }
 
-  /** Waits for acknowledgements and writes down what they are for. */
+  /** Waits for acknowledgements, and records the write in the ledger. */
   settle(
     run: NodePort,
     { seq, wrote, mark }: Made,
@@ -183,7 +182,7 @@ export class Requests {
 
   /** The response reaches its user, with its tokens. */
   respond({ run, session, jar, cookies, found, lost }: Shown, wrote: VersionVector): void {
-    // A user takes nothing along from a session that is reported as ended.
+    // A session that is reported as ended sets no cookies.
     if (!run.input((replica) => replica.describe(session))) return;
     const revisions = joinVectors(found.revisions, wrote);
     const unshared = run.input((replica) => replica.unshared(session, revisions));

@@ -29,7 +29,7 @@ export function hostileSessionId(random: Prng): SessionId {
   return id;
 }
 
-/** The same id but for its partition, which it shares with all that are made so. */
+/** Moves an id into one fixed partition. */
 export function neighbourly(session: SessionId): SessionId {
   const id = `AA${session.slice(2)}`;
   assert(isSessionId(id), `${id} is no session id`);

@@ -1,14 +1,11 @@
-/**
- * What the users of one run did, for reports and vacuity checks.
- */
+/** What the users of one run did, for reports and vacuity checks. */
 
-/** Counts of what happened. */
 export interface WorkloadCounts {
   requests: number;
   commits: number;
   misses: number;
   logins: number;
-  /** Users that took part in another's session instead. */
+  /** Users that joined another user's session in place of a login. */
   companions: number;
   logouts: number;
   regenerations: number;
@@ -33,7 +30,7 @@ export interface WorkloadCounts {
   tokensWaited: number;
 }
 
-/** Nothing happened yet. */
+/** All counts at zero. */
 export function noCounts(): WorkloadCounts {
   return {
     requests: 0,

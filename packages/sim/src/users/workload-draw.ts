@@ -116,7 +116,7 @@ function drawLifetimes(
 }
 
 function drawActivities(random: Prng): Partial<Record<Activity, number>> {
-  // Some seeds do two things only, so that these meet themselves again and again.
+  // Some seeds have only two kinds of change, so that these often conflict.
   const isFocused = random.chance(0.3);
   const on = isFocused
     ? random.shuffle(ACTIVITIES).slice(0, 2)
@@ -149,7 +149,7 @@ export function drawCrowd(random: Prng): Partial<WorkloadOptions> {
 }
 
 /** Users that overflow their nodes' queues with many awaited changes at once. */
-export const BRIMFUL: Partial<WorkloadOptions> = {
+export const OVERFLOWING_USERS: Partial<WorkloadOptions> = {
   pauseMs: 200,
   thinkMs: 0,
   acks: 1,
@@ -158,7 +158,7 @@ export const BRIMFUL: Partial<WorkloadOptions> = {
 };
 
 /** Several users share each session, and sometimes stay away until it has expired on their node. */
-export const ABSENTEES: Partial<WorkloadOptions> = {
+export const ABSENT_USERS: Partial<WorkloadOptions> = {
   users: 4,
   tabs: 1,
   pauseMs: 1_000,
@@ -179,7 +179,7 @@ export const ABSENTEES: Partial<WorkloadOptions> = {
 };
 
 /** Users sometimes change sides, and their sessions end soon after their last request. */
-export const CROSSERS: Partial<WorkloadOptions> = {
+export const CUT_CROSSING_USERS: Partial<WorkloadOptions> = {
   users: 4,
   tabs: 1,
   pauseMs: 400,

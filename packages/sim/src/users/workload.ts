@@ -8,7 +8,7 @@
 import type { LocalCommit, Prng, SessionId } from "@session-mesh/core";
 import { hasSurelyEnded, meshMs, timesOf } from "../checks/expiry.js";
 import type { SessionRecord } from "../model/ledger.js";
-import { type ActParts, Acts, NO_INTENTS } from "./acts.js";
+import { type ActionParts, Actions, NO_INTENTS } from "./actions.js";
 import { Jar } from "./jar.js";
 import type { Draft } from "./mutations.js";
 import type { NodePort } from "./node-port.js";
@@ -37,20 +37,19 @@ const OLD_MS = 7 * 86_400_000;
 /** How close to the session's end a user comes back. */
 const BOUNDARY_MS = 300;
 
-/** The users of one run. */
 export class Workload {
-  readonly #parts: ActParts;
+  readonly #parts: ActionParts;
   readonly #options: WorkloadOptions;
   readonly #random: Prng;
-  readonly #acts: Acts;
+  readonly #actions: Actions;
   readonly #users: User[] = [];
   #isRunning = false;
 
-  constructor(parts: ActParts, options: WorkloadOptions) {
+  constructor(parts: ActionParts, options: WorkloadOptions) {
     this.#parts = parts;
     this.#options = options;
     this.#random = parts.simulator.fork();
-    this.#acts = new Acts(parts, options);
+    this.#actions = new Actions(parts, options);
   }
 
   start(): void {
@@ -134,7 +133,7 @@ export class Workload {
   #standIn(run: NodePort, record: SessionRecord, jar: Jar): void {
     const { session } = record;
     const snapshot = run.input((replica) => replica.blank());
-    const mutation = this.#acts.mutate(snapshot.value as Draft);
+    const mutation = this.#actions.mutate(snapshot.value as Draft);
     const { idleMs, absoluteMs } = this.#options;
     const read = run.input((replica) => replica.describe(session))?.revisions ?? [];
     const commit = { birth: { idleMs, absoluteMs, isStandIn: true } };
@@ -142,7 +141,7 @@ export class Workload {
     // The user was shown nothing, and gets a token for the write.
     const cookies = this.#parts.requests.cookiesFor(run, jar);
     const shown = { run, session, jar, cookies, found: { revisions: [] }, lost: [] };
-    this.#acts.make(run, record, change, (made) => {
+    this.#actions.make(run, record, change, (made) => {
       this.#parts.requests.respond(shown, made.wrote);
     });
   }
@@ -169,18 +168,18 @@ export class Workload {
       const acts: readonly (readonly [number, () => void])[] = [
         [options.logoutRate, () => this.#logout(user, visit)],
         [options.regenerateRate, () => this.#regenerate(user, visit)],
-        [options.touchRate, () => this.#acts.touch(visit)],
-        [options.viewRate, () => this.#acts.view(visit)],
-        [options.idleChangeRate, () => this.#acts.changeIdle(visit)],
-        [options.draftsRate, () => this.#acts.drafts(visit)],
-        [options.burstRate, () => this.#acts.burst(visit)],
+        [options.touchRate, () => this.#actions.touch(visit)],
+        [options.viewRate, () => this.#actions.view(visit)],
+        [options.idleChangeRate, () => this.#actions.changeIdle(visit)],
+        [options.draftsRate, () => this.#actions.drafts(visit)],
+        [options.burstRate, () => this.#actions.burst(visit)],
         [options.revokeRate, () => this.#revoke(user, visit.run)],
       ];
       const writes = this.#parts.ledger.record(visit.session)?.writes.length ?? 0;
       if (writes > options.retiredAfterWrites) return this.#logout(user, visit);
       let at = 0;
       const act =
-        acts.find(([rate]) => draw < (at += rate))?.[1] ?? (() => this.#acts.change(visit));
+        acts.find(([rate]) => draw < (at += rate))?.[1] ?? (() => this.#actions.change(visit));
       act();
       this.#aimAtTheEnd(user, visit);
       this.#stayAway(user, visit);
@@ -277,7 +276,7 @@ export class Workload {
     };
     const mutation = { traces: [{ kind: "touch" as const }], intents: NO_INTENTS };
     const change = { snapshot, read: [], view: undefined, mutation, commit };
-    this.#acts.make(run, record, change, () => created(session));
+    this.#actions.make(run, record, change, () => created(session));
   }
 
   #logout(user: User, { run, session }: Pick<Visit, "run" | "session">): void {

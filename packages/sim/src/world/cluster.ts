@@ -1,7 +1,7 @@
 /**
  * Machines and the runs of nodes on them: start, crash, drain, pause, and clocks that run on.
  *
- * Nothing survives a run but the machine's name, address, clock and, where there are some, disk. A
+ * Only the machine's name, address, clock and disk outlast a process. A
  * node that comes back has what that disk has, and a new writer.
  */
 import {
@@ -20,7 +20,7 @@ import {
 } from "@session-mesh/core";
 import type { Dialect } from "./dialect.js";
 import { Disk, type DiskOptions } from "./disk.js";
-import type { Death } from "./endpoint.js";
+import type { CrashOptions } from "./endpoint.js";
 import { eventLine } from "../trace/event-line.js";
 import type { Network } from "./network.js";
 import { type ClockSettings, NodeClock } from "./node-clock.js";
@@ -53,7 +53,7 @@ export interface ClusterOptions {
   readonly disks?: DiskOptions & { readonly durability: Durability };
 }
 
-/** Hears of everything that happens in any replica. */
+/** Receives the events of all replicas. */
 export type EventListener = (run: NodeRun, event: EventBody) => void;
 
 /** How long a node may take to drain. */
@@ -64,25 +64,25 @@ const COMMON_NAME = "mesh:7946";
 const LOOKUP_MS: Millis = 200;
 
 /** The result of an orderly stop. */
-export interface Farewell extends DrainOutcome {
+export interface StopOutcome extends DrainOutcome {
   /** Everything that it held is on its disk. */
   readonly isStored: boolean;
   /** No other node stays, reached or not. */
   readonly isLast: boolean;
 }
 
-/** Whether a process that ends so may say that it loses nothing (P7). */
+/** Whether a process that stops with this outcome loses nothing (P7). */
 export function isSafeEnd({
   confirmed,
   peers,
   soleHeldCount,
   isStored,
   isLast,
-}: Farewell): boolean {
+}: StopOutcome): boolean {
   return confirmed || (peers === 0 && soleHeldCount === 0) || (isStored && isLast);
 }
 
-/** A process that is told to go: it drains unless it is `hasty`, and then ends in order. */
+/** The replacement of a process. It drains first, unless it is `hasty`. */
 export interface Deploy {
   readonly downMs: Millis;
   /** Ends at once, as a process does that does not wait for its drain. */
@@ -104,7 +104,6 @@ interface Machine {
   dialect: Dialect | undefined;
 }
 
-/** The cluster. */
 export class Cluster {
   readonly #simulator: Simulator;
   readonly #network: Network;
@@ -115,7 +114,7 @@ export class Cluster {
   readonly #sharedNames = new Set<string>();
   readonly #listeners: EventListener[] = [];
   readonly #restored: ((run: NodeRun) => void)[] = [];
-  readonly #ended: ((run: NodeRun, drained: Farewell | undefined) => void)[] = [];
+  readonly #ended: ((run: NodeRun, drained: StopOutcome | undefined) => void)[] = [];
 
   constructor(simulator: Simulator, network: Network, options: ClusterOptions) {
     this.#simulator = simulator;
@@ -130,7 +129,7 @@ export class Cluster {
     return { ...DEFAULT_LIMITS, ...this.#options.limits };
   }
 
-  /** What an acknowledgement says of disks. */
+  /** Whether an acknowledged write is on disk. */
   get durability(): Durability {
     return this.#options.disks?.durability ?? "none";
   }
@@ -139,7 +138,7 @@ export class Cluster {
     return [...this.#machines.keys()];
   }
 
-  /** Every run that lives. */
+  /** All running processes. */
   runs(): NodeRun[] {
     return [...this.#machines.values()].flatMap(({ run }) => (run?.isAlive ? [run] : []));
   }
@@ -163,17 +162,17 @@ export class Cluster {
     this.#listeners.push(listener);
   }
 
-  /** Hears of runs that are about to end, drained or not. */
-  onEnd(listener: (run: NodeRun, drained: Farewell | undefined) => void): void {
+  /** Calls the listener before a process ends, with or without a drain. */
+  onEnd(listener: (run: NodeRun, drained: StopOutcome | undefined) => void): void {
     this.#ended.push(listener);
   }
 
-  /** Hears of runs that began on what was on their disk. */
+  /** Calls the listener when a process has started from its disk. */
   onRestore(listener: (run: NodeRun) => void): void {
     this.#restored.push(listener);
   }
 
-  /** Adds a machine; it is started apart. `node` is its node's id, whatever the machine's name. */
+  /** Adds a machine without starting it. `node` overrides its node's id. */
   add(name: string, clock: Partial<ClockSettings> = {}, node?: string): void {
     const address = `${name}:7946`;
     if (node !== undefined) this.#sharedNames.add(node);
@@ -185,7 +184,7 @@ export class Cluster {
     this.#machines.set(name, { name, address, zone, clock: nodeClock, node, ...idle });
   }
 
-  /** Takes away a machine on which nothing runs; discovery tells the others where to dial now. */
+  /** Removes a stopped machine, and updates the seeds of the others. */
   remove(name: string): void {
     assert(this.runOn(name) === undefined, `${name} still runs`);
     this.#machines.delete(name);
@@ -272,7 +271,7 @@ export class Cluster {
   }
 
   /** kill -9. With `silent`, the whole machine stops and peers get no signal. */
-  crash(name: string, options: Death = {}): void {
+  crash(name: string, options: CrashOptions = {}): void {
     const run = this.runOn(name);
     if (!run) return;
     this.#simulator.note(name, `crashes${options.silent ? " without a word" : ""}`);
@@ -281,7 +280,7 @@ export class Cluster {
     run.crash(options);
   }
 
-  /** Drains, ends, and starts a new run at the same address; says when that is done. */
+  /** Drains and ends a process, and starts a new one at the same address. */
   deploy(name: string, { downMs, isHasty = false, done }: Deploy): void {
     const restart = (): void => {
       this.#simulator.after(downMs, () => {

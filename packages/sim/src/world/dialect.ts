@@ -2,7 +2,7 @@
 
 import type { diff, Replica, ReplicaConfig, Runtime } from "@session-mesh/core";
 
-/** The speech of one node. */
+/** The version of one node. */
 export interface Dialect {
   /** Its replica. @default that of this build */
   readonly Replica?: new (config: ReplicaConfig, runtime: Runtime) => Replica;
@@ -10,8 +10,8 @@ export interface Dialect {
   readonly diff?: typeof diff;
   /** Its way to compute digests. @default 1, that of this build */
   readonly digestVersion?: number;
-  /** What goes out, in this order, in place of one frame of its replica. */
+  /** The frames that are sent in place of one frame of its replica. */
   said(frame: Uint8Array): readonly Uint8Array[];
-  /** What its replica hears in place of a frame that arrived. */
+  /** What its replica receives in place of a frame that arrived. */
   heard(frame: Uint8Array): Uint8Array;
 }

@@ -7,9 +7,9 @@ import type { Simulator } from "./simulator.js";
 
 /** How a disk behaves. */
 export interface DiskOptions {
-  /** A batch takes from this long … */
+  /** The shortest time that a batch takes. */
   readonly latencyMs: Millis;
-  /** … to this much longer. */
+  /** Up to this much is added to each batch. */
   readonly jitterMs: Millis;
   /** How likely a batch fails, half applied. */
   readonly failureRate: number;
@@ -30,10 +30,9 @@ export interface DiskCounts {
   torn: number;
 }
 
-/** Tells a writer how its batch ended; undefined for well. */
+/** Called when a batch ends, with the problem if it failed. */
 type Done = (problem: string | undefined) => void;
 
-/** A disk. */
 export class Disk {
   readonly counts: DiskCounts = { batches: 0, failures: 0, lost: 0, torn: 0 };
   /** May be changed at any time. */
@@ -55,14 +54,14 @@ export class Disk {
     return this.#records.size;
   }
 
-  /** What a process finds that starts on it, in the order of names. */
+  /** All records, ordered by name. */
   records(): StoredRecord[] {
     return [...this.#records]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([session, bytes]) => ({ session, bytes }));
   }
 
-  /** Writes a batch; one at a time. A machine without power is told nothing. */
+  /** Writes one batch at a time. After a power cut, the callback is not called. */
   write(batch: StorageBatch, done: Done): void {
     const writing = { batch };
     this.#underWay = writing;
@@ -83,7 +82,7 @@ export class Disk {
     });
   }
 
-  /** The power is cut, or the process killed: what was under way is there, half there, or not. */
+  /** A power cut or a kill. The running batch is written fully, partly or not at all. */
   cut(): void {
     const writing = this.#underWay;
     this.#underWay = undefined;
@@ -92,7 +91,7 @@ export class Disk {
     this.#apply(writing.batch, () => this.#random.chance(0.5));
   }
 
-  /** Some of what is on it can no longer be read: cut short, altered, or swapped. Says how many. */
+  /** Truncates, alters or swaps some records. Returns how many. */
   tear(rate: number): number {
     let torn = 0;
     const names = [...this.#records.keys()].sort();
@@ -111,7 +110,7 @@ export class Disk {
     return new Map(this.#records);
   }
 
-  /** Another image is put in its place: an old one, or that of another machine. */
+  /** Replaces the content with an old image, or with that of another machine. */
   replace(image: DiskImage): void {
     this.#underWay = undefined;
     this.#records = new Map(image);

@@ -1,6 +1,4 @@
-/**
- * What the network knows of a process, and of how it ends.
- */
+/** What the network knows of a process, and of how it ends. */
 import type { LinkId } from "@session-mesh/core";
 
 /** One end of links: a running process. */
@@ -9,7 +7,7 @@ export interface Endpoint {
   readonly machine: string;
   /** False once it has crashed or ended. */
   readonly isAlive: boolean;
-  /** Takes nothing in, though its kernel keeps connections. */
+  /** It reads nothing, but its kernel keeps the connections open. */
   readonly isPaused: boolean;
   linkOpened(link: LinkId, address: string | undefined): void;
   linkClosed(link: LinkId, reason: string): void;
@@ -21,7 +19,7 @@ export interface Endpoint {
 /**
  * How a process ends: `silent` with its machine, without a signal to peers; `lossy` while sending.
  */
-export interface Death {
+export interface CrashOptions {
   readonly silent?: boolean;
   readonly lossy?: boolean;
 }

@@ -10,12 +10,11 @@ interface Scheduled {
 const isBefore = (a: Scheduled, b: Scheduled): boolean =>
   a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);
 
-/** The queue. */
 export class EventQueue {
   readonly #heap: Scheduled[] = [];
   #sequence = 0;
 
-  /** When the next thing happens; infinite when nothing will. */
+  /** The time of the next event; infinite if there is none. */
   get nextAtMs(): Millis {
     return this.#heap[0]?.atMs ?? Number.POSITIVE_INFINITY;
   }
@@ -26,7 +25,7 @@ export class EventQueue {
     this.#rise(this.#heap.length - 1);
   }
 
-  /** Takes the next thing out. */
+  /** Removes the next event. */
   pop(): (() => void) | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();

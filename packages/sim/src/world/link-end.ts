@@ -9,23 +9,22 @@ import type { Endpoint } from "./endpoint.js";
 import type { PathSpeed } from "./paths.js";
 
 /** What travels on a link. */
-export type Parcel =
+export type Packet =
   | { readonly kind: "open"; readonly address: string }
   | { readonly kind: "frame"; readonly frame: Uint8Array }
-  /** A frame that the shell at the other end does not let through: it closes the link. */
+  /** A frame that the receiving transport rejects, which closes the link. */
   | { readonly kind: "broken"; readonly reason: string }
   | { readonly kind: "close"; readonly reason: string };
 
-/** A parcel under way. */
+/** A packet in flight. */
 export interface Sent {
-  readonly parcel: Parcel;
+  readonly packet: Packet;
   readonly sentAtMs: Millis;
   readonly arrivesAtMs: Millis;
 }
 
-const bytesOf = (parcel: Parcel): Bytes => (parcel.kind === "frame" ? parcel.frame.length : 0);
+const bytesOf = (packet: Packet): Bytes => (packet.kind === "frame" ? packet.frame.length : 0);
 
-/** One end. */
 export class LinkEnd {
   readonly id: LinkId;
   readonly owner: Endpoint;
@@ -36,7 +35,7 @@ export class LinkEnd {
   /** The address that was dialled, until the link is open at this end. */
   dialled: string | undefined;
   /** Puts something else in place of the next frame that is sent from here. */
-  spoilNext: ((frame: Uint8Array) => Parcel) | undefined;
+  damageNext: ((frame: Uint8Array) => Packet) | undefined;
   #peer: LinkEnd | undefined;
   #sent: Sent[] = [];
   #bufferedBytes: Bytes = 0;
@@ -62,12 +61,12 @@ export class LinkEnd {
 
   /** The frames under way, in order. */
   get frames(): Uint8Array[] {
-    return this.#sent.flatMap(({ parcel }) => (parcel.kind === "frame" ? [parcel.frame] : []));
+    return this.#sent.flatMap(({ packet }) => (packet.kind === "frame" ? [packet.frame] : []));
   }
 
   /** How many frames are under way. */
   get frameCount(): number {
-    return this.#sent.filter(({ parcel }) => parcel.kind === "frame").length;
+    return this.#sent.filter(({ packet }) => packet.kind === "frame").length;
   }
 
   /** How many bytes are under way. */
@@ -75,15 +74,15 @@ export class LinkEnd {
     return this.#bufferedBytes;
   }
 
-  /** Sends, and says when it arrives: after what was sent before. */
-  push(pushed: Parcel, sentAtMs: Millis, { latencyMs, bytesPerMs }: PathSpeed): Millis {
-    const parcel = this.#spoiled(pushed);
-    const bytes = bytesOf(parcel);
+  /** Queues a packet behind the earlier ones, and returns when it arrives. */
+  push(pushed: Packet, sentAtMs: Millis, { latencyMs, bytesPerMs }: PathSpeed): Millis {
+    const packet = this.#damaged(pushed);
+    const bytes = bytesOf(packet);
     this.#bufferedBytes += bytes;
     this.#isBusyUntilMs = Math.max(sentAtMs, this.#isBusyUntilMs) + bytes / bytesPerMs;
     const arrivesAtMs = Math.max(this.#isBusyUntilMs + latencyMs, this.#arrivesLastMs);
     this.#arrivesLastMs = arrivesAtMs;
-    this.#sent.push({ parcel, sentAtMs, arrivesAtMs });
+    this.#sent.push({ packet, sentAtMs, arrivesAtMs });
     return arrivesAtMs;
   }
 
@@ -92,7 +91,7 @@ export class LinkEnd {
     const arrivals: Millis[] = [];
     let busyUntilMs = nowMs;
     this.#sent = this.#sent.map((sent) => {
-      busyUntilMs += bytesOf(sent.parcel) / bytesPerMs;
+      busyUntilMs += bytesOf(sent.packet) / bytesPerMs;
       const arrivesAtMs = busyUntilMs + latencyMs;
       if (arrivesAtMs >= sent.arrivesAtMs) return sent;
       arrivals.push(arrivesAtMs);
@@ -103,22 +102,22 @@ export class LinkEnd {
     return arrivals;
   }
 
-  /** What arrives until then, if anything; it stays under way. */
+  /** The next packet if it arrives by then. It stays in the queue. */
   due(nowMs: Millis): Sent | undefined {
     const first = this.#sent[0];
     return first && first.arrivesAtMs <= nowMs ? first : undefined;
   }
 
-  /** Takes out what arrives until then, if anything. */
+  /** Removes the next packet if it arrives by then. */
   take(nowMs: Millis): Sent | undefined {
     const first = this.due(nowMs);
     if (!first) return undefined;
     this.#sent.shift();
-    this.#bufferedBytes -= bytesOf(first.parcel);
+    this.#bufferedBytes -= bytesOf(first.packet);
     return first;
   }
 
-  /** Loses what is under way, and says how many frames that were. */
+  /** Drops all packets in flight, and returns the number of frames. */
   drop(): number {
     const frames = this.frameCount;
     this.#sent = [];
@@ -126,10 +125,10 @@ export class LinkEnd {
     return frames;
   }
 
-  #spoiled(parcel: Parcel): Parcel {
-    if (parcel.kind !== "frame" || !this.spoilNext) return parcel;
-    const spoil = this.spoilNext;
-    this.spoilNext = undefined;
-    return spoil(parcel.frame);
+  #damaged(packet: Packet): Packet {
+    if (packet.kind !== "frame" || !this.damageNext) return packet;
+    const corrupt = this.damageNext;
+    this.damageNext = undefined;
+    return corrupt(packet.frame);
   }
 }

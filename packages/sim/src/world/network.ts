@@ -4,16 +4,16 @@
  *
  * What is sent into a cut waits for the heal, as TCP sends again; what is in flight when a link is
  * reset is lost. A machine that loses power does not notify its peers. A link whose sender has more
- * waiting than its shell allows is closed, as the shell does.
+ * waiting than its transport allows is closed.
  */
 import type { Bytes, LinkId, Millis, Prng } from "@session-mesh/core";
-import type { Death, Endpoint } from "./endpoint.js";
+import type { CrashOptions, Endpoint } from "./endpoint.js";
 import { frameLine } from "../trace/frame-line.js";
-import { LinkEnd, type Parcel, type Sent } from "./link-end.js";
+import { LinkEnd, type Packet, type Sent } from "./link-end.js";
 import { Paths, type PathSpeed, resendingMs } from "./paths.js";
 import type { Simulator } from "./simulator.js";
 
-/** How fast and how faulty. */
+/** The speed and the error rates of the network. */
 export interface NetworkOptions extends PathSpeed {
   /** How likely a dial fails for no reason. */
   readonly dialFailureRate: number;
@@ -21,7 +21,7 @@ export interface NetworkOptions extends PathSpeed {
   readonly sendBufferBytesMax?: Bytes;
 }
 
-/** What a dial into a cut costs. */
+/** How long a dial into a cut takes to time out. */
 const CONNECT_TIMEOUT_MS: Millis = 2_000;
 
 const NOTHING_YET = {
@@ -32,7 +32,7 @@ const NOTHING_YET = {
   overtakenFrames: 0,
   /** Waited at a cut. */
   heldFrames: 0,
-  /** Refused by the shell that they reached. */
+  /** Rejected by the receiving transport. */
   brokenFrames: 0,
   /** Links closed because their sender had too much waiting. */
   overfullLinks: 0,
@@ -44,23 +44,22 @@ const NOTHING_YET = {
 /** What has happened to the network so far, for reports and vacuity checks. */
 export type NetworkCounts = { -readonly [name in keyof typeof NOTHING_YET]: number };
 
-/** The network. */
 export class Network {
   readonly counts: NetworkCounts = { ...NOTHING_YET };
   options: NetworkOptions;
   readonly paths: Paths = new Paths();
   /** Sees every frame that is sent; returns what is sent instead, undefined for nothing. */
   tamper: ((frame: Uint8Array) => Uint8Array | undefined) | undefined;
-  /** Hears of every frame that is sent. */
+  /** Called for every frame that is sent. */
   onSend: ((from: Endpoint, to: Endpoint, frame: Uint8Array) => void) | undefined;
-  /** Hears of every frame that arrives, before its receiver does. */
+  /** Called for every frame that arrives, before its receiver gets it. */
   onReceive: ((from: Endpoint, to: Endpoint, frame: Uint8Array) => void) | undefined;
   readonly #simulator: Simulator;
   readonly #random: Prng;
   readonly #listeners = new Map<string, Endpoint>();
   readonly #names = new Map<string, () => readonly string[]>();
   readonly #ends = new Map<LinkId, LinkEnd>();
-  /** Of what reached each process: what was sent last, and to which end. */
+  /** For each process, the most recently sent frame that it received, and on which link. */
   readonly #latest = new Map<Endpoint, { sentAtMs: Millis; end: LinkEnd }>();
   /** Processes that ended with their machines. */
   readonly #dark = new WeakSet<Endpoint>();
@@ -136,7 +135,7 @@ export class Network {
   }
 
   /** A process ended. */
-  died(endpoint: Endpoint, { silent = false, lossy = false }: Death = {}): void {
+  died(endpoint: Endpoint, { silent = false, lossy = false }: CrashOptions = {}): void {
     this.#latest.delete(endpoint);
     if (silent) this.#dark.add(endpoint);
     for (const end of this.endsOf(endpoint)) {
@@ -165,14 +164,14 @@ export class Network {
     this.#simulator.after(this.#latencyMs(this.options), () => this.#closed(end, reason));
   }
 
-  /** Lets everything arrive at once that was sent from this end, and says how many frames. */
+  /** Delivers all frames from this end at once, and returns their number. */
   flush(end: LinkEnd): number {
     const frames = end.frameCount;
     for (let sent = end.take(Infinity); sent; sent = end.take(Infinity)) this.#deliver(end, sent);
     return frames;
   }
 
-  /** What was sent from this end, and will be, does not arrive until it goes on. */
+  /** Holds back all frames from this end until the stall is over. */
   stall(end: LinkEnd, isStalled: boolean): void {
     end.isStalled = isStalled;
     this.#pump(end);
@@ -201,7 +200,7 @@ export class Network {
     } else {
       this.paths.mendAll();
       for (const end of this.#ends.values()) {
-        end.spoilNext = undefined;
+        end.damageNext = undefined;
         this.#speedUp(end.peer);
       }
       this.#simulator.tell({ type: "path-mended" });
@@ -250,13 +249,13 @@ export class Network {
     far.owner.linkOpened(far.id, undefined);
   }
 
-  #enqueue(end: LinkEnd, parcel: Parcel): void {
+  #enqueue(end: LinkEnd, packet: Packet): void {
     const { nowMs } = this.#simulator;
     const speed = this.paths.speedOf(end.owner.machine, end.peer.owner.machine) ?? this.options;
     const { bytesPerMs, jitterMs } = speed;
     const latencyMs = this.#latencyMs(speed) + resendingMs(speed, this.#random);
     const drawn = { latencyMs, jitterMs, bytesPerMs };
-    const arrivesAtMs = end.push(parcel, nowMs, drawn);
+    const arrivesAtMs = end.push(packet, nowMs, drawn);
     this.#simulator.after(arrivesAtMs - nowMs, () => this.#pump(end));
   }
 
@@ -283,19 +282,19 @@ export class Network {
   #deliver(from: LinkEnd, sent: Sent): void {
     const to = from.peer;
     if (this.#ends.get(to.id) !== to) return;
-    const { parcel } = sent;
-    if (parcel.kind === "close") this.#closed(to, parcel.reason);
-    else if (parcel.kind === "broken") {
+    const { packet } = sent;
+    if (packet.kind === "close") this.#closed(to, packet.reason);
+    else if (packet.kind === "broken") {
       this.counts.brokenFrames += 1;
-      this.close(to.id, parcel.reason);
-    } else if (parcel.kind === "open") {
+      this.close(to.id, packet.reason);
+    } else if (packet.kind === "open") {
       to.dialled = undefined;
-      to.owner.linkOpened(to.id, parcel.address);
+      to.owner.linkOpened(to.id, packet.address);
     } else if (to.isClosing) {
       this.counts.lostFrames += 1;
     } else {
       this.#countOvertaken(to, sent);
-      const { frame } = parcel;
+      const { frame } = packet;
       this.#simulator.trace.frame(this.#simulator.nowMs, frame, () => ({
         where: to.owner.machine,
         what: `◀ ${from.owner.machine} ${frameLine(frame)}`,

@@ -27,9 +27,9 @@ export class NodeClock {
   readonly rate: number;
   /** How far the wall clock is ahead, drift apart. */
   offsetMs: Millis;
-  /** How far ahead it is while it has gone astray; undefined while it has not. */
-  astrayMs: Millis | undefined;
-  /** Undefined while it does not jump to and fro. */
+  /** The offset while a fault has moved the clock beyond the margin. */
+  farOffMs: Millis | undefined;
+  /** Set while the clock jumps back and forth. */
   strobe: Strobe | undefined;
 
   constructor(simulator: Simulator, { offsetMs = 0, rate = 1 }: Partial<ClockSettings> = {}) {
@@ -55,6 +55,6 @@ export class NodeClock {
   #offsetAt(nowMs: Millis): Millis {
     const { strobe } = this;
     const isStruck = strobe && nowMs % strobe.periodMs >= strobe.periodMs / 2;
-    return isStruck ? strobe.offsetMs : (this.astrayMs ?? this.offsetMs);
+    return isStruck ? strobe.offsetMs : (this.farOffMs ?? this.offsetMs);
   }
 }

@@ -25,7 +25,7 @@ import {
 } from "@session-mesh/core";
 import type { Dialect } from "./dialect.js";
 import type { Disk } from "./disk.js";
-import type { Death, Endpoint } from "./endpoint.js";
+import type { CrashOptions, Endpoint } from "./endpoint.js";
 import type { Network } from "./network.js";
 import type { NodeClock } from "./node-clock.js";
 import { SimulationFailure, type Simulator } from "./simulator.js";
@@ -44,9 +44,9 @@ export interface NodeRunPort {
   readonly clock: NodeClock;
   readonly machine: string;
   readonly random: Prng;
-  /** Absent where it speaks as this build does. */
+  /** Absent for this build. */
   readonly dialect: Dialect | undefined;
-  /** Absent where nothing is stored. */
+  /** Absent without storage. */
   readonly disk: Disk | undefined;
   /** Requests are sent here from the start, ready or not. */
   readonly isReadinessIgnored: boolean;
@@ -54,13 +54,12 @@ export interface NodeRunPort {
 }
 
 /** A crash in the middle of an input, after a number of frames have been sent. */
-interface Ambush {
+interface PlannedCrash {
   framesLeft: number;
-  isSprung: boolean;
+  isTriggered: boolean;
   readonly crash: () => void;
 }
 
-/** A run. */
 export class NodeRun implements Endpoint, Runtime {
   readonly node: NodeId;
   readonly config: ReplicaConfig;
@@ -75,8 +74,8 @@ export class NodeRun implements Endpoint, Runtime {
   #resumedAtMs: Millis = 0;
   #isReady = false;
   #readyAskedAtMs = Number.NEGATIVE_INFINITY;
-  #ambush: Ambush | undefined;
-  /** Told that it will go: a balancer sends it no more requests. */
+  #plannedCrash: PlannedCrash | undefined;
+  /** It is shutting down, and a balancer sends it no more requests. */
   isDraining = false;
   /** Runs the exclusive commands that this node decides. */
   onDecide: ((id: number, command: Uint8Array) => void) | undefined;
@@ -96,7 +95,7 @@ export class NodeRun implements Endpoint, Runtime {
     return this.#port.machine;
   }
 
-  /** How it speaks; undefined for as this build does. */
+  /** Its version; undefined for this build. */
   get dialect(): Dialect | undefined {
     return this.#port.dialect;
   }
@@ -142,7 +141,7 @@ export class NodeRun implements Endpoint, Runtime {
     this.input((replica) => replica.start());
   }
 
-  /** Gives the replica an input; what it throws ends the simulation. */
+  /** Gives the replica an input. An exception fails the run. */
   input<T>(run: (replica: Replica) => T): T {
     try {
       return run(this.replica);
@@ -151,7 +150,7 @@ export class NodeRun implements Endpoint, Runtime {
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
       return this.#port.simulator.fail("no exception escapes", `${this.machine}: ${text}`);
     } finally {
-      if (this.#ambush?.isSprung) this.#ambush.crash();
+      if (this.#plannedCrash?.isTriggered) this.#plannedCrash.crash();
     }
   }
 
@@ -163,7 +162,7 @@ export class NodeRun implements Endpoint, Runtime {
     return this.#waits.add({ settled, untilMs: this.elapsedMs() + waitMsMax });
   }
 
-  /** For how long some ticket is past its deadline; below 0 where none is. */
+  /** How far the oldest ticket is past its deadline; negative if none is. */
   get overdueMs(): Millis {
     return this.#isPaused ? Number.NEGATIVE_INFINITY : this.#lateMs(this.#waits.untilMs);
   }
@@ -187,7 +186,7 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   /** Everything it held in memory is gone. */
-  crash(death: Death = {}): void {
+  crash(death: CrashOptions = {}): void {
     this.#end();
     this.#port.disk?.cut();
     this.#port.network.died(this, death);
@@ -195,12 +194,12 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** Crashes after this many more frames. The rest of that input's frames are lost. */
   crashAfter(frames: number, crash: () => void): void {
-    this.#ambush = { framesLeft: frames, isSprung: false, crash };
+    this.#plannedCrash = { framesLeft: frames, isTriggered: false, crash };
   }
 
   /** Calls off a crash that has not come yet. */
-  spare(): void {
-    this.#ambush = undefined;
+  cancelCrash(): void {
+    this.#plannedCrash = undefined;
   }
 
   /** Ends in order: what was sent still arrives. */
@@ -237,9 +236,9 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   send(link: LinkId, frame: Uint8Array): void {
-    if (this.#ambush && !this.#mayLeave(this.#ambush)) return;
-    const said = this.#port.dialect?.said(frame) ?? [frame];
-    for (const each of said) this.#port.network.send(link, each);
+    if (this.#plannedCrash && !this.#mayLeave(this.#plannedCrash)) return;
+    const translated = this.#port.dialect?.said(frame) ?? [frame];
+    for (const each of translated) this.#port.network.send(link, each);
   }
 
   closeLink(link: LinkId, reason: string): void {
@@ -343,10 +342,10 @@ export class NodeRun implements Endpoint, Runtime {
     return hasJoined || !refusals.some(({ address }) => this.config.seeds.includes(address));
   }
 
-  #mayLeave(ambush: Ambush): boolean {
-    ambush.isSprung ||= ambush.framesLeft === 0;
-    ambush.framesLeft -= 1;
-    return !ambush.isSprung;
+  #mayLeave(plannedCrash: PlannedCrash): boolean {
+    plannedCrash.isTriggered ||= plannedCrash.framesLeft === 0;
+    plannedCrash.framesLeft -= 1;
+    return !plannedCrash.isTriggered;
   }
 
   /** Runs something now, or when a pause is over, or never if this run has ended. */
@@ -357,7 +356,7 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   #end(): void {
-    this.#ambush = undefined;
+    this.#plannedCrash = undefined;
     this.#isAlive = false;
     this.#isPaused = false;
     this.#backlog = [];

@@ -27,7 +27,6 @@ export function resendingMs({ lossRate = 0 }: PathSpeed, random: Prng): Millis {
   return delayMs;
 }
 
-/** The paths of one network. */
 export class Paths {
   readonly #cuts = new Map<string, number>();
   readonly #speeds = new Map<string, PathSpeed[]>();

@@ -1,6 +1,4 @@
-/**
- * Virtual time: one queue, one clock, one seed. Nothing waits; time jumps from event to event.
- */
+/** Virtual time: one queue, one clock, one seed. Nothing waits; time jumps from event to event. */
 import { createPrng, type Millis, type Prng } from "@session-mesh/core";
 import { EventQueue } from "./event-queue.js";
 import type { Comparison, Happening, Recorder } from "../trace/happening.js";
@@ -8,7 +6,7 @@ import { Trace, type TraceLog } from "../trace/trace.js";
 
 /** What broke, when and where. */
 export interface Failure {
-  /** Which checker found it, by the promise or law it holds. */
+  /** The checker that found it, named after its promise or law. */
   readonly checker: string;
   readonly detail: string;
   readonly values?: Comparison;
@@ -28,11 +26,10 @@ export class SimulationFailure extends Error {
 /** Thrown out of a run that reaches the moment at which it is to be stopped. */
 export class Halted extends Error {}
 
-/** The simulator. */
 export class Simulator {
   readonly seed: number;
   readonly trace: Trace;
-  /** Hears of everything that happens, for a recording. */
+  /** Receives every event, for a recording. */
   recorder: Recorder | undefined;
   /** Advancing time beyond this moment throws {@link Halted}. */
   haltAtMs: Millis = Number.POSITIVE_INFINITY;
@@ -65,7 +62,7 @@ export class Simulator {
     this.recorder?.({ atMs: this.#nowMs, type: "note", node: where, text: what });
   }
 
-  /** Something happened that a recording shows; the trace has its own line. */
+  /** Passes an event to the recorder. It does not appear in the trace. */
   tell(happening: Happening): void {
     this.recorder?.({ atMs: this.#nowMs, ...happening });
   }

@@ -6,7 +6,7 @@ import {
   type Millis,
   type Prng,
 } from "@session-mesh/core";
-import type { Duration } from "../scenario-terms.js";
+import type { Duration } from "../scenario-options.js";
 import type { Scenario } from "../scenario.js";
 
 /** A day lasts a minute of virtual time. Lifetimes and waits are shortened with it. */

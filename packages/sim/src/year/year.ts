@@ -121,8 +121,8 @@ class Year {
   }
 
   #deploy(node: string): void {
-    const [farewell] = this.mesh.stop(node);
-    this.mesh.that(`${node} hands its sessions over (P7)`, farewell?.confirmed === true);
+    const [outcome] = this.mesh.stop(node);
+    this.mesh.that(`${node} hands its sessions over (P7)`, outcome?.confirmed === true);
     this.mesh.restart(node).untilReady(node);
   }
 

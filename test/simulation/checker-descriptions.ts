@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 const GUIDE = fileURLToPath(new URL("../../docs/internals/SIMULATOR.md", import.meta.url));
 
 /** What the guide says that each checker holds. */
-export function meanings(): Readonly<Record<string, string>> {
+export function descriptions(): Readonly<Record<string, string>> {
   const guide = readFileSync(GUIDE, "utf8");
   const [, table = ""] = guide.split("\n| checker | holds that |\n");
   const [rows = ""] = table.split("\n\n");
@@ -18,6 +18,6 @@ export function meanings(): Readonly<Record<string, string>> {
 }
 
 /** What the guide says that a checker holds; undefined where it does not name it. */
-export function meaningOf(checker: string): string | undefined {
-  return meanings()[checker];
+export function descriptionOf(checker: string): string | undefined {
+  return descriptions()[checker];
 }

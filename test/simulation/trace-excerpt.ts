@@ -11,10 +11,10 @@ const LINES_MAX = 24;
 const WIDTH_MAX = 160;
 
 /** Matches the trace lines of faults and machines. */
-const BEFELL = /^ *[\d.]+ s {2}(?:- |\S+ +(?:starts|crashes|drains|drained|pauses|goes on)\b)/;
+const FAULT_LINE = /^ *[\d.]+ s {2}(?:- |\S+ +(?:starts|crashes|drains|drained|pauses|goes on)\b)/;
 
-/** The story of a failing seed; empty where it does not fail. */
-export function storyOf(
+/** Returns no lines if the seed passes. */
+export function traceExcerptOf(
   { runSeed }: Pick<Simulation, "runSeed">,
   seed: number,
   override?: Override<SwarmOptions>,
@@ -24,7 +24,7 @@ export function storyOf(
   if (!report.failure) return [];
   const { node, session } = failureSite(report.failure);
   const names = session ?? (node === undefined ? "" : `  ${node} `);
-  const told = lines.filter((line) => line.includes(names) || BEFELL.test(line));
+  const told = lines.filter((line) => line.includes(names) || FAULT_LINE.test(line));
   return told.slice(-LINES_MAX).map((line) => shortened(line));
 }
 

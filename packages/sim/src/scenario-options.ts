@@ -46,7 +46,7 @@ export interface ScenarioOptions {
   /** How far the clock of a machine is ahead. */
   readonly clocks?: Readonly<Record<string, Millis>>;
   readonly log?: TraceLog | undefined;
-  /** Hears of everything that happens. */
+  /** Receives every event. */
   readonly record?: Recorder | undefined;
   /** Gives every machine a disk; without, nothing survives a crash. */
   readonly disks?: Partial<DiskOptions> & { readonly durability?: Durability };
@@ -63,7 +63,7 @@ export function clusterOptionsOf(options: ScenarioOptions): ClusterOptions {
   return disks ? { ...settings, disks: { ...DISK, durability: "disk", ...disks } } : settings;
 }
 
-/** What a session's id says of it. */
+/** The options of a pull. */
 export interface Asked {
   readonly bornAtMs?: Millis;
   /** Wait for every peer, even if a copy is here. */
@@ -84,7 +84,7 @@ export const NETWORK: NetworkOptions = {
 /** A duration in virtual time, such as `500ms`, `30s`, `90m` or `25h`. */
 export type Duration = `${number}${"ms" | "s" | "m" | "h" | "d"}`;
 
-/** How long to wait until whom are equal; by default ten seconds, and all. */
+/** Which nodes must become equal, and how soon. Default: all, within ten seconds. */
 export interface Settling {
   readonly within?: Duration;
   readonly among?: readonly string[];

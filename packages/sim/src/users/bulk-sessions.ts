@@ -7,7 +7,7 @@ import { diff, type Millis, type Prng, type Replica, type SessionId } from "@ses
 import type { Cluster } from "../world/cluster.js";
 import type { Simulator } from "../world/simulator.js";
 
-export interface StrangersOptions {
+export interface BulkSessionsOptions {
   /** How many sessions a wave creates. It changes or destroys a share of the earlier ones. */
   readonly perWave: number;
   readonly waves: number;
@@ -23,10 +23,10 @@ const CHANGED_SHARE = 0.2;
 const DESTROYED_SHARE = 0.05;
 
 /** Spreads the waves over the next `durationMs`. */
-export function sendStrangers(
+export function writeBulkSessions(
   simulator: Simulator,
   cluster: Cluster,
-  options: StrangersOptions & Lifetimes & { readonly durationMs: Millis },
+  options: BulkSessionsOptions & Lifetimes & { readonly durationMs: Millis },
 ): void {
   const random = simulator.fork();
   const sessions: SessionId[] = [];

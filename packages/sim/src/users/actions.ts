@@ -11,8 +11,7 @@ import type { NodePort } from "./node-port.js";
 import type { RequestParts, Requests, Visit } from "./requests.js";
 import type { WorkloadOptions } from "./workload-draw.js";
 
-/** What acts need. */
-export interface ActParts extends RequestParts {
+export interface ActionParts extends RequestParts {
   readonly history: History;
   readonly requests: Requests;
   readonly commits: Commits;
@@ -26,14 +25,14 @@ export const NO_INTENTS: Change["mutation"]["intents"] = {
 };
 
 /** The actions of requests on opened sessions. */
-export class Acts {
-  readonly #parts: ActParts;
+export class Actions {
+  readonly #parts: ActionParts;
   readonly #options: WorkloadOptions;
   readonly #random: Prng;
   readonly #bag: readonly Activity[];
   #writes = 0;
 
-  constructor(parts: ActParts, options: WorkloadOptions) {
+  constructor(parts: ActionParts, options: WorkloadOptions) {
     this.#parts = parts;
     this.#options = options;
     this.#random = parts.simulator.fork();
@@ -99,7 +98,7 @@ export class Acts {
     return mutate(draft, this.#random, { number: this.#writes, bag: this.#bag, blobBytesMax });
   }
 
-  /** Says that the session was used. */
+  /** Restarts the session's idle time. */
   touch(visit: Visit): void {
     const { ledger, requests } = this.#parts;
     const record = ledger.record(visit.session);
@@ -109,7 +108,7 @@ export class Acts {
     requests.settle(visit.run, made, { record, traces }, () => requests.respond(visit, []));
   }
 
-  /** Only shows what was read. */
+  /** Responds without a change. */
   view(visit: Visit): void {
     this.#parts.counts.views += 1;
     this.#parts.requests.respond(visit, []);

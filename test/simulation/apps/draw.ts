@@ -1,0 +1,148 @@
+/**
+ * Chooses the door, cluster, faults and users of a run with apps. Doors and situations take turns,
+ * so that any 48 consecutive seeds put each door into each situation.
+ */
+import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
+import {
+  type ClusterOptions,
+  type NemesisOptions,
+  type NetworkOptions,
+  type Override,
+  overridden,
+  SETTLED_MS,
+} from "@session-mesh/sim";
+import type { BrowserOptions } from "./browsers.js";
+import { DOORS } from "./doors.js";
+
+export interface AppsOptions extends ClusterOptions {
+  readonly door: keyof typeof DOORS;
+  /** Whether clients of the sidecar's keys get a run after the apps, or in their place. */
+  readonly keys: "none" | "also" | "only";
+  readonly nodes: number;
+  readonly acks: number | "all";
+  /** How long users run without faults at first. Nothing is excused in that time. */
+  readonly calmMs: Millis;
+  readonly network: NetworkOptions;
+  readonly nemesis: NemesisOptions;
+  readonly users: BrowserOptions;
+}
+
+const DOOR_TURNS = ["adapter", "tomcat", "adapter", "store", "tomcat", "redis"] as const;
+
+/** The faults that an observer without access to the nodes can put into a schedule. */
+const CUTS = ["halves", "isolation", "hole", "one-way", "reset"];
+const OUTAGES = ["crash", "power-loss", "deploy", "pause"];
+
+const DAY_MS: Millis = 86_400_000;
+const SHORT_IDLE_MS: Millis = 3_000;
+
+const LASTING = { idleMs: DAY_MS, absenceRate: 0 };
+const IN_FAULT_MODEL = { goneAfterMs: DEFAULT_LIMITS.goneAfterMs };
+
+/** Users cross a cut with many version cookies, and miss some responses. */
+const CROSSED_CUTS: Override<AppsOptions> = {
+  nodes: 3,
+  limits: IN_FAULT_MODEL,
+  nemesis: { only: ["isolation"], pauseMs: 800, durationMsMax: 8_000 },
+  users: { ...LASTING, pauseMs: 200, logoutRate: 0.15, abortRate: 0.3 },
+};
+
+/** Nodes restart from disks that have missed logouts. */
+const RESTARTS: Override<AppsOptions> = {
+  nodes: 3,
+  isReadinessIgnored: true,
+  limits: IN_FAULT_MODEL,
+  disks: { durability: "disk", latencyMs: 2, jitterMs: 2, failureRate: 0 },
+  network: { latencyMs: 20, jitterMs: 5 },
+  nemesis: { only: ["crash"], pauseMs: 1_500, durationMsMax: 2_000 },
+  users: { ...LASTING, pauseMs: 200, logoutRate: 0.3, burstRate: 0 },
+};
+
+/** Two nodes need no version cookies, and one returns empty while the other does not answer. */
+const EMPTY_RETURNS: Override<AppsOptions> = {
+  nodes: 2,
+  acks: 1,
+  disks: null,
+  isReadinessIgnored: true,
+  limits: IN_FAULT_MODEL,
+  nemesis: { sequence: ["pause", "crash"], pauseMs: 300, durationMsMax: 500, pauseMsMax: 30_000 },
+  users: { ...LASTING, pauseMs: 200, logoutRate: 0, revokeRate: 0, burstRate: 0 },
+};
+
+/** Sessions are short. Users keep them alive by reading, or let them expire. */
+const READERS: Override<AppsOptions> = {
+  calmMs: SETTLED_MS + 4 * SHORT_IDLE_MS,
+  users: {
+    idleMs: SHORT_IDLE_MS,
+    absenceRate: 0.03,
+    writeRate: 0.03,
+    logoutRate: 0,
+    revokeRate: 0,
+    burstRate: 0,
+  },
+};
+
+/** Users reach the next node before their writes do. */
+const DISTANT_PEERS: Override<AppsOptions> = {
+  nodes: 3,
+  acks: 0,
+  network: { latencyMs: 20 },
+  users: LASTING,
+};
+
+/** An empty situation keeps the random draw. */
+const SITUATIONS = [{}, CROSSED_CUTS, RESTARTS, {}, EMPTY_RETURNS, READERS, {}, DISTANT_PEERS];
+
+export function drawAppsOptions(seed: number): AppsOptions {
+  const situation = SITUATIONS[Math.floor(seed / DOOR_TURNS.length) % SITUATIONS.length];
+  return overridden(drawRandom(seed), situation);
+}
+
+function drawRandom(seed: number): AppsOptions {
+  const random = createPrng(seed * 4_096 + 4_086);
+  const door = DOOR_TURNS[seed % DOOR_TURNS.length] as AppsOptions["door"];
+  const nodes = random.pick([2, 3, 3, 4]);
+  const faults = random.pick([CUTS, OUTAGES, [...CUTS, ...OUTAGES]]);
+  const idleMs = random.chance(0.25) ? SHORT_IDLE_MS : DAY_MS;
+  const latencyMs = random.pick([0.5, 5, 20]);
+  const durability = random.pick(["memory", "disk"] as const);
+  return {
+    door,
+    keys: seed % 5 < 2 ? "also" : "none",
+    nodes,
+    acks: random.pick([0, 1, 1]),
+    calmMs: SETTLED_MS + 2_000,
+    limits: {
+      auditIntervalMs: 2_000,
+      // Some runs leave the fault model.
+      goneAfterMs: random.chance(0.15) ? 2_000 : DEFAULT_LIMITS.goneAfterMs,
+    },
+    keepsNodeIds: random.chance(0.5),
+    seedsMax: nodes,
+    isReadinessIgnored: random.chance(0.7),
+    ...(random.chance(0.5) && { disks: { durability, latencyMs: 2, jitterMs: 2, failureRate: 0 } }),
+    network: { latencyMs, jitterMs: latencyMs, bytesPerMs: 100_000, dialFailureRate: 0 },
+    nemesis: {
+      weights: Object.fromEntries(faults.map((name) => [name, random.range(0, 3)])),
+      pauseMs: random.pick([800, 2_500]),
+      durationMsMax: random.pick([2_000, 8_000]),
+      pauseMsMax: 8_000,
+      jumpMsMax: 0,
+      areClocksFarOff: false,
+      isSealed: true,
+      nodesMax: nodes,
+    },
+    users: {
+      browsers: 3,
+      pauseMs: random.pick([200, 400]),
+      thinkMs: random.pick([0, 20]),
+      burstRate: random.pick([0, 0.05]),
+      logoutRate: random.pick([0.02, 0.15]),
+      revokeRate: DOORS[door].hasUsers ? random.pick([0, 0.05]) : 0,
+      absenceRate: idleMs < DAY_MS ? 0.04 : 0,
+      writeRate: 0.5,
+      abortRate: 0,
+      idleMs,
+    },
+  };
+}
