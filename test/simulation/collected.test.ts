@@ -1,4 +1,5 @@
 /** A node that has collected an idle session gets it back from a member that it had given up. */
+import { declareCounter } from "@session-mesh/core";
 import { type Scenario, scenario, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { withReplacedCopy } from "./replaced-copy.js";
@@ -78,4 +79,16 @@ test("a logout removes the expired copy behind a stand-in from the disk", () => 
   const mesh = withReplacedCopy({ disks: {} });
   expect(replacedRecords(mesh)).toHaveLength(1);
   expect(replacedRecords(mesh.destroy("n3", "s").run("70s"))).toEqual([]);
+});
+
+test("M8: increments add up if two nodes begin a stand-in with the same clock", () => {
+  const mesh = scenario({ nodes: 3 }).partition(["n1"], ["n2"], ["n3"]).run("10s");
+  for (const node of ["n1", "n2"]) {
+    const draft = { ...mesh.draft(node, "ada"), isOverExpired: true };
+    mesh.commit(draft, (value) => {
+      declareCounter(draft.snapshot, ["views"]);
+      Object.assign(value, { views: 1 });
+    });
+  }
+  mesh.heal().settle().expectEverywhere("ada", { views: 2 });
 });

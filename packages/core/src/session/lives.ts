@@ -58,7 +58,10 @@ export function outlived(
 const LIFE_END = "life.";
 const FIRST_LIFE = `${LIFE_END}0`;
 
-/** The writer id that a process took to begin a life, or 0 if it kept its own. */
+/**
+ * The name ends with a life's clock and the writer id that a process took to begin it, or 0 if it
+ * kept its own. Several nodes can begin a life with the same clock.
+ */
 const LIFE_AUTHOR = "life-by.";
 
 /** The start of a stand-in. */
@@ -83,7 +86,7 @@ export function beginningOf(
   // The envelope's end is rounded up, so it can still be ahead when the shell sees the session end.
   const fromMs = Math.max(nowMs, expired ? endedAtMs + 1 : 0);
   fields.set(LIFE_END + since, maxField(nowMs + idleMs));
-  fields.set(LIFE_AUTHOR + since, maxField(newAuthor ?? 0));
+  fields.set(`${LIFE_AUTHOR}${since}.${newAuthor ?? 0}`, maxField(0));
   return fields.set(LIFE_START + since, maxField(fromMs));
 }
 
@@ -172,9 +175,15 @@ export function isCountedSince(
   if (counter !== writer) return lifeOf(counter, writer) >= since;
   return livesIn(fields).some((life) => {
     const isStandIn = life.since >= since && fields.get(LIFE_START + life.since)?.value !== 0;
-    // Version 0.5 does not name the author, so it may be any writer.
-    return isStandIn && (fields.get(LIFE_AUTHOR + life.since)?.value ?? writer) === writer;
+    return isStandIn && mayHaveBegun(fields, life.since, writer);
   });
+}
+
+function mayHaveBegun(fields: Fields, life: Hlc, writer: WriterId): boolean {
+  const prefix = `${LIFE_AUTHOR}${life}.`;
+  if (fields.has(prefix + writer)) return true;
+  // Version 0.5 does not name the author, so it may be any writer.
+  return ![...fields.keys()].some((name) => name.startsWith(prefix));
 }
 
 /** Whether a life began after this clock. */
