@@ -86,3 +86,9 @@ test("a single node whose clock is set back stays ready, and changes nothing", (
   expect(mesh.clock("n1", "0s").run("5s").isReady("n1")).toBe(true);
   expect(mesh.status("n1").fingerprint).toBe(fingerprint);
 });
+
+test("P4: heartbeats that waited during a pause do not bring an expired session back", () => {
+  const mesh = scenario({ nodes: 3 }).write("n3", "ada", { n: 1 }, "3s").settle();
+  mesh.pause("n3").run("1500ms").partition(["n1", "n2"], ["n3"]).run("2500ms");
+  mesh.resume("n3").run("10ms").expect("n3", "ada", "expired");
+});

@@ -125,6 +125,8 @@ export class Membership {
   readonly #refusals = new Map<string, Refusal>();
   readonly #startedAtMs: Millis;
   #tickedAtMs: Millis;
+  /** When the last stall ended. */
+  #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
   #hasSeeds: boolean;
   /** They come from a DNS answer that is older than this node, so better ones may follow. */
   #maySeedsBeOutdated = false;
@@ -319,6 +321,7 @@ export class Membership {
 
   /** Ends a tick. Until then, every machine sees the same `stallMs`. */
   ticked(): void {
+    if (this.stallMs > 0) this.#stalledAtMs = this.#context.elapsedMs();
     this.#tickedAtMs = this.#context.elapsedMs();
   }
 
@@ -551,7 +554,9 @@ export class Membership {
   onHeartbeat(from: NodeId, { wallMs, isFilled }: HeartbeatMessage): void {
     const member = this.roster.get(from);
     if (!member) return;
-    this.roster.heardClock(member, wallMs);
+    // A heartbeat that waited during a stall would set the cluster's time back by its length (P4).
+    const hasWaited = this.stallMs > 0 || this.#context.elapsedMs() - this.#stalledAtMs < TICK_MS;
+    if (!hasWaited) this.roster.heardClock(member, wallMs);
     if (isFilled === true) member.isFilled = true;
   }
 
