@@ -7,7 +7,7 @@ import { gfmHeadingId } from "marked-gfm-heading-id";
 import { defineConfig, type Plugin } from "vite";
 import { CANARIES } from "../../test/simulation/canaries/list.js";
 import { type Canary, patched } from "../../test/simulation/canaries/patch.js";
-import { meanings } from "../../test/simulation/meaning.js";
+import { descriptions } from "../../test/simulation/checker-descriptions.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -61,7 +61,7 @@ function guide(): Plugin {
 export default defineConfig({
   // Served from any path, by a node's admin endpoint too.
   base: "./",
-  define: { __BUILD__: JSON.stringify(build()), __PROMISES__: JSON.stringify(meanings()) },
+  define: { __BUILD__: JSON.stringify(build()), __PROMISES__: JSON.stringify(descriptions()) },
   resolve: { conditions: ["session-mesh-source", "module", "browser", "development|production"] },
   plugins: canary ? [defect(canary), guide()] : [guide()],
   worker: { format: "es", plugins: () => (canary ? [defect(canary)] : []) },

@@ -1,7 +1,4 @@
-/**
- * Measures membership and dissemination alone, and prints the table that
- * docs/internals/SIMULATOR.md keeps.
- */
+/** Measures membership in clusters without users, and prints a table. */
 import type { ColdStart, Idle, MembershipScale, Spread } from "@session-mesh/sim";
 import { bundleSimulation, type Simulation } from "./bundle.js";
 

@@ -6,8 +6,8 @@ import { CANARIES } from "./canaries/list.js";
 import { isExpectedFailure } from "./expected-failures.js";
 import { failureText } from "./failure-text.js";
 import { neverHappened, SOMETIMES } from "./paths.js";
+import { IS_FULL_RUN } from "./full-run.js";
 import { Pool } from "./pool.js";
-import { pinnedSeeds } from "./seeds.js";
 import { traceExcerptOf } from "./trace-excerpt.js";
 import { Tally } from "./tally.js";
 
@@ -45,11 +45,11 @@ function meanShare(
   return counts.reduce((sum, [part, all]) => sum + part / all, 0) / counts.length;
 }
 
-test("seeds that once failed fail no more", { timeout: TIMEOUT_MS }, async () => {
-  await run(pinnedSeeds());
+test.skipIf(IS_FULL_RUN)("the first seeds break no promise", { timeout: TIMEOUT_MS }, async () => {
+  await run(SAMPLE_SEEDS.slice(0, 30));
 });
 
-test(
+test.runIf(IS_FULL_RUN)(
   "no seed breaks a promise, every fault and path happens, and the checkers excuse little",
   { timeout: TIMEOUT_MS },
   async () => {

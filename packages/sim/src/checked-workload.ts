@@ -53,7 +53,7 @@ export class CheckedWorkload {
   ) {
     this.#cluster = cluster;
     const { ledger, counts } = this;
-    this.#lifetimes = new Lifetimes(simulator, cluster);
+    this.#lifetimes = new Lifetimes(simulator, cluster, ledger.excuses);
     const lifetimes = this.#lifetimes;
     this.#durability = new DurabilityChecker(simulator, { cluster, ledger, lifetimes });
     this.#laws = new MergeChecker(simulator, this.#history);
@@ -68,7 +68,7 @@ export class CheckedWorkload {
     this.#deadlines = new Deadlines(simulator, cluster);
     this.#copies = new Copies(simulator, cluster);
     // Two real processes cannot be read at the same moment.
-    this.#handovers = network && new HandoverChecker(simulator, cluster);
+    this.#handovers = network && new HandoverChecker(simulator, cluster, ledger.excuses);
     this.#readiness =
       network && new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
     this.#traffic = new Traffic(simulator, cluster);

@@ -44,7 +44,7 @@ export {
   type DoorPromises,
   UserView,
 } from "./checks/user-view.js";
-export { EXCUSES } from "./checks/excuses.js";
+export { EXCUSES, Excuses } from "./checks/excuses.js";
 export { FaultSchedule, SETTLED_MS } from "./model/fault-schedule.js";
 export { FAULTS, Nemesis, type NemesisOptions } from "./faults/nemesis.js";
 export { CODES, NEXT_MESSAGE, nextVersion, type NextVersionOptions } from "./next/next-version.js";

@@ -6,6 +6,7 @@ import { CALLERS_MS, type EventBody, type Millis, type ReplicaHealth } from "@se
 import { CheckedWorkload } from "./checked-workload.js";
 import { type Comparison, difference, unexpectedActivity } from "./checks/convergence.js";
 import { heirsOf } from "./checks/deploys.js";
+import { ONE_NAME } from "./checks/excuses.js";
 import { NewerVersions } from "./checks/newer-versions.js";
 import { Recovery } from "./checks/recovery.js";
 import { Nemesis } from "./faults/nemesis.js";
@@ -205,7 +206,8 @@ export class SwarmRun {
   /** In a healed cluster every node is ready whose clock is right, and of two clocks one counts as right. */
   #checkReadiness(): void {
     // Of two processes with one name one is refused, and never ready.
-    const runs = this.cluster.hasSharedNames ? [] : this.cluster.runs();
+    if (this.#checked.ledger.excuses.use(ONE_NAME, this.cluster.hasSharedNames)) return;
+    const runs = this.cluster.runs();
     const isDue = (run: NodeRun): boolean => run.isReady || !run.replica.status().isClockSafe;
     for (const untilMs = this.simulator.nowMs + READY_MS_MAX; !runs.every(isDue);) {
       if (this.simulator.nowMs > untilMs) {
@@ -283,7 +285,7 @@ export class SwarmRun {
         degraded: this.#checked.ledger.degradedCount,
         reads: this.#checked.readCount,
       },
-      checks: this.#checked.checks,
+      checks: { ...this.#checked.checks, ...this.cluster.excuses.counts },
       events: this.#events.toRecord(),
     };
   }

@@ -1,6 +1,6 @@
 /**
  * Chooses the door, cluster, faults and users of a run with apps. Doors and situations take turns,
- * so that any 48 consecutive seeds put each door into each situation.
+ * so that any 54 consecutive seeds put each door into each situation.
  */
 import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
 import {
@@ -65,8 +65,8 @@ const EMPTY_RETURNS: Override<AppsOptions> = {
   disks: null,
   isReadinessIgnored: true,
   limits: IN_FAULT_MODEL,
-  nemesis: { sequence: ["pause", "crash"], pauseMs: 300, durationMsMax: 500, pauseMsMax: 30_000 },
-  users: { ...LASTING, pauseMs: 200, logoutRate: 0, revokeRate: 0, burstRate: 0 },
+  nemesis: { sequence: ["pause", "crash"], pauseMs: 5, durationMsMax: 500, pauseMsMax: 30_000 },
+  users: { ...LASTING, browsers: 5, pauseMs: 200, logoutRate: 0.08, revokeRate: 0, burstRate: 0 },
 };
 
 /** Sessions are short. Users keep them alive by reading, or let them expire. */
@@ -86,12 +86,30 @@ const READERS: Override<AppsOptions> = {
 const DISTANT_PEERS: Override<AppsOptions> = {
   nodes: 3,
   acks: 0,
-  network: { latencyMs: 20 },
-  users: LASTING,
+  network: { latencyMs: 40, jitterMs: 40 },
+  users: { ...LASTING, pauseMs: 200 },
+};
+
+/** Logouts exceed the budget of tombstones while a node with older copies is away. */
+const FORGOTTEN_LOGOUTS: Override<AppsOptions> = {
+  ...RESTARTS,
+  acks: 1,
+  limits: { ...IN_FAULT_MODEL, tombstonesMax: 3, regenerateGraceMs: 1_000, collectIntervalMs: 300 },
+  nemesis: { only: ["crash", "isolation"], pauseMs: 2_500, durationMsMax: 8_000 },
 };
 
 /** An empty situation keeps the random draw. */
-const SITUATIONS = [{}, CROSSED_CUTS, RESTARTS, {}, EMPTY_RETURNS, READERS, {}, DISTANT_PEERS];
+const SITUATIONS = [
+  {},
+  CROSSED_CUTS,
+  RESTARTS,
+  {},
+  EMPTY_RETURNS,
+  READERS,
+  {},
+  DISTANT_PEERS,
+  FORGOTTEN_LOGOUTS,
+];
 
 export function drawAppsOptions(seed: number): AppsOptions {
   const situation = SITUATIONS[Math.floor(seed / DOOR_TURNS.length) % SITUATIONS.length];

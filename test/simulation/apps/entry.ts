@@ -94,6 +94,7 @@ class AppsRun {
       idleMs: options.users.idleMs,
       goneAfterMs: cluster.limits.goneAfterMs,
       isDurable: cluster.durability === "disk",
+      forgetsLogouts: options.limits.tombstonesMax !== undefined,
     });
     const appOn = (run: NodeRun): App => this.#serverOn(run).app;
     const failed = (error: unknown): void => void (this.#rejection ??= { error });

@@ -8,6 +8,7 @@ import { type Millis, type Prng } from "@session-mesh/core";
 import {
   Cluster,
   type ClusterOptions,
+  Excuses,
   Nemesis,
   type NemesisOptions,
   Network,
@@ -81,9 +82,8 @@ class History {
     );
   }
 
-  /** An old-style deletion destroys the key's session, with whatever another node writes to it. */
   mayBeDeleted(write: Write): boolean {
-    return this.deletions.some(({ atMs, isOldStyle }) => isOldStyle || atMs > write.bornMs - 2);
+    return this.deletions.some(({ atMs }) => atMs > write.bornMs - 2);
   }
 
   /** Any later write may have set the expiry that counts. */
@@ -99,14 +99,11 @@ class History {
     for (const atMs of times) if (atMs < endMs) endMs = Math.max(endMs, atMs + TTL_MS);
     return endMs;
   }
-
-  get isOldStyle(): boolean {
-    return [...this.writes.values(), ...this.deletions].some(({ isOldStyle }) => isOldStyle);
-  }
 }
 
 export class KeysRun {
-  readonly counts: Record<string, number> = {};
+  readonly #excuses = new Excuses();
+  readonly #counts: Record<string, number> = {};
   readonly #simulator: Simulator;
   readonly #processes: VirtualProcesses;
   readonly #options: KeysOptions;
@@ -127,6 +124,10 @@ export class KeysRun {
     this.#nemesis = new Nemesis(simulator, { network, cluster: this.#cluster }, options.nemesis);
     this.#random = simulator.fork();
     this.#cluster.onEvent((run, event) => this.#servers.get(run)?.server.hear(event));
+  }
+
+  get counts(): Record<string, number> {
+    return { ...this.#counts, ...this.#excuses.counts };
   }
 
   async play(): Promise<void> {
@@ -233,8 +234,9 @@ export class KeysRun {
           } else this.#count("writes to keys that were kept");
         }
         // A crash can come between a write and its count.
-        const isExact = writes.every((write) => write.run.isAlive) && !history.isOldStyle;
-        if (isExact && countIn(key) !== BigInt(seen.length)) {
+        const isExact = writes.every((write) => write.run.isAlive);
+        const isWrong = isExact && countIn(key) !== BigInt(seen.length);
+        if (isWrong && !this.#isOldStyle([...writes, ...history.deletions])) {
           this.#simulator.fail("M8 in a key", `${history.name} has ${[...answers].join()}`);
         }
       });
@@ -247,31 +249,37 @@ export class KeysRun {
   /** However often they were deleted, the keys have one record in each of two windows. */
   #checkRecords(): void {
     const deletions = this.#histories.flatMap((history) => history.deletions);
-    if (deletions.some(({ isOldStyle }) => isOldStyle)) return;
     for (const run of this.#cluster.runs()) {
       const { hot, cold, tombstones } = run.replica.status().sessions;
       const faults = run.replica.inspect().faults;
       if (hot + cold + tombstones <= 2 * KEYS.length && faults.length === 0) continue;
+      if (faults.length === 0 && this.#isOldStyle(deletions)) continue;
       const detail = `on ${run.machine}: ${hot + cold + tombstones} records ${faults.join()}`;
       this.#simulator.fail("a key has one record", detail);
     }
   }
 
   #requireDeleted(run: NodeRun, history: History, write: Write): void {
-    if (!history.mayBeDeleted(write)) this.#harm("a write to a key is lost", run, history, write);
+    // An old-style deletion destroys the key's session, with whatever another node writes to it.
+    if (history.mayBeDeleted(write) || this.#isOldStyle(history.deletions)) return;
+    this.#harm("a write to a key is lost", run, history, write);
   }
 
-  #harm(checker: string, run: NodeRun, history: History, { field }: Write): void {
+  #harm(checker: string, run: NodeRun, history: History, write: Write): void {
     // Old-style writes share one generation, so a late one can show beside a later creation.
-    const isOldStyle = [...history.writes.values()].some((write) => write.isOldStyle);
-    if (isOldStyle && checker !== "a write to a key is lost") {
-      return this.#count("reads of keys with old-style writes that showed too much");
-    }
-    this.#simulator.fail(checker, `on ${run.machine}: "${field}" of ${history.name}`);
+    if (checker !== "a write to a key is lost" && this.#isOldStyle([write])) return;
+    this.#simulator.fail(checker, `on ${run.machine}: "${write.field}" of ${history.name}`);
+  }
+
+  #isOldStyle(commands: readonly Command[]): boolean {
+    return this.#excuses.use(
+      "key: a node that had not heard of the upgrade used it as 0.5 does",
+      commands.some(({ isOldStyle }) => isOldStyle),
+    );
   }
 
   #count(name: string): void {
-    this.counts[name] = (this.counts[name] ?? 0) + 1;
+    this.#counts[name] = (this.#counts[name] ?? 0) + 1;
   }
 
   #runFor(durationMs: Millis): Promise<void> {

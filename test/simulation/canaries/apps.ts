@@ -1,6 +1,6 @@
 /**
- * Defects in the read paths of core, the library and the sidecar, which a user would notice. Each
- * makes its situation frequent, so that it does not depend on what one seed draws.
+ * Defects in the read paths of core, the library and the sidecar, which a user would notice. Most
+ * run with the ordinary draws, limited to its door.
  */
 import type { Override } from "@session-mesh/sim";
 import type { AppsOptions } from "../apps/draw.js";
@@ -8,72 +8,41 @@ import type { Canary, Edit } from "./patch.js";
 
 const CORE = "packages/core/src";
 const LIBRARY = "packages/session-mesh/src";
-const KEYSPACE = "apps/sidecar/src/keyspace";
+const SIDECAR = "apps/sidecar/src";
+const KEYSPACE = `${SIDECAR}/keyspace`;
 
 const OLDER = "an unmarked read is older than its cookies";
 const LOGGED_OUT = "a session is read after its logout";
+const EXPIRED = "a session is read after its idle time";
 const NEW_ID = "a live session gets a new id";
 
-type Situation = Override<AppsOptions>;
-
-const only = (weights: Record<string, number>): Record<string, number> => ({
-  ...Object.fromEntries(
-    [
-      "halves",
-      "isolation",
-      "hole",
-      "one-way",
-      "reset",
-      "crash",
-      "power-loss",
-      "deploy",
-      "pause",
-    ].map((name) => [name, 0]),
-  ),
-  ...weights,
-});
-
-const LASTING = { idleMs: 86_400_000, absenceRate: 0 };
-
-const CUTS: Situation = {
-  nodes: 3,
-  limits: { goneAfterMs: 600_000 },
-  nemesis: { weights: only({ isolation: 1 }), pauseMs: 800, durationMsMax: 8_000 },
-  users: { ...LASTING, pauseMs: 200, logoutRate: 0.15 },
+/** Nodes crash while writes are neither stored nor sent. */
+const SLOW_DISKS: Override<AppsOptions> = {
+  door: "tomcat",
+  acks: 0,
+  disks: { durability: "disk", latencyMs: 50, jitterMs: 0, failureRate: 0 },
+  network: { latencyMs: 60 },
+  nemesis: { only: ["power-loss"], sequence: null, pauseMs: 500, durationMsMax: 500 },
 };
-
-const RESTARTS: Situation = {
-  nodes: 3,
-  isReadinessIgnored: true,
-  limits: { goneAfterMs: 600_000 },
-  disks: { durability: "disk", latencyMs: 2, jitterMs: 2, failureRate: 0 },
-  network: { latencyMs: 20, jitterMs: 5 },
-  nemesis: { weights: only({ crash: 1 }), pauseMs: 1_500, durationMsMax: 2_000 },
-  users: { ...LASTING, browsers: 3, pauseMs: 200, logoutRate: 0.3, burstRate: 0 },
-};
-
-/** Two nodes need no version cookies, and one comes back empty while the other is out of reach. */
-const EMPTY_BEHIND_CUT: Situation = {
-  ...CUTS,
-  door: "adapter",
-  nodes: 2,
-  acks: 1,
-  disks: null,
-  isReadinessIgnored: true,
-  nemesis: { weights: only({ crash: 1, pause: 1 }), pauseMs: 400, durationMsMax: 500 },
-  users: { ...LASTING, browsers: 6, pauseMs: 200, logoutRate: 0, revokeRate: 0, burstRate: 0 },
-};
-
-const SLOW_PEERS: Situation = { nodes: 3, acks: 0, network: { latencyMs: 20 }, users: LASTING };
 
 function canary(
   name: string,
   says: string,
   checker: string,
-  override: Situation,
+  situation: AppsOptions["door"] | Override<AppsOptions>,
   edit: Edit,
 ): Canary {
-  return { name, says, checkers: [checker], seedsMax: 60, isInApps: true, override, edits: [edit] };
+  const draw = typeof situation === "string" ? { door: situation } : situation;
+  const override: Override<AppsOptions> = { ...draw, keys: "none" };
+  return {
+    name,
+    says,
+    checkers: [checker],
+    seedsMax: 200,
+    isInApps: true,
+    override,
+    edits: [edit],
+  };
 }
 
 export const APP_CANARIES: readonly Canary[] = [
@@ -81,29 +50,23 @@ export const APP_CANARIES: readonly Canary[] = [
     "unmarked-stand-in",
     "a stand-in is not marked while a member is missing",
     OLDER,
-    EMPTY_BEHIND_CUT,
+    "adapter",
     {
       file: `${CORE}/open.ts`,
       find: "copy.isStandIn && this.#membership.isAnyoneMissing;",
       replace: "false;",
     },
   ),
-  canary(
-    "ignored-full-jar",
-    "the cookie of a full jar is ignored",
-    OLDER,
-    { ...CUTS, door: "adapter" },
-    {
-      file: `${CORE}/open.ts`,
-      find: "reader.hasSeenMore === true && answers?.isCertain !== true;",
-      replace: "false;",
-    },
-  ),
+  canary("ignored-full-jar", "the cookie of a full jar is ignored", OLDER, "adapter", {
+    file: `${CORE}/open.ts`,
+    find: "reader.hasSeenMore === true && answers?.isCertain !== true;",
+    replace: "false;",
+  }),
   canary(
     "trusted-disk",
     "a restarted node serves what is on its disk without asking",
     LOGGED_OUT,
-    { ...RESTARTS, door: "adapter" },
+    "adapter",
     {
       file: `${CORE}/catch-up.ts`,
       find: "return this.isBehind && !this.#current.has(session);",
@@ -114,7 +77,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter-without-cookies",
     "the adapters do not pass version cookies on",
     OLDER,
-    { ...SLOW_PEERS, door: "adapter" },
+    "adapter",
     {
       file: `${LIBRARY}/adapters/request-session.ts`,
       find: "seen: this.#tokens.seenBeyond(id, held)",
@@ -125,7 +88,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter-never-asks",
     "the adapters mark a response instead of asking the peers",
     "a healthy cluster marks a response as stale",
-    { ...SLOW_PEERS, door: "adapter" },
+    "adapter",
     {
       file: `${LIBRARY}/adapters/request-session.ts`,
       find: "return mustAsk ? ",
@@ -136,7 +99,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "unknown-is-absent",
     "the library gives a new id where a session may exist",
     NEW_ID,
-    { ...CUTS, door: "adapter" },
+    "adapter",
     {
       file: `${LIBRARY}/sessions/sessions.ts`,
       find: "isUnknown ? UNKNOWN : ",
@@ -147,33 +110,23 @@ export const APP_CANARIES: readonly Canary[] = [
     "local-revoke",
     "a revoke ends only the sessions that its node holds",
     LOGGED_OUT,
-    {
-      ...CUTS,
-      door: "adapter",
-      users: { ...LASTING, browsers: 4, pauseMs: 400, logoutRate: 0, revokeRate: 0.15 },
-    },
+    { door: "adapter", users: { revokeRate: 0.05 } },
     {
       file: `${CORE}/revocations.ts`,
       find: "return cutoffMs !== undefined && sinceMs <= cutoffMs;",
       replace: "return false;",
     },
   ),
-  canary(
-    "store-never-asks",
-    "`MeshStore` answers from its own node alone",
-    LOGGED_OUT,
-    { ...RESTARTS, door: "store" },
-    {
-      file: `${LIBRARY}/express-session/mesh-store.ts`,
-      find: "if (!mustAsk) return",
-      replace: "return",
-    },
-  ),
+  canary("store-never-asks", "`MeshStore` answers from its own node alone", LOGGED_OUT, "store", {
+    file: `${LIBRARY}/express-session/mesh-store.ts`,
+    find: "if (!mustAsk) return",
+    replace: "return",
+  }),
   canary(
     "unmarked-sidecar",
     "the sidecar does not tell Tomcat that a session is stale",
     OLDER,
-    { ...CUTS, door: "tomcat" },
+    "tomcat",
     {
       file: `${KEYSPACE}/sessions.ts`,
       find: "staleness !== undefined;",
@@ -184,11 +137,87 @@ export const APP_CANARIES: readonly Canary[] = [
     "redis-never-asks",
     "a restarted sidecar serves keys from its disk without asking",
     LOGGED_OUT,
-    { ...RESTARTS, door: "redis" },
+    "redis",
     {
       file: `${KEYSPACE}/keyspace.ts`,
       find: " || key.mustCatchUp",
       replace: "",
+    },
+  ),
+  canary(
+    "untouched-reader",
+    "a request that only reads does not restart the idle time",
+    NEW_ID,
+    "adapter",
+    {
+      file: `${LIBRARY}/adapters/request-session.ts`,
+      find: "touch: true,",
+      replace: "touch: false,",
+    },
+  ),
+  canary("expired-served", "the library hands out a session that has expired", EXPIRED, "adapter", {
+    file: `${LIBRARY}/sessions/sessions.ts`,
+    find: 'copy.lifetime !== "live"',
+    replace: "false",
+  }),
+  canary(
+    "unmarked-login",
+    "a revoke misses sessions from before `userAttribute` was set",
+    LOGGED_OUT,
+    { door: "adapter", users: { revokeRate: 0.05 } },
+    {
+      file: `${LIBRARY}/sessions/sessions.ts`,
+      find: "users?.isCutOff(name, value, copy.createdAtMs) === true",
+      replace: "false",
+    },
+  ),
+  canary(
+    "believed-old-disk",
+    "a node believes a session whose logout it has forgotten",
+    LOGGED_OUT,
+    "tomcat",
+    {
+      file: `${CORE}/horizon.ts`,
+      find: "return isOlder &&",
+      replace: "return false &&",
+    },
+  ),
+  canary("stale-fresh-read", "`MeshStore` ignores `freshReads`", OLDER, "store", {
+    file: `${LIBRARY}/express-session/mesh-store.ts`,
+    find: "this.#settings.freshReads && ",
+    replace: "false && ",
+  }),
+  canary("endless-lease", "a change does not end Tomcat's lease", OLDER, "tomcat", {
+    file: `${KEYSPACE}/leases.ts`,
+    find: "return end(this.#leases.get(session));",
+    replace: "return;",
+  }),
+  canary("outdated-reply", "a change does not end a cached reply", OLDER, "redis", {
+    file: `${SIDECAR}/resp/reply-cache.ts`,
+    find: "isUnchanged && ",
+    replace: "",
+  }),
+  canary(
+    "redis-trusts-miss",
+    "a restarted sidecar does not ask for a key that it lacks",
+    NEW_ID,
+    "redis",
+    {
+      file: `${KEYSPACE}/keyspace.ts`,
+      find: "key.mayLiveOn || ",
+      replace: "",
+    },
+  ),
+  canary(
+    "unstored-reply",
+    "with `acks: 0`, the sidecar replies before the write is on its disk",
+    "a write is lost",
+    SLOW_DISKS,
+    {
+      file: `${KEYSPACE}/acknowledgements.ts`,
+      find: "if (this.#waiting) {",
+      replace:
+        "if (this.#acks === 0) return { acks: 0, degraded: false };\n    if (this.#waiting) {",
     },
   ),
 ];

@@ -289,6 +289,51 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "grown-wait",
+    says: "a deadline that is not set grows beyond its bound",
+    checkers: ["waits end"],
+    seedsMax: 60,
+    override: {
+      areDeadlinesFixed: false,
+      nodes: 3,
+      nemesis: { only: ["one-way"], pauseMs: 1_000, durationMsMax: 8_000 },
+      limits: { suspectFloorMs: 5_000 },
+      workload: { pauseMs: 200, roamRate: 1, acks: 0, tokensMax: 8 },
+    },
+    edits: [
+      {
+        file: `${CORE}/deadlines.ts`,
+        find: "Math.min(neededMs, GROWN_DEADLINE_MS_MAX)",
+        replace: "neededMs + GROWN_DEADLINE_MS_MAX + 100",
+      },
+    ],
+  },
+  {
+    name: "endless-pull",
+    says: "a pull waits for a slow peer as long as its link is open",
+    checkers: ["waits end"],
+    seedsMax: 60,
+    override: {
+      areDeadlinesFixed: false,
+      nodes: 3,
+      faultsMs: 12_000,
+      nemesis: { only: ["pause"], pauseMs: 2_000, pauseMsMax: 20_000 },
+      limits: { suspectFloorMs: 5_000 },
+      workload: { pauseMs: 200, logoutRate: 0.3, oldCookieRate: 0.5 },
+    },
+    edits: [
+      {
+        file: `${CORE}/reads.ts`,
+        find: "if (leftMs >= 1 && this.#isWorthWaiting(pull, peersAhead)) {",
+        replace:
+          'if (!isFixed(this.#context, "pullDeadlineMs") && !pull.isSearch) {\n' +
+          '      this.#context.schedule({ kind: "pull-deadline", request }, 100);\n' +
+          "      return undefined;\n" +
+          "    } else if (false) {",
+      },
+    ],
+  },
+  {
     name: "open-window",
     says: "changes are pushed however many bytes are unconfirmed",
     checkers: ["bounds"],

@@ -18,6 +18,20 @@ export const SESSION_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "room-from-live",
+    says: "a full node drops live sessions to make room",
+    checkers: ["P4 early"],
+    seedsMax: 60,
+    override: { limits: { sessionsMax: 2 }, workload: { users: 4 } },
+    edits: [
+      {
+        file: `${CORE}/room.ts`,
+        find: "table.expiredIn(partition, nowMs)",
+        replace: "table.expiredIn(partition, Infinity)",
+      },
+    ],
+  },
+  {
     name: "untold-logout",
     says: "a logout is confirmed and not told",
     checkers: ["P1", "P3", "P8"],

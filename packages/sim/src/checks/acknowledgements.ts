@@ -155,7 +155,7 @@ export class AckChecker {
     // The name may belong to another session by now.
     if (this.#ledger.record(session) !== record) return true;
     const held = acker.replica.describe(session);
-    if (!held && (wrote === undefined || record.isDestroyTried)) return true;
+    if (!held && (wrote === undefined || this.#ledger.mayBeLoggedOut(record))) return true;
     if (held && wrote !== undefined && beyond(wrote, held.revisions).length === 0) return true;
     // An expired or dropped session is acknowledged although no node holds it.
     const { isCollected, createdAtMsMin, absoluteMs } = record.times;

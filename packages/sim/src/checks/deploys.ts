@@ -13,6 +13,7 @@ import {
 import type { Ledger } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
+import { type Excuses, ONE_NAME } from "./excuses.js";
 import { type Lifetimes, meshMs } from "./expiry.js";
 
 /** Sessions that are over sooner may be dropped by one node and not by another: clocks differ. */
@@ -24,10 +25,12 @@ type Begun = ReadonlyMap<NodePort, ReadonlySet<SessionId>>;
 export class HandoverChecker {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
+  readonly #excuses: Excuses;
   readonly #joins = new Map<NodePort, Begun>();
   #count = 0;
 
-  constructor(simulator: Timeline, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort, excuses: Excuses) {
+    this.#excuses = excuses;
     this.#simulator = simulator;
     this.#cluster = cluster;
     cluster.onEvent((run, event) => this.#onEvent(run, event));
@@ -69,7 +72,7 @@ export class HandoverChecker {
   }
 
   #drained(run: NodePort): void {
-    if (this.#cluster.isNameShared(run)) return;
+    if (this.#excuses.use(ONE_NAME, this.#cluster.isNameShared(run))) return;
     if (staying(run).length === 0) this.#fail("P7 drains", run, "is confirmed, and nobody stays");
     const peers = heirsOf(run, this.#cluster.runs());
     this.#count += 1;
@@ -223,15 +226,14 @@ export class ReadinessChecker {
 
   #check(run: NodePort, peer: NodePort, startedAtMs: Millis): void {
     const isShared = [run, peer].some((each) => this.#cluster.isNameShared(each));
-    if (!peer.isAlive || peer.isPaused || isShared) return;
+    if (!peer.isAlive || peer.isPaused || this.#ledger.excuses.use(ONE_NAME, isShared)) return;
     for (const record of this.#ledger.records()) {
-      if (record.isDestroyTried || record.times.isCollected) continue;
       const owed = record.writes.filter(({ holders, acknowledgedAtMs }) => {
         return holders.has(peer) && acknowledgedAtMs < startedAtMs;
       });
+      if (owed.length === 0 || run.replica.read(record.session).status !== "absent") continue;
       const isOver = [run, peer].some((each) => this.#lifetimes.mayBeOver(each, record, owed));
-      if (owed.length === 0 || isOver) continue;
-      if (run.replica.read(record.session).status !== "absent") continue;
+      if (isOver || this.#ledger.mayBeLoggedOut(record)) continue;
       const detail = `is ready, and lacks ${record.session}, which ${peer.machine} holds`;
       this.#simulator.fail("P9 readiness", `on ${run.machine}: ${detail}`);
     }

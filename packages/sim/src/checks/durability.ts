@@ -110,7 +110,7 @@ export class DurabilityChecker {
    */
   #checkAbsent(run: NodePort, { session, tookMs }: EventBody & { type: "pull-finished" }): void {
     const record = this.#ledger.record(session);
-    if (!record || record.isDestroyTried) return;
+    if (!record) return;
     const status = run.replica.status();
     const { members } = status;
     const forgotten = this.#remembered.forgotten(run, status);
@@ -118,6 +118,7 @@ export class DurabilityChecker {
       [...this.#ledger.disksOf(write)].some((disk) => forgotten.has(disk));
     const stored = forgotten.size > 0 ? record.writes.filter(isStored) : [];
     const isExcused = (): boolean =>
+      this.#ledger.mayBeLoggedOut(record) ||
       this.#ledger.excuses.use(
         "absent: the id is old enough to prove it, and a holder was given up",
         mayAgeMislead(record, run, this.#cluster),
@@ -194,11 +195,14 @@ export class DurabilityChecker {
       }
       return;
     }
-    if (record.isDestroyTried) return;
-    if (result.status === "destroyed") this.#fail("M9", run, `nobody destroyed ${session}`);
+    if (result.status === "destroyed") {
+      if (!record.isDestroyTried) this.#fail("M9", run, `nobody destroyed ${session}`);
+      return;
+    }
     const owed = record.writes.filter(isOwed);
-    if (result.status === "expired") this.#lifetimes.expired(run, record, owed);
     if (owed.length === 0 || this.#lifetimes.mayBeOver(run, record, owed)) return;
+    if (this.#ledger.mayBeLoggedOut(record)) return;
+    if (result.status === "expired") this.#lifetimes.expired(run, record, owed);
     this.#fail("P1", run, `${session} is ${result.status}, with ${owed.length} writes owed`);
   }
 

@@ -20,7 +20,17 @@ export const EXCUSES = {
   "older read: a cookie has run out": "forgotten-readers",
   "fingerprints: expired copies are kept for a missing member": "no-audit",
   "write: the copy that it read has expired since": "forgotten-readers",
+  "logout: a session is missing after its user tried to end it": "no-pull",
+  "collected: a node has dropped the session as expired": "hasty-collection",
+  "one name: two processes had it, so a drain or readiness is not checked": "impatient-drain",
+  "wait: a deadline that is not set grew with the round trip": "grown-wait",
+  "wait: a pull went on for a slow peer": "endless-pull",
+  "key: a node that had not heard of the upgrade used it as 0.5 does": "short-del",
 } as const;
+
+/** Several checks share this one. */
+export const ONE_NAME: Excuse =
+  "one name: two processes had it, so a drain or readiness is not checked";
 
 export type Excuse = keyof typeof EXCUSES;
 

@@ -16,7 +16,6 @@ import type { FilledValue } from "../model/expected-values.js";
 import type { Ledger, SessionRecord, Write } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
-import type { Excuses } from "./excuses.js";
 import { type Lifetimes, meshMs, ROUNDING_MS } from "./expiry.js";
 
 /** A request whose session its node did not find. */
@@ -57,7 +56,7 @@ export class ExistenceChecker {
   readonly #cluster: ClusterPort;
   readonly #lifetimes: Lifetimes;
   readonly #network: Network | undefined;
-  readonly #excuses: Excuses;
+  readonly #ledger: Ledger;
   /** Since when each node has been linked to each other one without a break. */
   readonly #linkedSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
   /** What each node thinks of each other one, now and at its last verdict on each session. */
@@ -69,7 +68,7 @@ export class ExistenceChecker {
 
   constructor(simulator: Timeline, parts: ExistenceParts) {
     this.#network = parts.network;
-    this.#excuses = parts.ledger.excuses;
+    this.#ledger = parts.ledger;
     this.#simulator = simulator;
     this.#cluster = parts.cluster;
     this.#lifetimes = parts.lifetimes;
@@ -94,7 +93,6 @@ export class ExistenceChecker {
 
   /** A request did not find its session. */
   missed(run: NodePort, record: SessionRecord, missed: Missed): void {
-    if (record.isDestroyTried || record.times.isCollected) return;
     // A request that joins a running pull shares its "unknown", but never its "absent".
     const pulledAtMs = missed.isAbsent
       ? undefined
@@ -104,7 +102,7 @@ export class ExistenceChecker {
     const holder = this.#cluster
       .runs()
       .find((each) => this.#holdsAlive(each, run, record, written));
-    if (!holder) return;
+    if (!holder || this.#ledger.mayBeLoggedOut(record)) return;
     const detail = `${record.session} lives on ${holder.machine}`;
     if (missed.isAbsent) {
       if (
@@ -124,7 +122,7 @@ export class ExistenceChecker {
     record: SessionRecord,
     { askedAtMs }: Missed,
   ): boolean {
-    const excuses = this.#excuses;
+    const { excuses } = this.#ledger;
     const opinion = this.#opinionsAtVerdict.get(run)?.get(record.session)?.get(holder.node);
     const isNews = !opinion && this.#isNews(run, holder, askedAtMs);
     return (

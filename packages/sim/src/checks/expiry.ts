@@ -8,6 +8,7 @@
 import { beyond, type Millis } from "@session-mesh/core";
 import type { Mark, SessionRecord, Times, Write } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
+import type { Excuses } from "./excuses.js";
 
 /** Touches move in steps of the idle time over this. */
 const QUANTA_PER_IDLE = 20;
@@ -55,11 +56,13 @@ export function hasSurelyEnded(times: Times, nowMs: Millis, clockMarginMs: Milli
 export class Lifetimes {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
+  readonly #excuses: Excuses;
   /** How far the times by which nodes marked touches were ahead of the true one. */
   #offMsMin = Number.POSITIVE_INFINITY;
   #offMsMax = Number.NEGATIVE_INFINITY;
 
-  constructor(simulator: Timeline, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort, excuses: Excuses) {
+    this.#excuses = excuses;
     this.#simulator = simulator;
     this.#cluster = cluster;
   }
@@ -119,11 +122,14 @@ export class Lifetimes {
 
   /** Whether, by this node's time, a session that was touched by these writes may be over. */
   mayBeOver(run: NodePort, { session, times }: SessionRecord, writes: readonly Write[]): boolean {
-    if (times.isCollected) return true;
     const idleMs = run.replica.describe(session)?.idleMs ?? times.idleMsMin;
     const touchedAtMs = Math.max(...writes.map((write) => write.markedMs));
     const endsAtMs = Math.min(touchedAtMs + idleMs, times.createdAtMsMin + times.absoluteMs);
-    return meshMs(run) >= endsAtMs - ROUNDING_MS - this.slackMs(times);
+    if (meshMs(run) >= endsAtMs - ROUNDING_MS - this.slackMs(times)) return true;
+    return this.#excuses.use(
+      "collected: a node has dropped the session as expired",
+      times.isCollected,
+    );
   }
 
   /** A shorter idle time counts from when it is set, by the clock of the node that sets it. */

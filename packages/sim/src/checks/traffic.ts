@@ -91,6 +91,10 @@ export class Traffic {
       const bytes = event.type === "session-committed" ? event.deltaBytes : undefined;
       const isChange = bytes !== undefined || event.type === "session-touched";
       if (this.#repair && isChange) this.#repair.logBytes += CHANGE_BYTES + (bytes ?? 0);
+      // Sessions on a disk that was still being read at the heal were not compared then.
+      if (this.#repair && event.type === "restored") {
+        this.#repair.logBytes += run.replica.status().sessions.bytes;
+      }
       // A new process gets whole sessions for the oldest changes, even if its disk has them.
       const isWhole = event.type === "catch-up-started" && event.rung === "states";
       if (this.#repair && isWhole && event.fromSeq === 0) {

@@ -45,6 +45,8 @@ interface Terms extends DoorPromises {
   readonly goneAfterMs: Millis;
   /** Acknowledged writes are on disk (P10). */
   readonly isDurable: boolean;
+  /** The budget of tombstones is so small that the run exceeds it. */
+  readonly forgetsLogouts: boolean;
 }
 
 /** A request, and what became of it. */
@@ -124,7 +126,7 @@ export class UserView {
     // Without faults, an empty session under the old id is no stand-in.
     if (isShown || (response.id !== undefined && this.#isCalm(read)))
       this.#checkExpiry(history, read);
-    if (response.isStale) this.#checkStaleMark(read);
+    if (response.isStale) this.#checkStaleMark(read, logouts);
     if (logouts.length > 0) return this.#checkLogout(history, read, logouts);
     if (isShown && response.isListed === false) {
       this.#harm("a session is missing from its user's list", read, {});
@@ -215,10 +217,12 @@ export class UserView {
   }
 
   /** A node that never asks and always marks would pass the other checks. */
-  #checkStaleMark(read: Exchange): void {
+  #checkStaleMark(read: Exchange, logouts: readonly Exchange[]): void {
     if (!this.#isCalm(read)) return;
     this.#harm("a healthy cluster marks a response as stale", read, {
       "a write may have died with its node": () => this.#schedule.endedSince(0).length > 0,
+      "version cookies have outlived a forgotten logout": () =>
+        this.#terms.forgetsLogouts && logouts.length > 0,
     });
   }
 

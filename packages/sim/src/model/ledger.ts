@@ -49,6 +49,14 @@ export class Ledger {
   #seesFrames = false;
   #degradedCount = 0;
 
+  /** Whether a missing session is explained by a logout. Ask only if it would be a failure otherwise. */
+  mayBeLoggedOut({ isDestroyTried }: SessionRecord): boolean {
+    return this.excuses.use(
+      "logout: a session is missing after its user tried to end it",
+      isDestroyTried,
+    );
+  }
+
   /** Watches acknowledgements leave. */
   watch(network: Network): void {
     this.#seesFrames = true;

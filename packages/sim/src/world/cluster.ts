@@ -18,6 +18,7 @@ import {
   type Prng,
   type WriterId,
 } from "@session-mesh/core";
+import { Excuses } from "../checks/excuses.js";
 import type { Dialect } from "./dialect.js";
 import { Disk, type DiskOptions } from "./disk.js";
 import type { CrashOptions } from "./endpoint.js";
@@ -105,6 +106,8 @@ interface Machine {
 }
 
 export class Cluster {
+  /** The late waits that its nodes were allowed. */
+  readonly excuses: Excuses = new Excuses();
   readonly #simulator: Simulator;
   readonly #network: Network;
   readonly #options: ClusterOptions;
@@ -250,6 +253,7 @@ export class Cluster {
       },
       {
         simulator: this.#simulator,
+        excuses: this.excuses,
         network: this.#network,
         clock: machine.clock,
         machine: name,

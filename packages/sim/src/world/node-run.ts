@@ -23,6 +23,7 @@ import {
   type Ticket,
   type Timer,
 } from "@session-mesh/core";
+import type { Excuse, Excuses } from "../checks/excuses.js";
 import type { Dialect } from "./dialect.js";
 import type { Disk } from "./disk.js";
 import type { CrashOptions, Endpoint } from "./endpoint.js";
@@ -40,6 +41,7 @@ const LATE_MS: Millis = 10;
 /** The surroundings of a run. */
 export interface NodeRunPort {
   readonly simulator: Simulator;
+  readonly excuses: Excuses;
   readonly network: Network;
   readonly clock: NodeClock;
   readonly machine: string;
@@ -295,27 +297,42 @@ export class NodeRun implements Endpoint, Runtime {
   }
 
   emit(event: EventBody): void {
-    // A request's ticket also covers its pulls, so its deadline would hide a long wait.
-    if (event.type === "token-waited") this.#checkTokenWait(event.waitedMs);
+    // A request's ticket covers several waits, so its deadline would hide one that is too long.
+    const { pullDeadlineMs, tokenDeadlineMs } = this.config.limits;
+    if (event.type === "token-waited") {
+      const allowed = { ms: tokenDeadlineMs, msMax: this.#deadlineMsMax("tokenDeadlineMs") };
+      this.#checkWait(
+        event.waitedMs,
+        allowed,
+        "wait: a deadline that is not set grew with the round trip",
+      );
+    } else if (event.type === "pull-finished") {
+      const ms = Math.max(pullDeadlineMs, this.#callersLeftMs + event.tookMs);
+      const allowed = { ms, msMax: Math.max(ms, this.#pullMsMax) };
+      this.#checkWait(event.tookMs, allowed, "wait: a pull went on for a slow peer");
+    }
     this.#port.happened(this, event);
   }
 
-  #checkTokenWait(waitedMs: Millis): void {
-    const runningMs = Math.min(waitedMs, this.elapsedMs() - this.#resumedAtMs);
-    const lateMs = runningMs - this.#deadlineMsMax("tokenDeadlineMs");
-    if (lateMs <= LATE_MS) return;
-    const detail = `${this.machine}: a wait for revisions ended ${Math.round(lateMs)} ms late`;
+  /** A wait may take `ms`, and with the excuse up to `msMax`. Time in a pause does not count. */
+  #checkWait(tookMs: Millis, { ms, msMax }: { ms: Millis; msMax: Millis }, excuse: Excuse): void {
+    const runningMs = Math.min(tookMs, this.elapsedMs() - this.#resumedAtMs) - LATE_MS;
+    if (runningMs <= ms || this.#port.excuses.use(excuse, runningMs <= msMax)) return;
+    const detail = `${this.machine}: a wait ended ${Math.round(runningMs - msMax)} ms late`;
     this.#port.simulator.fail("waits end", detail);
+  }
+
+  /** A node that has just started waits for peers that are about to dial it. */
+  get #callersLeftMs(): Millis {
+    return this.#startedAtMs + CALLERS_MS - this.elapsedMs();
   }
 
   get #requestWaitMsMax(): Millis {
     const ackDeadlineMs = this.#deadlineMsMax("ackDeadlineMs");
     const tokenDeadlineMs = this.#deadlineMsMax("tokenDeadlineMs");
     const pullDeadlineMs = this.#pullMsMax;
-    // A node that has just started waits for peers that are about to dial it.
-    const callersLeftMs = this.#startedAtMs + CALLERS_MS - this.elapsedMs();
     // A request that joins a running pull may need a second pull.
-    const pullMs = Math.max(pullDeadlineMs, callersLeftMs) + pullDeadlineMs;
+    const pullMs = Math.max(pullDeadlineMs, this.#callersLeftMs) + pullDeadlineMs;
     // A session that expires during the wait for its revisions is pulled once more.
     return Math.max(ackDeadlineMs, Math.max(pullMs, tokenDeadlineMs) + 2 * pullDeadlineMs);
   }
