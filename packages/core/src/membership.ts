@@ -9,10 +9,11 @@
  * A suspect is no longer waited for. After `suspicionMs` it is down, and after `goneAfterMs` it is
  * gone. A wrong verdict only costs repair, so suspicion is quick and giving up is slow.
  *
- * Other machines ask two things about the members as a whole:
- * - Who may hold a session? `expected`, and from it `isAnyoneMissing` and `isAlone`.
- * - May a further link come up in a moment? `mayMeetMore`, and `callersLeftMs` for how long a
- *   request should wait for that after a start.
+ * "Does this node know every member?" is two questions:
+ * - Who may hold a session? `expected` lists them, and `silentLeaverAgeMs` adds members that left.
+ *   `mayHavePeers` is the weaker test for any sign of another node.
+ * - Is a further link about to open? `mayMeetMore`, and `callersLeftMs` for how long requests wait
+ *   for that after a start.
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
 import type { Context } from "./context.js";
@@ -130,8 +131,6 @@ export class Membership {
   #hasSeeds: boolean;
   /** They come from a DNS answer that is older than this node, so better ones may follow. */
   #maySeedsBeOutdated = false;
-  /** A filled peer that knew the cluster before has listed all members. */
-  #wasIntroduced = false;
   #isClockSafe = true;
   #roundTripMsMax: Millis | undefined;
 
@@ -227,7 +226,7 @@ export class Membership {
     // A member from before this node's start counts as gone after `goneAfterMs`, like any other.
     if (this.uptimeMs < limits.goneAfterMs) {
       const isAlone = config.isAddressNew === true && !this.#hasSeeds;
-      const isListed = this.roster.hasHeardOfAll && this.callersLeftMs === 0;
+      const isListed = this.roster.listing !== "none" && this.callersLeftMs === 0;
       if (!(isAlone || isListed) || this.#dialer.hasSilentSeed(this.roster)) return undefined;
     }
     return this.roster.expectedNodes();
@@ -265,16 +264,11 @@ export class Membership {
 
   /** How long it may still take until members that knew this address dial it, or a seed answers. */
   get callersLeftMs(): Millis {
-    const isDialling = this.#hasSeeds && !this.roster.hasHeardOfAll;
-    if (this.#wasIntroduced || (this.#context.config.isAddressNew === true && !isDialling))
-      return 0;
+    const { listing } = this.roster;
+    const isDialling = this.#hasSeeds && listing === "none";
+    const hasNoCallers = this.#context.config.isAddressNew === true && !isDialling;
+    if (listing === "complete" || hasNoCallers) return 0;
     return Math.max(0, CALLERS_MS - this.uptimeMs);
-  }
-
-  /** Whether this node has just started, and its first link may be about to open. */
-  get awaitsLinks(): boolean {
-    const isNew = this.uptimeMs < this.#context.limits.slowPeerMsMax;
-    return isNew && this.#linkedWriters.size === 0 && this.mayMeetMore;
   }
 
   /** Whether this node may soon link to more members. */
@@ -289,13 +283,8 @@ export class Membership {
     for (const link of this.#links.values())
       if (link.peer === undefined && !link.isRefused) return true;
     return this.roster.linked().length > 0
-      ? !this.roster.hasHeardOfAll
+      ? this.roster.listing === "none"
       : this.#dialer.maySeedAnswer || this.#maySeedsBeOutdated;
-  }
-
-  /** Whether every seed has answered, and no further member is about to link. */
-  get hasMetAll(): boolean {
-    return !this.mayMeetMore && !this.#dialer.hasSilentSeed(this.roster);
   }
 
   /** The cluster's time (P4). Not cached: any clock may be set at any time. */
@@ -524,13 +513,13 @@ export class Membership {
     // A sender that knows only itself and this process was alone, and cannot know of other callers.
     const isOfThirdParty = ({ node, writer }: MemberFact): boolean =>
       node !== from && (node !== self.node || writer !== self.writer);
-    if (sender?.isFilled && facts.some(isOfThirdParty)) this.#wasIntroduced = true;
+    const isComplete = sender?.isFilled === true && facts.some(isOfThirdParty);
     for (const fact of facts) {
       if (fact.node === self.node) roster.hearOfSelf(fact, from);
       else this.#hearOf(fact, from);
     }
     if (sender?.link !== undefined) roster.untold.heard(sender.link, facts);
-    roster.heardOfAll();
+    roster.listed(isComplete);
     return roster.takeHasNews();
   }
 

@@ -282,10 +282,15 @@ export class Pulls {
     const isSending = (peer: NodeId): boolean =>
       this.#membership.silenceMs(peer) < this.#deadlineMs;
     if ([...waitingFor].some(isSending)) return true;
-    const mayBeHeld =
-      this.#membership.awaitsLinks || peersAhead.some((peer) => waitingFor.has(peer));
+    const mayBeHeld = this.#awaitsFirstLink || peersAhead.some((peer) => waitingFor.has(peer));
     if (!mayBeHeld) return false;
     return this.existence(session) !== "found" && !this.#sessions.table.tombstone(session);
+  }
+
+  get #awaitsFirstLink(): boolean {
+    const membership = this.#membership;
+    const isNew = membership.uptimeMs < this.#context.limits.slowPeerMsMax;
+    return isNew && membership.roster.listing === "none" && membership.mayMeetMore;
   }
 
   /** Ends a pull with the answers that it has. */
@@ -375,7 +380,7 @@ export class Pulls {
   #hasAllAnswers({ waitingFor }: Pull): boolean {
     const membership = this.#membership;
     if (waitingFor.size > 0 || membership.callersLeftMs > 0) return false;
-    return !membership.awaitsLinks || isFixed(this.#context, "pullDeadlineMs");
+    return !this.#awaitsFirstLink || isFixed(this.#context, "pullDeadlineMs");
   }
 
   #dropGaps(peer: NodeId): void {

@@ -65,9 +65,12 @@ const isUnlinked = ({ fact, link }: Member): boolean =>
 export class Roster {
   /** What this node says about itself. */
   self: MemberFact;
-  /** A peer has listed all members that it knows. */
-  hasHeardOfAll = false;
-  /** After that, this node has once had a link to every live member. */
+  /**
+   * The best list of members that a peer has sent. It is `complete` if that peer was filled and
+   * knew the cluster before, and `partial` if it may have been alone itself.
+   */
+  listing: "none" | "partial" | "complete" = "none";
+  /** After a listing, this node has once had a link to every live member. */
   hasJoined = false;
   /** When a peer last knew another process under this node's name. */
   nameSharedAtMs: Millis = Number.NEGATIVE_INFINITY;
@@ -274,8 +277,8 @@ export class Roster {
     this.#context.emit({ type: "refuted", incarnation: this.self.incarnation, accuser });
   }
 
-  heardOfAll(): void {
-    this.hasHeardOfAll = true;
+  listed(isComplete: boolean): void {
+    if (this.listing !== "complete") this.listing = isComplete ? "complete" : "partial";
     this.#updateJoined();
   }
 
@@ -402,7 +405,7 @@ export class Roster {
   }
 
   #updateJoined(): void {
-    if (this.hasJoined || !this.hasHeardOfAll) return;
+    if (this.hasJoined || this.listing === "none") return;
     if (this.#awaited && isUnlinked(this.#awaited)) return;
     [this.#awaited] = this.#where(isUnlinked);
     this.hasJoined = this.#awaited === undefined;

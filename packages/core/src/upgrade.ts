@@ -96,7 +96,8 @@ export class Upgrade {
     const nowMs = membership.nowMs();
     // A clock that was ahead must not prolong the window.
     if (this.facts.sinceMs > this.#latestMs + STEP_MS_MAX) this.#change({ sinceMs: nowMs });
-    const isComplete = membership.hasMetAll;
+    const isComplete =
+      !membership.mayMeetMore && membership.seeds().every(({ node }) => node !== undefined);
     if (!isComplete && membership.expected() === undefined) return;
     if (this.facts.sinceMs === 0) this.#change({ sinceMs: nowMs });
     if (!membership.roster.expectedNodes().every((node) => membership.isCurrent(node))) return;
