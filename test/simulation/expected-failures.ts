@@ -14,13 +14,6 @@ interface ExpectedFailure {
 
 const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
   {
-    seed: 9200685,
-    run: "core",
-    checker: "P8 recovery",
-    label: "known limit",
-    reason: "At 50 KB/s, a write waits behind the sessions that were sent to fill its peer.",
-  },
-  {
     seed: 9201013,
     run: "core",
     checker: "quiet",

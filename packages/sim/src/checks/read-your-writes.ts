@@ -113,9 +113,10 @@ export class ReadYourWritesChecker {
     const { members } = run.replica.status();
     return this.#cluster.runs().flatMap((other) => {
       const known = members.find(({ writer }) => writer === other.config.writer);
-      if (!known || other.isPaused) return [];
+      if (other.isPaused) return [];
       const held = other.replica.describe(session)?.revisions ?? [];
-      return beyond(dot, held).length === 0 ? [known.state] : [];
+      // A member is forgotten some time after it was given up.
+      return beyond(dot, held).length === 0 ? [known?.state ?? "gone"] : [];
     });
   }
 

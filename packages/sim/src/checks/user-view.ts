@@ -132,6 +132,11 @@ export class UserView {
       this.#harm("a session is missing from its user's list", read, {});
     }
     if (this.#mayHaveExpired(history, read)) return;
+    if (!isShown && this.#mayBeTakenForLogout(history)) {
+      return this.#harm("a write is lost", read, {
+        "a node missed its login, and has forgotten logouts since": () => true,
+      });
+    }
     if (response.id === undefined) this.#checkNewId(history, read);
     if (this.#isCalm(read)) this.#checkWrites(history, read, response);
     if (response.id !== undefined && !response.isStale) this.#checkOlder(history, read, response);
@@ -240,6 +245,13 @@ export class UserView {
       ...exchanges.filter(({ action }) => action === "logout"),
       ...this.#revokes.filter(isLater),
     ];
+  }
+
+  /** Where P3 comes before P1: a node cannot tell a session that it missed from a forgotten logout. */
+  #mayBeTakenForLogout({ login }: History): boolean {
+    const { sentAtMs, answeredAtMs } = login;
+    if (!this.#terms.forgetsLogouts) return false;
+    return this.#schedule.hasFault(sentAtMs - SPREAD_MS, answeredAtMs + SPREAD_MS);
   }
 
   /** Whether the uses that surely counted have left a gap of the idle time. */
