@@ -99,3 +99,14 @@ describe("members that will not return", () => {
     for (const name of NAMES) expect(script.pull(name, "bob")).toBe("absent");
   });
 });
+
+test.each(["4s", "20s"] as const)(
+  "P9: a node that stalls for %s after its start is not ready before it has met its peer",
+  (stall) => {
+    const mesh = scenario({ nodes: 2, disks: {}, seeding: "first" }).run("1s").crash("n1");
+    mesh.write("n2", "ada", { n: 1 }).partition(["n1"], ["n2"]).run("1s");
+    mesh.restart("n1").run("10ms").pause("n1").run(stall).resume("n1").run("300ms");
+    expect(mesh.status("n1").filling.isFilled).toBe(false);
+    mesh.heal().untilReady("n1").expect("n1", "ada", { n: 1 });
+  },
+);

@@ -39,7 +39,8 @@ export class Filling {
   readonly #audits: Audits;
   readonly #follower: Follower;
   readonly #audited = new Set<NodeId>();
-  #progressAtMs: Millis;
+  /** In `awakeMs`, so that a stall does not use up the grace. */
+  #progressAtMs: Millis = 0;
   #filledAtMs: Millis | undefined;
 
   constructor(context: Context, membership: Membership, audits: Audits, follower: Follower) {
@@ -47,7 +48,6 @@ export class Filling {
     this.#membership = membership;
     this.#audits = audits;
     this.#follower = follower;
-    this.#progressAtMs = context.elapsedMs();
   }
 
   /** At least 1 once the node is filled; 0 before. */
@@ -63,7 +63,7 @@ export class Filling {
 
   /** Missing sessions arrived. */
   progressed(): void {
-    this.#progressAtMs = this.#context.elapsedMs();
+    this.#progressAtMs = this.#membership.awakeMs;
   }
 
   audited(peer: NodeId, isComplete: boolean): void {
@@ -100,7 +100,7 @@ export class Filling {
   }
 
   get #graceLeftMs(): Millis {
-    const idleMs = this.#context.elapsedMs() - this.#progressAtMs;
+    const idleMs = this.#membership.awakeMs - this.#progressAtMs;
     return Math.max(0, (this.#context.config.joinGraceMs ?? JOIN_GRACE_MS) - idleMs);
   }
 

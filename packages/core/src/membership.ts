@@ -126,6 +126,8 @@ export class Membership {
   readonly #refusals = new Map<string, Refusal>();
   readonly #startedAtMs: Millis;
   #tickedAtMs: Millis;
+  /** The sum of all stalls before the last tick. */
+  #stalledForMs: Millis = 0;
   /** When the last stall ended. */
   #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
   #hasSeeds: boolean;
@@ -268,7 +270,7 @@ export class Membership {
     const isDialling = this.#hasSeeds && listing === "none";
     const hasNoCallers = this.#context.config.isAddressNew === true && !isDialling;
     if (listing === "complete" || hasNoCallers) return 0;
-    return Math.max(0, CALLERS_MS - this.uptimeMs);
+    return Math.max(0, CALLERS_MS - this.awakeMs);
   }
 
   /** Whether this node may soon link to more members. */
@@ -310,8 +312,15 @@ export class Membership {
 
   /** Ends a tick. Until then, every machine sees the same `stallMs`. */
   ticked(): void {
-    if (this.stallMs > 0) this.#stalledAtMs = this.#context.elapsedMs();
+    const { stallMs } = this;
+    if (stallMs > 0) this.#stalledAtMs = this.#context.elapsedMs();
+    this.#stalledForMs += stallMs;
     this.#tickedAtMs = this.#context.elapsedMs();
+  }
+
+  /** The uptime without stalls. A wait for other nodes counts only time in which they could be met. */
+  get awakeMs(): Millis {
+    return this.uptimeMs - this.#stalledForMs - this.stallMs;
   }
 
   get uptimeMs(): Millis {

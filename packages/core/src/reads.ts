@@ -289,7 +289,7 @@ export class Pulls {
 
   get #awaitsFirstLink(): boolean {
     const membership = this.#membership;
-    const isNew = membership.uptimeMs < this.#context.limits.slowPeerMsMax;
+    const isNew = membership.awakeMs < this.#context.limits.slowPeerMsMax;
     return isNew && membership.roster.listing === "none" && membership.mayMeetMore;
   }
 

@@ -70,7 +70,9 @@ export class NodeRun implements Endpoint, Runtime {
   readonly #port: NodeRunPort;
   readonly #waits = new Waits();
   #backlog: (() => void)[] = [];
+  /** Moves with each pause, which does not count as waiting for callers. */
   #startedAtMs: Millis = 0;
+  #pausedAtMs: Millis = 0;
   #isAlive = true;
   #isPaused = false;
   #resumedAtMs: Millis = 0;
@@ -177,11 +179,13 @@ export class NodeRun implements Endpoint, Runtime {
 
   pause(): void {
     this.#isPaused = true;
+    this.#pausedAtMs = this.elapsedMs();
   }
 
   resume(): void {
     this.#isPaused = false;
     this.#resumedAtMs = this.elapsedMs();
+    this.#startedAtMs += this.#resumedAtMs - this.#pausedAtMs;
     const backlog = this.#backlog;
     this.#backlog = [];
     for (const input of backlog) this.whenRunning(input);
