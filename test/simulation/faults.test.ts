@@ -2,6 +2,7 @@
 import { createPrng } from "@session-mesh/core";
 import { FAULTS, runSeed, scenario, type Scenario } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
+import { IS_FULL_RUN } from "./full-run.js";
 
 const TIMEOUT_MS = 300_000;
 
@@ -28,7 +29,7 @@ function alone(seed: number, fault: string) {
   });
 }
 
-test.each(FAULTS.map(({ name }) => name))(
+test.runIf(IS_FULL_RUN).each(FAULTS.map(({ name }) => name))(
   "%s really happens, and breaks no promise",
   { timeout: TIMEOUT_MS },
   (fault) => {

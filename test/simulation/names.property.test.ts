@@ -5,6 +5,7 @@
 import { type Scenario, scenario } from "@session-mesh/sim";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { IS_FULL_RUN } from "./full-run.js";
 
 const NODES = ["n1", "n2", "n3"] as const;
 const IDLE_MS = 60_000;
@@ -105,7 +106,7 @@ test(
         name.mesh.settle({ within: "90s" });
         expect(name.shown().filter((each) => name.former.has(each))).toEqual([]);
       }),
-      { numRuns: Number(process.env["RUNS"] ?? 300) },
+      { numRuns: IS_FULL_RUN ? 300 : 30 },
     );
   },
 );

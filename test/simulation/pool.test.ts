@@ -16,21 +16,21 @@ writeFileSync(
   file,
   `export function runSeed(seed) {
     if (seed === 2) throw new TypeError("no such thing");
-    while (seed === 3);
+    if (seed === 3) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
     return { seed };
   }`,
 );
 const bundle = { url: pathToFileURL(file).href };
 
 test("the pool reports every seed, even when other seeds fail", async () => {
-  await using pool = new Pool(bundle, { threads: 2, runMsMax: 700 });
+  await using pool = new Pool(bundle, { threads: 2, runMsMax: 5_000 });
   const reports: Report[] = [];
   const tasks = [1, 2, 3, 4, 5].map((seed) => ({ seed }));
   await pool.runAll(tasks, (report) => reports.push(report) > 0);
   const failures = new Map(reports.map(({ seed, failure }) => [seed, failure?.detail]));
   expect([...failures.keys()].sort()).toEqual([1, 2, 3, 4, 5]);
   expect(failures.get(2)).toContain("no such thing");
-  expect(failures.get(3)).toBe("it did not within 0.7 s");
+  expect(failures.get(3)).toBe("it did not within 5 s");
   expect([1, 4, 5].map((seed) => failures.get(seed))).toEqual([undefined, undefined, undefined]);
 });
 

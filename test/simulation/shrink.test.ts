@@ -6,6 +6,7 @@ import { bundleSimulation } from "./bundle.js";
 import { CANARIES } from "./canaries/list.js";
 import { Pool } from "./pool.js";
 import { shrink, type ShrinkPort } from "./shrink.js";
+import { IS_FULL_RUN } from "./full-run.js";
 
 /** Runs of this port fail where `isFailing` says so. */
 function portOf(isFailing: (options: SwarmOptions) => boolean, runsMax = 1_000): ShrinkPort {
@@ -63,25 +64,29 @@ async function firstFailure(pool: Pool): Promise<Report> {
   return expect.unreachable("the canary lived through 40 seeds");
 }
 
-test("a canary's failure is found again in a smaller run", { timeout: 300_000 }, async () => {
-  const canary = CANARIES.find(({ name }) => name === "no-pull");
-  using bundle = await bundleSimulation({ canary });
-  await using pool = new Pool(bundle);
-  const report = await firstFailure(pool);
-  const { seed } = report;
-  let runs = 0;
-  const smaller = await shrink(
-    { report },
-    {
-      optionsOf: (override) => overridden(drawOptions(seed), override),
-      run: (override) => {
-        runs += 1;
-        return pool.run({ seed, override });
+test.runIf(IS_FULL_RUN)(
+  "a canary's failure is found again in a smaller run",
+  { timeout: 300_000 },
+  async () => {
+    const canary = CANARIES.find(({ name }) => name === "no-pull");
+    using bundle = await bundleSimulation({ canary });
+    await using pool = new Pool(bundle);
+    const report = await firstFailure(pool);
+    const { seed } = report;
+    let runs = 0;
+    const smaller = await shrink(
+      { report },
+      {
+        optionsOf: (override) => overridden(drawOptions(seed), override),
+        run: (override) => {
+          runs += 1;
+          return pool.run({ seed, override });
+        },
+        isOver: () => runs >= 12,
       },
-      isOver: () => runs >= 12,
-    },
-  );
-  const again = await pool.run({ seed, override: smaller.override });
-  expect(again.failure).toEqual(smaller.report.failure);
-  expect(Object.keys(smaller.override)).not.toEqual([]);
-});
+    );
+    const again = await pool.run({ seed, override: smaller.override });
+    expect(again.failure).toEqual(smaller.report.failure);
+    expect(Object.keys(smaller.override)).not.toEqual([]);
+  },
+);

@@ -33,7 +33,9 @@ function canary(
   edit: Edit,
 ): Canary {
   const draw = typeof situation === "string" ? { door: situation } : situation;
-  const override: Override<AppsOptions> = { ...draw, keys: "none" };
+  // Only the adapters can revoke.
+  const users = draw.door === "adapter" ? {} : { revokeRate: 0 };
+  const override: Override<AppsOptions> = { users, ...draw, keys: "none" };
   return {
     name,
     says,

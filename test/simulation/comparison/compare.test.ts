@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { compareBuilds } from "./compare.js";
+import { IS_FULL_RUN } from "../full-run.js";
 
 const SAME = { commit: undefined, from: 1, seeds: 1 };
 
@@ -7,7 +8,7 @@ test("the comparison finds no difference between two copies of core", async () =
   expect(await compareBuilds(SAME)).toBeUndefined();
 });
 
-test.each([
+test.runIf(IS_FULL_RUN).each([
   ["events", "replica.ts", '"started", node, writer }', '"started", node, writer: 1 }'],
   ["timers", "replica.ts", "* 0.75", "* 0.76"],
   ["link", "messages.ts", "PROTOCOL_MAX = 1", "PROTOCOL_MAX = 2"],
