@@ -62,8 +62,16 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       disks: { durability: "disk", latencyMs: 2, jitterMs: 0, failureRate: 0 },
       nodes: 4,
       seedsMax: 1,
-      nemesis: { weights: { "power-cut": 2, isolation: 2 }, pauseMs: 500, durationMsMax: 2_000 },
-      workload: { pauseMs: 50 },
+      seeding: "first",
+      isReadinessIgnored: true,
+      limits: { goneAfterMs: 600_000 },
+      faultsMs: 9_000,
+      nemesis: {
+        sequence: ["isolation", "power-cut"],
+        pauseMs: 1_000,
+        durationMsMax: 6_000,
+      },
+      workload: { pauseMs: 100, logoutRate: 0.1, datedIdRate: 0, idleMs: 86_400_000 },
     },
     edits: [
       {
