@@ -72,6 +72,8 @@ type Circumstances = Readonly<Record<string, () => boolean>>;
 /** How long a write that did not wait for all nodes may take to reach them. */
 const SPREAD_MS: Millis = 1_000;
 
+const FORGOTTEN = "a node missed the login, and has forgotten logouts since";
+
 export class UserView {
   /** What was checked, and how many sessions suffered each harm in each circumstance. */
   readonly counts: Record<string, number> = {};
@@ -132,11 +134,6 @@ export class UserView {
       this.#harm("a session is missing from its user's list", read, {});
     }
     if (this.#mayHaveExpired(history, read)) return;
-    if (!isShown && this.#mayBeTakenForLogout(history)) {
-      return this.#harm("a write is lost", read, {
-        "a node missed its login, and has forgotten logouts since": () => true,
-      });
-    }
     if (response.id === undefined) this.#checkNewId(history, read);
     if (this.#isCalm(read)) this.#checkWrites(history, read, response);
     if (response.id !== undefined && !response.isStale) this.#checkOlder(history, read, response);
@@ -151,6 +148,7 @@ export class UserView {
         read,
         {
           "all nodes that confirmed it may have crashed": () => this.#mayBeLost(write),
+          [FORGOTTEN]: () => this.#mayBeTakenForLogout(history.login),
           "beyond the fault model": () => this.#isBeyondModel(),
         },
         write,
@@ -183,7 +181,8 @@ export class UserView {
     );
   }
 
-  #checkOlder({ exchanges, seenAtMs }: History, read: Exchange, { marks }: AppResponse): void {
+  #checkOlder(history: History, read: Exchange, { marks }: AppResponse): void {
+    const { login, exchanges, seenAtMs } = history;
     this.#count("unmarked reads compared with what the user has seen");
     for (const [mark, atMs] of seenAtMs) {
       if (atMs >= read.sentAtMs || marks.includes(mark)) continue;
@@ -198,6 +197,7 @@ export class UserView {
           "still being written, through a door without cookies": () =>
             !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
           "a holder that started during a fault": () => this.#isUnheardOf(write.server),
+          [FORGOTTEN]: () => this.#mayBeTakenForLogout(login),
           "beyond the fault model": () => this.#isBeyondModel(),
         },
         write,
@@ -215,6 +215,7 @@ export class UserView {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
       "no holder in reach, through a door that cannot keep ids": () =>
         !this.#terms.keepsId && !this.#isCalm(read) && !holders.some(isReached),
+      [FORGOTTEN]: () => this.#mayBeTakenForLogout(login),
       "a holder that started during a fault": () =>
         !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder)),
       "beyond the fault model": () => this.#isBeyondModel(),
@@ -248,7 +249,7 @@ export class UserView {
   }
 
   /** Where P3 comes before P1: a node cannot tell a session that it missed from a forgotten logout. */
-  #mayBeTakenForLogout({ login }: History): boolean {
+  #mayBeTakenForLogout(login: Exchange): boolean {
     const { sentAtMs, answeredAtMs } = login;
     if (!this.#terms.forgetsLogouts) return false;
     return this.#schedule.hasFault(sentAtMs - SPREAD_MS, answeredAtMs + SPREAD_MS);
