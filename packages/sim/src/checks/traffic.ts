@@ -244,6 +244,8 @@ interface Heard {
 export class ListAnswers {
   readonly #simulator: Timeline;
   #heard: Heard | undefined;
+  /** The copies that each node was asked for and has yet to send. They answer no later list. */
+  readonly #requested = new Set<string>();
 
   constructor(simulator: Timeline) {
     this.#simulator = simulator;
@@ -254,19 +256,26 @@ export class ListAnswers {
     const { onReceive, onSend } = network;
     network.onReceive = (from, to, frame) => {
       onReceive?.(from, to, frame);
-      const message = frame[1] === LIST ? decodeFrame(frame) : undefined;
+      const message = frame[1] === LIST || frame[1] === LISTED ? decodeFrame(frame) : undefined;
+      for (const session of message?.type === "listed" ? message.wanted : []) {
+        this.#requested.add(`${to.machine} ${from.machine} ${session}`);
+      }
       this.#heard = message?.type === "list" ? { from, to, entries: message.entries } : undefined;
     };
     network.onSend = (from, to, frame) => {
       onSend?.(from, to, frame);
-      if (this.#heard?.to !== from || this.#heard.from !== to) return;
-      if (frame[1] === LISTED || frame[1] === SYNC) this.#check(this.#heard, decodeFrame(frame));
+      if (frame[1] !== LISTED && frame[1] !== SYNC) return;
+      const answer = decodeFrame(frame);
+      const asked = answer.type === "listed" ? answer.wanted : [];
+      const sent = (answer.type === "sync" ? answer.items : [])
+        .map(({ session }) => session)
+        .filter((session) => !this.#requested.delete(`${from.machine} ${to.machine} ${session}`));
+      if (this.#heard?.to === from && this.#heard.from === to)
+        this.#check(this.#heard, asked, sent);
     };
   }
 
-  #check({ to, entries }: Heard, answer: Message | { readonly type: "decode-error" }): void {
-    const asked = answer.type === "listed" ? answer.wanted : [];
-    const sent = answer.type === "sync" ? answer.items.map(({ session }) => session) : [];
+  #check({ to, entries }: Heard, asked: readonly SessionId[], sent: readonly SessionId[]): void {
     const named = new Set<SessionId>([...asked, ...sent]);
     for (const { session, a, b } of entries) {
       const held = named.has(session) ? (to as NodeRun).replica.describe(session) : undefined;
