@@ -12,8 +12,8 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a write is answered without waiting for acknowledgements",
     file: "apps/sidecar/src/keyspace/acknowledgements.ts",
-    find: "this.#acks === 0",
-    replace: "true",
+    find: "if (this.#waiting) {",
+    replace: "if (seq > 0) return { acks: 0, degraded: false };\n    if (this.#waiting) {",
     tests: ["apps/sidecar/src/keyspace/keyspace.test.ts"],
   },
   {
