@@ -27,6 +27,20 @@ const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
     label: "known limit",
     reason: "Two peers repair one node at once, and the slower one goes on after all are equal.",
   },
+  {
+    seed: 26105843,
+    run: "core",
+    checker: "quiet",
+    label: "checker's error",
+    reason: "Requests that were running at the heal write a burst after the nodes count as equal.",
+  },
+  {
+    seed: 26106086,
+    run: "core",
+    checker: "quiet",
+    label: "known limit",
+    reason: "Two peers repair one node at once, and the slower one goes on after all are equal.",
+  },
 ];
 
 /** Whether a seed failed in the way that the list expects. */

@@ -82,9 +82,20 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["P4", "P5", "P7", "P8", "M10", "equal digests"],
     seedsMax: 200,
     override: {
-      limits: { changeLogEntriesMax: 4 },
-      nemesis: { weights: { halves: 4, isolation: 4 }, durationMsMax: 8_000, pauseMs: 500 },
-      workload: { idleChangeRate: 0.5, pauseMs: 300, users: 3, idleMs: 86_400_000 },
+      // A touch reaches one peer before its node crashes, so only an audit brings it to the other.
+      nodes: 3,
+      faultsMs: 7_000,
+      disks: null,
+      nemesis: { only: ["hole", "crash"], durationMsMax: 8_000, pauseMs: 1_500 },
+      workload: {
+        users: 8,
+        pauseMs: 500,
+        logoutRate: 0,
+        regenerateRate: 0,
+        touchRate: 1,
+        idleMs: 100_000,
+        absoluteMs: 86_400_000,
+      },
     },
     edits: [
       {
