@@ -62,6 +62,15 @@ test.each([
   expect(await askOften(here, "HGETALL", key)).toBe("*0\r\n");
 });
 
+test("WATCH notices a write on another node", async () => {
+  await ask(here, ["SET", "watched", "1"]);
+  await ask(here, ["WATCH", "watched"]);
+  await ask(there, ["SET", "watched", "2"]);
+  const from = here.received.length;
+  here.send(frame("MULTI") + frame("EXEC") + frame("PING", "after EXEC"));
+  expect((await here.until("after EXEC\r\n")).slice(from)).toContain("+OK\r\n*-1\r\n");
+});
+
 test("a key is no longer readable after it ends", async () => {
   const ttlMs = 2_000;
   await ask(here, ["SET", "short", "x", "PX", `${ttlMs}`]);

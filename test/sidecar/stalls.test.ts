@@ -1,8 +1,9 @@
 /** A sidecar whose process stood still may have missed a logout, and must not answer from memory. */
 import type { Mesh } from "session-mesh";
 import { expect, test } from "vitest";
+import type { MeshKey } from "../../apps/sidecar/src/keyspace/mesh-keys.js";
 import { openDoorOf } from "../kit/front-door.js";
-import { CuttableNetwork, startNodes, until, whenOver } from "../kit/index.js";
+import { CuttableNetwork, recordEvents, startNodes, until, whenOver } from "../kit/index.js";
 import { RespConnection } from "../kit/resp-connection.js";
 
 /** Above half of the default `suspectFloorMs`, plus a tick. */
@@ -67,6 +68,22 @@ test("P9: a key that has expired here is asked for, since a peer may have renewe
   expect(await far.call("EXPIRE k 100")).toBe(1);
   await until("it has expired here", () => near.keyspace.nowMs() > expiresAtMs!);
   expect(await callAndHeal(network, near, "GET k")).toBe("ada");
+});
+
+test("P9: a key that is deleted here is asked for, since a peer may have set it again", async () => {
+  const { network, near, far } = await startTwo({ suspectFloorMs: 60_000 });
+  const typeHere = (): string => near.keyspace.key("\0k").type;
+  await far.call("SET k old");
+  await until("it has the key", () => typeHere() === "string");
+  await far.call("DEL k");
+  await until("it has the deletion", () => typeHere() === "none");
+  network.stall([near.mesh.address]);
+  await far.call("SET k ada");
+  const events = recordEvents(near.mesh);
+  const { session } = near.keyspace.key("\0k") as MeshKey;
+  expect(await callAndHeal(network, near, "GET k")).toBe("ada");
+  // The waiting push would bring the value too, but it might have been lost.
+  expect(events).toContainEqual(expect.objectContaining({ type: "pull-finished", session }));
 });
 
 test("P3: a lease ends before the peers would stop waiting for a stalled sidecar", async () => {

@@ -63,7 +63,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     file: "apps/sidecar/src/keyspace/watches.ts",
     find: " || this.states.get(id) !== stateOf(key)",
     replace: "",
-    tests: ["test/sidecar/dialogues.test.ts"],
+    tests: ["test/sidecar/reads.test.ts"],
   },
   {
     name: "a lease stays valid after its session changes",
@@ -87,7 +87,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
     tests: ["test/sidecar/stalls.test.ts"],
   },
   {
-    name: "a key that has expired here is not asked for, although a peer has renewed it",
+    name: "a key that is deleted here is not asked for, although a peer has set it again",
     file: "packages/core/src/open.ts",
     find: "isKey === true &&",
     replace: "false &&",
