@@ -100,7 +100,8 @@ async function create({ from, to, endAtMs }: Extract<Order, { kind: "create" }>)
 function sendVisitors(perSecond: number): void {
   let dueAtMs = performance.now();
   setInterval(() => {
-    for (; dueAtMs <= performance.now(); dueAtMs += 1_000 / perSecond) void visit(dueAtMs);
+    const nowMs = performance.now();
+    for (; dueAtMs <= nowMs; dueAtMs += 1_000 / perSecond) void visit(dueAtMs);
   }, RESOLUTION_MS);
 }
 
