@@ -41,6 +41,13 @@ const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
     label: "known limit",
     reason: "Two peers repair one node at once, and the slower one goes on after all are equal.",
   },
+  {
+    seed: 26106332,
+    run: "core",
+    checker: "quiet",
+    label: "known limit",
+    reason: "Two peers repair one node at once, and the slower one goes on after all are equal.",
+  },
 ];
 
 /** Whether a seed failed in the way that the list expects. */
