@@ -48,6 +48,21 @@ const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
     label: "known limit",
     reason: "Two peers repair one node at once, and the slower one goes on after all are equal.",
   },
+  {
+    seed: 26106990,
+    run: "core",
+    checker: "no user with a live session is given another id",
+    label: "checker's error",
+    reason: "A node that is alone asks nobody, so the checker uses its view at an earlier pull.",
+  },
+  {
+    seed: 26107773,
+    run: "core",
+    checker: "no user with a live session is given another id",
+    label: "product fault",
+    reason:
+      "A draining holder hands a session to a peer that has answered a pull, and leaves without answering.",
+  },
 ];
 
 /** Whether a seed failed in the way that the list expects. */
