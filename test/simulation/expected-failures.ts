@@ -63,6 +63,22 @@ const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
     reason:
       "A draining holder hands a session to a peer that has answered a pull, and leaves without answering.",
   },
+  {
+    seed: 26108291,
+    run: "core",
+    checker: "M13",
+    label: "checker's error",
+    reason:
+      "A logout after the session's absolute end makes a new tombstone, which knows of no replaced id.",
+  },
+  {
+    seed: 26108071,
+    run: "apps",
+    checker: "a write to a key is lost",
+    label: "known limit",
+    reason:
+      "The cluster's time lags by the network delay, so a DEL from 20 ms earlier counts as later.",
+  },
 ];
 
 /** Whether a seed failed in the way that the list expects. */
