@@ -56,14 +56,6 @@ const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
     reason: "A node that is alone asks nobody, so the checker uses its view at an earlier pull.",
   },
   {
-    seed: 26107773,
-    run: "core",
-    checker: "no user with a live session is given another id",
-    label: "product fault",
-    reason:
-      "A draining holder hands a session to a peer that has answered a pull, and leaves without answering.",
-  },
-  {
     seed: 26108291,
     run: "core",
     checker: "M13",

@@ -120,6 +120,17 @@ describe("P9: a pull", () => {
     expect(node.replica.isAnyoneMissing).toBe(false);
   });
 
+  test("P9: asks again when a draining peer leaves without answering", () => {
+    const node = trio();
+    node.hearDraining("c");
+    const outcome = pull(node);
+    answer(node, "b");
+    node.hear("c", { type: "leave" });
+    node.lose("c");
+    answer(node, "b", copyAt(1));
+    expect(outcome()).toMatchObject({ status: "found" });
+  });
+
   test("ends as absent at once on a node without seeds", () => {
     expect(pull(new TestNode())()).toMatchObject({ status: "absent" });
   });

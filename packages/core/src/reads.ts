@@ -253,7 +253,11 @@ export class Pulls {
     this.#dropGaps(peer);
     const ends: SearchEnd[] = [];
     for (const pull of this.#pulls.values()) {
-      if (!pull.waitingFor.delete(peer) || !this.#hasAllAnswers(pull)) continue;
+      if (!pull.waitingFor.delete(peer)) continue;
+      // A peer that drains may have handed the session to one that has answered before.
+      const hasDrained = this.#membership.roster.get(peer)?.fact.draining === true;
+      if (hasDrained && !pull.isSearch) this.askAgain(pull.request);
+      if (!this.#hasAllAnswers(pull)) continue;
       const end = this.#finish(pull.request);
       if (end) ends.push(end);
     }
