@@ -7,7 +7,7 @@ export const retriesReporter: Reporter = {
   onTestRunEnd(modules: readonly TestModule[]): void {
     for (const module of modules) {
       for (const test of module.children.allTests("passed")) {
-        if (!test.diagnostic()?.flaky) continue;
+        if (!test.diagnostic()?.flaky || test.options.fails === true) continue;
         const [error] = test.result().errors ?? [];
         console.warn(`Needed its retry: ${module.relativeModuleId} > ${test.fullName}`);
         for (let each = error; each; each = each.cause) {

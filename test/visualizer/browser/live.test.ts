@@ -8,6 +8,8 @@ import { hasChromium, launchChromium } from "./chromium.js";
 const DEMO = fileURLToPath(new URL("../../../apps/demo/dist/main.js", import.meta.url));
 
 const SOON = { timeout: 40_000 };
+/** An alarm about stale reads stands for a minute after the last one. */
+const AFTER_ALARMS = { timeout: 60_000 + SOON.timeout };
 const START_MS = 120_000;
 
 /** Starts the demo under the test's control, and a browser. */
@@ -33,7 +35,8 @@ async function startDemo() {
   return { address, page, faults, act, printed: () => demo.stdout };
 }
 
-const headline = (page: Page) => expect.poll(() => page.locator(".sentence").innerText(), SOON);
+const headline = (page: Page, within = SOON) =>
+  expect.poll(() => page.locator(".sentence").innerText(), within);
 const lines = (page: Page) => page.locator(".marks .when + span").allInnerTexts();
 
 describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
@@ -51,7 +54,8 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     await expect.poll(events, SOON).toEqual(["parted: app-1 | app-2, app-3"]);
     const selected = await page.locator("#session-title").innerText();
     await act({ do: "heal" });
-    await headline(page).toContain("All 3 nodes run");
+    await headline(page).not.toContain("Parted");
+    await headline(page, AFTER_ALARMS).toContain("All 3 nodes run");
     await expect
       .poll(printed, SOON)
       .toMatch(/audit of [1-9].*: 0 sessions and 0 writes lost so far, 0 res/);
