@@ -53,7 +53,7 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
 
   --only NAME    one part, or several; without it all, which takes half an hour
   --brief        only the headline figures, which take about six minutes
-  --sessions N   how many sessions the part "scale" has (${DEFAULT_SCALE.sessions}); 1000000 takes ten minutes
+  --sessions N   how many sessions the part "scale" has (${DEFAULT_SCALE.sessions}); 1000000 takes eight minutes
   --visits N     how many visits its returning node gets in a second (${DEFAULT_SCALE.visits})
   --against DIR  in place of the parts, compares this build with the one in another checkout
   --report FILE  writes the figures as JSON
