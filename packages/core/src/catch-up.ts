@@ -51,8 +51,11 @@ export class CatchUp {
 
   /** Whether any session here may lack changes for one of the reasons above. */
   get isBehind(): boolean {
-    // Every read asks this (the read row of the store benchmark).
-    if (this.#isSettled && !this.#hasStalled) return false;
+    // Every read asks this (the read row of the benchmarks).
+    return (!this.#isSettled || this.#hasStalled) && this.#hasReason();
+  }
+
+  #hasReason(): boolean {
     this.#noteStall();
     if (this.#isInStall) return true;
     const { roster } = this.#membership;

@@ -33,6 +33,7 @@ import {
   continuationOf,
   counterWriterIn,
   hasLifeAfter,
+  hasLives,
   shownSince,
   writerIn,
 } from "./session/lives.js";
@@ -103,10 +104,14 @@ export class SessionState {
   readonly lifetime: Lifetime;
   readonly revisions: VersionVector;
   readonly fields: Envelope["named"];
+  readonly createdAtMs: Millis;
+  readonly absoluteExpiresAtMs: Millis;
   /** The visible content, if it was read and there is any. Do not change it or its bytes. */
   readonly root: View | undefined;
   readonly #session: Session;
-  readonly #envelope: Envelope;
+  readonly #idleMs: Millis;
+  readonly #idleStamp: Envelope["idleStamp"];
+  readonly #touchedAtMs: Millis;
   readonly #stateVector: VersionVector;
   #digest: SessionDigest | undefined;
 
@@ -115,27 +120,36 @@ export class SessionState {
     this.lifetime = lifetime;
     this.revisions = session.revisions;
     this.fields = session.named;
+    this.createdAtMs = session.createdAtMs;
+    this.absoluteExpiresAtMs = session.absoluteExpiresAtMs;
     this.root = root;
     this.#session = session;
-    this.#envelope = session.envelope;
+    this.#idleMs = session.idleMs;
+    this.#idleStamp = session.idleStamp;
+    this.#touchedAtMs = session.touchedAtMs;
     this.#stateVector = session.digestedUnder(session);
     this.#digest = session.knownDigest;
   }
 
-  get createdAtMs(): Millis {
-    return this.#envelope.createdAtMs;
+  /** Built on demand, since most reads do not need it (the read row of the benchmarks). */
+  get #envelope(): Envelope {
+    return {
+      createdAtMs: this.createdAtMs,
+      absoluteExpiresAtMs: this.absoluteExpiresAtMs,
+      idleMs: this.#idleMs,
+      idleStamp: this.#idleStamp,
+      touchedAtMs: this.#touchedAtMs,
+      revisions: this.revisions,
+      named: this.fields,
+    };
   }
 
   get expiresAtMs(): Millis {
     return expiresAtMs(this.#envelope);
   }
 
-  get absoluteExpiresAtMs(): Millis {
-    return this.#envelope.absoluteExpiresAtMs;
-  }
-
   get idleMs(): Millis {
-    return generationsIn(this.fields)?.ttlMs || this.#envelope.idleMs;
+    return generationsIn(this.fields)?.ttlMs || this.#idleMs;
   }
 
   /** The end that a shell gave as `EXACT_END`. Undefined for never, and past if it is deleted. */
@@ -167,7 +181,7 @@ export class SessionState {
 
   /** It stands in for one that may live on an unreachable member (P9). */
   get isStandIn(): boolean {
-    return shownSince(this.#envelope) !== undefined;
+    return hasLives(this.fields) && shownSince(this.#envelope) !== undefined;
   }
 
   get digest(): SessionDigest {

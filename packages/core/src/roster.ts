@@ -739,6 +739,7 @@ export class PeerClocks {
   readonly #elders = new Set<NodeId>();
   /** The peer whose clock picks the side; undefined for this node. */
   #guide: NodeId | undefined;
+  #guideLeadMs: Millis | undefined;
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -748,10 +749,13 @@ export class PeerClocks {
   put(peer: NodeId, leadMs: Millis | undefined, isElder: boolean): void {
     const isOther = this.#leadMs.has(peer) !== (leadMs !== undefined);
     this.#place(peer, leadMs);
-    if (!isOther && this.#elders.has(peer) === isElder) return;
-    if (isElder) this.#elders.add(peer);
-    else this.#elders.delete(peer);
-    this.#guide = this.#findGuide();
+    assert(this.#sortedMs.length === this.#leadMs.size, "the sorted clocks differ from the peers'");
+    if (isOther || this.#elders.has(peer) !== isElder) {
+      if (isElder) this.#elders.add(peer);
+      else this.#elders.delete(peer);
+      this.#guide = this.#findGuide();
+    }
+    this.#guideLeadMs = this.#guide === undefined ? undefined : this.#leadMs.get(this.#guide);
   }
 
   #findGuide(): NodeId | undefined {
@@ -777,14 +781,11 @@ export class PeerClocks {
 
   /** How far the median of all clocks is ahead of this node's. */
   offsetMs(ownLeadMs: Millis): Millis {
-    const sorted = this.#sortedMs;
-    assert(sorted.length === this.#leadMs.size, "the sorted clocks differ from the peers' clocks");
-    const own = this.#countBelow(ownLeadMs);
-    const lowMs = this.#leadAt(sorted.length >> 1, own, ownLeadMs) - ownLeadMs;
-    const highMs = this.#leadAt((sorted.length + 1) >> 1, own, ownLeadMs) - ownLeadMs;
+    const count = this.#sortedMs.length;
+    const lowMs = this.#leadAt(count >> 1, ownLeadMs) - ownLeadMs;
+    const highMs = this.#leadAt((count + 1) >> 1, ownLeadMs) - ownLeadMs;
     if (lowMs === highMs) return Math.round(lowMs) + 0;
-    const guideMs = this.#guide === undefined ? ownLeadMs : this.#leadMs.get(this.#guide);
-    return Math.round((guideMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
+    return Math.round((this.#guideLeadMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
   }
 
   /** How far this node's clock is ahead of the slowest one, or 0. */
@@ -792,9 +793,12 @@ export class PeerClocks {
     return Math.max(0, ownLeadMs - (this.#sortedMs[0] ?? ownLeadMs));
   }
 
-  /** The clock at `index` among all, with this node's clock inserted at `own`. */
-  #leadAt(index: number, own: number, ownLeadMs: Millis): Millis {
-    return index === own ? ownLeadMs : (this.#sortedMs[index < own ? index : index - 1] as Millis);
+  /** The clock at `index` among all, with this node's clock in its place. */
+  #leadAt(index: number, ownLeadMs: Millis): Millis {
+    const sorted = this.#sortedMs;
+    const belowMs = index > 0 ? (sorted[index - 1] as Millis) : ownLeadMs;
+    const aboveMs = index < sorted.length ? (sorted[index] as Millis) : Infinity;
+    return Math.min(Math.max(belowMs, ownLeadMs), aboveMs);
   }
 
   #countBelow(leadMs: Millis): number {

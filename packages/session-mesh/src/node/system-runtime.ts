@@ -101,15 +101,21 @@ export class SystemRuntime implements Runtime {
     this.#replica = replica;
   }
 
-  /** Runs a local input. Throws a MeshError when the mesh is closed or has failed. */
-  run<T>(input: (replica: Replica) => T): T {
+  /**
+   * Runs a local input. Throws a MeshError when the mesh is closed or has failed.
+   *
+   * A `read` times nothing, so it keeps the monotonic time of an input in the same millisecond. That
+   * saves a tenth in the benchmarks' row "read a session".
+   */
+  run<T>(input: (replica: Replica) => T, kind?: "read"): T {
     if (this.#ended) throw this.#ended;
     assert(!this.#isRunning, "an input must not arrive inside another one");
     assert(this.#replica !== undefined, "a replica must be attached before the first input");
     this.#isRunning = true;
     const earlierLength = this.#pendingLength;
-    this.#wallMs = this.clock.wallMs();
-    this.#elapsedMs = this.clock.elapsedMs();
+    const wallMs = this.clock.wallMs();
+    if (kind !== "read" || wallMs !== this.#wallMs) this.#elapsedMs = this.clock.elapsedMs();
+    this.#wallMs = wallMs;
     let result: T;
     try {
       result = input(this.#replica);

@@ -220,7 +220,7 @@ export class Sessions {
   open<Value extends object = SessionValue>(id: string): LoadResult<Value> {
     if (!isRawId(id)) return { status: "absent" };
     const name = this.nameOf(id);
-    const opened = this.#runtime.run((replica) => replica.open(name, NOT_SEEN));
+    const opened = this.#runtime.run((replica) => replica.open(name, NOT_SEEN), "read");
     return withHandle(admit(this.#context, id, name, opened));
   }
 
@@ -487,8 +487,11 @@ export class SessionHandle<Value extends object = SessionValue> {
 
 // Reading
 
-/** What the mesh had at the last read or commit. The next difference is taken against it. */
-export interface Baseline {
+/**
+ * What the mesh had at the last read or commit. The next difference is taken against it. It is a
+ * class for the same reason as core's `Copies`.
+ */
+export class Baseline {
   readonly context: SessionContext;
   readonly id: string;
   readonly name: SessionId;
@@ -498,9 +501,25 @@ export interface Baseline {
   user: string | undefined;
   /** How the session is to be created; undefined once it is stored. */
   birth: SessionBirth | undefined;
-  isDestroyed: boolean;
+  isDestroyed = false;
   /** Created by the first rebase. */
   handedOut: HandedOut | undefined;
+
+  constructor(
+    context: SessionContext,
+    id: string,
+    name: SessionId,
+    { value, base }: Snapshot,
+    state: Lifetimes & { readonly revisions: VersionVector },
+  ) {
+    this.context = context;
+    this.id = id;
+    this.name = name;
+    this.base = base;
+    this.lifetimes = state;
+    this.revisions = state.revisions;
+    this.user = context.users?.userIn(value);
+  }
 }
 
 /** Attributes that the application may change, and their baseline. */
@@ -519,7 +538,7 @@ const UNKNOWN = { status: "unknown" } as const;
 const NOT_SEEN: Seen = {};
 
 function get({ runtime }: SessionContext, name: SessionId, depth: ReadDepth): SessionLookup {
-  return runtime.run((replica) => replica.get(name, depth));
+  return runtime.run((replica) => replica.get(name, depth), "read");
 }
 
 /** Reads without asking the peers. If `mustAsk` is set, `load` can give a better answer. */
@@ -530,7 +549,7 @@ export function open(
 ): { readonly reading: Reading; readonly mustAsk: boolean } {
   if (!isRawId(id)) return { reading: { status: "absent" }, mustAsk: false };
   const name = context.nameOf(id);
-  const opened = context.runtime.run((replica) => replica.open(name, seen));
+  const opened = context.runtime.run((replica) => replica.open(name, seen), "read");
   return { reading: admit(context, id, name, opened), mustAsk: opened.mustAsk };
 }
 
@@ -539,7 +558,7 @@ export async function load(context: SessionContext, id: string, seen: Seen): Pro
   if (!isRawId(id)) return { status: "absent" };
   const { runtime, ids } = context;
   const name = context.nameOf(id);
-  const here = runtime.run((replica) => replica.open(name, seen));
+  const here = runtime.run((replica) => replica.open(name, seen), "read");
   if (!here.mustAsk) return admit(context, id, name, here);
   const reader = { seen: seen.seen, hasSeenMore: seen.hasSeenMore, bornAtMs: ids.bornAtMs(id) };
   const answers = await runtime.ask<Answers>("answers", (replica, ticket) =>
@@ -577,37 +596,16 @@ function readCopy(
     runtime.run((replica) => replica.destroy(name));
     return { status: "destroyed", regeneratedAtMs: 0 };
   }
-  return { status: "found", value, baseline: baselineOf(context, id, name, snapshot, copy) };
+  return { status: "found", value, baseline: new Baseline(context, id, name, snapshot, copy) };
 }
 
 /** An empty session, which its first commit creates. */
 export function blank(context: SessionContext, id: string, birth: SessionBirth): Copy {
   const snapshot = context.runtime.run((replica) => replica.blank());
   const state = { revisions: [], ...lifetimesAtBirth(birth, context) };
-  const baseline = baselineOf(context, id, context.nameOf(id), snapshot, state);
+  const baseline = new Baseline(context, id, context.nameOf(id), snapshot, state);
   baseline.birth = birth;
   return { value: snapshot.value, baseline };
-}
-
-function baselineOf(
-  context: SessionContext,
-  id: string,
-  name: SessionId,
-  { value, base }: Snapshot,
-  state: Lifetimes & { readonly revisions: VersionVector },
-): Baseline {
-  return {
-    context,
-    id,
-    name,
-    base,
-    lifetimes: state,
-    revisions: state.revisions,
-    user: context.users?.userIn(value),
-    birth: undefined,
-    isDestroyed: false,
-    handedOut: undefined,
-  };
 }
 
 /** Moves a baseline to a later reading. Returns the attributes if the session was found. */
