@@ -61,6 +61,16 @@ test.each(["n1", "n2"])(
   },
 );
 
+test("P1: a write survives when its node begins a stand-in for a session that it wrote and collected", () => {
+  const mesh = scenario({ nodes: 2, limits: { goneAfterMs: 15_000, clockMarginMs: 2_000 } });
+  mesh.write("n1", "s", { first: 1 }, "30s").settle().run("15s").partition(["n1"], ["n2"]);
+  for (let i = 0; i < 20; i++) mesh.touch("n2", "s").run("5s");
+  mesh.expect("n1", "s", "absent");
+  const standIn = { ...mesh.draft("n1", "s"), isOverExpired: true };
+  mesh.commit(standIn, (value) => Object.assign(value, { second: 1 }));
+  mesh.heal().settle().expectEverywhere("s", { first: 1, second: 1 });
+});
+
 test("P4: a session that its user carried through three sides of a cut is whole when the last side returns first", () => {
   const mesh = withReplacedCopy().write("n1", "s", { back: 1 }).heal();
   mesh.settle({ within: "60s" }).expectEverywhere("s", { first: 1, second: 1, third: 1, back: 1 });

@@ -59,6 +59,16 @@ describe("a starting node", () => {
     expect(isFilled(node)).toBe(true);
   });
 
+  test("P1: acknowledges no change of a former process when its successor's hello makes it filled", () => {
+    const node = joined("a");
+    const items = [new TableNode(writerOf("a")).destroy(sessionId(1))];
+    node.hear("a", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
+    expect(node.take("a", "ack")).toMatchObject([{ seq: 1 }]);
+    node.open("a");
+    node.hello("a", { member: factOf("a", { writer: writerOf("A") }), filledForMs: 0 });
+    expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true, haveSeq: 0 }]);
+  });
+
   test("repeats abandoned audits, and is filled when nothing arrives for joinGraceMs", () => {
     const node = joined("a");
     node.pass(8_750);

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { DEFAULT_LIMITS, type Limits } from "./config.js";
 import { hlcFromMillis } from "./ids.js";
 import { type LocalCommit, type SessionState, toReadResult } from "./local-sessions.js";
-import type { StateItem } from "./messages.js";
+import type { DeltaItem, StateItem } from "./messages.js";
 import { TestRuntime } from "./model/node.suite.js";
 import { diff } from "./session/diff.js";
 import { sessionId, START_MS, TableNode } from "./session/model/table.suite.js";
@@ -99,6 +99,20 @@ describe("a commit", () => {
     });
     expect(node.table.get(S)?.hlcMax).toBe(clocks[2]);
     expect(new Set(clocks).size).toBe(3);
+  });
+
+  test.each([
+    ["nothing", new Map()],
+    ["only an envelope field", new Map([["user", { join: "last", value: "ada" }]] as const)],
+  ])("M2: is above one that wrote %s while the wall clock was an hour ahead", (_name, fields) => {
+    const { local, node, write, pushed } = bench();
+    write((value) => (value["n"] = 1));
+    node.nowMs += 3_600_000;
+    local.commit(S, { operations: [], fields });
+    node.nowMs = START_MS;
+    write((value) => (value["n"] = 2));
+    const [, ahead, next] = pushed().map((item) => (item as DeltaItem).commit!.hlc);
+    expect(next).toBeGreaterThan(ahead!);
   });
 
   test("M9: to a missing or ended session reports gone and pushes nothing", () => {

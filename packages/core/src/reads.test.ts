@@ -108,6 +108,36 @@ describe("P9: a pull", () => {
     expect(outcome()).toMatchObject({ status });
   });
 
+  test("ends as unknown when a joining node has heard of a member but has no link to it", () => {
+    const node = new TestNode().meet("b");
+    node.hear("b", { type: "members", members: [factOf("c")] });
+    const outcome = pull(node);
+    answer(node, "b");
+    node.pass(150);
+    expect(outcome()).toMatchObject({ status: "unknown" });
+  });
+
+  test("asks and waits for a member that links while it runs", () => {
+    const node = new TestNode().meet("b");
+    const outcome = pull(node);
+    node.meet("c");
+    answer(node, "b");
+    expect(outcome()).toBeUndefined();
+    answer(node, "c", copyAt(1));
+    expect(outcome()).toMatchObject({ status: "found" });
+  });
+
+  test("ends as unknown if the last audit with a missing member may have begun before the id was made", () => {
+    const { clockMarginMs, auditDeadlineMs } = DEFAULT_LIMITS;
+    const node = new TestNode().meet("b");
+    node.lose("b");
+    const outcomes = [auditDeadlineMs, auditDeadlineMs + 1].map((ageMs) => {
+      const bornAtMs = node.nowMs - clockMarginMs - ageMs;
+      return node.wait((ticket) => node.replica.pull(ticket, S, { bornAtMs }))();
+    });
+    expect(outcomes).toMatchObject([{ status: "unknown" }, { status: "absent" }]);
+  });
+
   test("counts a linked member that missed the deadline as missing, until it is heard again", () => {
     const node = trio();
     node.silent.add("c");
@@ -363,6 +393,17 @@ describe("P5: a version cookie", () => {
     node.pass(10_000 + SETTLED_MS + 1);
     arrive(node, 1);
     expect(unshared(node).revisions).toEqual([B, 1]);
+  });
+
+  test("names the revisions of another process that has this node's name", () => {
+    const node = trio({ goneAfterMs: 10_000 });
+    node.pass(10_000 + SETTLED_MS + 1);
+    const twin = factOf("a", { writer: writerOf("A"), incarnation: 2 });
+    node.hear("b", { type: "members", members: [twin] });
+    const author = new TableNode(twin.writer);
+    author.write(S, (value) => (value["n"] = 1));
+    node.hear("b", { type: "sync", request: 1, items: [author.table.toItem(S)!] });
+    expect(unshared(node).revisions).toEqual([twin.writer, 1]);
   });
 
   test("names every revision while the node knows no members", () => {

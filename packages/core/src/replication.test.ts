@@ -122,6 +122,17 @@ describe("P1: a wait for acknowledgements", () => {
     expect(awaitAcks(node, 1, 1)()).toMatchObject({ acks: 0, degraded: true });
   });
 
+  test("does not count a draining peer when another process of its name says that it stays", () => {
+    const node = pushedTo(["b", "c"]);
+    node.hear("b", ACK);
+    node.hearDraining("b");
+    const twin = factOf("b", { writer: writerOf("B"), incarnation: 3 });
+    node.hear("c", { type: "members", members: [twin] });
+    const outcome = awaitAcks(node, 1, 1);
+    node.pass(100);
+    expect(outcome()).toMatchObject({ acks: 0, degraded: true });
+  });
+
   test("ignores an acknowledgement of changes that were never sent", () => {
     const node = pushedTo(["b"]);
     node.hear("b", { type: "ack", seq: 99 });
@@ -377,6 +388,17 @@ describe("a pusher", () => {
     expect([b.fingerprint, isAcked(a, 50)]).toEqual([a.fingerprint, true]);
     a.write(1, { n: 99 });
     expect(itemsOf(settle([a, b], PUSH_ONLY))).toMatchObject([{ kind: "delta" }]);
+  });
+
+  test("P4: sends no change of a session that has expired and was dropped", () => {
+    const [a, b] = pair();
+    a.write(1, { user: "ada" }, { idleMs: 1_000 });
+    a.pass(70_000);
+    b.pass(70_000);
+    expect(a.read(1)).toBe("absent");
+    connect(a, b);
+    expect(itemsOf(settle([a, b], PUSH_ONLY))).toEqual([]);
+    expect(isAcked(a, 1)).toBe(true);
   });
 
   test("sends changes when the session is larger than they are", () => {

@@ -5,7 +5,7 @@ import type { Limits } from "../config.js";
 import { type NodeId, partitionOf } from "../ids.js";
 import type { Message } from "../messages.js";
 import { connect, dropping, settle, TestNode, TestRuntime } from "../model/node.suite.js";
-import { sessionId, START_MS } from "../session/model/table.suite.js";
+import { sessionId, START_MS, TableNode } from "../session/model/table.suite.js";
 
 const NO_PUSH = dropping("push");
 const countOf = (messages: Message[], type: string) =>
@@ -444,4 +444,14 @@ test("an unanswered round is abandoned after auditDeadlineMs", () => {
   expect(ends()).toEqual([]);
   a.pass(500);
   expect(ends()).toMatchObject([{ outcome: "abandoned" }]);
+});
+
+test("an unanswered round is abandoned although its peer sends other sessions", () => {
+  const { a, periodic } = pair(0, { auditDeadlineMs: 600 });
+  periodic(dropping("audit"));
+  for (let n = 1; n <= 4; n++) {
+    a.hear("b", { type: "sync", request: n, items: [new TableNode(1).destroy(sessionId(n))] });
+    a.pass(250);
+  }
+  expect(a.eventsOf("audit-finished")).toMatchObject([{ outcome: "abandoned" }]);
 });

@@ -130,6 +130,16 @@ test("copies with stand-ins join to the same result in any order", () => {
   fc.assert(property, { numRuns: 2_000 });
 });
 
+test("a peer learns the new end of a stand-in whose idle time grows without a touch", () => {
+  const before = standIn(5_000, ORIGINAL);
+  const nowMs = START_MS + 5_000;
+  const change = { idleMs: 2 * IDLE_MS, fields: undefined, nowMs, stamp: stampAt(5_001) };
+  const { envelope, changed } = withChange(before, change);
+  expect(changed.touchedAtMs).toBeUndefined();
+  expect(envelope.named).not.toEqual(before.named);
+  expect(withFields(before, changed).named).toEqual(envelope.named);
+});
+
 test("a peer that receives every delta has the same envelope", () => {
   const change = fc.record({
     // No two commits of a writer have one clock.
