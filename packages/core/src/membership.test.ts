@@ -1,10 +1,10 @@
 /** Dialling, links, refusals, suspicion and signals. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { NodeId } from "./ids.js";
-import { SilenceMeter } from "./membership.js";
+import type { LinkId, NodeId } from "./ids.js";
+import { type Membership, SilenceMeter, TICK_MS } from "./membership.js";
 import { type Message, SIGNAL_LENGTH_MAX } from "./messages.js";
-import { factOf, TestNode } from "./model/node.suite.js";
+import { factOf, START_MS, TestNode, TestRuntime } from "./model/node.suite.js";
 import type { Replica } from "./replica.js";
 import { sessionId, TableNode } from "./session/model/table.suite.js";
 
@@ -234,5 +234,107 @@ describe("a signal", () => {
     expect(node.replica.signal("far" as NodeId, "an offer")).toBe(true);
     expect(node.replica.signal("far" as NodeId, "x".repeat(SIGNAL_LENGTH_MAX + 1))).toBe(false);
     for (const peer of "ac") expect(node.take(peer, "signal")).toEqual([offer("b", "far")]);
+  });
+});
+
+describe("P4: the cluster's time", () => {
+  /** A node whose two peers have clocks that are 30 s ahead of its own. */
+  function behindPeers() {
+    const runtime = new TestRuntime();
+    const wall = { nowMs: START_MS };
+    runtime.wallMs = () => wall.nowMs;
+    const { roster, sessions } = runtime.machines();
+    for (const [i, name] of ["b", "c"].entries()) {
+      const member = roster.meet(factOf(name))!;
+      roster.link(member, i as LinkId);
+      roster.heardClock(member, START_MS + 30_000);
+    }
+    return { runtime, wall, roster, sessions };
+  }
+
+  test("leaves out peers within the millisecond in which they are lost", () => {
+    const { roster, sessions } = behindPeers();
+    expect(sessions.nowMs()).toBe(START_MS + 30_000);
+    for (const member of roster.members()) roster.link(member, undefined);
+    expect(sessions.nowMs()).toBe(START_MS);
+  });
+
+  test("advances when the wall clock is set back to its previous reading", () => {
+    const { runtime, wall, sessions } = behindPeers();
+    expect(sessions.nowMs()).toBe(START_MS + 30_000);
+    runtime.nowMs += 5_000;
+    wall.nowMs = START_MS;
+    expect(sessions.nowMs()).toBe(START_MS + 35_000);
+  });
+});
+
+describe("what a node knows of the other members", () => {
+  type Options = ConstructorParameters<typeof TestRuntime>[1];
+
+  function started(options: Options, forMs: number, act = (_: Membership): void => {}) {
+    const runtime = new TestRuntime("a", { isAddressNew: false, ...options });
+    const { membership } = runtime.machines();
+    membership.setSeeds(runtime.config.seeds, false);
+    act(membership);
+    for (let ms = 0; ms < forMs; ms += TICK_MS) {
+      runtime.nowMs += TICK_MS;
+      membership.tick();
+      membership.ticked();
+      for (const address of runtime.dials.splice(0)) membership.dialFailed(address, UNREACHABLE);
+    }
+    return {
+      expected: membership.expected(),
+      hasSilentLeaver: membership.silentLeaverAgeMs !== undefined,
+      mayHavePeers: membership.mayHavePeers,
+      mayMeetMore: membership.mayMeetMore,
+      awaitsCallers: membership.callersLeftMs > 0,
+    };
+  }
+
+  const hears = (state: "down" | "left") => (membership: Membership) => {
+    membership.roster.hear(factOf("b"));
+    membership.roster.hear(factOf("b", { state }));
+    membership.roster.listed(true);
+  };
+
+  const NO = {
+    hasSilentLeaver: false,
+    mayHavePeers: false,
+    mayMeetMore: false,
+    awaitsCallers: false,
+  };
+
+  test("a node on a port that nobody can know is alone at once", () => {
+    expect(started({ isAddressNew: true }, 0)).toEqual({ ...NO, expected: [] });
+  });
+
+  test("a node on a fixed port first waits for callers, though it has no sign of a peer", () => {
+    const waiting = { mayMeetMore: true, awaitsCallers: true };
+    expect(started({}, 0)).toEqual({ ...NO, ...waiting, expected: undefined });
+  });
+
+  test("without callers it stops waiting, but members may be behind a cut", () => {
+    expect(started({}, 2_000)).toEqual({ ...NO, expected: undefined });
+  });
+
+  test("a silent seed may still answer after the wait for callers", () => {
+    const seeking = { mayHavePeers: true, mayMeetMore: true };
+    expect(started({ seeds: ["b"] }, 2_000)).toEqual({ ...NO, ...seeking, expected: undefined });
+  });
+
+  test("a member that is down may hold sessions, and is not about to link", () => {
+    expect(started({}, 2_000, hears("down"))).toEqual({
+      ...NO,
+      mayHavePeers: true,
+      expected: ["b"],
+    });
+  });
+
+  test("a member that left is not expected, but its silent address may hide its return", () => {
+    expect(started({}, 2_000, hears("left"))).toEqual({
+      ...NO,
+      hasSilentLeaver: true,
+      expected: [],
+    });
   });
 });

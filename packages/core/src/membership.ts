@@ -9,11 +9,14 @@
  * A suspect is no longer waited for. After `suspicionMs` it is down, and after `goneAfterMs` it is
  * gone. A wrong verdict only costs repair, so suspicion is quick and giving up is slow.
  *
- * "Does this node know every member?" is two questions:
- * - Who may hold a session? `expected` lists them, and `silentLeaverAgeMs` adds members that left.
- *   `mayHavePeers` is the weaker test for any sign of another node.
- * - Is a further link about to open? `mayMeetMore`, and `callersLeftMs` for how long requests wait
- *   for that after a start.
+ * "Does this node know every member?" has five answers, and the tests show a situation in which each
+ * differs from the others. Everything else, such as `isAnyoneMissing`, is computed from them.
+ *
+ *   expected           who may hold a session          pulls, cookies, collection, the upgrade
+ *   silentLeaverAgeMs  who left, and may be back       pulls
+ *   mayHavePeers       is there any sign of a peer     catching up, wrong clocks
+ *   mayMeetMore        is a link about to open         readiness, waits, deciders, the upgrade
+ *   callersLeftMs      how long a new node waits       pulls, catching up
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
 import type { Context } from "./context.js";
@@ -234,10 +237,15 @@ export class Membership {
     return this.roster.expectedNodes();
   }
 
+  /** Whether all members that may hold sessions are known, and each passes a test. */
+  everyExpected(test: (member: NodeId) => boolean): boolean {
+    return this.expected()?.every(test) ?? false;
+  }
+
   /** Whether a member that may hold a session cannot be asked now. */
   get isAnyoneMissing(): boolean {
     if (this.silentLeaverAgeMs !== undefined) return true;
-    return this.expected()?.some((node) => !this.isResponsive(node)) ?? true;
+    return !this.everyExpected((member) => this.isResponsive(member));
   }
 
   /** Whether it is certain that no other node holds a session. */

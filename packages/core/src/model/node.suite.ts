@@ -129,7 +129,17 @@ export class TestRuntime implements Runtime {
     const local = new LocalSessions(context, membership, sessions, pusher, diskQueue, upgrade);
     const persister = new Persister(context, membership, sessions, diskQueue, upgrade);
     const { roster } = membership;
-    return { context, roster, diskQueue, sessions, persister, retention, pusher, local };
+    return {
+      context,
+      membership,
+      roster,
+      diskQueue,
+      sessions,
+      persister,
+      retention,
+      pusher,
+      local,
+    };
   }
 }
 

@@ -77,7 +77,7 @@ export class Audits {
 
   /** Whether this node has all that every member has, except for pushes that are on their way. */
   get isCaughtUp(): boolean {
-    return this.#membership.expected()?.every((node) => this.hasCompared(node)) ?? false;
+    return this.#membership.everyExpected((member) => this.hasCompared(member));
   }
 
   /** Whether this node has all that one peer has, except for pushes that are on their way. */

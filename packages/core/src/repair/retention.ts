@@ -97,7 +97,7 @@ export class Retention {
   get mayBeRevived(): boolean {
     if (this.#sessions.history.vanished.count > 0) return true;
     const { roster } = this.#membership;
-    return this.#membership.expected()?.some((member) => !roster.isTrusted(member)) ?? true;
+    return !this.#membership.everyExpected((member) => roster.isTrusted(member));
   }
 
   /** The peer's process ended, and its data with it. */
