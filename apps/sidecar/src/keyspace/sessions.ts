@@ -160,7 +160,7 @@ export class Sessions {
       ttlMs: 0,
       leftMs,
       fields: [],
-      isStale: isUnknown || (opened.staleness?.missing.length ?? 0) > 0,
+      isStale: (isUnknown && leftMs === 0) || (opened.staleness?.missing.length ?? 0) > 0,
       isUnshared: false,
       version: NO_VERSION,
       leaseMs: 0,
