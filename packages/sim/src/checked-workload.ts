@@ -1,5 +1,5 @@
 /** The users of a run, connected to all checkers. */
-import type { Prng } from "@session-mesh/core";
+import type { Millis, Prng } from "@session-mesh/core";
 import { AckChecker } from "./checks/acknowledgements.js";
 import { Bounds, Deadlines } from "./checks/bounds.js";
 import { Copies } from "./checks/convergence.js";
@@ -71,7 +71,7 @@ export class CheckedWorkload {
     this.#handovers = network && new HandoverChecker(simulator, cluster, ledger.excuses);
     this.#readiness =
       network && new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
-    this.#traffic = new Traffic(simulator, cluster);
+    this.#traffic = new Traffic(simulator, cluster, ledger.excuses);
     const checks = {
       durability: this.#durability,
       laws: this.#laws,
@@ -91,7 +91,7 @@ export class CheckedWorkload {
     ledger.watch(network);
     this.#traffic.watch(network);
     this.#bounds.watch(network);
-    new ListAnswers(simulator).watch(network);
+    new ListAnswers(simulator, ledger.excuses).watch(network);
   }
 
   /** Runs every second. */
@@ -151,6 +151,11 @@ export class CheckedWorkload {
         if (result.status === "found") this.#laws.read(run, session, result);
       }
     }
+  }
+
+  /** When a node last received sessions. */
+  get carriedAtMs(): Millis {
+    return this.#traffic.carriedAtMs;
   }
 
   get readCount(): number {

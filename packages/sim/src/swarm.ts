@@ -6,7 +6,6 @@ import { CALLERS_MS, type EventBody, type Millis, type ReplicaHealth } from "@se
 import { CheckedWorkload } from "./checked-workload.js";
 import { type Comparison, difference, unexpectedActivity } from "./checks/convergence.js";
 import { heirsOf } from "./checks/deploys.js";
-import { ONE_NAME } from "./checks/excuses.js";
 import { NewerVersions } from "./checks/newer-versions.js";
 import { Recovery } from "./checks/recovery.js";
 import { Nemesis } from "./faults/nemesis.js";
@@ -39,8 +38,14 @@ const DEPLOY_MS_MAX: Millis = 30_000;
 /** No run is longer, so a session with a longer life never ends in one. */
 const RUN_MS_MAX: Millis = 600_000;
 
-/** How long links may still be replaced after convergence. */
+/** How long links may still be replaced after convergence, and transfers may go on. */
 const SETTLING_SECONDS_MAX = 10;
+
+/** A round of repair ends within this time of its last session. */
+const CARRIED_MS: Millis = 500;
+
+/** Heartbeats and audits that find nothing put less than this on a link. */
+const isCongested = ({ bufferedBytes }: LinkEnd): boolean => bufferedBytes > 2_000;
 
 /** How long a node may wait for more sessions before it is ready without. */
 const READY_MS_MAX: Millis = 10_000;
@@ -88,7 +93,7 @@ export class SwarmRun {
     const { ledger, commits } = this.#checked;
     this.#unknown = new NewerVersions(simulator, { ...parts, ledger, commits });
     this.#nemesis = new Nemesis(simulator, { ...parts, ledger }, options.nemesis);
-    this.#recovery = new Recovery(simulator, parts);
+    this.#recovery = new Recovery(simulator, { ...parts, excuses: ledger.excuses });
     this.#watch();
   }
 
@@ -188,6 +193,7 @@ export class SwarmRun {
       if (this.simulator.nowMs - this.#linkedAtMs >= 1_000) break;
     }
     // Each node drops expired sessions at its own time, so audits find differences.
+    if (this.#shortLifeMs === 0) this.#finishTransfers();
     this.#isQuiet = this.#shortLifeMs === 0;
     this.simulator.tell({ type: "phase", phase: "quiet" });
     if (this.#isQuiet) this.#checked.quiet();
@@ -206,7 +212,13 @@ export class SwarmRun {
   /** In a healed cluster every node is ready whose clock is right, and of two clocks one counts as right. */
   #checkReadiness(): void {
     // Of two processes with one name one is refused, and never ready.
-    if (this.#checked.ledger.excuses.use(ONE_NAME, this.cluster.hasSharedNames)) return;
+    if (
+      this.#checked.ledger.excuses.use(
+        "one name: readiness is not checked",
+        this.cluster.hasSharedNames,
+      )
+    )
+      return;
     const runs = this.cluster.runs();
     const isDue = (run: NodeRun): boolean => run.isReady || !run.replica.status().isClockSafe;
     for (const untilMs = this.simulator.nowMs + READY_MS_MAX; !runs.every(isDue);) {
@@ -239,6 +251,17 @@ export class SwarmRun {
     while (this.cluster.runs().some(isBusy) && this.simulator.nowMs < untilMs) {
       this.simulator.runFor(CHECK_INTERVAL_MS);
     }
+  }
+
+  /** Two peers can repair one node at once, and the slower one still sends what it had queued. */
+  #finishTransfers(): void {
+    const isCarrying = (): boolean =>
+      this.simulator.nowMs - this.#checked.carriedAtMs < CARRIED_MS ||
+      this.cluster.runs().some((run) => this.network.endsOf(run).some(isCongested));
+    const excuse = "quiet: sessions were still on their way when all nodes were equal";
+    if (!this.#checked.ledger.excuses.use(excuse, isCarrying())) return;
+    const untilMs = this.simulator.nowMs + SETTLING_SECONDS_MAX * 1_000;
+    while (isCarrying() && this.simulator.nowMs < untilMs) this.simulator.runFor(CHECK_INTERVAL_MS);
   }
 
   /** A node that holds everything by other ways is still sent what it asked for in bulk. */

@@ -1,7 +1,7 @@
 /** Users with browsers. They log in, move between servers, and use old cookies after a logout. */
 import type { Millis, Prng } from "@session-mesh/core";
 import type { AppRequest, Cluster, NodeRun, Simulator, UserView } from "@session-mesh/sim";
-import type { App, SentRequest, SentResponse } from "./doors.js";
+import type { App, SentRequest, SentResponse } from "./doors/app.js";
 import type { VirtualProcesses } from "./virtual-process.js";
 
 export interface BrowserOptions {
@@ -9,6 +9,8 @@ export interface BrowserOptions {
   /** The mean pause between two clicks. */
   readonly pauseMs: Millis;
   readonly thinkMs: Millis;
+  /** How likely the balancer sends a user to the same server as before. */
+  readonly stickiness: number;
   /** How likely a click sends six requests at once, which uses up the names of version cookies. */
   readonly burstRate: number;
   /** The share of ordinary clicks that write. */
@@ -16,6 +18,8 @@ export interface BrowserOptions {
   /** How likely a user leaves a page before the response to its write arrives. */
   readonly abortRate: number;
   readonly logoutRate: number;
+  /** The share of logouts that replace the id, as a login does. */
+  readonly regenerateShare: number;
   readonly revokeRate: number;
   /** How likely a user stays away for longer than the idle time. */
   readonly absenceRate: number;
@@ -36,6 +40,7 @@ interface Browser {
   /** Oldest first. */
   readonly logins: Login[];
   isLoggedIn: boolean;
+  server?: NodeRun | undefined;
 }
 
 interface Parts {
@@ -117,9 +122,9 @@ export class Browsers {
   }
 
   #click(browser: Browser): void {
-    const { logoutRate, revokeRate, burstRate, writeRate } = this.#options;
+    const { logoutRate, regenerateShare, revokeRate, burstRate, writeRate } = this.#options;
     const random = this.#random;
-    const run = this.#pickServer();
+    const run = this.#pickServer(browser);
     const login = browser.logins.at(-1);
     if (!run) return;
     if (login && random.chance(OLD_COOKIE_RATE)) {
@@ -128,7 +133,7 @@ export class Browsers {
       this.#send(browser, run, "login", undefined);
     } else if (random.chance(logoutRate)) {
       browser.isLoggedIn = false;
-      this.#send(browser, run, "logout", login);
+      this.#send(browser, run, random.chance(regenerateShare) ? "regenerate" : "logout", login);
       if (login) login.isLoggedOut = true;
       // A jar that is always full would hide the faults of the other cookies.
       const isAllOver = browser.logins.every(({ isLoggedOut }) => isLoggedOut);
@@ -142,9 +147,11 @@ export class Browsers {
     }
   }
 
-  #pickServer(): NodeRun | undefined {
+  #pickServer(browser: Browser): NodeRun | undefined {
     const serving = this.#parts.cluster.runs().filter((run) => run.isServing);
-    return serving.length === 0 ? undefined : this.#random.pick(serving);
+    const isKept = this.#random.chance(this.#options.stickiness);
+    if (isKept && browser.server && serving.includes(browser.server)) return browser.server;
+    return (browser.server = serving.length === 0 ? undefined : this.#random.pick(serving));
   }
 
   #send(browser: Browser, run: NodeRun, action: AppRequest["action"], login?: Login): void {
@@ -164,6 +171,7 @@ export class Browsers {
       mark: `m${++this.#markCount}`,
       cookie: login?.cookie,
       tokens: new Map(live.map(([name, { value }]) => [name, value])),
+      oneOf: (ways) => this.#random.pick(ways),
       think: () => new Promise((resolve) => processes.after(run, thinkMs, resolve)),
     };
     const isAborted = action === "write" && this.#random.chance(this.#options.abortRate);
@@ -201,7 +209,7 @@ export class Browsers {
     if (id === undefined && request.id === login?.id) browser.isLoggedIn = false;
     // A redirect is followed at once, and can reach another server before the write does.
     const isRedirected = request.action !== "view" && this.#isRunning && this.#random.chance(0.3);
-    const next = isRedirected ? this.#pickServer() : undefined;
+    const next = isRedirected ? this.#pickServer(browser) : undefined;
     if (next && login) this.#send(browser, next, "view", login);
   }
 }

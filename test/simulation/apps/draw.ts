@@ -1,6 +1,6 @@
 /**
- * Chooses the door, cluster, faults and users of a run with apps. Doors and situations take turns,
- * so that any 54 consecutive seeds put each door into each situation.
+ * Chooses the doors, cluster, faults and users of a seed's runs with apps. Doors and situations take
+ * turns, so that any 66 consecutive seeds put each door into each situation.
  */
 import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
 import {
@@ -12,10 +12,10 @@ import {
   SETTLED_MS,
 } from "@session-mesh/sim";
 import type { BrowserOptions } from "./browsers.js";
-import { DOORS } from "./doors.js";
+import { type DoorName, DOORS } from "./doors/list.js";
 
 export interface AppsOptions extends ClusterOptions {
-  readonly door: keyof typeof DOORS;
+  readonly door: DoorName;
   /** Whether clients of the sidecar's keys get a run after the apps, or in their place. */
   readonly keys: "none" | "also" | "only";
   readonly nodes: number;
@@ -27,7 +27,15 @@ export interface AppsOptions extends ClusterOptions {
   readonly users: BrowserOptions;
 }
 
-const DOOR_TURNS = ["adapter", "tomcat", "adapter", "store", "tomcat", "redis"] as const;
+/** Each seed uses one door of the library and one of the sidecar. */
+const DOOR_TURNS: readonly (readonly DoorName[])[] = [
+  ["adapter", "tomcat"],
+  ["store", "redis"],
+  ["adapter", "tomcat"],
+  ["handles", "strings"],
+  ["adapter", "tomcat"],
+  ["jar", "memcached"],
+];
 
 /** The faults that an observer without access to the nodes can put into a schedule. */
 const CUTS = ["halves", "isolation", "hole", "one-way", "reset"];
@@ -98,6 +106,31 @@ const FORGOTTEN_LOGOUTS: Override<AppsOptions> = {
   nemesis: { only: ["crash", "isolation"], pauseMs: 2_500, durationMsMax: 8_000 },
 };
 
+/** Users stay on one side of a cut until their sessions have expired on the other, and then cross. */
+const EXPIRY_BEHIND_CUTS: Override<AppsOptions> = {
+  limits: IN_FAULT_MODEL,
+  nemesis: { sequence: ["isolation"], pauseMs: 5, durationMsMax: 60_000 },
+  users: {
+    browsers: 6,
+    idleMs: SHORT_IDLE_MS,
+    pauseMs: 400,
+    stickiness: 0.85,
+    absenceRate: 0.02,
+    logoutRate: 0,
+    revokeRate: 0,
+    burstRate: 0,
+  },
+};
+
+/** With two nodes, most sessions are on both, so the sidecar leases and caches them. */
+const LEASED_READERS: Override<AppsOptions> = {
+  nodes: 2,
+  acks: 1,
+  limits: IN_FAULT_MODEL,
+  nemesis: { only: ["isolation", "pause"], pauseMs: 2_500, durationMsMax: 8_000 },
+  users: { ...LASTING, pauseMs: 120, stickiness: 0.5, writeRate: 0.15, burstRate: 0 },
+};
+
 /** An empty situation keeps the random draw. */
 const SITUATIONS = [
   {},
@@ -109,16 +142,21 @@ const SITUATIONS = [
   {},
   DISTANT_PEERS,
   FORGOTTEN_LOGOUTS,
+  EXPIRY_BEHIND_CUTS,
+  LEASED_READERS,
 ];
 
-export function drawAppsOptions(seed: number): AppsOptions {
-  const situation = SITUATIONS[Math.floor(seed / DOOR_TURNS.length) % SITUATIONS.length];
-  return overridden(drawRandom(seed), situation);
+export function doorsOf(seed: number): readonly DoorName[] {
+  return DOOR_TURNS[seed % DOOR_TURNS.length] ?? [];
 }
 
-function drawRandom(seed: number): AppsOptions {
+export function drawAppsOptions(seed: number, door: DoorName): AppsOptions {
+  // The two lists have no common divisor, so every pair comes up.
+  return overridden(drawRandom(seed, door), SITUATIONS[seed % SITUATIONS.length]);
+}
+
+function drawRandom(seed: number, door: DoorName): AppsOptions {
   const random = createPrng(seed * 4_096 + 4_086);
-  const door = DOOR_TURNS[seed % DOOR_TURNS.length] as AppsOptions["door"];
   const nodes = random.pick([2, 3, 3, 4]);
   const faults = random.pick([CUTS, OUTAGES, [...CUTS, ...OUTAGES]]);
   const idleMs = random.chance(0.25) ? SHORT_IDLE_MS : DAY_MS;
@@ -132,6 +170,7 @@ function drawRandom(seed: number): AppsOptions {
     calmMs: SETTLED_MS + 2_000,
     limits: {
       auditIntervalMs: 2_000,
+      regenerateGraceMs: 3_000,
       // Some runs leave the fault model.
       goneAfterMs: random.chance(0.15) ? 2_000 : DEFAULT_LIMITS.goneAfterMs,
     },
@@ -156,7 +195,9 @@ function drawRandom(seed: number): AppsOptions {
       thinkMs: random.pick([0, 20]),
       burstRate: random.pick([0, 0.05]),
       logoutRate: random.pick([0.02, 0.15]),
-      revokeRate: DOORS[door].hasUsers ? random.pick([0, 0.05]) : 0,
+      revokeRate: random.pick([0, 0.05]) * Number(DOORS[door].canRevoke),
+      regenerateShare: DOORS[door].canRegenerate ? 0.4 : 0,
+      stickiness: random.pick([0, 0, 0.7]),
       absenceRate: idleMs < DAY_MS ? 0.04 : 0,
       writeRate: 0.5,
       abortRate: 0,

@@ -1,6 +1,6 @@
 /**
- * The second run of each seed: apps on the library and the sidecar as they ship, on simulated nodes.
- * {@link UserView} judges it from outside.
+ * The further runs of each seed: apps on the library and the sidecar as they ship, on simulated nodes.
+ * {@link UserView} judges them from outside.
  */
 import type { Millis } from "@session-mesh/core";
 import {
@@ -19,8 +19,9 @@ import {
   UserView,
 } from "@session-mesh/sim";
 import { Browsers } from "./browsers.js";
-import { type App, DOORS } from "./doors.js";
-import { type AppsOptions, drawAppsOptions } from "./draw.js";
+import type { App } from "./doors/app.js";
+import { DOORS } from "./doors/list.js";
+import { type AppsOptions, doorsOf, drawAppsOptions } from "./draw.js";
 import { KeysRun } from "./keys.js";
 import { Server } from "./server.js";
 import { VirtualProcesses } from "./virtual-process.js";
@@ -35,15 +36,31 @@ const FAULTS_MS: Millis = 8_000;
 /** The longest drain, so that every deploy is over afterwards. */
 const DEPLOY_MS_MAX: Millis = 30_000;
 
-/** Runs one seed to its end or its first broken promise. */
+export { doorsOf };
+
+/** Runs one seed through its doors and with its keys, up to the first broken promise. */
 export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise<SeedResult> {
-  const options = overridden(drawAppsOptions(seed), given.override);
-  given.log?.(`seed ${seed} draws ${JSON.stringify(options)}`);
-  if (options.keys === "only") return play(KeysRun, seed, options, given);
-  const apps = await play(AppsRun, seed, options, given);
-  if (options.keys === "none" || apps.failure) return apps;
-  const keys = await play(KeysRun, seed, options, given);
-  return { ...keys, hash: apps.hash + keys.hash, checks: { ...apps.checks, ...keys.checks } };
+  const { override } = given;
+  const draws = (override?.door ? [override.door] : doorsOf(seed)).map((door) =>
+    overridden(drawAppsOptions(seed, door), override),
+  );
+  const { keys } = draws[0] as AppsOptions;
+  const runs = [
+    ...(keys === "only" ? [] : draws.map((options) => ({ Run: AppsRun, options }))),
+    ...(keys === "none" ? [] : [{ Run: KeysRun, options: draws[0] as AppsOptions }]),
+  ];
+  const checks: Record<string, number> = {};
+  let hash = "";
+  for (const { Run, options } of runs) {
+    given.log?.(`seed ${seed} draws ${JSON.stringify(options)}`);
+    const result = await play(Run, seed, options, given);
+    hash += result.hash;
+    for (const [name, count] of Object.entries(result.checks)) {
+      checks[name] = (checks[name] ?? 0) + count;
+    }
+    if (result.failure) return { ...result, hash, checks };
+  }
+  return { seed, failure: undefined, hash, checks };
 }
 
 async function play(
@@ -93,6 +110,7 @@ class AppsRun {
       ...DOORS[options.door],
       idleMs: options.users.idleMs,
       goneAfterMs: cluster.limits.goneAfterMs,
+      regenerateGraceMs: cluster.limits.regenerateGraceMs,
       isDurable: cluster.durability === "disk",
       forgetsLogouts: options.limits.tombstonesMax !== undefined,
     });

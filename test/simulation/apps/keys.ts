@@ -82,8 +82,8 @@ class History {
     );
   }
 
-  mayBeDeleted(write: Write): boolean {
-    return this.deletions.some(({ atMs }) => atMs > write.bornMs - 2);
+  mayBeDeleted(write: Write, toleranceMs: Millis = 0): boolean {
+    return this.deletions.some(({ atMs }) => atMs > write.bornMs - 2 - toleranceMs);
   }
 
   /** Any later write may have set the expiry that counts. */
@@ -262,6 +262,10 @@ export class KeysRun {
   #requireDeleted(run: NodeRun, history: History, write: Write): void {
     // An old-style deletion destroys the key's session, with whatever another node writes to it.
     if (history.mayBeDeleted(write) || this.#isOldStyle(history.deletions)) return;
+    // The cluster's time lags by the delay of heartbeats, so an earlier DEL can count as later.
+    const { latencyMs, jitterMs } = this.#options.network;
+    const excuse = "key: a DEL came less than the network's delay before a write";
+    if (this.#excuses.use(excuse, history.mayBeDeleted(write, latencyMs + jitterMs))) return;
     this.#harm("a write to a key is lost", run, history, write);
   }
 

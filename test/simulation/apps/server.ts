@@ -102,6 +102,7 @@ export class Server {
         limits,
         sessions: new Sessions({ ...context, users }),
         records: this.#records,
+        problems: { addSource: ignore },
         inspector: { prefixes: new Set<string>() },
         nowMs: () => run.wallMs(),
         get isUpgraded() {

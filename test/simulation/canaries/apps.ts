@@ -33,9 +33,7 @@ function canary(
   edit: Edit,
 ): Canary {
   const draw = typeof situation === "string" ? { door: situation } : situation;
-  // Only the adapters can revoke.
-  const users = draw.door === "adapter" ? {} : { revokeRate: 0 };
-  const override: Override<AppsOptions> = { users, ...draw, keys: "none" };
+  const override: Override<AppsOptions> = { ...draw, keys: "none" };
   return {
     name,
     says,

@@ -31,6 +31,19 @@ const CUTS: NonNullable<Canary["override"]> = {
 
 export const EXISTENCE_CANARIES: readonly Canary[] = [
   {
+    name: "never-absent",
+    says: "a session that no member holds counts as unknown",
+    checkers: ["P8 recovery"],
+    seedsMax: 20,
+    edits: [
+      {
+        file: `${CORE}/reads.ts`,
+        find: `if (missing.length === 0) return "absent";`,
+        replace: "",
+      },
+    ],
+  },
+  {
     name: "expired-proof",
     says: "an expired copy is taken for proof that its session is over",
     checkers: ["no user with a live session is given another id", "P9"],

@@ -265,6 +265,20 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "restless-repair",
+    says: "each periodic audit sends a session that the peer has",
+    checkers: ["quiet"],
+    seedsMax: 20,
+    edits: [
+      {
+        file: `${CORE}/repair/audits.ts`,
+        find: "const peer = this.#cycle.shift();",
+        replace: `const peer = this.#cycle.shift();
+    if (peer) this.#parts.outboxes.offer(peer, [...this.#parts.sessions.table.ids()].slice(0, 1));`,
+      },
+    ],
+  },
+  {
     name: "wasted-repair",
     says: "an audit also sends sessions that both nodes have",
     checkers: ["repair in proportion"],

@@ -118,8 +118,13 @@ export class AckChecker {
       const isMutual = run.replica.status().members.some((each) => {
         return each.isLinked && each.writer === origin.config.writer && each.ackedSeq !== undefined;
       });
-      if (!isMutual || this.#cluster.isNameShared(run)) return false;
-      return member.state === "alive" && trustedAtMs?.get(run.node) !== this.#simulator.nowMs;
+      const isNewlyTrusted = trustedAtMs?.get(run.node) === this.#simulator.nowMs;
+      if (!isMutual || member.state !== "alive" || isNewlyTrusted) return false;
+      const isShared = this.#cluster.isNameShared(run);
+      return !this.#ledger.excuses.use(
+        "one name: a node of another zone has not confirmed",
+        isShared,
+      );
     });
     if (!apart) return;
     const detail = `${record.session} is said to be kept by ${zone} alone, beside ${apart.machine}`;

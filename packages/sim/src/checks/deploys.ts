@@ -13,7 +13,7 @@ import {
 import type { Ledger } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
 import type { Network } from "../world/network.js";
-import { type Excuses, ONE_NAME } from "./excuses.js";
+import type { Excuses } from "./excuses.js";
 import { type Lifetimes, meshMs } from "./expiry.js";
 
 /** Sessions that are over sooner may be dropped by one node and not by another: clocks differ. */
@@ -72,7 +72,8 @@ export class HandoverChecker {
   }
 
   #drained(run: NodePort): void {
-    if (this.#excuses.use(ONE_NAME, this.#cluster.isNameShared(run))) return;
+    if (this.#excuses.use("one name: a drain is not checked", this.#cluster.isNameShared(run)))
+      return;
     if (staying(run).length === 0) this.#fail("P7 drains", run, "is confirmed, and nobody stays");
     const peers = heirsOf(run, this.#cluster.runs());
     this.#count += 1;
@@ -226,7 +227,8 @@ export class ReadinessChecker {
 
   #check(run: NodePort, peer: NodePort, startedAtMs: Millis): void {
     const isShared = [run, peer].some((each) => this.#cluster.isNameShared(each));
-    if (!peer.isAlive || peer.isPaused || this.#ledger.excuses.use(ONE_NAME, isShared)) return;
+    if (!peer.isAlive || peer.isPaused) return;
+    if (this.#ledger.excuses.use("one name: readiness is not checked", isShared)) return;
     for (const record of this.#ledger.records()) {
       const owed = record.writes.filter(({ holders, acknowledgedAtMs }) => {
         return holders.has(peer) && acknowledgedAtMs < startedAtMs;

@@ -22,7 +22,7 @@ import {
   type Write,
 } from "../model/ledger.js";
 import type { ClusterPort, Timeline, NodePort } from "../users/node-port.js";
-import { givenUpBy, mayAgeMislead, RememberedMembers } from "./existence.js";
+import { givenUpBy, hasNamesake, mayAgeMislead, RememberedMembers } from "./existence.js";
 import { type Lifetimes, ROUNDING_MS } from "./expiry.js";
 
 export class DurabilityChecker {
@@ -130,10 +130,10 @@ export class DurabilityChecker {
     const isAsked = (holder: NodePort): boolean =>
       holder !== run &&
       holder.isAlive &&
-      !this.#cluster.isNameShared(holder) &&
       members.some(({ node, state }) => {
         return node === holder.node && state !== "left" && state !== "gone";
-      });
+      }) &&
+      !hasNamesake(holder, this.#cluster, this.#ledger);
     const askedAtMs = this.#simulator.nowMs - tookMs;
     const owed = record.writes.filter(({ holders, acknowledgedAtMs }) => {
       const drainedAtMs = Math.max(...[...holders].map((each) => this.#drainedAtMs.get(each) ?? 0));

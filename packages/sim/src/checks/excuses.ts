@@ -22,15 +22,22 @@ export const EXCUSES = {
   "write: the copy that it read has expired since": "forgotten-readers",
   "logout: a session is missing after its user tried to end it": "no-pull",
   "collected: a node has dropped the session as expired": "hasty-collection",
-  "one name: two processes had it, so a drain or readiness is not checked": "impatient-drain",
+  "stand-in: it shows an expired write, and a clock was beyond the margin": "shown-past",
+  "one name: a drain is not checked": "impatient-drain",
+  "one name: readiness is not checked": "early-ready",
+  "one name: the other process may have answered for a holder": "hasty-verdict",
+  "one name: a member of the last run is not remembered": "forgotten-members",
+  "one name: a node of another zone has not confirmed": "sibling-acks",
+  "one name: the process that lost it is missing, so no session is absent": "never-absent",
+  "repair: a restarted node read its disk after the heal, or was sent what that had":
+    "wasted-repair",
+  "repair: an equal copy was requested while it differed": "wasted-repair",
+  "quiet: sessions were still on their way when all nodes were equal": "restless-repair",
   "wait: a deadline that is not set grew with the round trip": "grown-wait",
   "wait: a pull went on for a slow peer": "endless-pull",
+  "key: a DEL came less than the network's delay before a write": "destroying-del",
   "key: a node that had not heard of the upgrade used it as 0.5 does": "short-del",
 } as const;
-
-/** Several checks share this one. */
-export const ONE_NAME: Excuse =
-  "one name: two processes had it, so a drain or readiness is not checked";
 
 export type Excuse = keyof typeof EXCUSES;
 

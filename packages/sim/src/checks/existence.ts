@@ -38,6 +38,12 @@ interface Opinion {
   readonly doubtedAtMs: Millis | undefined;
 }
 
+/** When a pull ended with a verdict, and what its node thought of the members then. */
+interface Verdict {
+  readonly atMs: Millis;
+  readonly opinions: ReadonlyMap<NodeId, Opinion>;
+}
+
 type Found = Extract<ReadResult, { status: "found" }>;
 
 interface ExistenceParts {
@@ -61,7 +67,7 @@ export class ExistenceChecker {
   readonly #linkedSinceMs = new Map<NodePort, Map<NodeId, Millis>>();
   /** What each node thinks of each other one, now and at its last verdict on each session. */
   readonly #opinions = new Map<NodePort, Map<NodeId, Opinion>>();
-  readonly #opinionsAtVerdict = new Map<NodePort, Map<SessionId, ReadonlyMap<NodeId, Opinion>>>();
+  readonly #verdicts = new Map<NodePort, Map<SessionId, Verdict>>();
   /** When each node last asked for each session; undefined where not all have answered. */
   readonly #answeredAtMs = new Map<NodePort, Map<SessionId, Millis | undefined>>();
   readonly #startedAtMs = new Map<NodePort, Millis>();
@@ -80,8 +86,9 @@ export class ExistenceChecker {
         const askedAtMs = isInTime(run, tookMs) ? nowMs - tookMs : undefined;
         mapOf(this.#answeredAtMs, run).set(session, askedAtMs);
         // News may arrive between the verdict and the request that acts on it.
-        if (event.outcome !== "unknown")
-          mapOf(this.#opinionsAtVerdict, run).set(session, new Map(this.#opinions.get(run)));
+        if (event.outcome === "unknown") return;
+        const opinions = new Map(this.#opinions.get(run));
+        mapOf(this.#verdicts, run).set(session, { atMs: nowMs, opinions });
       } else if (event.type === "limit-refused" && event.limit === "pullsMax") {
         // No peer was asked, so an earlier answer does not count for this request.
         this.#answeredAtMs.delete(run);
@@ -123,7 +130,11 @@ export class ExistenceChecker {
     { askedAtMs }: Missed,
   ): boolean {
     const { excuses } = this.#ledger;
-    const opinion = this.#opinionsAtVerdict.get(run)?.get(record.session)?.get(holder.node);
+    const verdict = this.#verdicts.get(run)?.get(record.session);
+    // A node that is alone asks nobody, and judges by what it thinks now.
+    const opinions =
+      verdict && verdict.atMs >= askedAtMs ? verdict.opinions : this.#opinions.get(run);
+    const opinion = opinions?.get(holder.node);
     const isNews = !opinion && this.#isNews(run, holder, askedAtMs);
     return (
       excuses.use("absent: no reachable peer had heard of the holder", isNews) ||
@@ -150,7 +161,6 @@ export class ExistenceChecker {
 
   /** A request was shown a session. */
   found(run: NodePort, record: SessionRecord, { value, revisions }: Found): void {
-    if (!this.#lifetimes.areMarksSound) return;
     const { marks = {}, log = [] } = value as FilledValue;
     for (const { began, ended } of record.standIns) {
       if (beyond(began, revisions).length > 0) continue;
@@ -159,6 +169,8 @@ export class ExistenceChecker {
         return trace.kind === "push" && log.includes(trace.value);
       });
       if (!old) continue;
+      const excuse = "stand-in: it shows an expired write, and a clock was beyond the margin";
+      if (this.#ledger.excuses.use(excuse, !this.#lifetimes.areMarksSound)) return;
       this.#lose(run, `${record.session} shows ${JSON.stringify(old.trace)}, which had expired`);
     }
   }
@@ -185,10 +197,11 @@ export class ExistenceChecker {
     record: SessionRecord,
     written: readonly Write[],
   ): boolean {
-    if (holder === run || this.#cluster.isNameShared(holder)) return false;
+    if (holder === run || holder.isPaused) return false;
     const held = written.filter(({ holders }) => holders.has(holder));
     const mayBeOver = (each: NodePort): boolean => this.#lifetimes.mayBeOver(each, record, held);
-    return held.length > 0 && !holder.isPaused && !mayBeOver(holder) && !mayBeOver(run);
+    if (held.length === 0 || mayBeOver(holder) || mayBeOver(run)) return false;
+    return !hasNamesake(holder, this.#cluster, this.#ledger);
   }
 
   /** Whether `run` rightly does not count a member as missing, because it was silent for long. */
@@ -293,7 +306,9 @@ export class RememberedMembers {
       const isNameShared = [run, owner.run].some((each) => this.#cluster.isNameShared(each));
       const name = remembered.get(owner.address);
       const isKnown = name === undefined || names.has(name) || known.has(owner.address);
-      return !isKnown && !isNameShared;
+      if (isKnown) return false;
+      const excuse = "one name: a member of the last run is not remembered";
+      return !this.#ledger.excuses.use(excuse, isNameShared);
     });
     return new Set(owners.map(([disk]) => disk));
   }
@@ -313,6 +328,12 @@ export class RememberedMembers {
       if (address !== undefined) this.#stored.get(disk)?.delete(address);
     }
   }
+}
+
+/** Whether a holder is excused from answering, because another process has had its name. */
+export function hasNamesake(holder: NodePort, cluster: ClusterPort, { excuses }: Ledger): boolean {
+  const isShared = cluster.isNameShared(holder);
+  return excuses.use("one name: the other process may have answered for a holder", isShared);
 }
 
 /** The running nodes that `run` no longer counts among the members, or never did. */

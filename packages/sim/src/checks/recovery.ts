@@ -19,6 +19,7 @@ import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
 import type { Simulator } from "../world/simulator.js";
 import { difference } from "./convergence.js";
+import type { Excuses } from "./excuses.js";
 
 /** By then, all frames that were sent with the old latency have arrived. */
 const CALM_MS: Millis = 500;
@@ -53,11 +54,16 @@ export class Recovery {
   readonly #simulator: Simulator;
   readonly #network: Network;
   readonly #cluster: Cluster;
+  readonly #excuses: Excuses;
   #watched: SessionId | undefined;
   #isCalm = false;
   #count = 0;
 
-  constructor(simulator: Simulator, parts: { network: Network; cluster: Cluster }) {
+  constructor(
+    simulator: Simulator,
+    parts: { network: Network; cluster: Cluster; excuses: Excuses },
+  ) {
+    this.#excuses = parts.excuses;
     this.#simulator = simulator;
     this.#network = parts.network;
     this.#cluster = parts.cluster;
@@ -143,8 +149,9 @@ export class Recovery {
   #miss(run: NodeRun): void {
     const { knowsMembers, members } = run.replica.status();
     const isAnyoneMissed = members.some(({ state }) => state === "down" || state === "suspect");
-    // A process that lost its name to another one is missed like a member that is down.
-    if (!knowsMembers || isAnyoneMissed || this.#cluster.hasSharedNames) return;
+    if (!knowsMembers || isAnyoneMissed) return;
+    const excuse = "one name: the process that lost it is missing, so no session is absent";
+    if (this.#excuses.use(excuse, this.#cluster.hasSharedNames)) return;
     // `pullsMax` may be 1, and the pull of an earlier wait may still be running.
     const isMet = (): boolean => run.replica.status().pullCount === 0;
     this.#until(run, ANSWER_MS_MAX, { what: "has asked for all it lacked", isMet });

@@ -22,6 +22,7 @@ import type { Endpoint } from "../world/endpoint.js";
 import type { Network } from "../world/network.js";
 import type { NodeRun } from "../world/node-run.js";
 import type { Difference } from "./convergence.js";
+import type { Excuses } from "./excuses.js";
 
 /** Bytes of copies that may travel for each byte that differs: repaired by several peers at once. */
 const COPIES_MAX = 4;
@@ -60,6 +61,8 @@ interface Repair {
   readonly difference: Difference;
   /** What all logs keep, and what was added to them since. */
   logBytes: number;
+  /** The sessions of nodes that read their disks after the heal, or that sent all they had. */
+  restartBytes: number;
   bytes: number;
   /** Of these, by type of frame. */
   readonly byType: Map<number, number>;
@@ -68,16 +71,19 @@ interface Repair {
 export class Traffic {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
+  readonly #excuses: Excuses;
   #repair: Repair | undefined;
   #isQuiet = false;
   #repairs = 0;
+  #carriedAtMs: Millis = 0;
   /** Pulls since the heal that have no answer yet. */
   #openPulls = 0;
   readonly #frameBytesMax: Bytes;
   /** Smaller frames are no chunk that is too large. */
   readonly #chunkBytesMin: Bytes;
 
-  constructor(simulator: Timeline, cluster: ClusterPort) {
+  constructor(simulator: Timeline, cluster: ClusterPort, excuses: Excuses) {
+    this.#excuses = excuses;
     this.#simulator = simulator;
     this.#cluster = cluster;
     const { frameBytesMax, ...limits } = cluster.limits;
@@ -91,14 +97,11 @@ export class Traffic {
       const bytes = event.type === "session-committed" ? event.deltaBytes : undefined;
       const isChange = bytes !== undefined || event.type === "session-touched";
       if (this.#repair && isChange) this.#repair.logBytes += CHANGE_BYTES + (bytes ?? 0);
-      // Sessions on a disk that was still being read at the heal were not compared then.
-      if (this.#repair && event.type === "restored") {
-        this.#repair.logBytes += run.replica.status().sessions.bytes;
-      }
       // A new process gets whole sessions for the oldest changes, even if its disk has them.
-      const isWhole = event.type === "catch-up-started" && event.rung === "states";
-      if (this.#repair && isWhole && event.fromSeq === 0) {
-        this.#repair.logBytes += run.replica.status().sessions.bytes;
+      const isWhole =
+        event.type === "catch-up-started" && event.rung === "states" && event.fromSeq === 0;
+      if (this.#repair && (isWhole || event.type === "restored")) {
+        this.#repair.restartBytes += run.replica.status().sessions.bytes;
       }
     });
   }
@@ -108,12 +111,21 @@ export class Traffic {
     return this.#repairs;
   }
 
+  /** When a node last received sessions. */
+  get carriedAtMs(): Millis {
+    return this.#carriedAtMs;
+  }
+
   /** Watches every frame that is sent. */
   watch(network: Network): void {
-    const before = network.onSend;
+    const { onSend, onReceive } = network;
     network.onSend = (from, to, frame) => {
-      before?.(from, to, frame);
+      onSend?.(from, to, frame);
       this.#sent(from.machine, frame);
+    };
+    network.onReceive = (from, to, frame) => {
+      onReceive?.(from, to, frame);
+      if (CARRIERS.has(frame[1])) this.#carriedAtMs = this.#simulator.nowMs;
     };
   }
 
@@ -126,6 +138,7 @@ export class Traffic {
       startedAtMs: this.#simulator.nowMs,
       difference,
       logBytes,
+      restartBytes: 0,
       bytes: 0,
       byType: new Map(),
     };
@@ -134,11 +147,15 @@ export class Traffic {
   /** All nodes are equal. */
   converged(): void {
     if (!this.#repair) return;
-    const { bytes, difference, byType } = this.#repair;
+    const { bytes, difference, byType, logBytes, restartBytes } = this.#repair;
     const max = this.#bytesMax(this.#repair);
+    const widerMax = this.#bytesMax({ ...this.#repair, logBytes: logBytes + restartBytes });
     this.#repair = undefined;
     this.#repairs += 1;
     if (bytes <= max) return;
+    const excuse =
+      "repair: a restarted node read its disk after the heal, or was sent what that had";
+    if (this.#excuses.use(excuse, bytes <= widerMax)) return;
     const { sessions, bytes: differing } = difference;
     const types = [...byType].map(([type, sum]) => `${sum} of type ${type}`).join(", ");
     const detail = `${bytes} bytes, above ${max}, for ${sessions} sessions of ${differing} bytes: ${types}`;
@@ -235,6 +252,9 @@ interface Heard {
   readonly entries: Entries;
 }
 
+/** The sessions in an answer. `requested` are those of `sent` that the peer asked for earlier. */
+type Answer = Record<"asked" | "sent" | "requested", readonly SessionId[]>;
+
 /**
  * Whether a list of sessions is answered with what differs: a node neither sends nor requests a
  * copy that is equal on both sides.
@@ -243,11 +263,13 @@ interface Heard {
  */
 export class ListAnswers {
   readonly #simulator: Timeline;
+  readonly #excuses: Excuses;
   #heard: Heard | undefined;
   /** The copies that each node was asked for and has yet to send. They answer no later list. */
   readonly #requested = new Set<string>();
 
-  constructor(simulator: Timeline) {
+  constructor(simulator: Timeline, excuses: Excuses) {
+    this.#excuses = excuses;
     this.#simulator = simulator;
   }
 
@@ -267,19 +289,22 @@ export class ListAnswers {
       if (frame[1] !== LISTED && frame[1] !== SYNC) return;
       const answer = decodeFrame(frame);
       const asked = answer.type === "listed" ? answer.wanted : [];
-      const sent = (answer.type === "sync" ? answer.items : [])
-        .map(({ session }) => session)
-        .filter((session) => !this.#requested.delete(`${from.machine} ${to.machine} ${session}`));
+      const sent = (answer.type === "sync" ? answer.items : []).map(({ session }) => session);
+      const requested = sent.filter((session) =>
+        this.#requested.delete(`${from.machine} ${to.machine} ${session}`),
+      );
       if (this.#heard?.to === from && this.#heard.from === to)
-        this.#check(this.#heard, asked, sent);
+        this.#check(this.#heard, { asked, sent, requested });
     };
   }
 
-  #check({ to, entries }: Heard, asked: readonly SessionId[], sent: readonly SessionId[]): void {
+  #check({ to, entries }: Heard, { asked, sent, requested }: Answer): void {
     const named = new Set<SessionId>([...asked, ...sent]);
     for (const { session, a, b } of entries) {
       const held = named.has(session) ? (to as NodeRun).replica.describe(session) : undefined;
       if (held?.digest.a !== a || held.digest.b !== b) continue;
+      const excuse = "repair: an equal copy was requested while it differed";
+      if (this.#excuses.use(excuse, requested.includes(session))) continue;
       const does = sent.length > 0 ? "sends" : "asks for";
       const detail = `${to.machine} ${does} ${session}, which both hold alike`;
       this.#simulator.fail("repair in proportion", detail);

@@ -10,7 +10,7 @@ import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-sch
 import type { Timeline } from "../users/node-port.js";
 
 export interface AppRequest {
-  readonly action: "login" | "view" | "write" | "logout" | "revoke";
+  readonly action: "login" | "view" | "write" | "logout" | "regenerate" | "revoke";
   readonly machine: string;
   readonly browser: number;
   readonly user: string;
@@ -26,6 +26,8 @@ export interface AppResponse {
   /** What the session had when the request read it. */
   readonly marks: readonly string[];
   readonly isStale: boolean;
+  /** Whether the response sets the session cookie, if the door decides that. */
+  readonly setsCookie?: boolean;
   /** Whether the session was among those of its user, if the door has such a list. */
   readonly isListed?: boolean;
   /** What the app was told of its write or logout. */
@@ -38,11 +40,14 @@ export interface DoorPromises {
   readonly keepsId: boolean;
   /** A request that only reads restarts the idle time too. */
   readonly renewsOnRead: boolean;
+  /** A write stores the whole session, so one that comes after a logout brings it back. */
+  readonly isRecreatedByLateWrite: boolean;
 }
 
 interface Terms extends DoorPromises {
   readonly idleMs: Millis;
   readonly goneAfterMs: Millis;
+  readonly regenerateGraceMs: Millis;
   /** Acknowledged writes are on disk (P10). */
   readonly isDurable: boolean;
   /** The budget of tombstones is so small that the run exceeds it. */
@@ -129,6 +134,7 @@ export class UserView {
     if (isShown || (response.id !== undefined && this.#isCalm(read)))
       this.#checkExpiry(history, read);
     if (response.isStale) this.#checkStaleMark(read, logouts);
+    if (response.id === undefined) this.#checkCookie(read, logouts);
     if (logouts.length > 0) return this.#checkLogout(history, read, logouts);
     if (isShown && response.isListed === false) {
       this.#harm("a session is missing from its user's list", read, {});
@@ -156,7 +162,7 @@ export class UserView {
     }
   }
 
-  #checkLogout({ login }: History, read: Exchange, logouts: readonly Exchange[]): void {
+  #checkLogout({ login, exchanges }: History, read: Exchange, logouts: readonly Exchange[]): void {
     const logout = logouts.find(({ sentAtMs, answeredAtMs, response }) => {
       const isConfirmed = response?.confirmed?.degraded === false;
       return isConfirmed && sentAtMs > login.answeredAtMs && answeredAtMs < read.sentAtMs;
@@ -171,10 +177,13 @@ export class UserView {
       read,
       {
         "a cut": () => this.#isTroubled(read, { kinds: ["cut"], of }),
-        "marked as stale": () => read.response?.isStale === true,
+        "no peer in reach, and marked as stale": () =>
+          read.response?.isStale === true && !this.#couldAskAnyone(read),
         "all nodes that confirmed it may have crashed": () => this.#mayBeLost(logout),
         "no peer in reach, through a door without the stale mark": () =>
-          !marksStale && !this.#schedule.machines.some((each) => this.#couldAsk(read, each)),
+          !marksStale && !this.#couldAskAnyone(read),
+        "a late write, through a door where that recreates it": () =>
+          this.#terms.isRecreatedByLateWrite && exchanges.some((each) => isLate(each, logout)),
         "beyond the fault model": () => this.#isBeyondModel(),
       },
       logout,
@@ -192,8 +201,8 @@ export class UserView {
         read,
         {
           "all nodes that confirmed it may have crashed": () => this.#mayBeLost(write),
-          "a fault, through a door without the stale mark": () =>
-            !this.#terms.marksStale && !this.#isCalm(read),
+          "its writer out of reach, through a door without the stale mark": () =>
+            !this.#terms.marksStale && !this.#isCalm(read) && !this.#isReached(read, write.server),
           "still being written, through a door without cookies": () =>
             !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
           "a holder that started during a fault": () => this.#isUnheardOf(write.server),
@@ -210,7 +219,7 @@ export class UserView {
       .filter((each) => isWritten(each) && each.answeredAtMs < read.sentAtMs)
       .map(({ server }) => server)
       .filter(({ endedAtMs }) => endedAtMs === Infinity);
-    const isReached = ({ machine }: Process): boolean => this.#couldAsk(read, machine);
+    const isReached = (holder: Process): boolean => this.#isReached(read, holder);
     this.#harm("a live session gets a new id", read, {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
       "no holder in reach, through a door that cannot keep ids": () =>
@@ -220,6 +229,36 @@ export class UserView {
         !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder)),
       "beyond the fault model": () => this.#isBeyondModel(),
     });
+  }
+
+  /**
+   * A request with a replaced id must not overwrite the cookie of the new one (M13). Every other
+   * visitor without a session gets one.
+   */
+  #checkCookie(read: Exchange, logouts: readonly Exchange[]): void {
+    const { setsCookie } = read.response ?? {};
+    if (setsCookie === undefined || !(read.action === "view" || read.action === "write")) return;
+    const { regenerateGraceMs } = this.#terms;
+    const [only, ...others] = logouts;
+    const mayBeInGrace = (each: Exchange): boolean =>
+      each.action === "regenerate" && read.sentAtMs < endOf(each) + regenerateGraceMs + SPREAD_MS;
+    if (!setsCookie) {
+      if (!logouts.some(mayBeInGrace)) this.#harm("a visitor is given no session", read, {});
+      return;
+    }
+    if (only?.action !== "regenerate" || others.length > 0 || only.response?.id === undefined)
+      return;
+    const graceEndMs = only.sentAtMs + regenerateGraceMs - SPREAD_MS / 4;
+    if (read.sentAtMs <= only.answeredAtMs || read.answeredAtMs >= graceEndMs) return;
+    this.#harm(
+      "a late request overwrites the cookie of a new id",
+      read,
+      {
+        "a fault since the id was replaced": () =>
+          this.#schedule.hasFault(only.sentAtMs - SETTLED_MS, read.answeredAtMs),
+      },
+      only,
+    );
   }
 
   /** A node that never asks and always marks would pass the other checks. */
@@ -243,7 +282,7 @@ export class UserView {
     const isLater = (revoke: Exchange): boolean =>
       revoke.user === login.user && endOf(revoke) >= login.sentAtMs;
     return [
-      ...exchanges.filter(({ action }) => action === "logout"),
+      ...exchanges.filter(({ action }) => action === "logout" || action === "regenerate"),
       ...this.#revokes.filter(isLater),
     ];
   }
@@ -299,6 +338,14 @@ export class UserView {
     return !isCutOff && !this.#isTroubled(read, { of: [machine] });
   }
 
+  #isReached(read: Exchange, { machine, endedAtMs }: Process): boolean {
+    return endedAtMs === Infinity && this.#couldAsk(read, machine);
+  }
+
+  #couldAskAnyone(read: Exchange): boolean {
+    return this.#schedule.machines.some((machine) => this.#couldAsk(read, machine));
+  }
+
   #isTroubled(read: Exchange, filter: Parameters<FaultSchedule["hasFault"]>[2]): boolean {
     return this.#schedule.hasFault(read.sentAtMs - SETTLED_MS, read.answeredAtMs, filter);
   }
@@ -331,6 +378,12 @@ export class UserView {
 
 function isWritten({ action, response }: Exchange): boolean {
   return (action === "login" || action === "write") && response?.confirmed !== undefined;
+}
+
+/** Whether a request may have read its session before a logout, and written it afterwards. */
+function isLate(write: Exchange, logout: Exchange): boolean {
+  const hasRead = write.response === undefined || write.response.id !== undefined;
+  return write.action === "write" && hasRead && endOf(write) >= logout.sentAtMs;
 }
 
 /** The last moment at which a request may have done something. */

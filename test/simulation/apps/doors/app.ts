@@ -1,0 +1,47 @@
+/**
+ * One small app, which is written once for each door. A session has a user and a set of marks, and
+ * each write adds a mark.
+ */
+import type { Millis } from "@session-mesh/core";
+import type { AppRequest, AppResponse } from "@session-mesh/sim";
+
+/** A request with what the browser sends. */
+export interface SentRequest extends AppRequest {
+  /** The value of the session cookie. */
+  readonly cookie: string | undefined;
+  readonly tokens: ReadonlyMap<string, string>;
+  /** Chooses one of several ways to serve it, such as a framework or a command. */
+  oneOf<T>(ways: readonly T[]): T;
+  /** Lets the handler take its time between the read and the write. */
+  think(): Promise<void>;
+}
+
+export interface TokenCookie {
+  readonly name: string;
+  readonly value: string;
+  readonly lifeMs: Millis;
+}
+
+/** A response with the cookies that it sets. */
+export interface SentResponse extends AppResponse {
+  readonly cookie?: string | undefined;
+  readonly tokens?: readonly TokenCookie[];
+}
+
+export interface AppOptions {
+  readonly idleMs: Millis;
+  readonly acks: number | "all";
+}
+
+export type App = (request: SentRequest) => Promise<SentResponse>;
+
+export const NO_SESSION: SentResponse = { id: undefined, marks: [], isStale: false };
+
+/** For a write of which the app does not learn how many nodes confirmed it. */
+export const UNCOUNTED: AppResponse["confirmed"] = { acks: 0, degraded: true };
+
+export const marksOf = (names: Iterable<string>): string[] =>
+  [...names].filter((name) => /^m\d/.test(name));
+
+export const isWrite = ({ action }: AppRequest): boolean =>
+  action === "login" || action === "write";

@@ -1,0 +1,39 @@
+/** The doors that users can choose, and what the contract's table promises through each. */
+import type { DoorPromises } from "@session-mesh/sim";
+import type { Server } from "../server.js";
+import { adapterApp, jarApp } from "./adapters.js";
+import type { App, AppOptions } from "./app.js";
+import { hashApp, memcachedApp, stringApp } from "./keys.js";
+import { handlesApp, storeApp } from "./library.js";
+import { tomcatApp } from "./tomcat.js";
+
+export interface Door extends DoorPromises {
+  readonly canRevoke: boolean;
+  readonly canRegenerate: boolean;
+  start(server: Server, options: AppOptions): App;
+}
+
+const SESSIONS = {
+  marksStale: true,
+  keepsId: true,
+  renewsOnRead: true,
+  isRecreatedByLateWrite: false,
+  canRevoke: false,
+  canRegenerate: false,
+};
+const ADAPTERS = { ...SESSIONS, canRevoke: true, canRegenerate: true };
+const KEYS = { ...SESSIONS, marksStale: false, keepsId: false, renewsOnRead: false };
+const WHOLE_VALUES = { ...KEYS, isRecreatedByLateWrite: true };
+
+export const DOORS = {
+  adapter: { ...ADAPTERS, start: adapterApp },
+  jar: { ...ADAPTERS, marksStale: false, start: jarApp },
+  store: { ...SESSIONS, marksStale: false, start: storeApp },
+  handles: { ...SESSIONS, start: handlesApp },
+  tomcat: { ...SESSIONS, canRegenerate: true, start: tomcatApp },
+  redis: { ...KEYS, start: hashApp },
+  strings: { ...WHOLE_VALUES, start: stringApp },
+  memcached: { ...WHOLE_VALUES, start: memcachedApp },
+} satisfies Record<string, Door>;
+
+export type DoorName = keyof typeof DOORS;
