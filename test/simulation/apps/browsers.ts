@@ -15,14 +15,17 @@ export interface BrowserOptions {
   readonly burstRate: number;
   /** The share of ordinary clicks that write. */
   readonly writeRate: number;
-  /** How likely a user leaves a page before the response to its write arrives. */
+  /** How likely a user leaves a page before its response arrives. */
   readonly abortRate: number;
+  /** How likely a response makes the browser ask every server, and discard what they answer. */
+  readonly prefetchRate: number;
   readonly logoutRate: number;
   /** The share of logouts that replace the id, as a login does. */
   readonly regenerateShare: number;
   readonly revokeRate: number;
-  /** How likely a user stays away for longer than the idle time. */
+  /** How likely a user stays away, for between half and one and a half `absenceMs`. */
   readonly absenceRate: number;
+  readonly absenceMs: Millis;
   readonly idleMs: Millis;
 }
 
@@ -41,6 +44,8 @@ interface Browser {
   readonly logins: Login[];
   isLoggedIn: boolean;
   server?: NodeRun | undefined;
+  /** The cookie of a session without a user, in which the next login happens. */
+  guestCookie?: string | undefined;
 }
 
 interface Parts {
@@ -112,8 +117,9 @@ export class Browsers {
   }
 
   #clickLater(browser: Browser): void {
-    const { pauseMs, absenceRate, idleMs } = this.#options;
-    const awayMs = this.#random.chance(absenceRate) ? idleMs * 1.3 : 0;
+    const { pauseMs, absenceRate, absenceMs } = this.#options;
+    const isAway = this.#random.chance(absenceRate);
+    const awayMs = isAway ? this.#random.range(absenceMs / 2, absenceMs * 1.5) : 0;
     this.#parts.simulator.after(awayMs + this.#random.range(1, 2 * pauseMs), () => {
       if (!this.#isRunning) return;
       this.#click(browser);
@@ -154,7 +160,13 @@ export class Browsers {
     return (browser.server = serving.length === 0 ? undefined : this.#random.pick(serving));
   }
 
-  #send(browser: Browser, run: NodeRun, action: AppRequest["action"], login?: Login): void {
+  #send(
+    browser: Browser,
+    run: NodeRun,
+    kind: AppRequest["action"] | "prefetch",
+    login?: Login,
+  ): void {
+    const action = kind === "prefetch" ? "view" : kind;
     const { simulator, processes, view, appOn, failed } = this.#parts;
     const live = [...(login?.isLoggedOut ? [] : browser.jar)].filter(
       ([, { untilMs }]) => untilMs > simulator.nowMs,
@@ -169,12 +181,16 @@ export class Browsers {
       user: browser.user,
       id: login?.id,
       mark: `m${++this.#markCount}`,
-      cookie: login?.cookie,
+      cookie: login ? login.cookie : browser.guestCookie,
       tokens: new Map(live.map(([name, { value }]) => [name, value])),
       oneOf: (ways) => this.#random.pick(ways),
-      think: () => new Promise((resolve) => processes.after(run, thinkMs, resolve)),
+      think: (ms = thinkMs) =>
+        new Promise((resolve) => processes.after(run, ms, () => resolve(simulator.nowMs))),
     };
-    const isAborted = action === "write" && this.#random.chance(this.#options.abortRate);
+    if (!login) browser.guestCookie = undefined;
+    const mayAbort = action === "write" || action === "view";
+    const isAborted =
+      kind === "prefetch" || (mayAbort && this.#random.chance(this.#options.abortRate));
     const answered = view.sent(request);
     const what = `${action} ${request.mark} of browser ${browser.number} ${login?.id ?? ""}`;
     simulator.note(run.machine, `gets ${what} with ${[...request.tokens.keys()].join()}`);
@@ -183,9 +199,8 @@ export class Browsers {
         run.machine,
         `answers ${what}${isAborted ? ", too late" : ""}: ${JSON.stringify(response)}`,
       );
-      if (isAborted) return;
-      answered(response);
-      this.#receive(browser, request, response);
+      answered(response, { isReceived: !isAborted });
+      if (!isAborted) this.#receive(browser, request, response);
     };
     processes.after(run, 0, () => {
       appOn(run)(request).then(
@@ -206,7 +221,12 @@ export class Browsers {
       browser.isLoggedIn = true;
     }
     const login = browser.logins.at(-1);
+    if (id === undefined && cookie) browser.guestCookie = cookie;
     if (id === undefined && request.id === login?.id) browser.isLoggedIn = false;
+    if (login && this.#isRunning && this.#random.chance(this.#options.prefetchRate)) {
+      const others = this.#parts.cluster.runs().filter((run) => run.machine !== request.machine);
+      for (const run of others) if (run.isServing) this.#send(browser, run, "prefetch", login);
+    }
     // A redirect is followed at once, and can reach another server before the write does.
     const isRedirected = request.action !== "view" && this.#isRunning && this.#random.chance(0.3);
     const next = isRedirected ? this.#pickServer(browser) : undefined;

@@ -1,6 +1,6 @@
 /**
  * Chooses the doors, cluster, faults and users of a seed's runs with apps. Doors and situations take
- * turns, so that any 66 consecutive seeds put each door into each situation.
+ * turns, so that any 78 consecutive seeds put each door into each situation.
  */
 import { createPrng, DEFAULT_LIMITS, type Millis } from "@session-mesh/core";
 import {
@@ -20,6 +20,9 @@ export interface AppsOptions extends ClusterOptions {
   readonly keys: "none" | "also" | "only";
   readonly nodes: number;
   readonly acks: number | "all";
+  /** The same for Redis and memcached. */
+  readonly keyAcks: number | "all";
+  readonly faultsMs: Millis;
   /** How long users run without faults at first. Nothing is excused in that time. */
   readonly calmMs: Millis;
   readonly network: NetworkOptions;
@@ -52,7 +55,7 @@ const CROSSED_CUTS: Override<AppsOptions> = {
   nodes: 3,
   limits: IN_FAULT_MODEL,
   nemesis: { only: ["isolation"], pauseMs: 800, durationMsMax: 8_000 },
-  users: { ...LASTING, pauseMs: 200, logoutRate: 0.15, abortRate: 0.3 },
+  users: { ...LASTING, pauseMs: 200, logoutRate: 0.15, abortRate: 0.3, prefetchRate: 0.3 },
 };
 
 /** Nodes restart from disks that have missed logouts. */
@@ -79,10 +82,15 @@ const EMPTY_RETURNS: Override<AppsOptions> = {
 
 /** Sessions are short. Users keep them alive by reading, or let them expire. */
 const READERS: Override<AppsOptions> = {
-  calmMs: SETTLED_MS + 4 * SHORT_IDLE_MS,
+  nodes: 2,
+  calmMs: SETTLED_MS + 5 * SHORT_IDLE_MS,
   users: {
+    browsers: 5,
+    pauseMs: 300,
     idleMs: SHORT_IDLE_MS,
-    absenceRate: 0.03,
+    absenceRate: 0.12,
+    prefetchRate: 0,
+    stickiness: 0.8,
     writeRate: 0.03,
     logoutRate: 0,
     revokeRate: 0,
@@ -94,8 +102,17 @@ const READERS: Override<AppsOptions> = {
 const DISTANT_PEERS: Override<AppsOptions> = {
   nodes: 3,
   acks: 0,
-  network: { latencyMs: 40, jitterMs: 40 },
-  users: { ...LASTING, pauseMs: 200 },
+  keyAcks: 0,
+  network: { latencyMs: 40, jitterMs: 80 },
+  users: {
+    ...LASTING,
+    pauseMs: 100,
+    burstRate: 0,
+    abortRate: 0.3,
+    prefetchRate: 0.3,
+    stickiness: 0.7,
+  },
+  faultsMs: 2_000,
 };
 
 /** Logouts exceed the budget of tombstones while a node with older copies is away. */
@@ -115,7 +132,8 @@ const EXPIRY_BEHIND_CUTS: Override<AppsOptions> = {
     idleMs: SHORT_IDLE_MS,
     pauseMs: 400,
     stickiness: 0.85,
-    absenceRate: 0.02,
+    absenceRate: 0.06,
+    prefetchRate: 0,
     logoutRate: 0,
     revokeRate: 0,
     burstRate: 0,
@@ -131,6 +149,32 @@ const LEASED_READERS: Override<AppsOptions> = {
   users: { ...LASTING, pauseMs: 120, stickiness: 0.5, writeRate: 0.15, burstRate: 0 },
 };
 
+/** A cut outlasts the minute of a version cookie, while some users are away. */
+const LONG_CUTS: Override<AppsOptions> = {
+  nodes: 2,
+  faultsMs: 110_000,
+  limits: IN_FAULT_MODEL,
+  nemesis: { sequence: ["isolation"], pauseMs: 5, durationMsMax: 1e9 },
+  users: {
+    ...LASTING,
+    browsers: 8,
+    pauseMs: 1_500,
+    absenceRate: 0.15,
+    absenceMs: 70_000,
+    burstRate: 0,
+  },
+};
+
+/** Many requests overlap while links break, so responses wait for peers in place of cookies. */
+const BURSTS: Override<AppsOptions> = {
+  nodes: 3,
+  acks: 0,
+  limits: IN_FAULT_MODEL,
+  network: { latencyMs: 40, jitterMs: 10 },
+  nemesis: { only: ["reset", "isolation"], pauseMs: 500, durationMsMax: 1_000 },
+  users: { ...LASTING, pauseMs: 400, burstRate: 0.3, logoutRate: 0.3, prefetchRate: 0.2 },
+};
+
 /** An empty situation keeps the random draw. */
 const SITUATIONS = [
   {},
@@ -144,6 +188,8 @@ const SITUATIONS = [
   FORGOTTEN_LOGOUTS,
   EXPIRY_BEHIND_CUTS,
   LEASED_READERS,
+  LONG_CUTS,
+  BURSTS,
 ];
 
 export function doorsOf(seed: number): readonly DoorName[] {
@@ -167,7 +213,9 @@ function drawRandom(seed: number, door: DoorName): AppsOptions {
     keys: seed % 5 < 2 ? "also" : "none",
     nodes,
     acks: random.pick([0, 1, 1]),
+    keyAcks: "all",
     calmMs: SETTLED_MS + 2_000,
+    faultsMs: 8_000,
     limits: {
       auditIntervalMs: 2_000,
       regenerateGraceMs: 3_000,
@@ -200,7 +248,9 @@ function drawRandom(seed: number, door: DoorName): AppsOptions {
       stickiness: random.pick([0, 0, 0.7]),
       absenceRate: idleMs < DAY_MS ? 0.04 : 0,
       writeRate: 0.5,
-      abortRate: 0,
+      abortRate: random.pick([0, 0.2]),
+      prefetchRate: random.pick([0, 0.2]),
+      absenceMs: SHORT_IDLE_MS,
       idleMs,
     },
   };

@@ -31,8 +31,6 @@ interface AppsRunOptions {
   readonly log?: ((line: string) => void) | undefined;
 }
 
-const FAULTS_MS: Millis = 8_000;
-
 /** The longest drain, so that every deploy is over afterwards. */
 const DEPLOY_MS_MAX: Millis = 30_000;
 
@@ -111,6 +109,7 @@ class AppsRun {
       idleMs: options.users.idleMs,
       goneAfterMs: cluster.limits.goneAfterMs,
       regenerateGraceMs: cluster.limits.regenerateGraceMs,
+      waitsForAll: DOORS[options.door].keepsId || options.keyAcks === "all",
       isDurable: cluster.durability === "disk",
       forgetsLogouts: options.limits.tombstonesMax !== undefined,
     });
@@ -131,7 +130,7 @@ class AppsRun {
     for (const name of cluster.names) cluster.start(name);
     await this.#runFor(this.#options.calmMs);
     this.#nemesis.start();
-    await this.#runFor(FAULTS_MS);
+    await this.#runFor(this.#options.faultsMs);
     this.#nemesis.heal();
     await this.#runFor(1_000);
     this.#browsers.stop();
@@ -141,7 +140,8 @@ class AppsRun {
     }
     await this.#runFor(SETTLED_MS);
     this.#browsers.visitAll();
-    await this.#runFor(1_000);
+    await this.#runFor(2_000);
+    this.#view.checkAnswered();
   }
 
   #runFor(durationMs: Millis): Promise<void> {
@@ -154,9 +154,9 @@ class AppsRun {
   #serverOn(run: NodeRun): { server: Server; app: App } {
     let started = this.#servers.get(run);
     if (!started) {
-      const { door, acks, users } = this.#options;
+      const { door, acks, keyAcks, users } = this.#options;
       const server = new Server(run, this.#processes, acks);
-      started = { server, app: DOORS[door].start(server, { idleMs: users.idleMs, acks }) };
+      started = { server, app: DOORS[door].start(server, { idleMs: users.idleMs, acks, keyAcks }) };
       this.#servers.set(run, started);
     }
     return started;

@@ -24,6 +24,9 @@ import type { Excuses } from "./excuses.js";
 /** By then, all frames that were sent with the old latency have arrived. */
 const CALM_MS: Millis = 500;
 
+/** On a slow link, an acknowledgement waits behind the chunks of a repair. */
+const BYTES_PER_MS = 100_000;
+
 /** The limit for an answer: a few round trips and disk writes. */
 const ANSWER_MS_MAX: Millis = 300;
 
@@ -98,7 +101,8 @@ export class Recovery {
 
   /** Makes the network and the disks fast. */
   #calm(): void {
-    this.#network.options = { ...this.#network.options, latencyMs: 1, jitterMs: 0 };
+    const fast = { latencyMs: 1, jitterMs: 0, bytesPerMs: BYTES_PER_MS };
+    this.#network.options = { ...this.#network.options, ...fast };
     for (const name of this.#cluster.names) {
       const disk = this.#cluster.diskOf(name);
       if (disk) disk.options = { latencyMs: 1, jitterMs: 0, failureRate: 0 };

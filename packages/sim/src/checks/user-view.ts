@@ -5,7 +5,7 @@
  * Each harm has a list of circumstances in which the contract allows it. There it is counted, and
  * anywhere else it ends the run.
  */
-import type { Millis } from "@session-mesh/core";
+import { type Millis, TOKEN_LIFE_MS } from "@session-mesh/core";
 import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
 import type { Timeline } from "../users/node-port.js";
 
@@ -26,6 +26,8 @@ export interface AppResponse {
   /** What the session had when the request read it. */
   readonly marks: readonly string[];
   readonly isStale: boolean;
+  /** What the session had when the request read it again, at that time. */
+  readonly reloaded?: { readonly atMs: Millis; readonly marks: readonly string[] } | undefined;
   /** Whether the response sets the session cookie, if the door decides that. */
   readonly setsCookie?: boolean;
   /** Whether the session was among those of its user, if the door has such a list. */
@@ -42,12 +44,16 @@ export interface DoorPromises {
   readonly renewsOnRead: boolean;
   /** A write stores the whole session, so one that comes after a logout brings it back. */
   readonly isRecreatedByLateWrite: boolean;
+  /** A version cookie that is set during a cut lasts for `goneAfterMs`, and not only a minute. */
+  readonly hasLastingCookies: boolean;
 }
 
 interface Terms extends DoorPromises {
   readonly idleMs: Millis;
   readonly goneAfterMs: Millis;
   readonly regenerateGraceMs: Millis;
+  /** The door has version cookies, or its replies wait for all nodes in reach. */
+  readonly waitsForAll: boolean;
   /** Acknowledged writes are on disk (P10). */
   readonly isDurable: boolean;
   /** The budget of tombstones is so small that the run exceeds it. */
@@ -89,6 +95,7 @@ export class UserView {
   /** A harm counts once for each session. */
   readonly #harmed = new Set<string>();
   readonly #revokes: Exchange[] = [];
+  readonly #unanswered = new Set<Exchange>();
 
   constructor(simulator: Timeline, schedule: FaultSchedule, terms: Terms) {
     this.#simulator = simulator;
@@ -96,8 +103,8 @@ export class UserView {
     this.#terms = terms;
   }
 
-  /** A browser sent a request. Call the result when the response arrives. */
-  sent(request: AppRequest): (response: AppResponse) => void {
+  /** A browser sent a request. Call the result with the response, even if the user has left. */
+  sent(request: AppRequest): (response: AppResponse, how: { isReceived: boolean }) => void {
     const exchange: Exchange = {
       ...request,
       server: this.#schedule.processOn(request.machine),
@@ -108,12 +115,21 @@ export class UserView {
     const history = request.id === undefined ? undefined : this.#sessions.get(request.id);
     history?.exchanges.push(exchange);
     if (request.action === "revoke") this.#revokes.push(exchange);
-    return (response) => {
+    this.#unanswered.add(exchange);
+    return (response, { isReceived }) => {
+      this.#unanswered.delete(exchange);
       exchange.answeredAtMs = this.#simulator.nowMs;
       exchange.response = response;
       if (history) this.#check(history, exchange, response);
-      this.#remember(history, exchange, response);
+      if (isReceived) this.#remember(history, exchange, response);
     };
+  }
+
+  /** At the end of a run, only requests that died with their servers are without a response. */
+  checkAnswered(): void {
+    for (const exchange of this.#unanswered) {
+      if (exchange.server.endedAtMs === Infinity) this.#harm("a request hangs", exchange, {});
+    }
   }
 
   #remember(known: History | undefined, exchange: Exchange, { id, marks }: AppResponse): void {
@@ -130,9 +146,8 @@ export class UserView {
     if (response.isStale) this.#count("stale responses");
     const logouts = this.#logoutsOf(history);
     const isShown = response.marks.includes(history.login.mark);
-    // Without faults, an empty session under the old id is no stand-in.
-    if (isShown || (response.id !== undefined && this.#isCalm(read)))
-      this.#checkExpiry(history, read);
+    if (isShown) this.#checkExpiry(history.exchanges, read);
+    else if (response.id !== undefined && this.#isCalm(read)) this.#checkLastUse(history, read);
     if (response.isStale) this.#checkStaleMark(read, logouts);
     if (response.id === undefined) this.#checkCookie(read, logouts);
     if (logouts.length > 0) return this.#checkLogout(history, read, logouts);
@@ -163,14 +178,17 @@ export class UserView {
   }
 
   #checkLogout({ login, exchanges }: History, read: Exchange, logouts: readonly Exchange[]): void {
+    const { id, reloaded, marks } = read.response as AppResponse;
+    const last = reloaded ?? { atMs: read.sentAtMs, marks };
     const logout = logouts.find(({ sentAtMs, answeredAtMs, response }) => {
       const isConfirmed = response?.confirmed?.degraded === false;
-      return isConfirmed && sentAtMs > login.answeredAtMs && answeredAtMs < read.sentAtMs;
+      return isConfirmed && sentAtMs > login.answeredAtMs && answeredAtMs < last.atMs;
     });
     if (!logout) return;
     this.#count("reads after a logout");
-    if (read.response?.marks.includes(login.mark) !== true) return;
-    const { marksStale } = this.#terms;
+    const { marksStale, keepsId } = this.#terms;
+    const isIdKept = keepsId && id !== undefined && !reloaded && logout.action !== "revoke";
+    if (!last.marks.includes(login.mark) && !(isIdKept && this.#isCalm(read))) return;
     const of = [logout.machine, read.machine];
     this.#harm(
       "a session is read after its logout",
@@ -181,9 +199,11 @@ export class UserView {
           read.response?.isStale === true && !this.#couldAskAnyone(read),
         "all nodes that confirmed it may have crashed": () => this.#mayBeLost(logout),
         "no peer in reach, through a door without the stale mark": () =>
-          !marksStale && !this.#couldAskAnyone(read),
+          (!marksStale || reloaded !== undefined) && !this.#couldAskAnyone(read),
         "a late write, through a door where that recreates it": () =>
           this.#terms.isRecreatedByLateWrite && exchanges.some((each) => isLate(each, logout)),
+        "an empty session under an id whose logout is forgotten": () =>
+          this.#terms.forgetsLogouts && !last.marks.includes(login.mark),
         "beyond the fault model": () => this.#isBeyondModel(),
       },
       logout,
@@ -205,6 +225,9 @@ export class UserView {
             !this.#terms.marksStale && !this.#isCalm(read) && !this.#isReached(read, write.server),
           "still being written, through a door without cookies": () =>
             !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
+          "still on its way, with replies that do not wait for all nodes": () =>
+            !this.#terms.waitsForAll && write.answeredAtMs + SPREAD_MS > read.sentAtMs,
+          "a cookie of a minute has run out in a cut": () => this.#hasRunOut(atMs, read),
           "a holder that started during a fault": () => this.#isUnheardOf(write.server),
           [FORGOTTEN]: () => this.#mayBeTakenForLogout(login),
           "beyond the fault model": () => this.#isBeyondModel(),
@@ -271,10 +294,26 @@ export class UserView {
     });
   }
 
-  #checkExpiry({ exchanges }: History, read: Exchange): void {
+  /** What was written before a pause of more than the idle time never shows again. */
+  #checkExpiry(exchanges: readonly Exchange[], read: Exchange): void {
+    let lastUseMs: Millis | undefined;
+    for (const use of exchanges.slice(0, exchanges.indexOf(read) + 1)) {
+      if (this.#isExpiredBy(use, lastUseMs ?? use.sentAtMs)) {
+        this.#harm("a session is read after its idle time", read, {}, use);
+      }
+      lastUseMs = Math.max(lastUseMs ?? 0, endOf(use));
+    }
+  }
+
+  /** Without faults, an id that has expired is not kept for an empty session either. */
+  #checkLastUse({ exchanges }: History, read: Exchange): void {
     const lastUseMs = Math.max(...exchanges.filter((each) => each !== read).map(endOf));
-    if (read.sentAtMs - lastUseMs < this.#terms.idleMs * 1.05 + SPREAD_MS / 4) return;
-    this.#harm("a session is read after its idle time", read, {});
+    if (this.#isExpiredBy(read, lastUseMs))
+      this.#harm("a session is read after its idle time", read, {});
+  }
+
+  #isExpiredBy({ sentAtMs }: Exchange, lastUseMs: Millis): boolean {
+    return sentAtMs - lastUseMs >= this.#terms.idleMs * 1.05 + SPREAD_MS / 4;
   }
 
   /** The logouts of a session, and those of its user that its login may have preceded. */
@@ -321,6 +360,13 @@ export class UserView {
     // A real server finishes its requests before it hands over. A simulated one does not wait.
     const isLate = (server.drainedFromMs ?? Infinity) <= answeredAtMs;
     return ended.length > acks && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver));
+  }
+
+  /** Whether the cookie of a response at that time may be gone. A cut takes a while to be noticed. */
+  #hasRunOut(setAtMs: Millis, read: Exchange): boolean {
+    if (read.sentAtMs < setAtMs + TOKEN_LIFE_MS - SPREAD_MS || this.#isCalm(read)) return false;
+    const wasCut = this.#schedule.hasFault(setAtMs - SETTLED_MS, setAtMs - SETTLED_MS);
+    return !this.#terms.hasLastingCookies || !wasCut;
   }
 
   /** Whether a process started when it could not meet all others. */

@@ -173,7 +173,11 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** After a pause, a request that shared another one's pull may have to ask again. */
   #lateMs(untilMs: Millis): Millis {
-    const resumedUntilMs = this.#resumedAtMs + this.#pullMsMax;
+    // After a pause a request may start one more pull, which on a new node waits for callers.
+    const resumedUntilMs = Math.max(
+      this.#resumedAtMs + this.#pullMsMax,
+      this.#startedAtMs + CALLERS_MS,
+    );
     return this.elapsedMs() - Math.max(untilMs, resumedUntilMs);
   }
 

@@ -1,4 +1,5 @@
 /** The app on our adapters: in Express, Koa, Fastify and a fetch handler, or with a jar as in Next. */
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { IncomingMessage, type RequestListener, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
@@ -31,6 +32,9 @@ const SESSION_COOKIE = "sm.sid";
 /** This browser logs in as if `userAttribute` was not set yet. A revoke must end its sessions too. */
 const FORMER_BROWSER = 2;
 
+const LONG_REQUEST_MS = 500;
+const ONE_IN_EIGHT = Array.from({ length: 8 }, (_, at) => at === 0);
+
 type Options = Pick<SessionOptions, "secret" | "cookie">;
 type Handler = (session: Session) => Promise<void>;
 
@@ -49,6 +53,9 @@ async function handle(mesh: Mesh, request: SentRequest, session: Session): Promi
   const isListed = mesh.sessions.ofUser(user).some((each) => each.name === name);
   const marks = marksOf(Object.keys(session));
   const shown = { id, marks, ...(request.browser !== FORMER_BROWSER && { isListed }) };
+  if (action === "view" && marks.length > 0 && request.oneOf(ONE_IN_EIGHT)) {
+    return { ...shown, reloaded: await reload(request, session) };
+  }
   await request.think();
   if (action === "logout") return { ...shown, confirmed: await session.destroy() };
   if (action === "regenerate") return { ...shown, confirmed: await session.regenerate() };
@@ -61,17 +68,32 @@ async function handle(mesh: Mesh, request: SentRequest, session: Session): Promi
   return { ...shown, confirmed: request.oneOf([true, false]) ? await session.save() : UNCOUNTED };
 }
 
+/** A long request reads its session again. */
+async function reload(request: SentRequest, session: Session): Promise<Handled["reloaded"]> {
+  const atMs = await request.think(LONG_REQUEST_MS);
+  const isFound = await session.reload().then(
+    () => true,
+    () => false,
+  );
+  return { atMs, marks: isFound ? marksOf(Object.keys(session)) : [] };
+}
+
 function appOn(frameworks: readonly ((mesh: Mesh, options: Options) => Framework)[]) {
   return ({ mesh, meshWithoutUsers }: Server, { idleMs }: AppOptions): App => {
     const options = { secret: "s".repeat(32), cookie: { maxAge: idleMs } };
-    const current = frameworks.map((start) => start(mesh, options));
+    const started = new Map<unknown, Framework>();
+    const first = randomInt(frameworks.length);
     const former = fetchHandler(meshWithoutUsers, options);
     return async (request): Promise<SentResponse> => {
       const brought = new Map(request.tokens);
-      if (request.cookie !== undefined) brought.set(SESSION_COOKIE, request.cookie);
       const isFormer = request.browser === FORMER_BROWSER && request.action === "login";
+      if (request.cookie !== undefined && !isFormer) brought.set(SESSION_COOKIE, request.cookie);
+      // Each framework names its version cookies differently, so a browser stays with one.
+      const start = frameworks[(request.browser + first) % frameworks.length] ?? fetchHandler;
+      const current = started.get(start) ?? start(mesh, options);
+      started.set(start, current);
+      const serve = isFormer ? former : current;
       let handled!: Handled;
-      const serve = isFormer ? former : request.oneOf(current);
       const { isStale, cookies } = await serve(brought, async (session) => {
         handled = await handle(mesh, request, session);
       });
@@ -124,6 +146,7 @@ function overHttp(listener: RequestListener | Promise<RequestListener>): Framewo
     const socket = new PassThrough().resume() as unknown as Socket;
     const req = Object.assign(new IncomingMessage(socket), { method: "GET", url: "/" });
     req.headers = { host: "shop", cookie: headerOf(cookies) };
+    req.push(null);
     const res = new ServerResponse(req);
     res.assignSocket(socket);
     handlers.set(req, handler);

@@ -12,8 +12,8 @@ export interface SentRequest extends AppRequest {
   readonly tokens: ReadonlyMap<string, string>;
   /** Chooses one of several ways to serve it, such as a framework or a command. */
   oneOf<T>(ways: readonly T[]): T;
-  /** Lets the handler take its time between the read and the write. */
-  think(): Promise<void>;
+  /** Lets the handler take its time after the read. Resolves with the true time. */
+  think(durationMs?: Millis): Promise<Millis>;
 }
 
 export interface TokenCookie {
@@ -31,6 +31,8 @@ export interface SentResponse extends AppResponse {
 export interface AppOptions {
   readonly idleMs: Millis;
   readonly acks: number | "all";
+  /** The same for Redis and memcached. */
+  readonly keyAcks: number | "all";
 }
 
 export type App = (request: SentRequest) => Promise<SentResponse>;

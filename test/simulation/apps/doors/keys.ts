@@ -16,7 +16,8 @@ type Accessor = (key: string, request: SentRequest) => Access;
 
 function appOn(start: (keyspace: Keyspace, options: AppOptions) => Accessor) {
   return ({ mesh }: Server, options: AppOptions): App => {
-    const keyspace = new Keyspace(mesh, { merge: [{ keys: "json:*", format: "json" }] });
+    const acks = options.keyAcks;
+    const keyspace = new Keyspace(mesh, { acks, merge: [{ keys: "json:*", format: "json" }] });
     const accessTo = start(keyspace, options);
     return async (request) => {
       const id = request.id ?? mesh.sessions.createId();
@@ -31,7 +32,7 @@ function appOn(start: (keyspace: Keyspace, options: AppOptions) => Accessor) {
         ? access.remove()
         : access.write([...marks, request.mark]));
       // These clients are not told how many nodes confirmed.
-      const degraded = keyspace.counts.degradedCount > degradedBefore;
+      const degraded = acks !== "all" || keyspace.counts.degradedCount > degradedBefore;
       return { ...shown, confirmed: { acks: 0, degraded } };
     };
   };

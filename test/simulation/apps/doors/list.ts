@@ -18,6 +18,7 @@ const SESSIONS = {
   keepsId: true,
   renewsOnRead: true,
   isRecreatedByLateWrite: false,
+  hasLastingCookies: true,
   canRevoke: false,
   canRegenerate: false,
 };
@@ -30,7 +31,7 @@ export const DOORS = {
   jar: { ...ADAPTERS, marksStale: false, start: jarApp },
   store: { ...SESSIONS, marksStale: false, start: storeApp },
   handles: { ...SESSIONS, start: handlesApp },
-  tomcat: { ...SESSIONS, canRegenerate: true, start: tomcatApp },
+  tomcat: { ...SESSIONS, hasLastingCookies: false, canRegenerate: true, start: tomcatApp },
   redis: { ...KEYS, start: hashApp },
   strings: { ...WHOLE_VALUES, start: stringApp },
   memcached: { ...WHOLE_VALUES, start: memcachedApp },

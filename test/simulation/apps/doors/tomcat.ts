@@ -58,8 +58,8 @@ function loaderOn(keyspace: Keyspace, send: Send, port: number) {
       ...["TOKENS", tokens.length, ...tokens, "LEASE", port, lease, copy?.lease ?? 0],
     ])) as Loaded;
     loaded[2] ??= knownFields;
-    // The manager does not mark what it serves under a lease.
-    const leased = loaded.with(3, 0) as Loaded;
+    // Under a lease, the manager neither marks a response nor asks for a token.
+    const leased = loaded.with(3, 0).with(4, 0) as Loaded;
     copies.set(id, { loaded: leased, tokens, lease, leasedUntilMs: nowMs + loaded[7] });
     return loaded;
   };
