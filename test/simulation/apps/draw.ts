@@ -175,6 +175,24 @@ const BURSTS: Override<AppsOptions> = {
   users: { ...LASTING, pauseMs: 400, burstRate: 0.3, logoutRate: 0.3, prefetchRate: 0.2 },
 };
 
+/** A node stalls until its peers have closed its links, and misses logouts. */
+const STALLS: Override<AppsOptions> = {
+  nodes: 3,
+  faultsMs: 12_000,
+  limits: IN_FAULT_MODEL,
+  network: { latencyMs: 20, jitterMs: 5 },
+  nemesis: { sequence: ["pause"], pauseMs: 5, pauseMsMax: 1e9 },
+  users: {
+    ...LASTING,
+    browsers: 8,
+    pauseMs: 400,
+    logoutRate: 0.05,
+    writeRate: 0.05,
+    burstRate: 0,
+    prefetchRate: 0.3,
+  },
+};
+
 /** An empty situation keeps the random draw. */
 const SITUATIONS = [
   {},
@@ -183,7 +201,7 @@ const SITUATIONS = [
   {},
   EMPTY_RETURNS,
   READERS,
-  {},
+  STALLS,
   DISTANT_PEERS,
   FORGOTTEN_LOGOUTS,
   EXPIRY_BEHIND_CUTS,
