@@ -11,7 +11,7 @@
  * others. Nor is the start of another node, which has nothing new.
  */
 import type { Context } from "./context.js";
-import type { NodeId, SessionId } from "./ids.js";
+import type { Millis, NodeId, SessionId } from "./ids.js";
 import type { Filling } from "./lifecycle.js";
 import type { Membership } from "./membership.js";
 import type { Audits } from "./repair/audits.js";
@@ -30,6 +30,8 @@ export class CatchUp {
   readonly #current = new Set<SessionId>();
   /** Grows with each stall, which outdates the answers that are under way. */
   #epoch = 0;
+  /** When the last stall was noticed. */
+  #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
   /** The cluster went on without this node, and it has not compared with any peer since. */
   #wasAway: boolean;
   /** At the last tick no reason applied, and none has come up since. */
@@ -127,9 +129,14 @@ export class CatchUp {
     this.#hasProgressed = true;
   }
 
-  /** An audit ended. After a complete one, this node has everything that the peer had. */
-  audited(peer: NodeId, isComplete: boolean): void {
-    if (isComplete) {
+  /**
+   * An audit ended. After a complete one, this node has everything that the peer had when it began.
+   * That proves nothing if its frames waited here during a stall. Of an audit that the peer began,
+   * only the opening of its link is known to be earlier.
+   */
+  audited(peer: NodeId, isComplete: boolean, startedAtMs?: Millis): void {
+    const sinceMs = startedAtMs ?? this.#membership.linkedAtMs(peer) ?? Number.NEGATIVE_INFINITY;
+    if (isComplete && sinceMs >= this.#stalledAtMs) {
       this.#ahead.delete(peer);
       this.#wasAway = false;
     } else if (this.#ahead.has(peer)) {
@@ -192,6 +199,7 @@ export class CatchUp {
   #goAway(): void {
     this.#wasAway = true;
     this.#epoch += 1;
+    this.#stalledAtMs = this.#context.elapsedMs();
     this.#fallBehind(this.#membership.roster.linked());
   }
 

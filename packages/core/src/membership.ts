@@ -131,8 +131,7 @@ export class Membership {
   #tickedAtMs: Millis;
   /** The sum of all stalls before the last tick. */
   #stalledForMs: Millis = 0;
-  /** When the last stall ended. */
-  #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
+  #lastStall = { endedAtMs: Number.NEGATIVE_INFINITY, lengthMs: 0 };
   #hasSeeds: boolean;
   /** They come from a DNS answer that is older than this node, so better ones may follow. */
   #maySeedsBeOutdated = false;
@@ -183,6 +182,11 @@ export class Membership {
   isApart(peer: NodeId): boolean {
     const hello = this.#linkTo(peer)?.hello;
     return hello !== undefined && (!hello.zone || hello.zone !== this.#context.config.zone);
+  }
+
+  /** When the link to a peer opened; undefined without one. */
+  linkedAtMs(peer: NodeId): Millis | undefined {
+    return this.#linkTo(peer)?.openedAtMs;
   }
 
   /** How long ago a peer's last frame arrived; infinite without a link. */
@@ -321,9 +325,15 @@ export class Membership {
   /** Ends a tick. Until then, every machine sees the same `stallMs`. */
   ticked(): void {
     const { stallMs } = this;
-    if (stallMs > 0) this.#stalledAtMs = this.#context.elapsedMs();
+    if (stallMs > 0) this.#lastStall = { endedAtMs: this.#context.elapsedMs(), lengthMs: stallMs };
     this.#stalledForMs += stallMs;
     this.#tickedAtMs = this.#context.elapsedMs();
+  }
+
+  /** How long a frame that is read now may have waited for this process; 0 without a stall. */
+  get frameAgeMs(): Millis {
+    const { endedAtMs, lengthMs } = this.#lastStall;
+    return this.stallMs + (this.#context.elapsedMs() - endedAtMs < TICK_MS ? lengthMs : 0);
   }
 
   /** The uptime without stalls. A wait for other nodes counts only time in which they could be met. */
@@ -561,8 +571,7 @@ export class Membership {
     const member = this.roster.get(from);
     if (!member) return;
     // A heartbeat that waited during a stall would set the cluster's time back by its length (P4).
-    const hasWaited = this.stallMs > 0 || this.#context.elapsedMs() - this.#stalledAtMs < TICK_MS;
-    if (!hasWaited) this.roster.heardClock(member, wallMs);
+    if (this.frameAgeMs === 0) this.roster.heardClock(member, wallMs);
     if (isFilled === true) member.isFilled = true;
   }
 

@@ -1,7 +1,7 @@
 /** When opening a session asks the peers, and when its answer is marked as stale. */
 import { describe, expect, test } from "vitest";
 import type { Answers } from "./context.js";
-import type { WholeItem } from "./messages.js";
+import type { AuditMessage, WholeItem } from "./messages.js";
 import { sessionId, TestNode, writerOf } from "./model/node.suite.js";
 import type { Reader } from "./open.js";
 import { TableNode } from "./session/model/table.suite.js";
@@ -149,4 +149,52 @@ describe("a node that may have missed changes", () => {
     node.write(2);
     expect(node.replica.open(sessionId(2), {}).staleness).toBeUndefined();
   });
+
+  test.each(["the peer's audit", "the answer to its own"])(
+    "does not count as caught up by %s, which waited during a stall",
+    (frame) => {
+      const node = settled();
+      const audit = nextAuditOf(node, "b");
+      node.nowMs += 4_000;
+      node.pass(1);
+      const { round } = audit;
+      node.hear(
+        "b",
+        frame === "the peer's audit" ? audit : { type: "partitions", round, sums: [] },
+      );
+      node.lose("b");
+      node.lose("c");
+      expect(open(node)()).toBe("held, stale");
+    },
+  );
+
+  test("catches up after a stall by an audit that it starts afterwards", () => {
+    const node = settled();
+    node.nowMs += 1_500;
+    node.pass(1);
+    expect(open(node)()).toBeUndefined();
+    node.pass(250);
+    while (node.answerAudit("b") || node.answerAudit("c"));
+    expect(node.replica.isBehind).toBe(false);
+  });
+
+  test("takes no audit that waited during a stall as proof that a newer id is absent", () => {
+    const node = new TestNode("a").meet("b", FILLED);
+    const audit = nextAuditOf(node, "b");
+    const bornAtMs = node.nowMs + 60_000;
+    node.nowMs += 300_000;
+    node.hear("b", audit);
+    node.lose("b");
+    expect(open(node, { bornAtMs })()).toBe("unknown, stale");
+  });
 });
+
+/** Waits for the node's next audit of a peer, which is also what an equal peer would send. */
+function nextAuditOf(node: TestNode, peer: string): AuditMessage {
+  for (;;) {
+    node.pass(250);
+    node.answerAudit("c");
+    const [audit] = node.take(peer, "audit");
+    if (audit) return audit;
+  }
+}

@@ -386,14 +386,15 @@ export class Replica {
     this.#horizon.audited(peer, result.kind === "equal" || result.isComplete);
     if (result.kind === "equal") return this.#audited(peer, true);
     // A round with a peer that has other digests only sends. It proves nothing about this node.
-    if (this.#membership.isComparable(peer)) this.#audited(peer, result.isComplete);
+    if (this.#membership.isComparable(peer))
+      this.#audited(peer, result.isComplete, result.startedAtMs);
     this.#drain.audited(peer, result);
     this.#audits.startNext();
   }
 
   /** After a complete audit, this node has everything that the peer had. */
-  #audited(peer: NodeId, isComplete: boolean): void {
-    this.#catchUp.audited(peer, isComplete);
+  #audited(peer: NodeId, isComplete: boolean, startedAtMs?: Millis): void {
+    this.#catchUp.audited(peer, isComplete, startedAtMs);
     this.#filling.audited(peer, isComplete);
   }
 

@@ -50,7 +50,7 @@ export class Retention {
       // The numbers may come from the peer.
       if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
     }
-    this.#comparisons.set(peer, { moment: this.now(), earlier });
+    this.#comparisons.set(peer, { moment: this.#whenSent(), earlier });
   }
 
   /**
@@ -58,7 +58,14 @@ export class Retention {
    * one partition could keep each other from being dropped.
    */
   comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
-    this.#exact.set(peer, { moment: this.now(), differing: new Set(differing) });
+    this.#exact.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
+  }
+
+  /** A frame tells what its peer had when it was sent, which is before a stall of this process. */
+  #whenSent(): Moment {
+    const { earliestMs, elapsedMs } = this.now();
+    const { frameAgeMs } = this.#membership;
+    return { earliestMs: earliestMs - frameAgeMs, elapsedMs: elapsedMs - frameAgeMs };
   }
 
   /** When the session's partition was last equal on `peer`; 0 for never. */
