@@ -16,7 +16,7 @@
  *   silentLeaverAgeMs  who left, and may be back       pulls
  *   mayHavePeers       is there any sign of a peer     catching up, wrong clocks
  *   mayMeetMore        is a link about to open         readiness, waits, deciders, the upgrade
- *   callersLeftMs      how long a new node waits       pulls, catching up
+ *   callersLeftMs      how long requests wait for one  pulls, catching up
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
 import type { Context } from "./context.js";
@@ -132,6 +132,8 @@ export class Membership {
   /** The sum of all stalls before the last tick. */
   #stalledForMs: Millis = 0;
   #lastStall = { endedAtMs: Number.NEGATIVE_INFINITY, lengthMs: 0 };
+  /** Until when links that closed during a stall are expected back. */
+  #relinkedByMs: Millis = Number.NEGATIVE_INFINITY;
   #hasSeeds: boolean;
   /** They come from a DNS answer that is older than this node, so better ones may follow. */
   #maySeedsBeOutdated = false;
@@ -276,8 +278,13 @@ export class Membership {
     return Number.isFinite(leftAtMs) ? this.#context.elapsedMs() - leftAtMs : undefined;
   }
 
-  /** How long it may still take until members that knew this address dial it, or a seed answers. */
+  /**
+   * How long it may still take until members that knew this address dial it, or a seed answers. That
+   * is waited for after a start, and after a stall in which all peers closed their links.
+   */
   get callersLeftMs(): Millis {
+    const relinkMs = this.#relinkedByMs - this.#context.elapsedMs();
+    if (relinkMs > 0 && this.roster.linked().length === 0) return relinkMs;
     const { listing } = this.roster;
     const isDialling = this.#hasSeeds && listing === "none";
     const hasNoCallers = this.#context.config.isAddressNew === true && !isDialling;
@@ -484,6 +491,10 @@ export class Membership {
     const member = this.#memberAt(link);
     if (member?.link !== id) return undefined;
     this.roster.link(member, undefined);
+    if (this.frameAgeMs > this.#context.limits.suspectFloorMs) {
+      const awakeAtMs = this.stallMs > 0 ? this.#context.elapsedMs() : this.#lastStall.endedAtMs;
+      this.#relinkedByMs = awakeAtMs + CALLERS_MS;
+    }
     this.#context.emit({ type: "link-closed", peer: member.fact.node, reason });
     if (!link.isRefused) this.#dialer.lost(member.fact.address);
     return member;

@@ -1,5 +1,6 @@
 /** When opening a session asks the peers, and when its answer is marked as stale. */
 import { describe, expect, test } from "vitest";
+import { CALLERS_MS } from "./config.js";
 import type { Answers } from "./context.js";
 import type { AuditMessage, WholeItem } from "./messages.js";
 import { sessionId, TestNode, writerOf } from "./model/node.suite.js";
@@ -139,12 +140,26 @@ describe("a node that may have missed changes", () => {
     expect(open(node)()).toBe("held");
   });
 
-  test("marks its answers after a stall in which its peers closed their links", () => {
+  test("waits for a new link after a stall in which its peers closed theirs", () => {
+    const node = settled();
+    node.nowMs += 6_000;
+    const earlier = open(node);
+    node.lose("b");
+    node.lose("c");
+    const later = open(node);
+    node.pass(1_000);
+    node.open("b");
+    node.hello("b", FILLED);
+    while (answer(node, "b", TOMBSTONE) > 0);
+    expect([earlier(), later()]).toEqual(["destroyed", "destroyed"]);
+  });
+
+  test("marks its answers after such a stall if no peer returns", () => {
     const node = settled();
     node.nowMs += 6_000;
     node.lose("b");
     node.lose("c");
-    node.pass(250);
+    node.pass(CALLERS_MS);
     expect(open(node)()).toBe("held, stale");
     node.write(2);
     expect(node.replica.open(sessionId(2), {}).staleness).toBeUndefined();
@@ -164,6 +179,7 @@ describe("a node that may have missed changes", () => {
       );
       node.lose("b");
       node.lose("c");
+      node.pass(CALLERS_MS);
       expect(open(node)()).toBe("held, stale");
     },
   );
@@ -185,6 +201,7 @@ describe("a node that may have missed changes", () => {
     node.nowMs += 300_000;
     node.hear("b", audit);
     node.lose("b");
+    node.pass(CALLERS_MS);
     expect(open(node, { bornAtMs })()).toBe("unknown, stale");
   });
 });

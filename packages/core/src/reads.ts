@@ -167,7 +167,7 @@ export class Pulls {
   }
 
   #pullFor(waiters: readonly PullWaiter[], session: SessionId, options: PullOptions): void {
-    // A node that has just started also waits for the members that are about to dial it.
+    // After its start or a stall, a node also waits for the members that are about to dial it.
     const waitMs = Math.max(this.#deadlineMs, this.#membership.callersLeftMs);
     const pull = this.#start(session, options, waitMs);
     if (!pull) {
@@ -285,7 +285,7 @@ export class Pulls {
     if (isSearch || isFixed(this.#context, "pullDeadlineMs")) return false;
     const isSending = (peer: NodeId): boolean =>
       this.#membership.silenceMs(peer) < this.#deadlineMs;
-    if ([...waitingFor].some(isSending)) return true;
+    if ([...waitingFor].some(isSending) || this.#membership.callersLeftMs > 0) return true;
     const mayBeHeld = this.#awaitsFirstLink || peersAhead.some((peer) => waitingFor.has(peer));
     if (!mayBeHeld) return false;
     return this.existence(session) !== "found" && !this.#sessions.table.tombstone(session);

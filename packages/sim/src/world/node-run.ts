@@ -173,11 +173,8 @@ export class NodeRun implements Endpoint, Runtime {
 
   /** After a pause, a request that shared another one's pull may have to ask again. */
   #lateMs(untilMs: Millis): Millis {
-    // After a pause a request may start one more pull, which on a new node waits for callers.
-    const resumedUntilMs = Math.max(
-      this.#resumedAtMs + this.#pullMsMax,
-      this.#startedAtMs + CALLERS_MS,
-    );
+    // After a pause a request may start one more pull, which can wait for new links.
+    const resumedUntilMs = this.#resumedAtMs + Math.max(this.#pullMsMax, CALLERS_MS);
     return this.elapsedMs() - Math.max(untilMs, resumedUntilMs);
   }
 
@@ -330,9 +327,9 @@ export class NodeRun implements Endpoint, Runtime {
     this.#port.simulator.fail("waits end", detail);
   }
 
-  /** A node that has just started waits for peers that are about to dial it. */
+  /** After its start or a pause, a node waits for peers that are about to dial it. */
   get #callersLeftMs(): Millis {
-    return this.#startedAtMs + CALLERS_MS - this.elapsedMs();
+    return Math.max(this.#startedAtMs, this.#resumedAtMs) + CALLERS_MS - this.elapsedMs();
   }
 
   get #requestWaitMsMax(): Millis {
