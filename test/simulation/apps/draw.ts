@@ -55,7 +55,14 @@ const CROSSED_CUTS: Override<AppsOptions> = {
   nodes: 3,
   limits: IN_FAULT_MODEL,
   nemesis: { only: ["isolation"], pauseMs: 800, durationMsMax: 8_000 },
-  users: { ...LASTING, pauseMs: 200, logoutRate: 0.15, abortRate: 0.3, prefetchRate: 0.3 },
+  users: {
+    ...LASTING,
+    pauseMs: 200,
+    logoutRate: 0.15,
+    abortRate: 0.4,
+    prefetchRate: 0.4,
+    stickiness: 0.6,
+  },
 };
 
 /** Nodes restart from disks that have missed logouts. */
@@ -165,14 +172,19 @@ const LONG_CUTS: Override<AppsOptions> = {
   },
 };
 
-/** Many requests overlap while links break, so responses wait for peers in place of cookies. */
-const BURSTS: Override<AppsOptions> = {
+/** Nodes return empty while the one with a user's last writes is cut off. */
+const DEPLOYS_IN_CUTS: Override<AppsOptions> = {
   nodes: 3,
-  acks: 0,
+  disks: null,
+  faultsMs: 14_000,
+  isReadinessIgnored: true,
   limits: IN_FAULT_MODEL,
-  network: { latencyMs: 40, jitterMs: 10 },
-  nemesis: { only: ["reset", "isolation"], pauseMs: 500, durationMsMax: 1_000 },
-  users: { ...LASTING, pauseMs: 400, burstRate: 0.3, logoutRate: 0.3, prefetchRate: 0.2 },
+  nemesis: {
+    sequence: ["isolation", "deploy", "deploy", "deploy"],
+    pauseMs: 1_500,
+    durationMsMax: 1e9,
+  },
+  users: { ...LASTING, browsers: 6, pauseMs: 600, stickiness: 0.8, burstRate: 0, logoutRate: 0.02 },
 };
 
 /** A node stalls until its peers have closed its links, and misses logouts. */
@@ -207,7 +219,7 @@ const SITUATIONS = [
   EXPIRY_BEHIND_CUTS,
   LEASED_READERS,
   LONG_CUTS,
-  BURSTS,
+  DEPLOYS_IN_CUTS,
 ];
 
 export function doorsOf(seed: number): readonly DoorName[] {

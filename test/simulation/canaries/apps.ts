@@ -14,6 +14,7 @@ const KEYSPACE = `${SIDECAR}/keyspace`;
 const OLDER = "an unmarked read is older than its cookies";
 const LOGGED_OUT = "a session is read after its logout";
 const EXPIRED = "a session is read after its idle time";
+const OVERWRITTEN = "a late request overwrites the cookie of a new id";
 const NEW_ID = "a live session gets a new id";
 
 /** Nodes crash while writes are neither stored nor sent. */
@@ -218,6 +219,97 @@ export const APP_CANARIES: readonly Canary[] = [
       find: "if (this.#waiting) {",
       replace:
         "if (this.#acks === 0) return { acks: 0, degraded: false };\n    if (this.#waiting) {",
+    },
+  ),
+  canary(
+    "old-audit",
+    "an audit that waited during a stall counts as catching up",
+    LOGGED_OUT,
+    "tomcat",
+    {
+      file: `${CORE}/catch-up.ts`,
+      find: " && sinceMs >= this.#stalledAtMs",
+      replace: "",
+    },
+  ),
+  canary(
+    "unlinked-answer",
+    "after a stall, a node answers before it has a new link",
+    LOGGED_OUT,
+    "strings",
+    {
+      file: `${CORE}/membership.ts`,
+      find: "if (relinkMs > 0 && ",
+      replace: "if (false && ",
+    },
+  ),
+  canary(
+    "cached-while-behind",
+    "a sidecar that has stalled repeats cached replies",
+    LOGGED_OUT,
+    "redis",
+    {
+      file: `${SIDECAR}/resp/reply-cache.ts`,
+      find: " && !this.#keyspace.isBehind",
+      replace: "",
+    },
+  ),
+  canary("no-grace", "a request with a replaced id gets a new cookie", OVERWRITTEN, "adapter", {
+    file: `${LIBRARY}/adapters/request-session.ts`,
+    find: 'isRetired ? "retired" : "new"',
+    replace: '"new"',
+  }),
+  canary(
+    "endless-grace",
+    "every logged-out id counts as replaced",
+    "a visitor is given no session",
+    "adapter",
+    {
+      file: `${LIBRARY}/adapters/request-session.ts`,
+      find: "atMs > 0 && ageMs < sessions.regenerateGraceMs",
+      replace: "true",
+    },
+  ),
+  canary(
+    "forgotten-request",
+    "Express is not called after the peers were asked",
+    "a request hangs",
+    "adapter",
+    {
+      file: `${LIBRARY}/adapters/express.ts`,
+      find: "loading.then(() => next(), next);",
+      replace: "",
+    },
+  ),
+  canary("short-cookie", "a version cookie lasts only a minute in a cut", OLDER, "adapter", {
+    file: `${LIBRARY}/adapters/request-session.ts`,
+    find: "unshared.isCut ? this.#adapter.mesh.limits.goneAfterMs : ",
+    replace: "",
+  }),
+  canary("plain-stand-in", "a stand-in shows what had expired", EXPIRED, "handles", {
+    file: `${LIBRARY}/sessions/sessions.ts`,
+    find: "isStandIn: !isNew || isUsed()",
+    replace: "isStandIn: false",
+  }),
+  canary("kept-id", "`MeshStore` keeps an id after its logout", LOGGED_OUT, "store", {
+    file: `${LIBRARY}/express-session/mesh-store.ts`,
+    find: 'if (opened.status !== "found" && opened.status !== "unknown") return null;',
+    replace: 'if (opened.status === "absent" || opened.status === "expired") return null;',
+  }),
+  canary("stale-lease", "the sidecar leases a session that is stale", OLDER, "tomcat", {
+    file: `${KEYSPACE}/sessions.ts`,
+    find: "if (this.#open(key, tokens).staleness) return 0;",
+    replace: "",
+  }),
+  canary(
+    "trusted-miss",
+    "the sidecar does not ask for a key whose write is on its way",
+    NEW_ID,
+    "memcached",
+    {
+      file: `${KEYSPACE}/keyspace.ts`,
+      find: 'access === "overwrites" && this.#waitsForAll && ',
+      replace: "",
     },
   ),
 ];

@@ -378,10 +378,15 @@ export class UserView {
     );
   }
 
-  /** Whether the reading node could ask this machine, even if it has only just restarted. */
+  /** Whether the reading node could ask this machine, even just after its restart or pause. */
   #couldAsk(read: Exchange, machine: string): boolean {
-    const isCutOff = this.#isTroubled(read, { kinds: ["cut", "pause"], of: [read.machine] });
-    return !isCutOff && !this.#isTroubled(read, { of: [machine] });
+    const of = [read.machine];
+    const isCutOff = this.#isTroubled(read, { kinds: ["cut"], of });
+    const isPaused = this.#schedule.hasFault(read.sentAtMs + 1, read.answeredAtMs, {
+      kinds: ["pause"],
+      of,
+    });
+    return !isCutOff && !isPaused && !this.#isTroubled(read, { of: [machine] });
   }
 
   #isReached(read: Exchange, { machine, endedAtMs }: Process): boolean {
