@@ -172,19 +172,30 @@ const LONG_CUTS: Override<AppsOptions> = {
   },
 };
 
-/** Nodes return empty while the one with a user's last writes is cut off. */
+/** A node returns empty behind a cut. Its users have no version cookies, and write to stand-ins. */
 const DEPLOYS_IN_CUTS: Override<AppsOptions> = {
-  nodes: 3,
+  nodes: 2,
+  acks: 1,
   disks: null,
-  faultsMs: 14_000,
+  faultsMs: 18_000,
   isReadinessIgnored: true,
   limits: IN_FAULT_MODEL,
   nemesis: {
-    sequence: ["isolation", "deploy", "deploy", "deploy"],
-    pauseMs: 1_500,
+    sequence: ["isolation", "hasty-deploy"],
+    pauseMs: 100,
     durationMsMax: 1e9,
   },
-  users: { ...LASTING, browsers: 6, pauseMs: 600, stickiness: 0.8, burstRate: 0, logoutRate: 0.02 },
+  users: {
+    ...LASTING,
+    browsers: 16,
+    pauseMs: 3_000,
+    stickiness: 0.6,
+    writeRate: 0.4,
+    burstRate: 0,
+    logoutRate: 0,
+    revokeRate: 0,
+    prefetchRate: 0.5,
+  },
 };
 
 /** A node stalls until its peers have closed its links, and misses logouts. */

@@ -216,7 +216,7 @@ export class UserView {
     for (const [mark, atMs] of seenAtMs) {
       if (atMs >= read.sentAtMs || marks.includes(mark)) continue;
       const write = exchanges.find((each) => each.mark === mark) as Exchange;
-      return this.#harm(
+      this.#harm(
         "an unmarked read is older than its cookies",
         read,
         {
