@@ -19,7 +19,7 @@ import { type Lifetimes, meshMs } from "./expiry.js";
 /** Sessions that are over sooner may be dropped by one node and not by another: clocks differ. */
 const LIFE_MS_MIN: Millis = 4 * 3_600_000;
 
-/** What each other run held when a join began for the first time. */
+/** What each other run held when a node started, or when its join began for the first time. */
 type Begun = ReadonlyMap<NodePort, ReadonlySet<SessionId>>;
 
 export class HandoverChecker {
@@ -140,6 +140,8 @@ interface Start {
   readonly ready: readonly NodePort[];
   /** The nodes that were ready then, whatever the network did. */
   readonly serving: readonly NodePort[];
+  /** What each of those held. */
+  readonly held: Begun;
   /** Those that it has been linked to without a doubt, up to the last look before it was ready. */
   linked: readonly NodePort[];
   /** The nodes that it has lost or suspected. */
@@ -186,6 +188,7 @@ export class ReadinessChecker {
         troubles: this.#troubles,
         ready,
         serving,
+        held: new Map(serving.map((each) => [each, new Set(each.replica.held())])),
         linked: [],
         doubted: new Set<NodeId>(),
       };
@@ -221,21 +224,24 @@ export class ReadinessChecker {
       const isAlone = start.serving.length > 0 && peers.size === 0;
       if (this.#ledger.excuses.use("readiness: no ready peer could be reached", isAlone)) return;
       if (peers.size > 0) this.#count += 1;
-      for (const peer of peers) this.#check(run, peer, start.atMs);
+      for (const peer of peers) this.#check(run, peer, start);
     });
   }
 
-  #check(run: NodePort, peer: NodePort, startedAtMs: Millis): void {
+  #check(run: NodePort, peer: NodePort, start: Start): void {
     const isShared = [run, peer].some((each) => this.#cluster.isNameShared(each));
     if (!peer.isAlive || peer.isPaused) return;
     if (this.#ledger.excuses.use("one name: readiness is not checked", isShared)) return;
     for (const record of this.#ledger.records()) {
       const owed = record.writes.filter(({ holders, acknowledgedAtMs }) => {
-        return holders.has(peer) && acknowledgedAtMs < startedAtMs;
+        return holders.has(peer) && acknowledgedAtMs < start.atMs;
       });
       if (owed.length === 0 || run.replica.read(record.session).status !== "absent") continue;
       const isOver = [run, peer].some((each) => this.#lifetimes.mayBeOver(each, record, owed));
       if (isOver || this.#ledger.mayBeLoggedOut(record)) continue;
+      const isLater = start.held.get(peer)?.has(record.session) === false;
+      const excuse = "readiness: the peer inherited the session after the start";
+      if (this.#ledger.excuses.use(excuse, isLater)) continue;
       const detail = `is ready, and lacks ${record.session}, which ${peer.machine} holds`;
       this.#simulator.fail("P9 readiness", `on ${run.machine}: ${detail}`);
     }

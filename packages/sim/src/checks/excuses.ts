@@ -6,6 +6,7 @@
 /** The canary of each excuse. */
 export const EXCUSES = {
   "readiness: no ready peer could be reached": "early-ready",
+  "readiness: the peer inherited the session after the start": "early-ready",
   "absent: the id is old enough to prove it, and a holder was given up": "expired-proof",
   "absent: no reachable peer had heard of the holder": "hasty-verdict",
   "absent: the holder had left": "forgotten-leaver",

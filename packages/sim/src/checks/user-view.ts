@@ -83,6 +83,9 @@ type Circumstances = Readonly<Record<string, () => boolean>>;
 /** How long a write that did not wait for all nodes may take to reach them. */
 const SPREAD_MS: Millis = 1_000;
 
+/** After a cut, the latest heartbeat can be this old, and the cluster's time lags by as much. */
+const HEARTBEAT_MS: Millis = 1_000;
+
 const FORGOTTEN = "a node missed the login, and has forgotten logouts since";
 
 export class UserView {
@@ -298,8 +301,13 @@ export class UserView {
   #checkExpiry(exchanges: readonly Exchange[], read: Exchange): void {
     let lastUseMs: Millis | undefined;
     for (const use of exchanges.slice(0, exchanges.indexOf(read) + 1)) {
-      if (this.#isExpiredBy(use, lastUseMs ?? use.sentAtMs)) {
-        this.#harm("a session is read after its idle time", read, {}, use);
+      const sinceMs = lastUseMs ?? use.sentAtMs;
+      const isLagging = (): boolean =>
+        !this.#isExpiredBy(use, sinceMs + HEARTBEAT_MS) &&
+        this.#schedule.hasFault(use.sentAtMs - SETTLED_MS, use.sentAtMs, { kinds: ["cut"] });
+      if (this.#isExpiredBy(use, sinceMs)) {
+        const allowed = { "a cut has delayed the heartbeats that tell the time": isLagging };
+        this.#harm("a session is read after its idle time", read, allowed, use);
       }
       lastUseMs = Math.max(lastUseMs ?? 0, endOf(use));
     }
