@@ -405,7 +405,25 @@ export function readSnapshot(root: View | undefined): Snapshot {
     handedOut[at / ROW + 1] = copy;
   }
   if (wholes) for (const whole of wholes) noteParts(whole, handedOut);
-  return { value, base: new Copies(root, layout, handedOut) };
+  return { value, base: new ReadBase(root, layout, handedOut) };
+}
+
+/**
+ * What a read allocates and a write keeps must not be an object literal. Once many objects of one
+ * literal have lived long, as in a burst of logins, V8 allocates all further ones in its old
+ * generation. The benchmarks' row "read a session" then takes more than twice as long.
+ */
+class ReadBase implements Base {
+  readonly root: View | undefined;
+  readonly identities: Copies;
+  readonly handedOut: readonly unknown[];
+  intents: CounterIntents | undefined;
+
+  constructor(root: View | undefined, layout: Layout, handedOut: readonly unknown[]) {
+    this.root = root;
+    this.identities = new Copies(layout, handedOut);
+    this.handedOut = handedOut;
+  }
 }
 
 function copyWhole({ shown, own }: View): JsonValue {
@@ -419,26 +437,16 @@ function noteParts(value: JsonValue, handedOut: unknown[]): void {
   for (const part of Object.values(value)) noteParts(part as JsonValue, handedOut);
 }
 
-/**
- * One request's copies of a layout. As a map, it leads from each list element to its view.
- *
- * What a read allocates and a write keeps must not be an object literal. Once many objects of one
- * literal have lived long, as in a burst of logins, V8 allocates all further ones in its old
- * generation. The benchmarks' row "read a session" then takes three times as long.
- */
-class Copies implements Base {
-  readonly root: View | undefined;
-  readonly identities: Copies = this;
-  /** The session, the copy of each row, and then the parts of atomic values. */
-  readonly handedOut: readonly unknown[];
-  intents: CounterIntents | undefined;
+/** One request's copies of a layout. As a map, it leads from each list element to its view. */
+class Copies {
   readonly #layout: Layout;
+  /** The session, and then the copy of each row. */
+  readonly #copies: readonly unknown[];
   #elements: Map<unknown, View> | undefined;
 
-  constructor(root: View | undefined, layout: Layout, handedOut: readonly unknown[]) {
-    this.root = root;
-    this.handedOut = handedOut;
+  constructor(layout: Layout, copies: readonly unknown[]) {
     this.#layout = layout;
+    this.#copies = copies;
   }
 
   get size(): number {
@@ -458,8 +466,8 @@ class Copies implements Base {
     const layout = this.#layout;
     if (!fields.hasLayout(layout)) return false;
     for (let at = 0, row = 1; at < layout.length; at += ROW, row++) {
-      const copy = this.handedOut[row];
-      const parent = layout[at + 1] === 0 ? value : this.handedOut[layout[at + 1] as number];
+      const copy = this.#copies[row];
+      const parent = layout[at + 1] === 0 ? value : this.#copies[layout[at + 1] as number];
       if ((parent as Record<string, unknown>)[layout[at + 2] as string] !== copy) return false;
       if (!hasPrimitivesOf(layout[at], copy)) return false;
     }
@@ -473,7 +481,7 @@ class Copies implements Base {
     const elements = new Map<unknown, View>();
     for (let at = 0, row = 1; at < layout.length; at += ROW, row++) {
       if (typeof layout[at + 2] === "number")
-        elements.set(this.handedOut[row], layout[at + 3] as View);
+        elements.set(this.#copies[row], layout[at + 3] as View);
     }
     return (this.#elements = elements);
   }

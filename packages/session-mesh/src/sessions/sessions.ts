@@ -489,7 +489,7 @@ export class SessionHandle<Value extends object = SessionValue> {
 
 /**
  * What the mesh had at the last read or commit. The next difference is taken against it. It is a
- * class for the same reason as core's `Copies`.
+ * class for the same reason as core's `ReadBase`.
  */
 export class Baseline {
   readonly context: SessionContext;
