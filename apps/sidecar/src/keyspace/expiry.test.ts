@@ -7,8 +7,14 @@ const STEP_MS = 5_000;
 const WRITTEN_AT_MS = 1_000_000;
 
 /** A copy that was told to end then. */
-function copyUntil(endMs: number): Copy {
-  return { lifetime: "live", absoluteExpiresAtMs: 1e12, idleMs: TTL_MS, exactEndMs: endMs } as Copy;
+function copyUntil(exactEndMs: number, expiresAtMs = exactEndMs): Copy {
+  return {
+    lifetime: "live",
+    absoluteExpiresAtMs: 1e12,
+    idleMs: TTL_MS,
+    exactEndMs,
+    expiresAtMs,
+  } as Copy;
 }
 
 function changeAt(
@@ -29,6 +35,15 @@ describe("P4: key expiry", () => {
     expect(moved).toBe(WRITTEN_AT_MS + 1 + TTL_MS + STEP_MS);
     expect(changeAt(WRITTEN_AT_MS + 2, copyUntil(moved), { isWrite: false })).toBeUndefined();
   });
+
+  test.each([true, false])(
+    "a use renews a key whose envelope would expire too early (%s)",
+    (isAtLeast) => {
+      const copy = copyUntil(WRITTEN_AT_MS + TTL_MS + STEP_MS, WRITTEN_AT_MS + TTL_MS + 10);
+      expect(changeAt(WRITTEN_AT_MS + 10, copy, { isWrite: false, isAtLeast })).toBeUndefined();
+      expect(changeAt(WRITTEN_AT_MS + 11, copy, { isWrite: false, isAtLeast })).toBeDefined();
+    },
+  );
 
   test("a minimum time to live leaves the end alone for a step, with or without a write", () => {
     const first = changeAt(WRITTEN_AT_MS, copyUntil(WRITTEN_AT_MS), {

@@ -1,7 +1,7 @@
 /**
  * When a key expires. In its envelope, `idleMs` is the last time to live and the field `x` is the
- * exact end; the latest write of each wins (M10). The envelope's own expiry only bounds how long
- * the bytes are kept. Core moves both into the key's generation, if it has one.
+ * exact end; the latest write of each wins (M10). The key ends at the latest with its envelope.
+ * Core moves both into the key's generation, if it has one.
  *
  * Renewing the same time to live moves the end in steps, so that not every EXPIRE is replicated. A
  * command that writes anyway stores the exact end.
@@ -52,10 +52,9 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
   const { atMs } = expiry;
   const ttlMs = Math.max(1, expiry.ttlMs);
   const stepMs = Math.min(STEP_MS_MAX, Math.floor(ttlMs / STEPS_PER_TTL));
-  if (expiry.isAtLeast === true) {
-    const isSaid = endMs !== undefined && endMs >= atMs && copy?.idleMs === ttlMs;
-    return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
-  }
+  // The envelope rounds a use by steps of its own, so it can expire before the exact end.
+  const isSaid = copy?.idleMs === ttlMs && Math.min(endMs ?? 0, copy.expiresAtMs) >= atMs;
+  if (expiry.isAtLeast === true) return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
   if (!copy || endMs === undefined) return endAt(atMs, ttlMs);
   if (endMs === atMs && copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * ROOM) return undefined;
   if (!expiry.isRelative) {
@@ -63,8 +62,7 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
     return endAt(atMs, isRoomy ? copy.idleMs : ttlMs);
   }
   if (copy.idleMs !== ttlMs || wish.isWrite) return endAt(atMs, ttlMs);
-  if (endMs >= atMs) return undefined;
-  return endAt(atMs + stepMs, ttlMs);
+  return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
 }
 
 /** No end, stated so that it prevails over an earlier time to live that another node has. */

@@ -217,7 +217,9 @@ export class Sessions {
     const { copy, validity } = key;
     if (!copy || !key.isLive || !validity || copy.isStandIn) return 0;
     if (this.#open(key, tokens).staleness) return 0;
-    const untilMs = Math.min(validity.untilMs, (key.expiresAtMs ?? Infinity) - copy.idleMs);
+    const endMs =
+      key.expiresAtMs === undefined ? Infinity : Math.min(key.expiresAtMs, copy.expiresAtMs);
+    const untilMs = Math.min(validity.untilMs, endMs - copy.idleMs);
     return this.leases.grant(validity.sessions, lease, untilMs - key.nowMs);
   }
 
