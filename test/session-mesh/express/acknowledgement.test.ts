@@ -86,6 +86,21 @@ test("P1: save() and the headers of a logout wait as well", async () => {
   expect((await browser.get(`${b.origin}/read`)).text).toBe("{}");
 });
 
+test("P3: a repeated logout waits until the peers have the first", async () => {
+  const { a, cluster } = await startApps({ routes, mesh: PATIENT });
+  const browser = new Browser();
+  await browser.get(`${a.origin}/write`);
+  cluster.stall(a.mesh);
+  const cookie = `sm.sid=${browser.cookies.get("sm.sid")!}`;
+  rawGet(a.origin, "/logout", cookie);
+  await until("a has destroyed", () => a.events.some(({ type }) => type === "session-destroyed"));
+  const again = rawGet(a.origin, "/logout", cookie);
+  await settle(a.origin);
+  expect(again.text()).toBe("");
+  await cluster.heal();
+  await until("it is answered", () => /302/.test(again.text()));
+});
+
 test("a response that changed nothing, or asks for no acknowledgement, does not wait", async () => {
   const { a, cluster } = await startApps({ routes, mesh: PATIENT, session: { acks: 0 } });
   const browser = new Browser();

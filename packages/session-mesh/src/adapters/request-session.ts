@@ -149,6 +149,7 @@ export class Session {
   // These outlast `regenerate`.
   /** The id in the request's cookie. */
   #incoming: VerifiedId | undefined;
+  /** This request has ended it. After another request's logout, the peers may not know yet. */
   #isIncomingDestroyed = false;
   /** Revisions that the user has seen and no member has. */
   #lost: VersionVector = [];
@@ -239,7 +240,6 @@ export class Session {
         this.#adapter.mesh.note("miss-incomplete", id);
         return this.#begin(blank(sessions.context, id, this.#birth(true)), "unknown");
       case "destroyed": {
-        this.#isIncomingDestroyed = true;
         // The cookie is not cleared: a slow response must not wipe that of a newer login.
         const { regeneratedAtMs: atMs } = result;
         const ageMs = this.#adapter.mesh.nowMs() - atMs;
