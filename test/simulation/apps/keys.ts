@@ -213,7 +213,7 @@ export class KeysRun {
         if (write.run === run && isLive) this.#requireDeleted(run, history, write);
       } else if (history.expires && nowMs >= history.latestEndOf(write)) {
         this.#harm("an expired key is read", run, history, write);
-      } else if (history.endedBy(write, (deletion) => deletion.run === run)) {
+      } else if (history.endedBy(write, (each) => each.run === run && this.#isLater(each, write))) {
         this.#harm("a deleted key is read", run, history, write);
       }
     }
@@ -229,7 +229,9 @@ export class KeysRun {
         for (const write of history.expires ? [] : writes) {
           if (!seen.includes(write.field)) {
             if (write.run.isAlive) this.#requireDeleted(run, history, write);
-          } else if (history.endedBy(write, (deletion) => deletion.run.isAlive)) {
+          } else if (
+            history.endedBy(write, (each) => each.run.isAlive && this.#isLater(each, write))
+          ) {
             this.#harm("a deleted key is read", run, history, write);
           } else this.#count("writes to keys that were kept");
         }
@@ -263,10 +265,19 @@ export class KeysRun {
     // An old-style deletion destroys the key's session, with whatever another node writes to it.
     if (history.mayBeDeleted(write) || this.#isOldStyle(history.deletions)) return;
     // The cluster's time lags by the delay of heartbeats, so an earlier DEL can count as later.
-    const { latencyMs, jitterMs } = this.#options.network;
     const excuse = "key: a DEL came less than the network's delay before a write";
-    if (this.#excuses.use(excuse, history.mayBeDeleted(write, latencyMs + jitterMs))) return;
+    if (this.#excuses.use(excuse, history.mayBeDeleted(write, this.#delayMs))) return;
     this.#harm("a write to a key is lost", run, history, write);
+  }
+
+  /** Whether a deletion came after a creation by the clocks of both nodes. */
+  #isLater({ atMs }: Deletion, { bornMs }: Write): boolean {
+    const excuse = "key: a DEL came less than the network's delay after a creation";
+    return !this.#excuses.use(excuse, atMs <= bornMs + 2 + this.#delayMs);
+  }
+
+  get #delayMs(): Millis {
+    return this.#options.network.latencyMs + this.#options.network.jitterMs;
   }
 
   #harm(checker: string, run: NodeRun, history: History, write: Write): void {

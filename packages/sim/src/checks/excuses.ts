@@ -37,6 +37,7 @@ export const EXCUSES = {
   "wait: a deadline that is not set grew with the round trip": "grown-wait",
   "wait: a pull went on for a slow peer": "endless-pull",
   "key: a DEL came less than the network's delay before a write": "destroying-del",
+  "key: a DEL came less than the network's delay after a creation": "short-del",
   "key: a node that had not heard of the upgrade used it as 0.5 does": "short-del",
 } as const;
 

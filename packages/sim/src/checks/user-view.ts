@@ -158,6 +158,10 @@ export class UserView {
       this.#harm("a session is missing from its user's list", read, {});
     }
     if (this.#mayHaveExpired(history, read)) return;
+    if (!isShown && this.#mayBeRevoked(history.login)) {
+      const allowed = { "a revoke just before its login, while the time lagged": () => true };
+      return this.#harm("a live session gets a new id", read, allowed);
+    }
     if (response.id === undefined) this.#checkNewId(history, read);
     if (this.#isCalm(read)) this.#checkWrites(history, read, response);
     if (response.id !== undefined && !response.isStale) this.#checkOlder(history, read, response);
@@ -332,6 +336,15 @@ export class UserView {
       ...exchanges.filter(({ action }) => action === "logout" || action === "regenerate"),
       ...this.#revokes.filter(isLater),
     ];
+  }
+
+  /** Clocks decide whether a login came before a revoke (P13), and after a fault they can lag. */
+  #mayBeRevoked({ user, sentAtMs, answeredAtMs }: Exchange): boolean {
+    const isNear = (revoke: Exchange): boolean =>
+      revoke.user === user && endOf(revoke) + HEARTBEAT_MS >= sentAtMs;
+    const kinds = ["cut", "pause"] as const;
+    const mayLag = this.#schedule.hasFault(sentAtMs - SETTLED_MS, answeredAtMs, { kinds });
+    return mayLag && this.#revokes.some(isNear);
   }
 
   /** Where P3 comes before P1: a node cannot tell a session that it missed from a forgotten logout. */
