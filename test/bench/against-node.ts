@@ -22,9 +22,12 @@ async function logIn(value: Record<string, unknown>): Promise<string> {
 }
 
 async function sessionsOf(count: number, value: () => Record<string, unknown>) {
-  const ids = await Promise.all(Array.from({ length: count }, () => logIn(value())));
+  return openerOf(await Promise.all(Array.from({ length: count }, () => logIn(value()))));
+}
+
+function openerOf(ids: readonly string[]) {
   return (index: number): Library.SessionHandle => {
-    const opened = mesh.sessions.open(ids[index % count] as string);
+    const opened = mesh.sessions.open(ids[index % ids.length] as string);
     if (opened.status !== "found") throw new Error("lost");
     return opened.session;
   };
@@ -43,6 +46,13 @@ type Operation = [inFlight: number, run: (index: number) => Promise<unknown>];
 const ROWS: Record<string, () => Promise<Operation>> = {
   "read a session": async () => {
     const open = await sessionsOf(1_000, sampleSession);
+    return [1, async (index: number) => open(index).value["theme"]];
+  },
+  // A burst of logins changes where V8 allocates the objects of later reads.
+  "… whose logins came one at a time": async () => {
+    const ids: string[] = [];
+    while (ids.length < 1_000) ids.push(await logIn(sampleSession()));
+    const open = openerOf(ids);
     return [1, async (index: number) => open(index).value["theme"]];
   },
   "acknowledged write, 256 at a time": async () => {

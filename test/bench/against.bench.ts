@@ -10,6 +10,7 @@ import { interleave } from "./workload.js";
 
 const ROWS = [
   "read a session",
+  "… whose logins came one at a time",
   "acknowledged write, 256 at a time",
   "… with a listener for events",
   "… of one of 1,000 attributes",
