@@ -158,7 +158,7 @@ export class UserView {
       this.#harm("a session is missing from its user's list", read, {});
     }
     if (this.#mayHaveExpired(history, read)) return;
-    if (!isShown && this.#mayBeRevoked(history.login)) {
+    if (response.id === undefined && this.#mayBeRevoked(history.login)) {
       const allowed = { "a revoke just before its login, while the time lagged": () => true };
       return this.#harm("a live session gets a new id", read, allowed);
     }
