@@ -72,19 +72,20 @@ function connect(accept: (socket: Socket) => void) {
     });
 }
 
-/** Reads RESP2. The server writes whole replies, and no value of the app has a line break. */
+/** Reads RESP2, or nothing while the last reply is incomplete. No value of the app has a line break. */
 function repliesIn(text: string): unknown[] {
-  const lines = text.split("\r\n").slice(0, -1).reverse();
+  const lines = text.split("\r\n").slice(0, -1);
+  let at = 0;
   const next = (): unknown => {
-    const line = lines.pop() ?? "";
+    const line = lines[at++] ?? "+";
     const rest = line.slice(1);
     if (line.startsWith("-")) throw new Error(rest);
     if (line.startsWith("+")) return rest;
     if (line.startsWith(":")) return Number(rest);
     if (rest === "-1") return null;
-    return line.startsWith("$") ? lines.pop() : Array.from({ length: Number(rest) }, next);
+    return line.startsWith("$") ? lines[at++] : Array.from({ length: Number(rest) }, next);
   };
   const replies: unknown[] = [];
-  while (lines.length > 0) replies.push(next());
-  return replies;
+  while (at < lines.length) replies.push(next());
+  return at === lines.length ? replies : [];
 }
