@@ -304,7 +304,7 @@ describe("what a node knows of the other members", () => {
     awaitsCallers: false,
   };
 
-  test("a node on a port that nobody can know is alone at once", () => {
+  test("a node on a newly chosen port is alone at once", () => {
     expect(started({ isAddressNew: true }, 0)).toEqual({ ...NO, expected: [] });
   });
 

@@ -10,12 +10,12 @@
  * gone. A wrong verdict only costs repair, so suspicion is quick and giving up is slow.
  *
  * "Does this node know every member?" has five answers, and the tests show a situation in which each
- * differs from the others. Everything else, such as `isAnyoneMissing`, is computed from them.
+ * differs from the others. `isAnyoneMissing` and `isAlone` are computed from them.
  *
- *   expected           who may hold a session          pulls, cookies, collection, the upgrade
- *   silentLeaverAgeMs  who left, and may be back       pulls
- *   mayHavePeers       is there any sign of a peer     catching up, wrong clocks
- *   mayMeetMore        is a link about to open         readiness, waits, deciders, the upgrade
+ *   expected           members that may hold sessions  pulls, cookies, collection, the upgrade
+ *   silentLeaverAgeMs  leavers that may be back        pulls
+ *   mayHavePeers       any sign of a peer              catching up, wrong clocks
+ *   mayMeetMore        a link is about to open         readiness, waits, deciders, the upgrade
  *   callersLeftMs      how long requests wait for one  pulls, catching up
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";

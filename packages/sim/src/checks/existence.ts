@@ -131,7 +131,7 @@ export class ExistenceChecker {
   ): boolean {
     const { excuses } = this.#ledger;
     const verdict = this.#verdicts.get(run)?.get(record.session);
-    // A node that is alone asks nobody, and judges by what it thinks now.
+    // A node without peers starts no pull, so its current opinions apply.
     const opinions =
       verdict && verdict.atMs >= askedAtMs ? verdict.opinions : this.#opinions.get(run);
     const opinion = opinions?.get(holder.node);
