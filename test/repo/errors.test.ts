@@ -8,7 +8,7 @@ import { isTest, ROOT, type Source, sources, withoutComments } from "./tidy/sour
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 const TABLE = "packages/core/src/errors.ts";
-const JAVA_TABLE = "packages/tomcat/java/sessionmesh/tomcat/Problem.java";
+const JAVA_TABLE = "packages/tomcat/src/main/java/sessionmesh/tomcat/Problem.java";
 
 const MESSAGES = [
   ...Object.entries(ERRORS).map(([id, text]) => ({ id, ...text })),

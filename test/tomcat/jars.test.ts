@@ -80,7 +80,7 @@ function classesOf(jar: string): Map<string, Buffer> {
 
 describe("docs/guides/TOMCAT.md", () => {
   test("has every option of the manager, and no other", () => {
-    const manager = "packages/tomcat/java/sessionmesh/tomcat/ManagerOptions.java";
+    const manager = "packages/tomcat/src/main/java/sessionmesh/tomcat/ManagerOptions.java";
     const java = readFileSync(join(ROOT, manager), "utf8");
     const options = [...java.matchAll(/public void set(\w)(\w+)\((?!Context )/g)].map(
       ([, first, rest]) => `${first?.toLowerCase()}${rest}`,

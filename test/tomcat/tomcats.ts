@@ -96,7 +96,7 @@ export class TomcatFactory {
   #count = 0;
 
   /** `sources` are those of the manager, if not the current ones. */
-  constructor(release: Release, sources = join(ROOT, "packages/tomcat/java")) {
+  constructor(release: Release, sources = join(ROOT, "packages/tomcat/src/main/java")) {
     this.#release = release;
     const libraries = jarsOf(release === "11" ? "10" : release);
     const built = builtOnce(sources, libraries, (to) => {

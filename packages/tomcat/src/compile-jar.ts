@@ -23,7 +23,7 @@ export class TomcatJarError extends Error {
   override readonly name: string = "TomcatJarError";
 }
 
-const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "../java");
+const SOURCES = join(dirname(fileURLToPath(import.meta.url)), "../src/main/java");
 
 /** The jars of a Tomcat release where Debian's packages put them; empty where there are none. */
 export function tomcatLibraries(release: TomcatRelease): readonly string[] {

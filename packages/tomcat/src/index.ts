@@ -1,7 +1,7 @@
 /**
  * `@session-mesh/tomcat`: the jars that keep Tomcat's sessions in the mesh, and how they are made.
  *
- * The manager's Java source is in `java/sessionmesh/tomcat`.
+ * The manager's Java source is in `src/main/java/sessionmesh/tomcat`.
  */
 export { placeJars } from "./place-jars.js";
 export {

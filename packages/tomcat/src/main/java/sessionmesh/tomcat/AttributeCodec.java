@@ -1,0 +1,314 @@
+package sessionmesh.tomcat;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InvalidClassException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
+import java.io.OptionalDataException;
+import java.io.OutputStream;
+import java.io.StreamCorruptedException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One attribute as bytes: a letter, then text for strings and numbers, a JDK stream for all else.
+ *
+ * <p>s text · i 42 · l 42 · d 4.2 · b true · j JDK object stream
+ *
+ * <p>Each attribute is a stream of its own, so one that cannot be read takes no other along; an
+ * object that two attributes share becomes two. With a key, a MAC follows each stream.
+ */
+final class AttributeCodec {
+  private static final int TRIES = 4;
+  private static final Map<String, Class<?>> PRIMITIVES =
+      Stream.of(
+              boolean.class,
+              byte.class,
+              char.class,
+              short.class,
+              int.class,
+              long.class,
+              float.class,
+              double.class,
+              void.class)
+          .collect(Collectors.toMap(Class::getName, type -> type));
+
+  private final ClassAllowList allowed;
+  private final List<String> keys;
+  private final ValueSigner signer;
+  private final ClassLoader loader;
+
+  /** Whether signed values may have any class. */
+  private final boolean trustsSigned;
+
+  /** `loader`: the web application's, whose version of a class counts. */
+  AttributeCodec(
+      ClassAllowList allowed, List<String> keys, String application, ClassLoader loader) {
+    this.allowed = allowed;
+    this.keys = keys;
+    this.loader = loader;
+    signer = new ValueSigner(keys, application);
+    trustsSigned = allowed.hasStar && !keys.isEmpty();
+  }
+
+  /** A codec for the principals of an application, or of a single sign-on. */
+  AttributeCodec forPrincipals(String application) {
+    return new AttributeCodec(allowed.withPrincipals(), keys, application, loader);
+  }
+
+  /** Whether a value cannot be changed in place, so that only setting it can change it. */
+  static boolean isImmutable(Object value) {
+    return value instanceof String
+        || value instanceof Integer
+        || value instanceof Long
+        || value instanceof Boolean
+        || value instanceof Double;
+  }
+
+  /** Whether the outermost class may be written at all; the inner ones are seen when it is. */
+  boolean allows(Object value) {
+    return trustsSigned || allowed.allows(value.getClass(), loader);
+  }
+
+  /** Throws where something in it is not serialisable or not allowed. */
+  byte[] encode(Object value) throws IOException {
+    if (value instanceof Integer) return tagged('i', value.toString());
+    if (value instanceof Long) return tagged('l', value.toString());
+    if (value instanceof Boolean) return tagged('b', value.toString());
+    if (value instanceof Double) return tagged('d', value.toString());
+    if (value instanceof String) {
+      byte[] bytes = tagged('s', (String) value);
+      // A lone surrogate has no UTF-8; such a string goes as an object.
+      if (text(bytes).equals(value)) return bytes;
+    }
+    return stream(value);
+  }
+
+  /** What is stored for an encoded value. Text needs no MAC, because reading it runs no code. */
+  byte[] sign(String field, byte[] encoded) {
+    return encoded[0] == 'j' ? signer.sign(field, encoded) : encoded;
+  }
+
+  Object copy(Object value) throws IOException, ClassNotFoundException {
+    return readStream(stream(value), trustsSigned);
+  }
+
+  /**
+   * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
+   * notice that and write a wrong count, so bytes that differ from `before` are read back. If other
+   * requests are running, two passes must also agree, with progress of all `holders` between them.
+   */
+  byte[] snapshot(Object value, byte[] before, boolean hasOthers, List<Thread> holders)
+      throws IOException {
+    if (isImmutable(value)) return encode(value);
+    boolean isShared = hasOthers || !holders.isEmpty();
+    Exception cause = null;
+    for (int tries = 0; tries < TRIES; tries++) {
+      try {
+        byte[] bytes = stream(value);
+        if (isSame(before, bytes)) return bytes;
+        if (!Holders.awaitProgress(holders)) break;
+        if (isShared && !Arrays.equals(bytes, stream(value))) continue;
+        cause = findTear(bytes);
+        if (cause == null) return bytes;
+      } catch (ConcurrentModificationException
+          | IndexOutOfBoundsException
+          | NoSuchElementException error) {
+        cause = error;
+      } catch (NullPointerException error) {
+        // Linked collections fail like this in the middle of a change.
+        if (holders.isEmpty()) throw error;
+        cause = error;
+      }
+    }
+    throw new BusyException(cause);
+  }
+
+  /** The value changed during every attempt to encode it. */
+  static final class BusyException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BusyException(Exception cause) {
+      super("another thread keeps changing it", cause);
+    }
+  }
+
+  /** A class is not among those that `allow` names. */
+  static final class NotAllowedException extends InvalidClassException {
+    private static final long serialVersionUID = 1L;
+
+    NotAllowedException(String className, String reason) {
+      super(className, reason);
+    }
+  }
+
+  /** Returns the error that shows a broken stream, or null. Throws if no server would read it. */
+  private Exception findTear(byte[] bytes) throws StreamLimits.ExceededException {
+    try {
+      readStream(bytes, trustsSigned);
+      return null;
+    } catch (StreamLimits.ExceededException error) {
+      throw error;
+    } catch (OptionalDataException | StreamCorruptedException | EOFException error) {
+      return error;
+    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
+      // A fault of the class, which another attempt would not fix. The server that reads it logs
+      // it.
+      return null;
+    }
+  }
+
+  /**
+   * Throws where a class is unknown here, has changed in an incompatible way, or is not allowed.
+   */
+  Object decode(String field, byte[] bytes) throws IOException, ClassNotFoundException {
+    switch (bytes.length == 0 ? 0 : bytes[0]) {
+      case 's':
+        return text(bytes);
+      case 'i':
+        return Integer.valueOf(text(bytes));
+      case 'l':
+        return Long.valueOf(text(bytes));
+      case 'b':
+        return Boolean.valueOf(text(bytes));
+      case 'd':
+        return Double.valueOf(text(bytes));
+      case 'j':
+        return readStream(bytes, trustsSigned && signer.isSigned(field, bytes));
+      default:
+        throw new IOException("it was written by a later version of session-mesh");
+    }
+  }
+
+  /** Whether `before`, which may be null and may end with a MAC, has the bytes of `encoded`. */
+  static boolean isSame(byte[] before, byte[] encoded) {
+    boolean isSigned =
+        before != null
+            && encoded[0] == 'j'
+            && before.length == encoded.length + ValueSigner.MAC_BYTES;
+    if (!isSigned) return Arrays.equals(before, encoded);
+    return ByteBuffer.wrap(before, 0, encoded.length).equals(ByteBuffer.wrap(encoded));
+  }
+
+  private byte[] stream(Object value) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    bytes.write('j');
+    ClassLoader outer = Application.useLoader(loader);
+    try (AllowedOutput out = new AllowedOutput(bytes)) {
+      out.writeObject(value);
+    } catch (StackOverflowError error) {
+      throw new StreamLimits.ExceededException(StreamLimits.STACK);
+    } finally {
+      Application.useLoader(outer);
+    }
+    return bytes.toByteArray();
+  }
+
+  private Object readStream(byte[] bytes, boolean isTrusted)
+      throws IOException, ClassNotFoundException {
+    ClassLoader outer = Application.useLoader(loader);
+    try (ObjectInputStream in = new AllowedInput(bytes, isTrusted)) {
+      return StreamLimits.readObject(in, bytes.length);
+    } finally {
+      Application.useLoader(outer);
+    }
+  }
+
+  private static byte[] tagged(char tag, String text) {
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = new byte[utf8.length + 1];
+    bytes[0] = (byte) tag;
+    System.arraycopy(utf8, 0, bytes, 1, utf8.length);
+    return bytes;
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8);
+  }
+
+  private NotAllowedException notAllowed(String className) {
+    String reason = "not among the classes that `allow` names";
+    return new NotAllowedException(
+        className, trustsSigned ? reason + ", and not signed with a key of `keyFile`" : reason);
+  }
+
+  /** Refuses classes that no server would read. */
+  private final class AllowedOutput extends ObjectOutputStream {
+    /** The stream then writes the exception itself, whose class must not replace the culprit's. */
+    private boolean hasRefused;
+
+    AllowedOutput(OutputStream out) throws IOException {
+      super(out);
+    }
+
+    @Override
+    protected void annotateClass(Class<?> type) throws IOException {
+      if (trustsSigned || hasRefused || allowed.allows(type, loader)) return;
+      hasRefused = true;
+      throw notAllowed(type.getName());
+    }
+
+    @Override
+    protected void annotateProxyClass(Class<?> type) throws IOException {
+      for (Class<?> each : type.getInterfaces()) annotateClass(each);
+    }
+  }
+
+  /** Loads nothing that is not allowed, and what it loads it takes from the web application. */
+  private final class AllowedInput extends ObjectInputStream {
+    private final boolean isTrusted;
+
+    AllowedInput(byte[] bytes, boolean isTrusted) throws IOException {
+      super(skippingTag(bytes));
+      this.isTrusted = isTrusted;
+    }
+
+    @Override
+    protected Class<?> resolveClass(ObjectStreamClass description)
+        throws IOException, ClassNotFoundException {
+      Class<?> primitive = PRIMITIVES.get(description.getName());
+      return primitive != null ? primitive : load(description.getName());
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // reason: a stream needs the class, not an instance
+    protected Class<?> resolveProxyClass(String[] names)
+        throws IOException, ClassNotFoundException {
+      Class<?>[] interfaces = new Class<?>[names.length];
+      ClassLoader definer = loader;
+      for (int at = 0; at < names.length; at++) {
+        interfaces[at] = load(names[at]);
+        // Only its own loader can implement an interface that is not public.
+        if (!Modifier.isPublic(interfaces[at].getModifiers()))
+          definer = interfaces[at].getClassLoader();
+      }
+      return Proxy.getProxyClass(definer, interfaces);
+    }
+
+    private Class<?> load(String name) throws IOException, ClassNotFoundException {
+      boolean isNamed = isTrusted || allowed.allows(name);
+      if (!isNamed && !allowed.asksLoader()) throw notAllowed(name);
+      Class<?> type = Class.forName(name, false, loader);
+      if (!isNamed && !allowed.allows(type, loader)) throw notAllowed(name);
+      return type;
+    }
+  }
+
+  private static InputStream skippingTag(byte[] bytes) {
+    return new ByteArrayInputStream(bytes, 1, bytes.length - 1);
+  }
+}

@@ -1,0 +1,16 @@
+package sessionmesh.tomcat;
+
+/**
+ * An attribute that cannot be carried to other servers, or one too many for its session; the text
+ * names it, its class and the remedy.
+ *
+ * <p>Not thrown for what comes from other servers: that is kept as bytes and hidden (see
+ * SessionContent).
+ */
+public final class AttributeException extends IllegalArgumentException {
+  private static final long serialVersionUID = 1L;
+
+  AttributeException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,169 @@
+package sessionmesh.tomcat;
+
+import java.lang.ref.SoftReference;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.catalina.Session;
+
+/**
+ * An application's sessions on all Tomcats, as the map from which ManagerBase answers the Manager
+ * application and JMX. Looking at a session here does not renew it.
+ *
+ * <p>While the sidecar is down, it has this Tomcat's sessions: the Manager application asks for
+ * them on its first page, which must still work.
+ */
+final class ClusterSessions extends AbstractMap<String, Session> {
+  /**
+   * A listing goes through all keys of the sidecar. All applications share a long one for a while.
+   */
+  private static final Map<String, SoftReference<MeshClient.Listing>> LONG_LISTINGS =
+      new ConcurrentHashMap<>();
+
+  private static final long LISTING_KEPT_MS = 10_000;
+
+  /** Further sessions are loaded when they are used. Tomcat often lists them only to count. */
+  private static final int LOADED_MAX = 100;
+
+  private static final long RECENT_MS = 60_000;
+
+  private final MeshManager owner;
+  private volatile int count;
+  private volatile long countEndsAtNanos = System.nanoTime();
+
+  ClusterSessions(MeshManager owner) {
+    this.owner = owner;
+  }
+
+  @Override
+  public int size() {
+    if (!owner.getState().isAvailable()) return 0;
+    // Tomcat undeploys an old version when it has no sessions.
+    if (owner.application().isSuperseded()) {
+      return (int) owner.held().all().stream().filter(each -> !each.isIdleFor(RECENT_MS)).count();
+    }
+    return System.nanoTime() - countEndsAtNanos < 0 ? count : keySet().size();
+  }
+
+  @Override
+  public Set<String> keySet() {
+    Set<String> ids = new LinkedHashSet<>();
+    try {
+      if (owner.getState().isAvailable()) ids.addAll(readIds());
+    } catch (MeshUnavailableException error) {
+      owner.onOutage();
+      for (MeshSession each : owner.held().all()) ids.add(each.getIdInternal());
+    }
+    return ids;
+  }
+
+  @Override
+  public Session get(Object id) {
+    MeshSession session = owner.isId((String) id) ? load((String) id) : null;
+    return session != null && session.isValid() ? session : null;
+  }
+
+  /** Tomcat 9 asks this of each id that it has just drawn. */
+  @Override
+  public boolean containsKey(Object id) {
+    return owner.held().get((String) id) != null;
+  }
+
+  /** A request lists once: the Manager application asks again for each session that it ends. */
+  @Override
+  public Set<Entry<String, Session>> entrySet() {
+    Exchange exchange = Exchange.begin();
+    Map<String, Session> all = exchange == null ? null : exchange.listed(owner);
+    if (all == null) all = list();
+    if (exchange != null) exchange.rememberListed(owner, all);
+    all.values().removeIf(session -> !session.isValid());
+    return all.entrySet();
+  }
+
+  /** The inherited view would take its size from another listing than its sessions. */
+  @Override
+  public Collection<Session> values() {
+    Map<String, Session> all = new LinkedHashMap<>();
+    for (Entry<String, Session> each : entrySet()) all.put(each.getKey(), each.getValue());
+    return all.values();
+  }
+
+  /** Tomcat has ended the session. The manager has already dropped it. */
+  @Override
+  public Session remove(Object id) {
+    return null;
+  }
+
+  private Set<String> readIds() {
+    String source = owner.client().address() + " " + owner.keyPrefix;
+    SoftReference<MeshClient.Listing> kept = LONG_LISTINGS.get(source);
+    MeshClient.Listing listing = kept == null ? null : kept.get();
+    long keptNanos = LISTING_KEPT_MS * 1_000_000L;
+    if (listing == null || System.nanoTime() - listing.endedAtNanos > keptNanos) {
+      listing = owner.client().under(owner.keyPrefix + ":").list();
+      if (listing.isLong) LONG_LISTINGS.put(source, new SoftReference<>(listing));
+    }
+    String prefix = owner.client().keyOf("");
+    Set<String> ids = new LinkedHashSet<>();
+    for (String key : listing.keys) {
+      String id = key.startsWith(prefix) ? key.substring(prefix.length()) : null;
+      if (owner.isId(id)) ids.add(id);
+    }
+    count = ids.size();
+    countEndsAtNanos = listing.endedAtNanos + (listing.isLong ? keptNanos : 0);
+    owner.noteCount(count);
+    return ids;
+  }
+
+  private Map<String, Session> list() {
+    Map<String, Session> all = new LinkedHashMap<>();
+    try {
+      if (!owner.getState().isAvailable()) return all;
+      for (String id : readIds()) all.put(id, all.size() < LOADED_MAX ? load(id) : later(id));
+    } catch (MeshUnavailableException error) {
+      owner.onOutage();
+      for (MeshSession each : owner.held().all()) all.put(each.getIdInternal(), each);
+    }
+    return all;
+  }
+
+  /** The session is not valid if it has ended. */
+  private MeshSession load(String id) {
+    MeshSession held = owner.held().get(id);
+    MeshSession session = held != null ? held : MeshSession.of(owner, id);
+    if (session.refresh(null, owner.client()) == SyncedSession.Verdict.FOUND) return session;
+    MeshSession ended = MeshSession.of(owner, id);
+    ended.setValid(false);
+    return ended;
+  }
+
+  private Session later(String id) {
+    InvocationHandler handler =
+        new InvocationHandler() {
+          private Session loaded;
+
+          @Override
+          public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            String name = method.getName();
+            if (name.equals("getId") || name.equals("getIdInternal")) return id;
+            if (loaded == null && name.equals("isValid")) return true;
+            if (loaded == null) loaded = load(id);
+            try {
+              return method.invoke(loaded, arguments);
+            } catch (InvocationTargetException error) {
+              throw error.getCause();
+            }
+          }
+        };
+    Class<?>[] types = {Session.class};
+    return (Session) Proxy.newProxyInstance(Session.class.getClassLoader(), types, handler);
+  }
+}

@@ -1,0 +1,77 @@
+package sessionmesh.tomcat;
+
+import java.lang.reflect.Field;
+import org.apache.catalina.Engine;
+import org.apache.catalina.Pipeline;
+import org.apache.catalina.Valve;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.core.StandardPipeline;
+
+/**
+ * Lets the manager find the request that a thread works for. Valves, request listeners and error
+ * pages use sessions outside of the application's pipeline, so this valve is the first of the
+ * Engine.
+ *
+ * <p>It does nothing to a request that uses no session of the mesh.
+ */
+public final class EntryValve implements Valve {
+  private volatile Valve next;
+
+  /** Adds one to the Engine, unless it has one. */
+  static synchronized void install(Engine engine) throws ReflectiveOperationException {
+    Pipeline pipeline = engine.getPipeline();
+    if (pipeline.getFirst() instanceof EntryValve) return;
+    // A pipeline can only append, and to take out the others would destroy them.
+    Field first = StandardPipeline.class.getDeclaredField("first");
+    first.setAccessible(true);
+    EntryValve valve = new EntryValve();
+    valve.setNext(pipeline.getFirst());
+    first.set(pipeline, valve);
+  }
+
+  @Override
+  public void invoke(Request request, Response response) {
+    Request outer = Exchange.serve(request);
+    try {
+      invokeNext(request, response);
+    } finally {
+      Exchange exchange = Exchange.current();
+      if (exchange != null) exchange.stopRunning();
+      Exchange.serve(outer);
+    }
+  }
+
+  private void invokeNext(Request request, Response response) {
+    try {
+      next.invoke(request, response);
+    } catch (MeshUnavailableException error) {
+      Exchange.begin().fail(error);
+    } catch (Exception error) {
+      Exchange exchange = Exchange.current();
+      if (exchange == null || exchange.failure() != error) throw MeshValve.unchanged(error);
+    }
+    Exchange exchange = Exchange.current();
+    if (exchange == null) return;
+    exchange.save(!request.isAsync());
+    if (exchange.owesAnswer()) exchange.answer();
+  }
+
+  @Override
+  public Valve getNext() {
+    return next;
+  }
+
+  @Override
+  public void setNext(Valve next) {
+    this.next = next;
+  }
+
+  @Override
+  public void backgroundProcess() {}
+
+  @Override
+  public boolean isAsyncSupported() {
+    return true;
+  }
+}

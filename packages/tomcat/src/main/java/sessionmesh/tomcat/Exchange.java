@@ -1,0 +1,364 @@
+package sessionmesh.tomcat;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.catalina.Session;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.util.SessionConfig;
+import org.apache.coyote.ActionCode;
+import org.apache.coyote.ActionHook;
+import org.apache.juli.logging.Log;
+import org.apache.juli.logging.LogFactory;
+import org.apache.tomcat.util.http.MimeHeaders;
+
+/**
+ * One request and its response, from the first use of a session to the last byte: which sessions it
+ * uses, what its user has seen of them elsewhere, and the gate through which its bytes leave.
+ *
+ * <p>The gate stands between the response and Tomcat's protocol handler, because error pages are
+ * made outside of all valves and big bodies leave inside the application: whatever makes the
+ * headers go, the sessions are saved and acknowledged first (P1).
+ */
+final class Exchange implements ActionHook {
+  private static final Log LOG = LogFactory.getLog(Exchange.class);
+  private static final ThreadLocal<Request> SERVED = new ThreadLocal<>();
+  private static final ThreadLocal<Boolean> PEEKING = new ThreadLocal<>();
+  private static final String NOTE = "sessionmesh.exchange";
+  private static final Pattern TOKEN = Pattern.compile("mesh-token-(?:[0-3][0-9a-z]{6}|more)");
+  private static final int TOKENS_MAX = 16;
+  private static final int TOKEN_AGE_SECONDS = 60;
+  private static volatile Field hookField;
+
+  /** What this exchange knows of one session. */
+  static final class View {
+    /** Whether it shows something that another server may lack. */
+    boolean isUnshared;
+
+    /** How often the session had been saved when this exchange last looked. */
+    long commitsSeen;
+
+    /** What had been handed out of it when this exchange last saved it; -1: not yet. */
+    long accessesSeen = -1;
+
+    /** Whether this exchange counts among the session's running requests. */
+    boolean isRunning;
+  }
+
+  private final Request request;
+  private final Response response;
+  private final ActionHook next;
+  private final Map<SyncedSession, View> views = new IdentityHashMap<>();
+  private final Map<MeshManager, Map<String, MeshSession>> found = new IdentityHashMap<>();
+  private final Map<String, String> cookies = new LinkedHashMap<>();
+  private Map<MeshManager, Map<String, Session>> listed;
+  private Map<String, String> tokens;
+  private boolean isStale;
+  private boolean isQuiet;
+  private boolean isInApplication;
+  private boolean isAnswered;
+  private RuntimeException failure;
+
+  private Exchange(Request request, Response response) throws ReflectiveOperationException {
+    this.request = request;
+    this.response = response;
+    ActionHook hook = (ActionHook) hookField().get(response.getCoyoteResponse());
+    // Of a client that went away Tomcat may never have said that it is over.
+    this.next = hook instanceof Exchange ? ((Exchange) hook).next : hook;
+    hookField().set(response.getCoyoteResponse(), this);
+  }
+
+  /** This thread works for `request` now, or for none. Returns the request to set back. */
+  static Request serve(Request request) {
+    Request outer = SERVED.get();
+    SERVED.set(request);
+    return outer;
+  }
+
+  /** The exchange that this thread works for, or null if none has begun. */
+  static Exchange current() {
+    Request request = SERVED.get();
+    return request == null ? null : (Exchange) request.getNote(NOTE);
+  }
+
+  /** The same, begun now if there is none. Null outside of requests. */
+  static Exchange begin() {
+    Request request = SERVED.get();
+    if (request == null) return null;
+    Exchange exchange = (Exchange) request.getNote(NOTE);
+    if (exchange != null) return exchange;
+    try {
+      exchange = new Exchange(request, request.getResponse());
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+    }
+    request.setNote(NOTE, exchange);
+    return exchange;
+  }
+
+  /** Whether Tomcat is only asked which session a request has, so that none is to be looked for. */
+  static boolean isPeeking() {
+    return PEEKING.get() != null;
+  }
+
+  /** Throws where this Tomcat has no place for the gate. */
+  static Field hookField() throws ReflectiveOperationException {
+    if (hookField != null) return hookField;
+    Field field = org.apache.coyote.Response.class.getDeclaredField("hook");
+    field.setAccessible(true);
+    hookField = field;
+    return field;
+  }
+
+  void enterApplication() {
+    isInApplication = true;
+    isQuiet = false;
+  }
+
+  void leaveApplication() {
+    isInApplication = false;
+  }
+
+  /** Only there does an exception lead to the right status and error page. */
+  boolean isInApplication() {
+    return isInApplication;
+  }
+
+  View view(SyncedSession session) {
+    synchronized (views) {
+      return views.computeIfAbsent(session, key -> new View());
+    }
+  }
+
+  /** The request uses this session until its thread leaves the Engine. */
+  void run(SyncedSession session) {
+    View view = view(session);
+    if (!view.isRunning) session.running.incrementAndGet();
+    view.isRunning = true;
+  }
+
+  void stopRunning() {
+    synchronized (views) {
+      views.forEach(
+          (session, view) -> {
+            if (view.isRunning) session.running.decrementAndGet();
+            view.isRunning = false;
+          });
+    }
+  }
+
+  /** Whether the session of this id was looked for already; it is asked of the mesh once. */
+  synchronized boolean hasFound(MeshManager manager, String id) {
+    return found.getOrDefault(manager, Collections.emptyMap()).containsKey(id);
+  }
+
+  synchronized MeshSession found(MeshManager manager, String id) {
+    return found.get(manager).get(id);
+  }
+
+  synchronized void remember(MeshManager manager, String id, MeshSession session) {
+    found.computeIfAbsent(manager, key -> new HashMap<>()).put(id, session);
+  }
+
+  /** All sessions of an application, if this request has listed them. */
+  synchronized Map<String, Session> listed(MeshManager manager) {
+    return listed == null ? null : listed.get(manager);
+  }
+
+  synchronized void rememberListed(MeshManager manager, Map<String, Session> sessions) {
+    if (listed == null) listed = new IdentityHashMap<>();
+    listed.put(manager, sessions);
+  }
+
+  /** The session that stands for one of which it is not known whether it exists (P9). */
+  void isUnknown() {
+    request.setAttribute("session-mesh.unknown", Boolean.TRUE);
+  }
+
+  void isStale() {
+    isStale = true;
+  }
+
+  /** Whether this request got an outdated copy of that session. */
+  boolean seesStale(MeshSession session) {
+    return isStale && ownSession() == session;
+  }
+
+  /** The response is to be an error, whatever the application makes of it. */
+  void fail(RuntimeException error) {
+    if (failure == null) failure = error;
+  }
+
+  RuntimeException failure() {
+    return failure;
+  }
+
+  boolean owesAnswer() {
+    return failure != null && !isAnswered;
+  }
+
+  /** Makes the response an error, for the failure. */
+  void answer() {
+    isAnswered = true;
+    LOG.error("[session-mesh] " + request.getMethod() + " " + request.getRequestURI(), failure);
+    if (response.isCommitted()) return;
+    // Else Tomcat would answer 500, as for any exception that came out of a servlet.
+    request.removeAttribute("javax.servlet.error.exception");
+    request.removeAttribute("jakarta.servlet.error.exception");
+    response.reset();
+    int status = setErrorStatus();
+    try {
+      response.sendError(status, status == 503 ? "Sessions are not available" : null);
+    } catch (IOException error) {
+      LOG.debug("[session-mesh] the client has gone", error);
+    }
+  }
+
+  private int setErrorStatus() {
+    boolean isPassing = failure instanceof MeshUnavailableException;
+    if (isPassing) response.getCoyoteResponse().setHeader("Retry-After", "1");
+    response.getCoyoteResponse().setStatus(isPassing ? 503 : 500);
+    return response.getStatus();
+  }
+
+  /** Saves all sessions of this exchange; `isEnd`: the application has done with them. */
+  void save(boolean isEnd) {
+    save(isEnd, isEnd);
+  }
+
+  /** `isComplete`: the response is, although filters may still change the session. */
+  private void save(boolean isEnd, boolean isComplete) {
+    if (failure != null) return;
+    boolean canSetCookies = !response.getCoyoteResponse().isCommitted();
+    MeshSession own = ownSession();
+    if (own != null) view(own);
+    Map<SyncedSession, View> all;
+    synchronized (views) {
+      all = new IdentityHashMap<>(views);
+    }
+    try {
+      for (Map.Entry<SyncedSession, View> each : all.entrySet()) {
+        saveOne(each.getKey(), each.getValue(), canSetCookies, isComplete || isQuiet);
+        if (isEnd) each.getKey().isQuietSince(each.getValue().accessesSeen);
+      }
+    } catch (MeshUnavailableException | AttributeException error) {
+      fail(error);
+    }
+    isQuiet = isQuiet || isEnd;
+  }
+
+  /** What the request brought of what its user has seen, by the cookies' names. */
+  synchronized Map<String, String> tokens() {
+    if (tokens != null) return tokens;
+    tokens = new LinkedHashMap<>();
+    MimeHeaders headers = request.getCoyoteRequest().getMimeHeaders();
+    for (int at = headers.findHeader("Cookie", 0);
+        at >= 0;
+        at = headers.findHeader("Cookie", at + 1)) {
+      for (String pair : headers.getValue(at).toString().split(";")) addToken(pair.trim());
+    }
+    return tokens;
+  }
+
+  /** Gives the user the cookie of a session, as the context has it. */
+  void giveCookie(String id) {
+    // Tomcat does so for a session that it makes, or whose id changes.
+    request.changeSessionId(id);
+  }
+
+  void setToken(MeshManager manager, String name, String value) {
+    String scope = CookieAttributes.of(manager.getContext(), request, response);
+    cookies.put(name, name + "=" + value + "; Max-Age=" + TOKEN_AGE_SECONDS + scope + "; HttpOnly");
+  }
+
+  /** The gate: before anything leaves, what it may tell of is saved. */
+  @Override
+  public void action(ActionCode code, Object parameter) {
+    // Tomcat uses requests again: this one may be another's by now.
+    if (request.getNote(NOTE) != this) {
+      uninstall();
+      next.action(code, parameter);
+      return;
+    }
+    if (code == ActionCode.ASYNC_START) findOwnSession();
+    boolean isClose = code == ActionCode.CLOSE;
+    if (isClose || code == ActionCode.COMMIT || code == ActionCode.CLIENT_FLUSH) open(isClose);
+    if (isClose) uninstall();
+    next.action(code, parameter);
+  }
+
+  /** Other threads may use the request from now on, and the manager cannot tell whose they are. */
+  private void findOwnSession() {
+    try {
+      request.getSessionInternal(false);
+    } catch (MeshUnavailableException error) {
+      fail(error);
+    }
+  }
+
+  private void open(boolean isClose) {
+    boolean hadFailed = failure != null;
+    save(false, isClose);
+    // The valve, or Tomcat itself, makes an error of it; that one shall leave.
+    if (failure != null && !hadFailed && !response.isCommitted()) throw failure;
+    if (failure != null && !hadFailed) LOG.error(MeshManager.CHANGE_LOST, failure);
+    if (response.getCoyoteResponse().isCommitted()) return;
+    if (owesAnswer()) setErrorStatus();
+    withholdCookie();
+    for (String each : cookies.values()) response.getCoyoteResponse().addHeader("Set-Cookie", each);
+    cookies.clear();
+    if (isStale) response.getCoyoteResponse().setHeader("Session-Mesh-Stale", "1");
+  }
+
+  /** An id that only this server knows would take the place of one that is good elsewhere. */
+  private void withholdCookie() {
+    MeshSession session = ownSession();
+    if (session == null || session.isShared()) return;
+    String cookie = SessionConfig.getSessionCookieName(session.owner.getContext()) + "=";
+    MimeHeaders headers = response.getCoyoteResponse().getMimeHeaders();
+    for (int at = headers.size() - 1; at >= 0; at--) {
+      boolean isCookie = headers.getName(at).equalsIgnoreCase("Set-Cookie");
+      if (isCookie && headers.getValue(at).toString().startsWith(cookie)) headers.removeHeader(at);
+    }
+  }
+
+  private void uninstall() {
+    try {
+      hookField().set(response.getCoyoteResponse(), next);
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+    }
+  }
+
+  private void saveOne(SyncedSession session, View view, boolean canSetCookies, boolean isDone) {
+    // Where the application has done with it, only what it was given since can have changed.
+    boolean isUnchanged = isQuiet && view.accessesSeen == session.accesses();
+    if (isUnchanged && !(canSetCookies && session.needsToken(view))) return;
+    session.save(view, canSetCookies ? this : null, isDone);
+  }
+
+  /** The request's session, without looking for one. */
+  private MeshSession ownSession() {
+    PEEKING.set(Boolean.TRUE);
+    try {
+      Session session = request.getSessionInternal(false);
+      return session instanceof MeshSession ? (MeshSession) session : null;
+    } finally {
+      PEEKING.set(null);
+    }
+  }
+
+  private void addToken(String pair) {
+    int equals = pair.indexOf('=');
+    if (equals < 0 || tokens.size() >= TOKENS_MAX) return;
+    String name = pair.substring(0, equals).trim();
+    if (!TOKEN.matcher(name).matches()) return;
+    tokens.put(name, pair.substring(equals + 1).trim().replace("\"", ""));
+  }
+}

@@ -1,0 +1,132 @@
+package sessionmesh.tomcat;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The sessions that this Tomcat has used. It keeps each until it ends, because listeners have to
+ * hear of that, and because local attributes exist only here.
+ *
+ * <pre>
+ *   live ── its id is gone from the mesh ──▶ leaving ── settle ──▶ ended: listeners are called
+ *     ▲                                         │
+ *     └──────────── it has another id ──────────┘
+ * </pre>
+ *
+ * The thread that takes a session out of `leaving` decides, so listeners are called once.
+ */
+final class HeldSessions {
+  /** At the limit, this fraction is dropped at once. */
+  private static final int DROPPED_ONE_IN = 10;
+
+  private final MeshManager owner;
+  private final ConcurrentMap<String, MeshSession> live = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, MeshSession> leaving = new ConcurrentHashMap<>();
+  private final ReentrantLock trimming = new ReentrantLock();
+
+  HeldSessions(MeshManager owner) {
+    this.owner = owner;
+  }
+
+  MeshSession get(String id) {
+    return live.get(id);
+  }
+
+  Collection<MeshSession> all() {
+    return live.values();
+  }
+
+  Collection<MeshSession> leaving() {
+    return leaving.values();
+  }
+
+  void put(MeshSession session) {
+    live.put(session.getIdInternal(), session);
+  }
+
+  /** Returns the copy that is held under its id now: this one, or an earlier one. */
+  MeshSession add(MeshSession session) {
+    MeshSession earlier = live.putIfAbsent(session.getIdInternal(), session);
+    return earlier == null ? session : earlier;
+  }
+
+  /** Drops this Tomcat's copy without telling listeners. False if it was not held. */
+  boolean forget(SyncedSession session) {
+    return live.remove(session.getIdInternal(), session);
+  }
+
+  /** The mesh no longer has a session under this one's id. */
+  void leave(MeshSession session) {
+    if (forget(session)) leaving.put(session.getIdInternal(), session);
+  }
+
+  /** Ends a session that is leaving, or follows it to its new id. Call it without any lock. */
+  void settle(MeshSession session, MeshClient client) {
+    String id = session.getIdInternal();
+    if (leaving.get(id) != session) return;
+    if (session.ending != SyncedSession.Ending.EXPIRED && session.newId == null) {
+      session.newId = Renames.newIdOf(client, id);
+    }
+    String newId = session.newId;
+    // Requests with the old id must not reach the new session (M13).
+    if (newId != null && session.requests.get() > 0) return;
+    if (!leaving.remove(id, session)) return;
+    if (newId == null) {
+      session.end();
+      return;
+    }
+    session.moveTo(newId);
+    MeshSession kept = add(session);
+    if (kept == session) session.tellMoved(id);
+    else kept.succeed(session, id);
+  }
+
+  /** Takes out the session that this Tomcat holds under a former id of `session`; null if none. */
+  MeshSession takeFormer(MeshSession session) {
+    for (String id : Renames.formerIds(session.content.field(Renames.FORMER_IDS))) {
+      MeshSession former = live.remove(id);
+      if (former == null) former = leaving.remove(id);
+      if (former != null) return former;
+    }
+    return null;
+  }
+
+  /** Above `max`, drops the least recently used sessions. Those with local attributes go last. */
+  void trim(int max) {
+    if (live.size() <= max || !trimming.tryLock()) return;
+    try {
+      owner.warnOnce(Problem.SM_TOMCAT_SESSIONS_MAX, max);
+      // Both keys of the order can change while it is sorted.
+      Map<MeshSession, long[]> keys = new HashMap<>();
+      long now = System.nanoTime();
+      for (MeshSession each : live.values()) {
+        if (each.requests.get() > 0 || !each.isShared()) continue;
+        keys.put(each, new long[] {each.content.hasLocal() ? 1 : 0, each.usedAtNanos - now});
+      }
+      List<MeshSession> idle = new ArrayList<>(keys.keySet());
+      idle.sort(
+          Comparator.<MeshSession>comparingLong(each -> keys.get(each)[0])
+              .thenComparingLong(each -> keys.get(each)[1]));
+      for (MeshSession each : idle) {
+        if (live.size() <= max - max / DROPPED_ONE_IN) break;
+        if (each.requests.get() == 0 && forget(each)) each.unbindLocal();
+      }
+    } finally {
+      trimming.unlock();
+    }
+  }
+
+  /** The application stops. Its sessions live on in the mesh. */
+  void clear() {
+    for (MeshSession each : live.values()) each.unbindLocal();
+    live.clear();
+    leaving.clear();
+  }
+}

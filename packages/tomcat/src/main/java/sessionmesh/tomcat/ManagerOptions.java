@@ -1,0 +1,137 @@
+package sessionmesh.tomcat;
+
+import java.util.Collections;
+import java.util.List;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.session.ManagerBase;
+
+/**
+ * The options of {@link MeshManager}, as Tomcat sets them from the attributes in context.xml.
+ *
+ * <p>Public for Tomcat's sake only. What each means is in docs/guides/TOMCAT.md.
+ */
+public abstract class ManagerOptions extends ManagerBase {
+  private static final int KEY_LENGTH_MIN = 16;
+
+  String host = "127.0.0.1";
+  int port = 6379;
+  String password = "";
+  String passwordFile = "";
+  String keyFile = "";
+  String keyPrefix = "tomcat";
+  String application = "";
+  int connectTimeoutMs = 500;
+  int timeoutMs = 2_000;
+  int reconnectMs = 5_000;
+  String onError = "fail";
+
+  /** Null: it depends on the application. */
+  String unserializable;
+
+  String allow = "";
+  boolean allowWebappClasses;
+  boolean isLeasing = true;
+  int localSessionsMax = 100_000;
+
+  void checkOptions() throws LifecycleException {
+    check("onError", onError, "fail", "empty");
+    if (unserializable != null) check("unserializable", unserializable, "fail", "skip");
+  }
+
+  String readPassword() throws LifecycleException {
+    if (passwordFile.isEmpty()) return password;
+    if (!password.isEmpty())
+      throw new LifecycleException(Problem.SM_TOMCAT_PASSWORD_TWICE.message());
+    List<String> lines =
+        SecretFile.lines("passwordFile", passwordFile, getContext().getCatalinaBase());
+    if (lines.size() > 1) throw SecretFile.problem("passwordFile", "has more than one line");
+    return lines.get(0);
+  }
+
+  List<String> readKeys() throws LifecycleException {
+    if (keyFile.isEmpty()) return Collections.emptyList();
+    List<String> keys = SecretFile.lines("keyFile", keyFile, getContext().getCatalinaBase());
+    keys.replaceAll(String::trim);
+    // A comment is the same in many installations, and must not become a key.
+    keys.removeIf(line -> line.startsWith("#"));
+    if (keys.isEmpty() || keys.stream().anyMatch(key -> key.length() < KEY_LENGTH_MIN)) {
+      throw SecretFile.problem(
+          "keyFile", "needs keys of at least " + KEY_LENGTH_MIN + " characters");
+    }
+    return keys;
+  }
+
+  public void setHost(String host) {
+    this.host = host;
+  }
+
+  public void setPort(int port) {
+    this.port = port;
+  }
+
+  public void setPassword(String password) {
+    this.password = password;
+  }
+
+  public void setPasswordFile(String passwordFile) {
+    this.passwordFile = passwordFile;
+  }
+
+  public void setKeyFile(String keyFile) {
+    this.keyFile = keyFile;
+  }
+
+  public void setKeyPrefix(String keyPrefix) {
+    this.keyPrefix = keyPrefix;
+  }
+
+  public void setApplication(String application) {
+    this.application = application;
+  }
+
+  public void setConnectTimeoutMs(int connectTimeoutMs) {
+    this.connectTimeoutMs = connectTimeoutMs;
+  }
+
+  public void setTimeoutMs(int timeoutMs) {
+    this.timeoutMs = timeoutMs;
+  }
+
+  public void setReconnectMs(int reconnectMs) {
+    this.reconnectMs = reconnectMs;
+  }
+
+  public void setOnError(String onError) {
+    this.onError = onError;
+  }
+
+  public void setUnserializable(String unserializable) {
+    this.unserializable = unserializable;
+  }
+
+  public void setAllow(String allow) {
+    this.allow = allow;
+  }
+
+  public void setAllowWebappClasses(boolean allowWebappClasses) {
+    this.allowWebappClasses = allowWebappClasses;
+  }
+
+  public void setLeases(boolean isLeasing) {
+    this.isLeasing = isLeasing;
+  }
+
+  public void setLocalSessionsMax(int localSessionsMax) {
+    this.localSessionsMax = localSessionsMax;
+  }
+
+  /** Accepted without effect: a copy is kept for as long as its session lives. */
+  public void setLocalIdleSeconds(int localIdleSeconds) {}
+
+  /** A word that is none of those known stops the application: Tomcat would only log a setter's. */
+  private static void check(String option, String value, String one, String other)
+      throws LifecycleException {
+    if (value.equals(one) || value.equals(other)) return;
+    throw new LifecycleException(Problem.SM_TOMCAT_OPTION.message(option, value, one, other));
+  }
+}

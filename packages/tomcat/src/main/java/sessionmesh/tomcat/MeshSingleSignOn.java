@@ -1,0 +1,247 @@
+package sessionmesh.tomcat;
+
+import java.security.Principal;
+import java.util.AbstractMap;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.catalina.Container;
+import org.apache.catalina.Context;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.Manager;
+import org.apache.catalina.Realm;
+import org.apache.catalina.Session;
+import org.apache.catalina.Valve;
+import org.apache.catalina.authenticator.SingleSignOn;
+import org.apache.catalina.authenticator.SingleSignOnEntry;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.tomcat.util.http.ServerCookies;
+
+/**
+ * Tomcat's SingleSignOn with its entries in the mesh: one login and one logout for the applications
+ * of a Host, on every Tomcat.
+ *
+ * <pre>
+ *   &lt;Host …&gt;
+ *     &lt;Valve className="sessionmesh.tomcat.MeshSingleSignOn"/&gt;
+ * </pre>
+ *
+ * It reaches the sidecar through the MeshManager of one of these applications.
+ */
+public final class MeshSingleSignOn extends SingleSignOn {
+  /** The note of a session that names the sign-on it has joined. */
+  static final String NOTE = "sessionmesh.signOn";
+
+  private static final int ID_LENGTH_MAX = 256;
+
+  /** What one request has read. */
+  private static final class Visit {
+    final Request request;
+    final Map<String, SignOn> signOns = new HashMap<>();
+
+    Visit(Request request) {
+      this.request = request;
+    }
+  }
+
+  private final ThreadLocal<Visit> visits = new ThreadLocal<>();
+
+  /** For server.xml. */
+  public MeshSingleSignOn() {
+    cache = new Entries();
+  }
+
+  /** A session was logged out: ends its sign-on, if it has one, and the other sessions of that. */
+  static void onLogout(MeshSession session) {
+    SignOn signOn = signOnOf(session);
+    if (signOn != null) signOn.logOut(session);
+  }
+
+  /** A session was saved under a new id. */
+  static void onRenamed(SyncedSession session) {
+    SignOn signOn = signOnOf(session);
+    if (signOn != null && signOn.isFound()) signOn.join(session);
+  }
+
+  private static SignOn signOnOf(SyncedSession session) {
+    String id = (String) session.getNote(NOTE);
+    if (id == null) return null;
+    for (Container at = session.owner.getContext(); at != null; at = at.getParent()) {
+      for (Valve valve : at.getPipeline().getValves()) {
+        if (valve instanceof MeshSingleSignOn)
+          return ((MeshSingleSignOn) valve).read(id, session.owner);
+      }
+    }
+    return null;
+  }
+
+  @Override
+  protected void startInternal() throws LifecycleException {
+    if (getRequireReauthentication()) {
+      throw new LifecycleException(Problem.SM_TOMCAT_SSO_PASSWORD.message());
+    }
+    super.startInternal();
+  }
+
+  @Override
+  public void invoke(Request request, Response response) {
+    Visit outer = visits.get();
+    visits.set(new Visit(request));
+    try {
+      if (request.getContext() != null && isKnown(request)) super.invoke(request, response);
+      else getNext().invoke(request, response);
+      // The application may have raised the idle time of its session.
+      Session session = visits.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
+      SignOn joined = session == null ? null : visits.get().signOns.get(session.getNote(NOTE));
+      if (joined != null && joined.isFound()) joined.join(session);
+    } catch (Exception error) {
+      throw MeshValve.unchanged(error);
+    } finally {
+      visits.set(outer);
+    }
+  }
+
+  /** False if the cookie's sign-on may be unreachable. Tomcat would delete that cookie. */
+  private boolean isKnown(Request request) {
+    Session session = request.getSessionInternal(false);
+    SignOn joined = session == null ? null : read((String) session.getNote(NOTE));
+    // The logout missed it: it joined beyond a network cut, or has another Manager.
+    if (joined != null && joined.isLoggedOut()) end(session);
+    SignOn signOn = read(cookieOf(request));
+    if (signOn == null) return true;
+    boolean isStandIn = session instanceof MeshSession && ((MeshSession) session).isStandIn;
+    // A logout here has to end what the unreachable session had joined.
+    if (isStandIn && (signOn.isFound() || signOn.isUnknown())) session.setNote(NOTE, signOn.id);
+    if (signOn.isUnknown()) Exchange.begin().isStale();
+    return !signOn.isUnknown();
+  }
+
+  @Override
+  protected void register(
+      String id, Principal user, String authType, String name, String password) {
+    MeshManager manager = manager();
+    if (manager == null) {
+      containerLog.error(Problem.SM_TOMCAT_SSO_MANAGER.message());
+      return;
+    }
+    SignOn signOn = new SignOn(manager, Application.nameOf(getContainer()), id);
+    signOn.create(user, authType);
+    if (visits.get() != null) visits.get().signOns.put(id, signOn);
+  }
+
+  @Override
+  protected boolean update(
+      String id, Principal user, String authType, String name, String password) {
+    SingleSignOnEntry entry = cache.get(id);
+    if (entry == null || entry.getCanReauthenticate()) return false;
+    read(id).setUser(user, authType);
+    return true;
+  }
+
+  @Override
+  protected boolean associate(String id, Session session) {
+    SignOn signOn = read(id);
+    if (signOn == null || !signOn.isFound()) return false;
+    boolean isNew = !id.equals(session.getNote(NOTE));
+    if (isNew && !(session instanceof MeshSession))
+      session.addSessionListener(getSessionListener(id));
+    session.setNote(NOTE, id);
+    signOn.join(session);
+    return true;
+  }
+
+  @Override
+  protected void deregister(String id) {
+    Visit visit = visits.get();
+    Session session = visit == null ? null : visit.request.getSessionInternal(false);
+    boolean hasJoined = session != null && id.equals(session.getNote(NOTE));
+    SignOn signOn = read(id);
+    if (signOn != null) signOn.logOut(hasJoined ? session : null);
+    if (hasJoined) end(session);
+  }
+
+  /** Passwords are never shared. */
+  @Override
+  protected boolean reauthenticate(String id, Realm realm, Request request) {
+    return false;
+  }
+
+  /** A sign-on drops the sessions that it finds ended. */
+  @Override
+  protected void removeSession(String id, Session session) {}
+
+  private static void end(Session session) {
+    if (session instanceof MeshSession) ((MeshSession) session).logOut(true);
+    else session.expire();
+  }
+
+  /** Null if `id` is null, or no application has a MeshManager. */
+  private SignOn read(String id) {
+    MeshManager manager = id == null ? null : manager();
+    return manager == null ? null : read(id, manager);
+  }
+
+  private SignOn read(String id, MeshManager manager) {
+    Map<String, SignOn> known = visits.get() == null ? new HashMap<>() : visits.get().signOns;
+    String scope = Application.nameOf(getContainer());
+    return known.computeIfAbsent(id, key -> new SignOn(manager, scope, id).read());
+  }
+
+  private MeshManager manager() {
+    Visit visit = visits.get();
+    MeshManager own = visit == null ? null : managerIn(visit.request.getContext());
+    return own != null ? own : managerIn(getContainer());
+  }
+
+  private static MeshManager managerIn(Container container) {
+    if (container instanceof Context) {
+      Manager manager = ((Context) container).getManager();
+      boolean isUsable = manager instanceof MeshManager && container.getState().isAvailable();
+      return isUsable ? (MeshManager) manager : null;
+    }
+    for (Container child : container.findChildren()) {
+      MeshManager manager = managerIn(child);
+      if (manager != null) return manager;
+    }
+    return null;
+  }
+
+  private String cookieOf(Request request) {
+    ServerCookies cookies = request.getServerCookies();
+    for (int at = 0; at < cookies.getCookieCount(); at++) {
+      if (!cookies.getCookie(at).getName().equals(getCookieName())) continue;
+      String id = cookies.getCookie(at).getValue().toString();
+      return id == null || id.length() > ID_LENGTH_MAX ? null : id;
+    }
+    return null;
+  }
+
+  /** The map in which Tomcat's valve looks for a cookie's user. */
+  private final class Entries extends AbstractMap<String, SingleSignOnEntry> {
+    @Override
+    public SingleSignOnEntry get(Object id) {
+      SignOn signOn = containsKey(id) ? read((String) id) : null;
+      if (signOn == null || !(hasJoined(signOn) || signOn.hasLiveSession())) return null;
+      return new SingleSignOnEntry(signOn.login().principal, signOn.login().authType, null, null);
+    }
+
+    @Override
+    public boolean containsKey(Object id) {
+      SignOn signOn = ((String) id).length() > ID_LENGTH_MAX ? null : read((String) id);
+      return signOn != null && signOn.isFound();
+    }
+
+    @Override
+    public Set<Entry<String, SingleSignOnEntry>> entrySet() {
+      return Collections.emptySet();
+    }
+
+    private boolean hasJoined(SignOn signOn) {
+      Session session =
+          visits.get() == null ? null : visits.get().request.getSessionInternal(false);
+      return session != null && signOn.id.equals(session.getNote(NOTE));
+    }
+  }
+}
