@@ -206,7 +206,10 @@ final class Exchange implements ActionHook {
   /** Makes the response an error, for the failure. */
   void answer() {
     isAnswered = true;
-    LOG.error("[session-mesh] " + request.getMethod() + " " + request.getRequestURI(), failure);
+    String line = "[session-mesh] " + request.getMethod() + " " + request.getRequestURI();
+    // In an outage every request comes here, and the message says all.
+    if (failure instanceof MeshUnavailableException) LOG.error(line + ": " + failure.getMessage());
+    else LOG.error(line, failure);
     if (response.isCommitted()) return;
     // Else Tomcat would answer 500, as for any exception that came out of a servlet.
     request.removeAttribute("javax.servlet.error.exception");

@@ -23,6 +23,7 @@ public abstract class ManagerOptions extends ManagerBase {
   int connectTimeoutMs = 500;
   int timeoutMs = 2_000;
   int reconnectMs = 5_000;
+  int drainMs = 20_000;
   String onError = "fail";
 
   /** Null: it depends on the application. */
@@ -99,6 +100,10 @@ public abstract class ManagerOptions extends ManagerBase {
 
   public void setReconnectMs(int reconnectMs) {
     this.reconnectMs = reconnectMs;
+  }
+
+  public void setDrainMs(int drainMs) {
+    this.drainMs = drainMs;
   }
 
   public void setOnError(String onError) {

@@ -195,6 +195,15 @@ final class MeshClient {
     call("MESH.INFO");
   }
 
+  /** Whether the sidecar answers, and neither loads sessions nor drains. */
+  boolean isReady() {
+    try {
+      return understood(() -> (Long) array(call("MESH.INFO"), 4)[3] != 0);
+    } catch (MeshUnavailableException error) {
+      return false;
+    }
+  }
+
   Changes changes(String cursor) {
     Changes changes = new Changes();
     try {

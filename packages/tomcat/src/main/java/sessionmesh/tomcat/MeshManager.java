@@ -106,8 +106,10 @@ public final class MeshManager extends ManagerOptions {
     watcherPool = new RespPool(address, secret, new int[] {connectTimeoutMs, timeoutMs, 0});
     leases = new Leases(address, secret, isLeasing);
     client = new MeshClient(pool, prefix);
-    watcher = new SessionWatcher(this, new MeshClient(watcherPool, prefix));
+    MeshClient impatient = new MeshClient(watcherPool, prefix);
+    watcher = new SessionWatcher(this, impatient);
     watcher.start();
+    Readiness.watch(getContext(), drainMs, () -> !isFailing() || impatient.isReady());
   }
 
   @Override

@@ -53,6 +53,9 @@ enum Problem {
       "This server holds more than {max} sessions, so its oldest copies lose their local attributes, and listeners here miss their end.",
       "Raise `localSessionsMax` of the Manager."),
   SM_TOMCAT_LISTENER("A session listener failed.", "Fix the cause that follows in the log."),
+  SM_TOMCAT_DRAIN(
+      "{count} requests are still running after {drainMs} ms, and the stop goes ahead.",
+      "If they should finish, raise `drainMs` of the Manager."),
   SM_TOMCAT_SSO_PASSWORD(
       "MeshSingleSignOn does not support requireReauthentication, because it never shares passwords.",
       "Remove that attribute, and give the applications one Realm."),
