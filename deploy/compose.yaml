@@ -21,7 +21,7 @@ x-settings: &settings
 
 x-sidecar: &sidecar
   <<: *locked
-  image: registry.example.org/session-mesh:0.6.0
+  image: registry.example.org/session-mesh:0.7.0
   secrets: [secret, id-key, redis-password]
   tmpfs: [/tmp]
   stop_grace_period: 35s

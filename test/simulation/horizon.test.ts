@@ -82,7 +82,7 @@ test("a logout on the quiet side of a cut counts, although it lies before the ot
 });
 
 test("P1: a new node that has forgotten logouts alone ends no earlier session of the cluster", () => {
-  const mesh = start({ limits: { ...LIMITS, rollbackWindowMs: 0 } }).write("n1", "ada", { n: 1 });
+  const mesh = start().write("n1", "ada", { n: 1 });
   mesh.run("3s").crash("n3").cluster.diskOf("n3")!.replace(new Map());
   churn(mesh.partition(["n3"], ["n1", "n2"]).restart("n3").run("11s"), "n3");
   expect(tombstonesOn(mesh, "n3")).toBeLessThanOrEqual(BUDGET);

@@ -98,12 +98,9 @@ export interface Limits {
   readonly listRemovalsMax: number;
   /** Deleted attribute names that a session keeps however old. Beyond it, old ones are forgotten. */
   readonly deletedNamesMax: number;
-  /** @deprecated It has no effect. See `rollbackWindowMs`. */
+  /** @deprecated It has no effect. */
   readonly rollbackVersionsMax: number;
-  /**
-   * How long after the last node of version 0.5 was seen the cluster can still be rolled back. Then
-   * behaviour that 0.5 would misread turns on, and its nodes are refused.
-   */
+  /** @deprecated It has no effect. */
   readonly rollbackWindowMs: Millis;
   /** How often expired sessions and tombstones are looked for. */
   readonly collectIntervalMs: Millis;

@@ -146,7 +146,6 @@ export class Deciders {
 
   peerUp(peer: NodeId): void {
     this.peerDown(peer);
-    if (!this.#membership.isCurrent(peer)) return;
     const exchange = this.#exchanges.get(peer) ?? createExchange(peer);
     const blank = { standing: STANDING.none, heardRound: 0, confirmedRound: 0 };
     const pair: Pair = { peer, exchange, ...blank, inbox: [] };

@@ -236,7 +236,7 @@ export type EventBody =
       readonly session: SessionId;
     }
   | {
-      /** Behaviour that version 0.5 would misread turned on or off. */
+      /** @deprecated It no longer occurs. */
       readonly type: "upgrade-switched";
       readonly isOn: boolean;
       /** The cluster has run version 0.5, and is not a new one. */

@@ -38,7 +38,6 @@ import { envelopeOfBirth } from "./session/envelope.js";
 import { generationsIn } from "./session/generations.js";
 import { isPinned, TOMBSTONE_BYTES } from "./session/tombstones.js";
 import type { DiskQueue } from "./disk-queue.js";
-import type { Upgrade } from "./upgrade.js";
 import { MEMBERS_RECORD } from "./stored-records.js";
 
 /** The field of a session that holds a cutoff of "log out everywhere" (P13). */
@@ -50,9 +49,6 @@ const STEP_SHARE = 1 / 16;
 
 /** Pinned tombstones leave at least this share of the budget to the others. */
 const UNPINNED_SHARE_MIN = 1 / 4;
-
-/** Version 0.5 knows no horizon, so the budget is stretched while a rollback is possible. */
-const ROLLBACK_STRETCH = 2;
 
 /** How much of the past a node remembers. */
 export interface HistoryStatus {
@@ -86,7 +82,6 @@ interface Peer {
 interface HorizonParts {
   readonly membership: Membership;
   readonly diskQueue: DiskQueue;
-  readonly upgrade: Upgrade;
   readonly sessions: ReplicatedSessions;
   readonly audits: Audits;
   readonly pusher: Pusher;
@@ -188,11 +183,9 @@ export class Horizon {
   // Getting in step
 
   peerUp(node: NodeId, writer: WriterId): void {
-    // Version 0.5 does not say when it began, so it may have had every session.
-    const beganAtMs = this.#parts.membership.isCurrent(node) ? Infinity : 0;
     const unheard = {
       horizons: NO_HORIZONS,
-      beganAtMs,
+      beganAtMs: Infinity,
       contacts: [],
       sharedMs: 0,
       isInStep: false,
@@ -293,8 +286,7 @@ export class Horizon {
 
   #exchange(node: NodeId, peer: Peer): void {
     if (peer.theirOffer === "unasked") {
-      // Version 0.5 cannot answer, so this node's own audit has to do.
-      peer.theirOffer = this.#parts.membership.isCurrent(node) ? "asked" : "made";
+      peer.theirOffer = "asked";
       if (peer.ownOffer !== "running") peer.ownOffer = "due";
       this.#send(node, "ask");
     }
@@ -321,10 +313,7 @@ export class Horizon {
   /** How many tombstones may stay. */
   #budget(): number {
     const { tombstonesMax, tombstonesBytesMax } = this.#context.limits;
-    const { isOn, hasOldPeer } = this.#parts.upgrade;
-    const count = Math.min(tombstonesMax, Math.floor(tombstonesBytesMax / TOMBSTONE_BYTES));
-    if (isOn) return count;
-    return hasOldPeer ? Infinity : count * ROLLBACK_STRETCH;
+    return Math.min(tombstonesMax, Math.floor(tombstonesBytesMax / TOMBSTONE_BYTES));
   }
 
   #raiseOwn(wanted: Horizons): void {
@@ -363,7 +352,7 @@ export class Horizon {
     const { membership } = this.#parts;
     const { horizons, beganAtMs } = this.#history;
     const history = all ?? { ...horizons, beganAtMs, contacts: [], vanished: [] };
-    if (membership.isCurrent(node)) membership.send(node, { type: "history", history, step });
+    membership.send(node, { type: "history", history, step });
   }
 }
 

@@ -42,7 +42,6 @@ import { type Session, SessionDocument } from "./session/session.js";
 import { versionOf } from "./session/version-vector.js";
 import { readSnapshot, type Snapshot, type View } from "./session/view.js";
 import type { DiskQueue } from "./disk-queue.js";
-import type { Upgrade } from "./upgrade.js";
 
 /** A copy of a live session, or the reason why there is none. */
 export type ReadResult =
@@ -159,7 +158,7 @@ export class SessionState {
     return isEnd ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
   }
 
-  /** Whether it can be deleted and created again. Version 0.5 would misread such a session. */
+  /** Whether it can be deleted and created again. */
   get hasGenerations(): boolean {
     return hasGenerations(this.fields);
   }
@@ -249,7 +248,7 @@ export interface LocalCommit {
   readonly idleMs?: Millis | undefined;
   /** Named fields of the envelope, which only the shell interprets. */
   readonly fields?: ShellFields | undefined;
-  /** Begins or deletes a generation. Only once the cluster is upgraded, or the session has one. */
+  /** Begins or deletes a generation. */
   readonly generation?: GenerationChange | undefined;
   /** Creates the session unless it exists or has a tombstone. Lifetimes default to the limits. */
   readonly birth?: Birth | undefined;
@@ -271,7 +270,6 @@ export class LocalSessions {
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
   readonly #diskQueue: DiskQueue;
-  readonly #upgrade: Upgrade;
 
   constructor(
     context: Context,
@@ -279,14 +277,12 @@ export class LocalSessions {
     sessions: ReplicatedSessions,
     pusher: Pusher,
     diskQueue: DiskQueue,
-    upgrade: Upgrade,
   ) {
     this.#context = context;
     this.room = new Room(context, membership, sessions, pusher);
     this.#sessions = sessions;
     this.#pusher = pusher;
     this.#diskQueue = diskQueue;
-    this.#upgrade = upgrade;
   }
 
   blank(): Snapshot {
@@ -343,8 +339,7 @@ export class LocalSessions {
       const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }
-    const forgot =
-      this.#upgrade.isOn && fieldsToForget(table.use(session).deletedNames, nowMs, limits);
+    const forgot = fieldsToForget(table.use(session).deletedNames, nowMs, limits);
     if (forgot) fields = new Map([...forgot, ...(fields ?? [])]);
     const item = table.commit(session, {
       operations: writes.operations,

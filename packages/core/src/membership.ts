@@ -12,10 +12,10 @@
  * "Does this node know every member?" has five answers, and the tests show a situation in which each
  * differs from the others. `isAnyoneMissing` and `isAlone` are computed from them.
  *
- *   expected           members that may hold sessions  pulls, cookies, collection, the upgrade
+ *   expected           members that may hold sessions  pulls, cookies, collection
  *   silentLeaverAgeMs  leavers that may be back        pulls
  *   mayHavePeers       any sign of a peer              catching up, wrong clocks
- *   mayMeetMore        a link is about to open         readiness, waits, deciders, the upgrade
+ *   mayMeetMore        a link is about to open         readiness, waits, deciders
  *   callersLeftMs      how long requests wait for one  pulls, catching up
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "./config.js";
@@ -163,11 +163,6 @@ export class Membership {
   /** Whether a linked peer computes digests as this node does. */
   isComparable(peer: NodeId): boolean {
     return this.#linkTo(peer)?.hello?.digestVersion === DIGEST_VERSION;
-  }
-
-  /** Whether a member is linked and runs version 0.6 or later. */
-  isCurrent(peer: NodeId): boolean {
-    return this.#linkTo(peer)?.hello?.upgrade !== undefined;
   }
 
   /** Whether a member is linked and is not known to leave questions unanswered. */
@@ -408,7 +403,6 @@ export class Membership {
       adminUrl: config.adminUrl,
       filledForMs,
       idKeyHashes: config.idKeyHashes,
-      // Version 0.5 reads these two before it writes removal ranges.
       readsRanges: true,
       isDiskless: (config.durability ?? "none") === "none" || undefined,
       upgrade,
@@ -416,19 +410,15 @@ export class Membership {
     });
   }
 
-  /** Returns the peer if this link leads to it from now on. An `objection` refuses it. */
-  onHello(
-    id: LinkId,
-    hello: HelloMessage,
-    objection?: Pick<Refusal, "code" | "detail">,
-  ): Greeted | undefined {
+  /** Returns the peer if this link leads to it from now on. `admits` has the last word. */
+  onHello(id: LinkId, hello: HelloMessage, admits: () => boolean): Greeted | undefined {
     const link = this.#links.get(id);
     if (!link || link.peer !== undefined) return undefined;
     link.hello = hello;
     const { roster } = this;
     const { node, writer, address } = hello.member;
     const former = roster.get(node)?.fact;
-    const member = this.#admit(link, hello, objection);
+    const member = this.#admit(link, hello, admits);
     if (!member) return undefined;
     link.peer = node;
     this.#refusals.delete(address);
@@ -463,18 +453,15 @@ export class Membership {
   }
 
   /** Returns the member that said hello, or closes the link. */
-  #admit(
-    link: Link,
-    hello: HelloMessage,
-    objection: Pick<Refusal, "code" | "detail"> | undefined,
-  ): Member | undefined {
+  #admit(link: Link, hello: HelloMessage, admits: () => boolean): Member | undefined {
     const { config } = this.#context;
     if (hello.member.node === config.node && hello.member.writer === config.writer) {
       if (link.dialled !== undefined) this.#dialer.answeredBySelf(link.dialled);
       this.#context.closeLink(link.id, "this is the node itself");
       return undefined;
     }
-    const refusal = incompatibility(hello, config, this.#context.wallMs()) ?? objection;
+    const refusal = incompatibility(hello, config, this.#context.wallMs());
+    if (!refusal && !admits()) return undefined;
     const member = refusal ? undefined : this.roster.meet(hello.member);
     const detail = "the cluster has as many members as `membersMax` allows";
     if (!member) this.refuse(link.id, refusal ?? { code: "members-full", detail });

@@ -28,7 +28,7 @@ export interface DigestEntry {
   readonly b: number;
 }
 
-/** What decides whether behaviour that version 0.5 would misread is on. */
+/** The switch of version 0.6 for behaviour that 0.5 would misread (upgrade.ts). */
 export interface UpgradeFacts {
   /** When the rollback window began, or 0; the maximum where nodes differ. */
   readonly sinceMs: Millis;
@@ -40,7 +40,7 @@ export interface UpgradeFacts {
   readonly isFinal: boolean;
 }
 
-/** The sender's facts have changed. Never sent to version 0.5. */
+/** The sender's facts have changed. */
 export interface UpgradeMessage {
   readonly type: "upgrade";
   readonly facts: UpgradeFacts;
@@ -77,7 +77,7 @@ export interface HistoryFacts extends Horizons {
   readonly vanished: readonly VanishedMember[];
 }
 
-/** The sender's history; after the first on a link, only its horizons. Never sent to version 0.5. */
+/** The sender's history; after the first on a link, only its horizons. */
 export interface HistoryMessage {
   readonly type: "history";
   readonly history: HistoryFacts;
@@ -112,7 +112,7 @@ export interface HelloMessage {
   readonly isDiskless?: true | undefined;
   /** Undefined from version 0.5 and earlier. */
   readonly upgrade?: UpgradeFacts | undefined;
-  /** Nodes that can fail together have the same one; undefined from version 0.5 and earlier. */
+  /** Nodes that can fail together have the same one. */
   readonly zone?: string | undefined;
 }
 
@@ -199,11 +199,11 @@ export interface PartitionsMessage {
   readonly type: "partitions";
   readonly round: number;
   readonly sums: readonly number[];
-  /** How many sessions and tombstones each partition has; undefined from version 0.5. */
+  /** How many sessions and tombstones each partition has. */
   readonly sizes?: readonly number[] | undefined;
 }
 
-/** Compares some partitions, without the sessions that had expired by a time. Not for version 0.5. */
+/** Compares some partitions, without the sessions that had expired by a time. */
 export interface CompareMessage {
   readonly type: "compare";
   readonly round: number;
@@ -240,7 +240,7 @@ export interface ListMessage {
   readonly differing: readonly number[];
   /** Sessions that the receiver holds and the sender does not, outside of the partitions listed. */
   readonly lacking: readonly SessionId[];
-  /** The sender does not want unlisted copies that had expired by then; undefined from version 0.5. */
+  /** The sender does not want unlisted copies that had expired by then. */
   readonly expiredByMs?: Millis | undefined;
 }
 
@@ -284,7 +284,7 @@ export interface PulledMessage {
 /** How many pulls one message has at most. Their answers take a few milliseconds. */
 export const PULLS_PER_BATCH_MAX = 128;
 
-/** Several pulls in one frame. Not for version 0.5. */
+/** Several pulls in one frame. */
 export interface PullsMessage {
   readonly type: "pulls";
   readonly pulls: readonly PullMessage[];
@@ -294,30 +294,6 @@ export interface PullsMessage {
 export interface PullsAnsweredMessage {
   readonly type: "pulls-answered";
   readonly answers: readonly PulledMessage[];
-}
-
-/**
- * Asks for everything held in the partitions from `fromInclusive` to `toExclusive`, a chunk at a time
- * and in order: by partition, then by session. `after` is where the last chunk ended, in the first of
- * these partitions.
- */
-export interface RangeMessage {
-  readonly type: "range";
-  readonly request: number;
-  readonly fromInclusive: number;
-  readonly toExclusive: number;
-  readonly after: SessionId | undefined;
-}
-
-/** The answer to a range. */
-export interface RangedMessage {
-  readonly type: "ranged";
-  readonly request: number;
-  /** False where the sender is joining itself and gives nothing: the receiver asks another donor. */
-  readonly isGiven: boolean;
-  /** How far the chunk reaches; undefined where it reaches the range's end. */
-  readonly last: SessionId | undefined;
-  readonly items: readonly WholeItem[];
 }
 
 /** The sender leaves for good and will not come back under this incarnation. */
@@ -337,7 +313,7 @@ interface AfterChanges {
   readonly afterSeq: number;
 }
 
-/** How the sender ranks as a decider of exclusive commands. Never sent to version 0.5. */
+/** How the sender ranks as a decider of exclusive commands. */
 export interface StandingMessage extends AfterChanges {
   readonly type: "standing";
   readonly standing: number;
@@ -413,8 +389,6 @@ export type Message =
   | PulledMessage
   | PullsMessage
   | PullsAnsweredMessage
-  | RangeMessage
-  | RangedMessage
   | LeaveMessage
   | RefuseMessage
   | SignalMessage

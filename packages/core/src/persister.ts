@@ -13,7 +13,6 @@ import type { Membership } from "./membership.js";
 import type { Item, MemberFact } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { DiskQueue } from "./disk-queue.js";
-import type { Upgrade } from "./upgrade.js";
 import {
   decodeMembers,
   decodeRecord,
@@ -28,6 +27,7 @@ import {
   sessionOfReplaced,
   sessionOfUnreadable,
 } from "./stored-records.js";
+import { NEUTRAL } from "./upgrade.js";
 
 /** How often a node that stops flushes again because its app is still writing. */
 const STORE_ROUNDS_MAX = 8;
@@ -61,11 +61,9 @@ export class Persister {
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
   readonly #diskQueue: DiskQueue;
-  readonly #upgrade: Upgrade;
   readonly #waits: Wait[] = [];
   #restored: Restored | undefined;
   #restoredMembers: readonly MemberFact[] = [];
-  #hasClusterRecord = false;
   #scan: DiskScan | undefined;
   /** Records of unreadable copies that this version can read. */
   #outdatedRecords: SessionId[] = [];
@@ -75,13 +73,11 @@ export class Persister {
     membership: Membership,
     sessions: ReplicatedSessions,
     diskQueue: DiskQueue,
-    upgrade: Upgrade,
   ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
     this.#diskQueue = diskQueue;
-    this.#upgrade = upgrade;
   }
 
   // Writing
@@ -145,7 +141,7 @@ export class Persister {
     if (name === MEMBERS_RECORD) {
       const members = this.#membership.roster.expected();
       const history = this.#sessions.history.facts;
-      return encodeMembers({ members, upgrade: this.#upgrade.facts, history }, key);
+      return encodeMembers({ members, upgrade: NEUTRAL, history }, key);
     }
     const session = sessionOfUnreadable(name);
     if (session !== undefined) {
@@ -244,13 +240,6 @@ export class Persister {
   finishRestore(): void {
     if (this.#scan) this.#context.schedule({ kind: "load" }, LOAD_PAUSE_MS);
     else this.#endRestore();
-    // A single node of version 0.5 stored sessions without a record of its cluster.
-    const { sessions, tombstones, damaged } = this.#restored ?? NOTHING_RESTORED;
-    const hasSessions = this.isLoading || sessions + tombstones > 0;
-    if (!this.#hasClusterRecord && damaged === 0 && hasSessions) {
-      this.#upgrade.hear(undefined);
-      this.#sessions.history.began(0);
-    }
     this.#diskQueue.changed(MEMBERS_RECORD);
     this.#diskQueue.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);
@@ -276,11 +265,8 @@ export class Persister {
     if (name === MEMBERS_RECORD) {
       const cluster = decodeMembers(bytes, key);
       if (typeof cluster === "string") return cluster;
-      this.#hasClusterRecord = true;
       this.#restoredMembers = cluster.members;
-      this.#upgrade.hear(cluster.upgrade);
       if (cluster.history) this.#sessions.history.restore(cluster.history);
-      else this.#sessions.history.began(0);
       return "other";
     }
     const session = sessionOfUnreadable(name);

@@ -26,7 +26,7 @@ export class PullBatches {
   }
 
   ask(peer: NodeId, pull: PullMessage, { mayGather }: { mayGather: boolean }): void {
-    if (!mayGather || !this.#membership.isCurrent(peer)) return this.#membership.send(peer, pull);
+    if (!mayGather) return this.#membership.send(peer, pull);
     const pulls = this.#gathered.get(peer) ?? [];
     if (pulls.length === 0) this.#context.schedule({ kind: "pull-flush", peer }, 0);
     this.#gathered.set(peer, pulls);

@@ -76,7 +76,6 @@ import {
 import { Responder } from "./repair/responder.js";
 import { type AuditResult, Audits } from "./repair/audits.js";
 import { Outboxes } from "./repair/outbox.js";
-import { Ranges } from "./repair/ranges.js";
 import { Retention } from "./repair/retention.js";
 import { type MergePath, type MergeVerdict, ReplicatedSessions } from "./replicated-sessions.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
@@ -85,7 +84,7 @@ import { isExpected, type Member } from "./roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
 import { DiskQueue, type StorageStatus } from "./disk-queue.js";
-import { Upgrade, type UpgradeStatus } from "./upgrade.js";
+import { NEUTRAL, Upgrade } from "./upgrade.js";
 import { decodeFrame } from "./wire.js";
 
 /** A lost peer may have pushed a change to only some nodes, so this many others are audited. */
@@ -107,7 +106,6 @@ export class Replica {
   readonly #retention: Retention;
   readonly #outboxes: Outboxes;
   readonly #responder: Responder;
-  readonly #ranges: Ranges;
   readonly #audits: Audits;
   readonly #pusher: Pusher;
   readonly #horizon: Horizon;
@@ -136,8 +134,8 @@ export class Replica {
     this.#diskQueue = diskQueue;
     this.#membership = membership;
     this.#sessions = sessions;
-    this.#upgrade = new Upgrade(context, membership, diskQueue);
-    this.#persister = new Persister(context, membership, sessions, diskQueue, this.#upgrade);
+    this.#upgrade = new Upgrade(context, membership);
+    this.#persister = new Persister(context, membership, sessions, diskQueue);
     this.#signals = new Signals(context, membership);
     this.#cookieSecrets = new CookieSecrets(context, membership);
     const retention = new Retention(context, membership, sessions);
@@ -146,27 +144,18 @@ export class Replica {
     this.#retention = retention;
     this.#outboxes = outboxes;
     this.#responder = new Responder(repair);
-    this.#ranges = new Ranges(context, sessions);
     this.#audits = new Audits(repair, this.#responder);
     this.#pusher = new Pusher(context, membership, sessions, this.#audits);
     this.#horizon = new Horizon(context, {
       membership,
       diskQueue,
       sessions,
-      upgrade: this.#upgrade,
       audits: this.#audits,
       pusher: this.#pusher,
     });
     this.#follower = new Follower(context, membership, diskQueue);
     this.#acks = new Acks(context, membership, this.#pusher, diskQueue);
-    this.#local = new LocalSessions(
-      context,
-      membership,
-      sessions,
-      this.#pusher,
-      diskQueue,
-      this.#upgrade,
-    );
+    this.#local = new LocalSessions(context, membership, sessions, this.#pusher, diskQueue);
     this.#futureStamps = new FutureStamps(context, membership, sessions, this.#local);
     this.#pullBatches = new PullBatches(context, membership, sessions);
     this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
@@ -208,8 +197,8 @@ export class Replica {
     if (message.type === "decode-error") {
       this.#context.emit({ type: "message-unknown", peer, messageType: message.unknownType ?? 0 });
     } else if (message.type === "hello") {
-      const greeted = membership.onHello(link, message, this.#upgrade.refusalOf(message));
-      if (greeted) this.#peerUp(greeted, message);
+      const greeted = membership.onHello(link, message, () => this.#upgrade.admits(link, message));
+      if (greeted) this.#peerUp(greeted);
     } else if (message.type === "refuse") {
       membership.onRefuse(link, message);
     } else if (peer !== undefined && membership.roster.get(peer)?.link === link) {
@@ -276,11 +265,6 @@ export class Replica {
         return this.#audits.onSync(peer, message);
       case "synced":
         return this.#audits.onSynced(peer, message.request);
-      case "range":
-        return this.#ranges.onRange(peer, message, { isGiven: !this.#audits.isIncomplete });
-      case "ranged":
-        // Only version 0.5 asks for ranges.
-        return;
 
       case "members":
         if (this.#membership.onMembers(peer, message.members)) this.#trustChanged();
@@ -288,7 +272,8 @@ export class Replica {
       case "history":
         return this.#horizon.onHistory(peer, message);
       case "upgrade":
-        return this.#upgrade.hear(message.facts);
+        // Only version 0.6 has a switch.
+        return;
       case "probe":
         return this.#membership.onProbe(peer, message);
       case "probe-result":
@@ -406,12 +391,13 @@ export class Replica {
     this.#membership.linkOpened(link, address, {
       hlc: this.#sessions.hlc,
       filledForMs: this.#filling.filledForMs,
-      upgrade: this.#upgrade.facts,
+      upgrade: NEUTRAL,
     });
   }
 
   linkClosed(link: LinkId, reason: string): void {
     if (this.#isStopped) return;
+    this.#upgrade.linkClosed(link);
     const lost = this.#membership.linkClosed(link, reason);
     if (!lost) return;
     this.#peerDown(lost.fact.node);
@@ -446,8 +432,7 @@ export class Replica {
   }
 
   /** A link to a peer is up. If it replaces another, questions on that one stay unanswered. */
-  #peerUp({ peer, writer, formerWriter }: Greeted, hello: HelloMessage): void {
-    this.#upgrade.peerUp(peer, hello);
+  #peerUp({ peer, writer, formerWriter }: Greeted): void {
     assert(this.#membership.roster.isLinked(peer), "a peer is up without a link", peer);
     this.#horizon.peerUp(peer, writer);
     this.#futureStamps.repair();
@@ -558,7 +543,6 @@ export class Replica {
     this.#futureStamps.repair();
     this.#sessions.table.tick();
     this.#local.tick();
-    this.#ranges.tick();
     this.#audits.tick();
     this.#horizon.tick();
     this.#catchUp.tick();
@@ -703,16 +687,6 @@ export class Replica {
   /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */
   get isCaughtUp(): boolean {
     return this.#filling.status.isFilled && this.#audits.isCaughtUp;
-  }
-
-  /** Whether behaviour that version 0.5 would misread is on (P11). */
-  get isUpgraded(): boolean {
-    return this.#upgrade.isOn;
-  }
-
-  /** Whether version 0.5 was part of this cluster, and may still be or return. */
-  get mayRollBack(): boolean {
-    return !this.#upgrade.isOn && this.#upgrade.facts.hasSeenOld;
   }
 
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
@@ -861,12 +835,12 @@ export class Replica {
       node: config.node,
       writer: config.writer,
       isDraining: roster.self.draining,
-      hasJoined: roster.hasJoined,
+      hasJoined: roster.hasJoined && !this.#upgrade.staysOut,
       knowsMembers: membership.expected() !== undefined,
       filling: this.#filling.status,
       refusals: membership.refusals(),
       seeds: membership.seeds(),
-      upgrade: this.#upgrade.status,
+      upgrade: { isOn: true, onAtMs: undefined },
       clockOffsetMs,
       stampsAheadMs: this.#futureStamps.aheadMs,
       isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
@@ -900,7 +874,7 @@ export class Replica {
       isDraining: fact.draining,
       isLinked: link !== undefined,
       isSelf: fact.node === this.#context.config.node,
-      isOld: link !== undefined && !this.#membership.isCurrent(fact.node),
+      isOld: false,
       adminUrl,
       ackedSeq: stream?.mergedSeq,
       inFlightBytes: stream?.inFlightBytes,
@@ -931,7 +905,7 @@ export interface MemberStatus {
   readonly isDraining: boolean;
   readonly isLinked: boolean;
   readonly isSelf: boolean;
-  /** It is linked, and runs version 0.5 or earlier. */
+  /** @deprecated Always false: nodes of version 0.5 are refused. */
   readonly isOld?: boolean;
   /** Its admin endpoint, if it announced one. */
   readonly adminUrl: string | undefined;
@@ -967,8 +941,8 @@ export interface ReplicaStatus {
   /** Current refusals, of this node or by it. */
   readonly refusals: readonly Refusal[];
   readonly seeds: readonly SeedStatus[];
-  /** Whether the cluster can still be rolled back to version 0.5. */
-  readonly upgrade: UpgradeStatus;
+  /** @deprecated Always on: the cluster cannot be rolled back to version 0.5. */
+  readonly upgrade: { readonly isOn: boolean; readonly onAtMs: Millis | undefined };
   /** How far the cluster's median clock is ahead of this node's. */
   readonly clockOffsetMs: Millis;
   /** How far writes here are stamped ahead, while peers would refuse them. Otherwise 0. */

@@ -19,7 +19,6 @@ import type {
   Message,
   PulledMessage,
   PushMessage,
-  RangedMessage,
   StateItem,
   SyncMessage,
   UnreadableItem,
@@ -232,7 +231,7 @@ export class ReplicatedSessions {
    * Such a session goes ahead in parts, and the message carries the last part. A part claims a
    * writer's revisions only with that writer's last entry, so a lost link leaves a visible gap.
    */
-  send(peer: NodeId, message: PushMessage | SyncMessage | RangedMessage | PulledMessage): void {
+  send(peer: NodeId, message: PushMessage | SyncMessage | PulledMessage): void {
     const membership = this.#membership;
     if (!membership.roster.isLinked(peer)) return;
     if (message.type === "pulled") {

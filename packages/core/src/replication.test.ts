@@ -26,7 +26,7 @@ const itemsOf = (messages: Message[]): Item[] =>
 const ACK: Message = { type: "ack", seq: 1 };
 
 /** Keeps repair from doing the work of replication. */
-const PUSH_ONLY = dropping("audit", "range");
+const PUSH_ONLY = dropping("audit");
 
 /** A node that has pushed its first change to these peers. */
 function pushedTo(peers: string[], options = {}): TestNode {

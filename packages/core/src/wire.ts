@@ -79,8 +79,7 @@ export const MESSAGE_CODES: Readonly<Record<Message["type"], number>> = {
   pulled: 16,
   leave: 17,
   refuse: 18,
-  range: 19,
-  ranged: 20,
+  // 19 and 20 were used up to version 0.5.
   integrated: 21,
   cells: 22,
   signal: 23,
@@ -174,15 +173,6 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
       return [message.pulls.map(fieldsOf)];
     case "pulls-answered":
       return [message.answers.map(fieldsOf)];
-    case "range":
-      return [message.request, message.fromInclusive, message.toExclusive, message.after ?? null];
-    case "ranged":
-      return [
-        message.request,
-        message.isGiven,
-        message.last ?? null,
-        message.items.map(itemToWire),
-      ];
     case "leave":
       return [];
     case "refuse":
@@ -448,17 +438,6 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
     MESSAGE_CODES["pulls-answered"],
     (w) => ({ type: "pulls-answered", answers: readBatch(w[1]).map(readPulled) }),
   ],
-  [MESSAGE_CODES.range, readRange],
-  [
-    MESSAGE_CODES.ranged,
-    (w) => ({
-      type: "ranged",
-      request: readCount(w[1], "request"),
-      isGiven: w[2] === true,
-      last: w[3] === null ? undefined : readSession(w[3]),
-      items: readWholeItems(w[4]),
-    }),
-  ],
   [MESSAGE_CODES.leave, () => ({ type: "leave" })],
   [MESSAGE_CODES.refuse, readRefuse],
   [
@@ -630,14 +609,6 @@ function readList(w: readonly unknown[]): Message {
     lacking: isPresent(w[6]) ? readArray(w[6], "lacking").map(readSession) : [],
     ...(typeof w[7] === "number" && { expiredByMs: readTime(w[7], "expiredBy") }),
   };
-}
-
-function readRange(w: readonly unknown[]): Message {
-  const fromInclusive = readCount(w[2], "from");
-  const toExclusive = readCount(w[3], "to");
-  if (toExclusive > PARTITION_COUNT) throw new Malformed("there are not so many partitions");
-  const after = w[4] === null ? undefined : readSession(w[4]);
-  return { type: "range", request: readCount(w[1], "request"), fromInclusive, toExclusive, after };
 }
 
 function readBatch(value: unknown): Wire[] {

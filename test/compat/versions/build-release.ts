@@ -22,7 +22,7 @@ export type SidecarRelease = typeof import("../../../apps/sidecar/src/keyspace/k
   typeof import("../../../apps/sidecar/src/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "3a8ac36";
+export const PREVIOUS = "f83ab2e0";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
@@ -37,9 +37,14 @@ const SIDECAR_ENTRY = `
   export { createCommandTable } from "./apps/sidecar/src/resp/commands/table.js";
   export { RedisServer } from "./apps/sidecar/src/resp/server.js";`;
 
-/** The previous release with its Redis port, or undefined in a clone without history. */
-export async function buildPrevious(): Promise<(Release & SidecarRelease) | undefined> {
-  return (await buildRelease(PREVIOUS, ENTRY + SIDECAR_ENTRY)) as Release & SidecarRelease;
+/** Version 0.5. Its stored data opens, but its nodes are refused. */
+export const BEFORE_PREVIOUS = "3a8ac36";
+
+/** A release with its Redis port, or undefined in a clone without history. */
+export async function buildPrevious(
+  commit = PREVIOUS,
+): Promise<(Release & SidecarRelease) | undefined> {
+  return (await buildRelease(commit, ENTRY + SIDECAR_ENTRY)) as Release & SidecarRelease;
 }
 
 /** Returns undefined where the commit is missing, as in a shallow clone or a source archive. */

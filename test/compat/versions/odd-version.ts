@@ -14,7 +14,6 @@ const TOMBSTONE = 0;
 const PLACES = new Map([
   [CODES.push, 3],
   [CODES.sync, 2],
-  [CODES.ranged, 4],
   [CODES.pulled, 2],
 ]) as ReadonlyMap<unknown, number>;
 

@@ -13,7 +13,7 @@ import { Rollout } from "./rollout.js";
 
 /** Empty in a clone without history. */
 const RELEASES: [string, Release][] = [];
-for (const commit of ["b2f7650", "277d119", "c1e896e", "6e84db4", "3a8ac36"]) {
+for (const commit of ["b2f7650", "277d119", "c1e896e", "6e84db4", "3a8ac36", "f83ab2e0"]) {
   const release = await buildRelease(commit);
   if (release) RELEASES.push([commit, release]);
 }
@@ -108,7 +108,6 @@ describe.each(RELEASES)("P11: %s", (_, released) => {
     await old.close();
     const now = await startNode({ ...settings("a"), storage: createLmdbStorage({ dataDir }) });
     cleanUps.push(() => now.close());
-    expect(now.isUpgraded).toBe(false);
     const seen = await Promise.all(ids.map((id) => read(now, id)));
     expect(seen[7]).toBe("destroyed");
     expect(seen.toSpliced(7, 1)).toEqual(values.toSpliced(7, 1));

@@ -69,7 +69,7 @@ sharedSetup({
   },
 });
 
-test("beside 0.5, locks of its default stay on their machine, and SET NX works on other keys", async () => {
+test("SET NX has one winner among both versions", async () => {
   const take = async (key: string): Promise<string[]> => {
     const replies: string[] = [];
     for (const port of ports) {
@@ -80,8 +80,7 @@ test("beside 0.5, locks of its default stay on their machine, and SET NX works o
     }
     return replies;
   };
-  expect(await take("lock:order")).toEqual(["+OK", "+OK", "+OK"]);
-  expect((await take("order")).slice(0, 2)).toEqual(["+OK", "$-1"]);
+  expect(await take("lock:order")).toEqual(["+OK", "$-1", "$-1"]);
 });
 
 /** What a node answers to these commands, one after the other. */

@@ -1,4 +1,4 @@
-/** P11: a data directory of the previous release's sidecar opens whole, and stays usable. */
+/** P11: a data directory of an earlier release's sidecar opens whole, and stays usable. */
 import { createMesh } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
@@ -8,12 +8,16 @@ import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/resp/redis-set
 import { RedisServer } from "../../../apps/sidecar/src/resp/server.js";
 import { tempFolder } from "../../kit/index.js";
 import { RespConnection } from "../../kit/resp-connection.js";
-import { buildPrevious } from "./build-release.js";
+import { BEFORE_PREVIOUS, buildPrevious } from "./build-release.js";
 
 const today = { createMesh, createLmdbStorage, Keyspace, RedisServer, createCommandTable };
 
 // Needs the release in the repository's history.
 const previous = await buildPrevious();
+const writers = [
+  ["0.5", await buildPrevious(BEFORE_PREVIOUS)],
+  ["0.6", previous],
+] as const;
 
 /** Starts a sidecar of that version on the directory, sends it the lines, and stops it. */
 async function run(version: typeof today, dataDir: string, lines: string[]): Promise<unknown[]> {
@@ -60,15 +64,18 @@ const READS = [
   "DBSIZE",
 ];
 
-test.skipIf(!previous)("keys that were deleted and set again survive the upgrade", async () => {
-  const dataDir = tempFolder();
-  await run(previous!, dataDir, WRITES);
-  const stored = [["last", "2", null], ["f", "1"], ["new", "2"], ["user", "ada"], 0, 5];
-  expect(await run(today, dataDir, READS)).toEqual(stored);
+test.skipIf(!previous).each(writers)(
+  "keys that %s deleted and set again survive the upgrade",
+  async (_, writer) => {
+    const dataDir = tempFolder();
+    await run(writer!, dataDir, WRITES);
+    const stored = [["last", "2", null], ["f", "1"], ["new", "2"], ["user", "ada"], 0, 5];
+    expect(await run(today, dataDir, READS)).toEqual(stored);
 
-  const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
-  await run(today, dataDir, more);
-  const changed = [["again", "3", "3"], ["f", "1"], [], ["user", "ada"], 0, 5];
-  expect(await run(today, dataDir, READS)).toEqual(changed);
-  expect(await run(previous!, dataDir, READS), "after a rollback").toEqual(changed);
-});
+    const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
+    await run(today, dataDir, more);
+    const changed = [["again", "3", "3"], ["f", "1"], [], ["user", "ada"], 0, 5];
+    expect(await run(today, dataDir, READS)).toEqual(changed);
+    expect(await run(previous!, dataDir, READS), "after a rollback").toEqual(changed);
+  },
+);

@@ -1,15 +1,14 @@
-/** The switch for behaviour that the previous release would misread, against that release (P11). */
+/** This version beside 0.6, whose switch may still be off, and beside 0.5 (P11). */
 import { type Scenario, scenario, type ScenarioOptions } from "@session-mesh/sim";
 import { describe, expect, test } from "vitest";
-import { buildPrevious, dialectOf } from "./build-release.js";
+import { BEFORE_PREVIOUS, buildPrevious, dialectOf } from "./build-release.js";
 
-const previous = await buildPrevious();
-const OLD = previous && dialectOf(previous);
+const releases = [await buildPrevious(BEFORE_PREVIOUS), await buildPrevious()];
+const [V5, V6] = releases.map((release) => release && dialectOf(release));
 
-const switches = (mesh: Scenario, nodes = mesh.cluster.names): boolean[] =>
-  nodes.map((node) => mesh.status(node).upgrade.isOn);
+const isOn = (mesh: Scenario, node: string): boolean => mesh.status(node).upgrade.isOn;
 
-function deploy(mesh: Scenario, version: typeof OLD, ...nodes: string[]): Scenario {
+function deploy(mesh: Scenario, version: typeof V5, ...nodes: string[]): Scenario {
   for (const node of nodes) {
     mesh.cluster.install(node, version);
     mesh.deploy(node);
@@ -17,70 +16,48 @@ function deploy(mesh: Scenario, version: typeof OLD, ...nodes: string[]): Scenar
   return mesh;
 }
 
-function upgraded(options: Partial<ScenarioOptions> = {}): Scenario {
-  const limits = { rollbackWindowMs: 60_000 };
-  const mesh = scenario({ nodes: 2, version: OLD!, limits, ...options });
-  mesh.write("n1", "s", { user: "ada" }).settle();
-  return deploy(mesh, undefined, ...mesh.cluster.names);
-}
+const startOld = (options: Partial<ScenarioOptions> = {}): Scenario =>
+  scenario({ nodes: 3, version: V5!, ...options })
+    .write("n1", "s", { user: "ada" })
+    .settle();
 
-function expectRefused(mesh: Scenario, node: string): void {
-  const { refusals } = deploy(mesh, OLD, node).status(node);
-  expect(refusals).toMatchObject([{ code: "protocol", byPeer: true }]);
-  expect(refusals[0]?.detail).toContain("run 0.6 or later");
-  expect(mesh.isReady(node)).toBe(false);
-}
+// Needs the releases in the repository's history.
+describe.skipIf(!V5 || !V6).each([{}, { disks: {} }, { seeding: "first" } as const])(
+  "with %o",
+  (options) => {
+    test("a cluster of 0.6 whose switch is off is upgraded at once, and rolled back", () => {
+      const mesh = deploy(startOld(options), V6, "n1", "n2", "n3");
+      expect(isOn(mesh, "n2")).toBe(false);
+      deploy(mesh, undefined, "n1");
+      expect([mesh.isReady("n1"), isOn(mesh, "n2"), isOn(mesh, "n3")]).toEqual([true, true, true]);
+      deploy(deploy(mesh, undefined, "n2", "n3"), V6, "n1", "n2", "n3");
+      expect(isOn(mesh.expectEverywhere("s", { user: "ada" }), "n3")).toBe(true);
+    });
 
-// Needs the release in the repository's history.
-describe.skipIf(!OLD)("the switch", () => {
-  test.each(["others", "first", "name"] as const)(
-    "is on in a new cluster, which refuses an old node (seeds: %s)",
-    (seeding) => {
-      const mesh = scenario({ nodes: 2, seeding });
-      expect(switches(mesh)).toEqual([true, true]);
-      expectRefused(mesh, "n2");
-    },
-  );
+    test("a node stays out while one of 0.5 runs, does not expel it, and joins afterwards", () => {
+      const mesh = deploy(deploy(startOld(options), V6, "n1", "n2"), undefined, "n1");
+      for (let second = 0; second < 60; second++) {
+        expect([mesh.run("1s").isReady("n1"), isOn(mesh, "n2")]).toEqual([false, false]);
+      }
+      const { refusals, members } = mesh.status("n1");
+      expect(refusals[0]?.detail).toContain("upgrade every node to 0.6 first");
+      expect(members.filter(({ isLinked }) => isLinked)).toEqual([]);
+      mesh.write("n3", "s", { cart: 1 }).run("1s").expect("n2", "s", { user: "ada", cart: 1 });
+      deploy(mesh, V6, "n3").untilReady("n1").run("15s");
+      expect(isOn(mesh.expectEverywhere("s", { user: "ada", cart: 1 }), "n3")).toBe(true);
+    });
 
-  test("stays off on a node that has not reached its seeds", () => {
-    const mesh = scenario({ nodes: 2, version: OLD!, limits: { goneAfterMs: 5_000 } });
-    deploy(mesh.partition(["n1"], ["n2"]), undefined, "n1").run("30s");
-    expect(switches(mesh, ["n1"])).toEqual([false]);
-    mesh.write("n2", "s", { user: "ada" }).heal().settle();
-  });
+    test("a node that was refused by a cluster of 0.5 can go on with 0.6", () => {
+      const mesh = deploy(startOld(options), undefined, "n1").run("20s");
+      expect(mesh.isReady("n1")).toBe(false);
+      deploy(mesh, V6, "n1").run("15s").expectEverywhere("s", { user: "ada" });
+    });
 
-  test("turns off again if a first node without seeds was only cut off from the old ones", () => {
-    const mesh = scenario({ nodes: 2, version: OLD!, seeding: "first" });
-    deploy(mesh.partition(["n1"], ["n2"]), undefined, "n1").run("10s");
-    expect(switches(mesh, ["n1"])).toEqual([true]);
-    mesh.write("n2", "s", { user: "ada" }).heal().settle();
-    expect(switches(mesh, ["n1"])).toEqual([false]);
-  });
-
-  test.each([
-    ["without disks", {}],
-    ["with disks", { disks: {} }],
-  ])("turns on a window after the last old node, through deploys %s", (_, options) => {
-    const mesh = upgraded(options).run("30s");
-    deploy(deploy(mesh, OLD, "n2").run("70s"), undefined, "n2").run("30s");
-    deploy(mesh, undefined, "n1", "n2");
-    expect(switches(mesh)).toEqual([false, false]);
-    expect(switches(mesh.run("30s"))).toEqual([true, true]);
-    expectRefused(mesh.expectEverywhere("s", { user: "ada" }), "n2");
-  });
-
-  test("waits for the window on a single node with an old disk, and remembers that it is on", () => {
-    const mesh = upgraded({ nodes: 1, disks: {} });
-    expect(switches(deploy(mesh.run("40s"), undefined, "n1"))).toEqual([false]);
-    expect(switches(mesh.run("20s"))).toEqual([true]);
-    expect(switches(mesh.crash("n1").restart("n1"))).toEqual([true]);
-  });
-
-  test("turns on with a window of 0 as soon as no member is old", () => {
-    const mesh = scenario({ nodes: 2, version: OLD!, limits: { rollbackWindowMs: 0 } });
-    deploy(mesh, undefined, "n1").run("20s");
-    expect(mesh.status("n1").members.map(({ isOld }) => isOld)).toEqual([false, true]);
-    expect(switches(mesh, ["n1"])).toEqual([false]);
-    expect(switches(deploy(mesh, undefined, "n2"))).toEqual([true, true]);
-  });
-});
+    test("a stray node of 0.5 is refused, and keeps no other node out", () => {
+      const mesh = deploy(scenario({ nodes: 3, ...options }), V5, "n3").write("n1", "s", { a: 1 });
+      expect(mesh.status("n3").refusals[0]).toMatchObject({ code: "protocol", byPeer: true });
+      deploy(mesh, undefined, "n2").untilReady("n2").expect("n2", "s", { a: 1 });
+      expect(mesh.isReady("n1")).toBe(true);
+    });
+  },
+);

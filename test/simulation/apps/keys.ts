@@ -43,8 +43,6 @@ const DONE = { kind: "done" } as const;
 interface Command {
   readonly run: NodeRun;
   readonly atMs: Millis;
-  /** The node wrote as version 0.5 does, since it had not yet heard of the upgrade. */
-  readonly isOldStyle: boolean;
 }
 
 interface Write extends Command {
@@ -202,7 +200,7 @@ export class KeysRun {
   }
 
   #commandOn(run: NodeRun): Command {
-    return { run, atMs: this.#simulator.nowMs, isOldStyle: !run.replica.isUpgraded };
+    return { run, atMs: this.#simulator.nowMs };
   }
 
   /** A node knows at least its own commands. */
@@ -238,7 +236,7 @@ export class KeysRun {
         // A crash can come between a write and its count.
         const isExact = writes.every((write) => write.run.isAlive);
         const isWrong = isExact && countIn(key) !== BigInt(seen.length);
-        if (isWrong && !this.#isOldStyle([...writes, ...history.deletions])) {
+        if (isWrong) {
           this.#simulator.fail("M8 in a key", `${history.name} has ${[...answers].join()}`);
         }
       });
@@ -250,20 +248,17 @@ export class KeysRun {
 
   /** However often they were deleted, the keys have one record in each of two windows. */
   #checkRecords(): void {
-    const deletions = this.#histories.flatMap((history) => history.deletions);
     for (const run of this.#cluster.runs()) {
       const { hot, cold, tombstones } = run.replica.status().sessions;
       const faults = run.replica.inspect().faults;
       if (hot + cold + tombstones <= 2 * KEYS.length && faults.length === 0) continue;
-      if (faults.length === 0 && this.#isOldStyle(deletions)) continue;
       const detail = `on ${run.machine}: ${hot + cold + tombstones} records ${faults.join()}`;
       this.#simulator.fail("a key has one record", detail);
     }
   }
 
   #requireDeleted(run: NodeRun, history: History, write: Write): void {
-    // An old-style deletion destroys the key's session, with whatever another node writes to it.
-    if (history.mayBeDeleted(write) || this.#isOldStyle(history.deletions)) return;
+    if (history.mayBeDeleted(write)) return;
     // The cluster's time lags by the delay of heartbeats, so an earlier DEL can count as later.
     const excuse = "key: a DEL came less than the network's delay before a write";
     if (this.#excuses.use(excuse, history.mayBeDeleted(write, this.#delayMs))) return;
@@ -281,16 +276,7 @@ export class KeysRun {
   }
 
   #harm(checker: string, run: NodeRun, history: History, write: Write): void {
-    // Old-style writes share one generation, so a late one can show beside a later creation.
-    if (checker !== "a write to a key is lost" && this.#isOldStyle([write])) return;
     this.#simulator.fail(checker, `on ${run.machine}: "${write.field}" of ${history.name}`);
-  }
-
-  #isOldStyle(commands: readonly Command[]): boolean {
-    return this.#excuses.use(
-      "key: a node that had not heard of the upgrade used it as 0.5 does",
-      commands.some(({ isOldStyle }) => isOldStyle),
-    );
   }
 
   #count(name: string): void {

@@ -105,9 +105,6 @@ export class Server {
         problems: { addSource: ignore },
         inspector: { prefixes: new Set<string>() },
         nowMs: () => run.wallMs(),
-        get isUpgraded() {
-          return run.replica.isUpgraded;
-        },
         health: () => run.replica.health(),
         note: ignore,
         noteCookieSecrets: ignore,

@@ -45,7 +45,7 @@ describe("configuration defaults", () => {
     expect(config.redis.clientsMax).toBe(10_000);
     expect(config.redis.handshakeDeadlineMs).toBe(5_000);
     expect(config.listen).toEqual({ host: "127.0.0.1", port: 0 });
-    expect(config.keys.localKeys).toBeUndefined();
+    expect(config.keys.localKeys).toEqual([]);
     expect(config.admin).toBeUndefined();
   });
 

@@ -235,13 +235,7 @@ const memcached = object({
 });
 
 const keys = object({
-  localKeys: texts("*_LOCK")
-    .optional()
-    .meta(
-      notes(
-        "patterns of keys that stay on this node. Default: none, but `*_LOCK`, `*.lock.*` and `lock:*` while a rollback to 0.5 is possible",
-      ),
-    ),
+  localKeys: texts("*_LOCK").default([]).meta(notes("patterns of keys that stay on this node")),
   cache: texts("page:*")
     .default([])
     .meta(notes("patterns of keys that are evicted before a session is refused")),

@@ -9,7 +9,7 @@
  *                           │ 0 ···················│······ ends here
  *
  * A destroyed session never returns, so the key then moves to the next instance. Version 0.5 did
- * that at each DEL. Since the upgrade only MESH.DESTROY does, and DEL ends a generation instead.
+ * that at each DEL. Now only MESH.DESTROY does, and DEL ends a generation instead.
  */
 import type { Millis, SessionId } from "session-mesh";
 import type { Reader, SessionRecords } from "session-mesh/records";

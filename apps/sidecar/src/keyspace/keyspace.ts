@@ -21,11 +21,6 @@ import { Sessions } from "./sessions.js";
 import { Watches } from "./watches.js";
 
 const DAY_MS: Millis = 86_400_000;
-/**
- * The default of `localKeys` while a rollback to 0.5 is possible. That version would not see these
- * keys in the mesh, and each release of a lock would leave a tombstone.
- */
-const LOCKS_OF_0_5 = ["*_LOCK", "*.lock.*", "lock:*"];
 const LOCAL_KEYS_MAX = 100_000;
 const SYSTEM_CLOCK: Clock = { wallMs: () => Date.now(), elapsedMs: () => performance.now() };
 
@@ -42,7 +37,7 @@ const FEW_KEYS_MAX = 5_000;
 export const SCAN_STEPS: number = PARTITION_COUNT + 1;
 
 export interface KeyspaceOptions {
-  /** Patterns of keys that never leave this node. Default: none, once 0.5 cannot return. */
+  /** Patterns of keys that never leave this node. Default: none. */
   readonly localKeys?: readonly string[] | undefined;
   /** How many local keys there may be. Default: 100,000. */
   readonly localKeysMax?: number;
@@ -87,8 +82,6 @@ export class Keyspace {
   readonly watches: Watches = new Watches();
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
-  /** For a key that matches a pattern. */
-  readonly #staysLocal: (id: KeyId) => boolean;
   readonly #acknowledgements: Acknowledgements;
   readonly #waitsForAll: boolean;
   readonly #onDegraded: "ok" | "fail";
@@ -98,14 +91,9 @@ export class Keyspace {
   #lastKey: Key | undefined;
 
   constructor(mesh: Mesh, options: KeyspaceOptions = {}, clock: Clock = SYSTEM_CLOCK) {
-    const { localKeys = LOCKS_OF_0_5, localKeysMax = LOCAL_KEYS_MAX } = options;
+    const { localKeys = [], localKeysMax = LOCAL_KEYS_MAX } = options;
     const { lifetimeMs = 30 * DAY_MS, merge = [], acks = "all" } = options;
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
-    // A lock that is held when the default ends stays local until it is released.
-    this.#staysLocal = (id) =>
-      options.localKeys !== undefined ||
-      mesh.records.mayRollBack ||
-      this.#local.get(id, this.nowMs()) !== undefined;
     const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
     this.exclusive = new ExclusiveCommands(mesh);
@@ -114,7 +102,6 @@ export class Keyspace {
       lifetimeMs,
       merge,
       isLocal,
-      staysLocal: this.#staysLocal,
       onWrite,
       clock,
       cache: options.cache ?? [],
@@ -170,7 +157,7 @@ export class Keyspace {
 
   /** Whether a key stays on this node. */
   isLocal(id: KeyId): boolean {
-    return this.#local.owns(id) && this.#staysLocal(id);
+    return this.#local.owns(id);
   }
 
   /** Reads a key as this node has it, without asking the peers. */

@@ -2,12 +2,6 @@
 import { describe, expect, test, vi } from "vitest";
 import { createRig, ErrorReply, type Rig } from "./model/rig.suite.js";
 
-async function upgradedRig(...args: Parameters<typeof createRig>): Promise<Rig> {
-  const rig = await createRig(...args);
-  await vi.waitFor(() => expect(rig.meshes.every((mesh) => mesh.isUpgraded)).toBe(true));
-  return rig;
-}
-
 async function untilAll(rig: Rig, command: string, expected: unknown): Promise<void> {
   await vi.waitFor(async () => {
     const prints = rig.meshes.map((mesh) => mesh.status().fingerprint);
@@ -23,7 +17,7 @@ const later = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 
 
 describe("a key that is deleted and set again", () => {
   test.each(["whole", "cut"])("has one record that does not grow, on a %s network", async (how) => {
-    const rig = await upgradedRig(2);
+    const rig = await createRig(2);
     if (how === "cut") await rig.cut();
     const sizeAfter = async (rounds: number) => {
       for (let i = 0; i < rounds; i++) {
@@ -41,14 +35,14 @@ describe("a key that is deleted and set again", () => {
   });
 
   test("is not reported as a session at risk by a lone node that stops", async () => {
-    const rig = await upgradedRig(1);
+    const rig = await createRig(1);
     for (const key of ["kept", "deleted"]) await rig.client()("SET", key, "v");
     await rig.client()("DEL", "deleted");
     expect(await rig.meshes[0]!.drain({ deadlineMs: 100 })).toMatchObject({ soleHeldCount: 1 });
   });
 
   test("M9: does not get a late write to its former value, nor that write's expiry", async () => {
-    const rig = await upgradedRig(2);
+    const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
     await a("HSET", "k", "user", "ada");
     await rig.cut();
@@ -62,7 +56,7 @@ describe("a key that is deleted and set again", () => {
   });
 
   test("P1: survives an earlier DEL that its node had not heard of, but not a later one", async () => {
-    const rig = await upgradedRig(2);
+    const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
     await rig.cut();
     await a("MSET", "earlier", "a", "later", "a");
@@ -76,7 +70,7 @@ describe("a key that is deleted and set again", () => {
   });
 
   test("M8: adds up the increments of two nodes that created it at once", async () => {
-    const rig = await upgradedRig(2);
+    const rig = await createRig(2);
     const [a, b] = [rig.client(0), rig.client(1)];
     await a("INCRBY", "k", 100);
     await a("DEL", "k");
@@ -88,44 +82,9 @@ describe("a key that is deleted and set again", () => {
   });
 });
 
-describe("while a rollback to 0.5 is possible", () => {
-  async function oldRig(...args: Parameters<typeof createRig>) {
-    const rig = await createRig(...args);
-    const spies = rig.meshes.map((mesh) =>
-      vi.spyOn(mesh, "isUpgraded", "get").mockReturnValue(false),
-    );
-    return { rig, upgrade: () => spies.forEach((spy) => spy.mockReturnValue(true)) };
-  }
-
-  test("P11: DEL leaves tombstones, and their key goes on without more after the upgrade", async () => {
-    const { rig, upgrade } = await oldRig(2);
-    const [a, b] = [rig.client(0), rig.client(1)];
-    const tombstones = (): number => rig.meshes[0]!.status().sessions.tombstones;
-    for (let i = 0; i < 5; i++) await a("SET", "k", i).then(() => a("DEL", "k"));
-    await a("HSET", "k", "old", "1");
-    const before = tombstones();
-    expect(before).toBeGreaterThanOrEqual(5);
-    upgrade();
-    expect(await b("HGETALL", "k")).toEqual(["old", "1"]);
-    expect([await b("DEL", "k"), await a("HSET", "k", "new", "2")]).toEqual([1, 1]);
-    await untilAll(rig, "HGETALL k", ["new", "2"]);
-    expect(tombstones()).toBe(before);
-  });
-
-  test("P14: eviction is an expiry, which frees its bytes on every node", async () => {
-    const mesh = { limits: { sessionsBytesMax: 400_000 } };
-    const { rig } = await oldRig(2, { cache: ["page:*"], mesh });
-    const page = "x".repeat(20_000);
-    for (let i = 0; i < 60; i++) expect(await rig.client(0)("SET", `page:${i}`, page)).toBe("OK");
-    expect(await rig.client(1)("GET", "page:0")).toBeNull();
-    expect(await rig.client(1)("SET", "sess:1", "ada")).toBe("OK");
-    for (const each of rig.meshes) expect(each.health().fill.sessionsBytesMax).toBeLessThan(1);
-  });
-});
-
 test("P14: deleted keys refuse no write, and stay within their budget", async () => {
   const limits = { sessionsMax: 10, sessionsBytesMax: 80_000 };
-  const rig = await upgradedRig(2, { mesh: { limits } });
+  const rig = await createRig(2, { mesh: { limits } });
   const client = rig.client();
   for (let i = 0; i < 400; i++) {
     expect([await client("SET", i, "v"), await client("DEL", i)]).toEqual(["OK", 1]);
@@ -140,7 +99,7 @@ describe.each([{ sessionsBytesMax: 100_000 }, { sessionsMax: 40 }])("at %o", (li
   const page = "x".repeat(2_000);
 
   test("P14: keys of `keys.cache` make room on every node, and nothing else does", async () => {
-    const rig = await upgradedRig(2, { cache: ["page:*"], mesh: { limits } });
+    const rig = await createRig(2, { cache: ["page:*"], mesh: { limits } });
     const [a, b] = [rig.client(0), rig.client(1)];
     for (let i = 0; i < 200; i++) expect(await a("SET", `page:${i}`, page)).toBe("OK");
     expect(await b("GET", "page:199")).toBe(page);
@@ -153,7 +112,7 @@ describe.each([{ sessionsBytesMax: 100_000 }, { sessionsMax: 40 }])("at %o", (li
   });
 
   test("P14: without it the node names what fills it, and smaller values fit", async () => {
-    const rig = await upgradedRig(1, { mesh: { limits } });
+    const rig = await createRig(1, { mesh: { limits } });
     const client = rig.client();
     let count = 0;
     while (!((await client("SET", `page:${count}`, page)) instanceof ErrorReply)) count++;

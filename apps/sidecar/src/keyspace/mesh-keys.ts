@@ -4,7 +4,7 @@
  *
  * Each creation of a key begins a generation in its session, and DEL ends the generations before it.
  * So a key can be deleted and set again any number of times, and a late write to a deleted value is
- * dropped (M9). Until the cluster is upgraded, DEL destroys the session instead, as version 0.5 does.
+ * dropped (M9).
  */
 import type { Mesh, Millis, SessionId } from "session-mesh";
 import {
@@ -95,9 +95,7 @@ interface MeshKeysOptions {
   readonly cache: readonly string[];
   readonly lifetimeMs: Millis;
   readonly merge: readonly BlobRule[];
-  /** The first answer is cached. The second is asked for each time, where the first is yes. */
   isLocal(id: KeyId): boolean;
-  staysLocal(id: KeyId): boolean;
   isReserved(id: KeyId): boolean;
   onWrite(id: KeyId): void;
 }
@@ -125,7 +123,6 @@ export class MeshKeys {
   isBehind = true;
   readonly #blobs: BlobRules;
   readonly #isLocal: (id: KeyId) => boolean;
-  readonly #staysLocal: (id: KeyId) => boolean;
   readonly #cache = new RecentMap<KeyId, CacheEntry>(CACHED_MAX);
   readonly #longCache = new RecentMap<KeyId, CacheEntry>(LONG_CACHED_MAX);
   #offsetMs: Millis = 0;
@@ -142,7 +139,6 @@ export class MeshKeys {
     this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
     this.#isLocal = isLocal;
-    this.#staysLocal = options.staysLocal;
     this.eviction = new Eviction(options.cache, {
       records: this.records,
       elapsedMs: () => clock.elapsedMs(),
@@ -170,7 +166,7 @@ export class MeshKeys {
   /** Reads a key for a Redis command. Undefined for a key that never leaves this node. */
   key(id: KeyId, nowMs: Millis, clientId?: number): MeshKey | undefined {
     const entry = this.#entry(id);
-    if (entry.isLocal && this.#staysLocal(id)) return undefined;
+    if (entry.isLocal) return undefined;
     return new MeshKey(this, entry, "key", clientId).read(nowMs);
   }
 
@@ -414,11 +410,11 @@ export class MeshKey implements Key {
   }
 
   /**
-   * Core never forgets a tombstone early that ends on a whole minute, because version 0.5 numbers
-   * instances by those. The logouts of an upgraded cluster need no such exception.
+   * Core never forgets a tombstone early that ends on a whole minute, because stored keys of
+   * version 0.5 are numbered by those. New sessions need no such exception.
    */
   #absoluteEndOf(window: number): Millis {
-    return (window + 2) * this.#keys.lifetimeMs - (this.#keys.mesh.isUpgraded ? 1 : 0);
+    return (window + 2) * this.#keys.lifetimeMs - 1;
   }
 
   // Asking the peers
@@ -635,29 +631,16 @@ export class MeshKey implements Key {
 
   /** Lets the key in this session expire on every node, and frees its bytes. */
   evict(session: SessionId): void {
-    const copy = this.#keys.records.get(session, "envelope");
-    if (copy.status !== "held") return;
-    const nowMs = this.#keys.nowMs();
+    const generation = { kind: "delete", keptUntilMs: this.#keys.nowMs() } as const;
     this.#keys.onWrite(this.#entry.id);
-    if (this.#hasGenerations(copy)) {
-      this.#send(session, { operations: [], generation: { kind: "delete", keptUntilMs: nowMs } });
-      return;
-    }
-    const { root } = this.#keys.records.get(session) as Copy;
-    const expiry = { atMs: nowMs, ttlMs: 1, isRelative: false };
-    const end = endChange(undefined, { expiry, isLive: true, isWrite: true, nowMs });
-    this.#send(session, { operations: emptyOperations(root), ...end, isShrinking: true });
+    this.#send(session, { operations: [], generation });
   }
 
   // Committing
 
-  #hasGenerations(record: Copy | undefined): boolean {
-    return record?.hasGenerations === true || (this.#keys.mesh.isUpgraded && this.#mode === "key");
-  }
-
   /** Whether a write creates the key, and nothing of an expired copy has to be cleared. */
   get #beginsGeneration(): boolean {
-    return !this.isLive && this.#hasGenerations(this.record);
+    return !this.isLive && (this.#mode === "key" || this.record?.hasGenerations === true);
   }
 
   /** `stated-never` is a client's wish, and `never` only the default of a new key. */
@@ -717,9 +700,7 @@ export class MeshKey implements Key {
   /** Deletes the key, and selects where it begins again. `isUnsure`: a member may have more. */
   #startOver(isUnsure: boolean): void {
     for (const window of this.#keys.windowsAt(this.nowMs)) {
-      const record = this.#copyIn(window);
-      if (this.#hasGenerations(record)) this.#endGenerations(window, record, isUnsure);
-      else if (record || isUnsure) this.#destroy(window, false);
+      this.#endGenerations(window, this.#copyIn(window), isUnsure);
     }
     this.#settle();
     this.#select(this.#keys.windowOf(this.nowMs));

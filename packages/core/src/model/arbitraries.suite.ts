@@ -277,18 +277,6 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
   "pulls-answered": {
     answers: few(fc.record({ type: fc.constant("pulled" as const), ...PULLED })),
   },
-  range: {
-    request: COUNT,
-    fromInclusive: COUNT,
-    toExclusive: fc.nat(256),
-    after: fc.option(SESSION, { nil: undefined }),
-  },
-  ranged: {
-    request: COUNT,
-    isGiven: fc.boolean(),
-    last: fc.option(SESSION, { nil: undefined }),
-    items: few(WHOLE),
-  },
   leave: {},
   signal: { from: NODE, to: NODE, signal: TEXT },
   refuse: { code: fc.constantFrom("cluster", "protocol", "clock", "proof"), detail: TEXT },

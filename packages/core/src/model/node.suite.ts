@@ -30,7 +30,6 @@ import { diff } from "../session/diff.js";
 import { DIGEST_VERSION } from "../session/digests.js";
 import type { JsonObject } from "../session/values.js";
 import { DiskQueue } from "../disk-queue.js";
-import { Upgrade } from "../upgrade.js";
 import { decodeFrame, encodeMessage } from "../wire.js";
 
 type Of<Union, Type> = Extract<Union, { type: Type }>;
@@ -125,9 +124,8 @@ export class TestRuntime implements Runtime {
     const repair = { context, membership, sessions, retention, outboxes };
     const audits = new Audits(repair, new Responder(repair));
     const pusher = new Pusher(context, membership, sessions, audits);
-    const upgrade = new Upgrade(context, membership, diskQueue);
-    const local = new LocalSessions(context, membership, sessions, pusher, diskQueue, upgrade);
-    const persister = new Persister(context, membership, sessions, diskQueue, upgrade);
+    const local = new LocalSessions(context, membership, sessions, pusher, diskQueue);
+    const persister = new Persister(context, membership, sessions, diskQueue);
     const { roster } = membership;
     return {
       context,

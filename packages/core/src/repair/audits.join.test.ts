@@ -90,33 +90,10 @@ describe("P9: a join", () => {
     expect(node.fingerprint).toBe(first.fingerprint);
   });
 
-  test("answers a donor's audit only afterwards, and gives no ranges meanwhile", () => {
+  test("answers a donor's audit only afterwards", () => {
     const { node, run } = joining("a");
     run("a");
     node.hear("a", { type: "audit", round: 99, a: 1, b: 1, count: 1, cells: 0 });
-    node.hear("a", {
-      type: "range",
-      request: 1,
-      fromInclusive: 0,
-      toExclusive: 1,
-      after: undefined,
-    });
     expect(node.take("a", "partitions")).toEqual([]);
-    expect(node.take("a", "ranged")).toMatchObject([{ isGiven: false }]);
   });
-});
-
-test("P11: a node of version 0.5 gets a range in order, a chunk at a time", () => {
-  const donor = new TestNode("a", { limits: LIMITS }).meet("z");
-  for (let i = 0; i < 40; i++) donor.write(i * 64);
-  const received: string[] = [];
-  let after: ReturnType<typeof sessionId> | undefined;
-  do {
-    donor.hear("z", { type: "range", request: 1, fromInclusive: 3, toExclusive: 4, after });
-    const [chunk] = donor.take("z", "ranged");
-    expect(chunk?.items.length).toBeLessThan(5);
-    received.push(...(chunk?.items.map(({ session }) => session) ?? []));
-    after = chunk?.last;
-  } while (after !== undefined);
-  expect(received).toEqual(donor.replica.held().sort());
 });

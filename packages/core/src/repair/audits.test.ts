@@ -71,18 +71,6 @@ describe("a thorough round", () => {
     expect(lists.flatMap(({ entries }) => entries)).toHaveLength(1_715);
   });
 
-  test("P11: lists one partition at a time to a peer of version 0.5", () => {
-    const { a, b, thorough } = pair(100);
-    for (let i = 0; i < 100; i++) a.write(i, { changed: true });
-    const sent = thorough((each, ...ends) => {
-      if (each.type === "hello") return { ...each, upgrade: undefined };
-      return each.type === "partitions" ? { ...each, sizes: undefined } : NO_PUSH(each, ...ends);
-    });
-    const lists = sent.filter((each) => each.type === "list");
-    expect([a.fingerprint, countOf(sent, "compare")]).toEqual([b.fingerprint, 0]);
-    expect(lists.map(({ partitions }) => partitions.length)).toEqual(Array(64).fill(1));
-  });
-
   test("P11: falls back to lists when the peer has no cells", () => {
     const { a, b, thorough } = pair(11_000);
     a.write(5);

@@ -14,8 +14,7 @@
  *   A ◀─sync(…), listed(want)─ B    the sessions that A lacks, and the ids of those that B lacks
  *   A ──sync(…)──────────────▶ B    each `sync` is answered with `synced`
  *
- * An empty node sends empty lists, so a join is such a round too. A peer of version 0.5 knows no
- * `compare`, and gets a list for each partition that differs.
+ * An empty node sends empty lists, so a join is such a round too.
  *
  * A periodic round skips sessions whose push is still in flight. A *thorough* one does not.
  */
@@ -230,13 +229,12 @@ export class Round {
 
   /** The cells of everything have named these. An expired one is left to a slice. */
   #repairSessions(sessions: readonly SessionId[]): void {
-    const { membership, retention } = this.#parts;
+    const { retention } = this.#parts;
     const differing = partitionsOf(sessions);
     retention.compared(this.peer, differing);
     retention.comparedSessions(this.peer, sessions);
     const slice = this.#sliceOf([]);
-    const isCurrent = membership.isCurrent(this.peer);
-    const expired = isCurrent ? sessions.filter((session) => this.#isExpired(session, slice)) : [];
+    const expired = sessions.filter((session) => this.#isExpired(session, slice));
     this.#repairPartitions(partitionsOf(expired));
     const others = sessions.filter((session) => !this.waiting.has(partitionOf(session)));
     if (others.length > 0) this.#listSessions(slice, others, differing);
@@ -251,27 +249,25 @@ export class Round {
 
   /** Opens one more slice if there is room for it, and returns its partitions. */
   openSlice(): readonly number[] {
-    const { membership, outboxes, sessions } = this.#parts;
+    const { outboxes, sessions } = this.#parts;
     const hasRoom = this.#slices.length < OPEN_SLICES_MAX && outboxes.hasRoom(this.peer);
     if (this.waiting.size === 0 || !hasRoom) return [];
     const slice = this.#sliceOf(this.#takePartitions());
     const { partitions } = slice;
     const isEmpty = partitions.every((partition) => sessions.table.sizeOf(partition) === 0);
     if (this.#method === "everything") this.#offer(this.#elementsOf(slice).map(idOf));
-    else if (isEmpty || !membership.isCurrent(this.peer)) this.#listPartitions(slice);
+    else if (isEmpty) this.#listPartitions(slice);
     else this.#compare(slice, this.#sliceCells);
     return partitions;
   }
 
   #takePartitions(): number[] {
-    const { context, membership, sessions } = this.#parts;
+    const { context, sessions } = this.#parts;
     const sizeMax = sliceSizeOf(context);
-    // Version 0.5 does not tell its sizes, and each of its partitions may fill a slice.
-    const untoldSize = membership.isCurrent(this.peer) ? 0 : sizeMax;
     const partitions: number[] = [];
     let size = 0;
     for (const partition of this.waiting) {
-      const theirs = this.#sums?.sizes?.[partition] ?? untoldSize;
+      const theirs = this.#sums?.sizes?.[partition] ?? 0;
       size += Math.max(theirs, sessions.table.sizeOf(partition));
       if (size > sizeMax && partitions.length > 0) break;
       this.waiting.delete(partition);
@@ -349,11 +345,9 @@ export class Round {
   #listPartitions(slice: Slice): void {
     const { table, unreadable } = this.#parts.sessions;
     const { partitions, expiredByMs, unlisted } = slice;
-    // Version 0.5 may answer before it has sent its copies, which `onSync` needs to see first.
-    const mayLeaveOut = this.#parts.membership.isCurrent(this.peer);
     const entries: DigestEntry[] = [];
     for (const element of this.#elementsOf(slice)) {
-      if (mayLeaveOut && element.expiresAtMs <= expiredByMs) unlisted.add(element.session);
+      if (element.expiresAtMs <= expiredByMs) unlisted.add(element.session);
       else entries.push(this.#entryOf(element));
     }
     // Unless they are marked, every periodic round would bring unreadable sessions again.

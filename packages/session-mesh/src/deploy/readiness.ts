@@ -108,10 +108,13 @@ function joinObstacles(
   { hasJoined, refusals, members, filling }: Status,
   { seeds, requirePeers, lacksIpv6 }: ReadinessFacts,
 ): Obstacle[] {
-  const refused = refusals.filter(({ address }) => !hasJoined && seeds.includes(address));
-  if (refused.length > 0) {
+  // A node without seeds may be the seed of the cluster whose version it refuses.
+  const refused = refusals.filter(
+    ({ address, code }) => seeds.includes(address) || code === "protocol",
+  );
+  if (!hasJoined && refused.length > 0) {
     return refused.map((refusal) => ({
-      reason: `seed ${describeRefusal(refusal)}`,
+      reason: (seeds.includes(refusal.address) ? "seed " : "") + describeRefusal(refusal),
       remedy: remedyFor(refusal),
     }));
   }

@@ -29,9 +29,7 @@ export class OperatorLog {
 
   /** Logs the changes that cannot be undone, and that no standing problem announces. */
   hear(event: EventBody): void {
-    if (event.type === "upgrade-switched" && event.isOn && event.wasOld) {
-      this.say("The upgrade is complete: nodes of version 0.5 are refused from now on.");
-    } else if (event.type === "stamps-repaired") {
+    if (event.type === "stamps-repaired") {
       this.say(
         `Repaired writes from a clock that was ahead. Sessions affected: ${event.sessions}.`,
       );

@@ -187,12 +187,9 @@ export class Mesh {
     return this.#failure === undefined;
   }
 
-  /**
-   * Whether behaviour that version 0.5 would misread is on: in a new cluster, and in an upgraded one
-   * once `limits.rollbackWindowMs` has passed.
-   */
+  /** @deprecated Always true: a cluster of this version cannot be rolled back to 0.5. */
   get isUpgraded(): boolean {
-    return this.#replica?.isUpgraded === true;
+    return true;
   }
 
   /** For adapters: `Date.now()`, unless a test has moved this node's clock. */

@@ -161,9 +161,9 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.isAlone);
   }
 
-  /** Whether version 0.5 was part of this cluster, and may still be or return. */
+  /** @deprecated Always false: a cluster of this version cannot be rolled back to 0.5. */
   get mayRollBack(): boolean {
-    return this.#runtime.run((replica) => replica.mayRollBack);
+    return false;
   }
 
   /** Whether some member that may hold a session cannot be asked now. */

@@ -38,7 +38,6 @@ export const EXCUSES = {
   "wait: a pull went on for a slow peer": "endless-pull",
   "key: a DEL came less than the network's delay before a write": "destroying-del",
   "key: a DEL came less than the network's delay after a creation": "short-del",
-  "key: a node that had not heard of the upgrade used it as 0.5 does": "short-del",
 } as const;
 
 export type Excuse = keyof typeof EXCUSES;

@@ -204,14 +204,14 @@ export class Traffic {
   /** A chunk that was large enough without its last item should have gone without it. */
   #checkChunk(from: string, frame: Uint8Array): void {
     const message = decodeFrame(frame);
-    if (message.type !== "push" && message.type !== "sync" && message.type !== "ranged") return;
-    const { pushBatchBytesMax, syncChunkBytesMax, rangeChunkBytesMax } = this.#cluster.limits;
+    if (message.type !== "push" && message.type !== "sync") return;
+    const { pushBatchBytesMax, syncChunkBytesMax } = this.#cluster.limits;
     const { items } = message;
     const isOfChanges = items.some(({ kind }) => kind === "delta");
     const pushBytesMax = isOfChanges
       ? pushBatchBytesMax
       : Math.max(pushBatchBytesMax, syncChunkBytesMax);
-    const max = { push: pushBytesMax, sync: syncChunkBytesMax, ranged: rangeChunkBytesMax };
+    const max = { push: pushBytesMax, sync: syncChunkBytesMax };
     const bytes = items.slice(0, -1).reduce((sum, item) => sum + updateBytes(item), 0);
     if (bytes < max[message.type]) return;
     const detail = `${from} sends a ${message.type} of ${items.length} items`;
@@ -226,7 +226,7 @@ export class Traffic {
     const items =
       message.type === "pulled"
         ? [message.item]
-        : message.type === "push" || message.type === "sync" || message.type === "ranged"
+        : message.type === "push" || message.type === "sync"
           ? message.items
           : [];
     const item = items.find((each) => each !== undefined && each.kind !== "tombstone");

@@ -16,7 +16,6 @@ export const CODES = {
   listed: 12,
   sync: 13,
   pulled: 16,
-  ranged: 20,
 } as const;
 
 /** A message that only the next version knows. */
@@ -86,7 +85,6 @@ function grown(wire: Wire[]): Wire[] {
   if (code === CODES.members) wire[1] = (wire[1] as Wire[][]).map((fact) => [...fact, NEWER]);
   if (code === CODES.push) wire[3] = grownItems(wire[3] as Wire[][]);
   if (code === CODES.sync) wire[2] = grownItems(wire[2] as Wire[][]);
-  if (code === CODES.ranged) wire[4] = grownItems(wire[4] as Wire[][]);
   if (code === CODES.pulled && !isNil(wire[2])) wire[2] = grownItem(wire[2] as Wire[]);
   // What this version may leave out keeps its place.
   const length = code === CODES.hello ? HELLO_FIELDS - wire.length : 0;

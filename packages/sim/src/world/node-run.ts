@@ -361,7 +361,11 @@ export class NodeRun implements Endpoint, Runtime {
   #judgeReadiness(): boolean {
     const { hasJoined, isClockSafe, stampsAheadMs, refusals, filling } = this.replica.status();
     if (!isClockSafe || stampsAheadMs > 0 || !filling.isFilled) return false;
-    return hasJoined || !refusals.some(({ address }) => this.config.seeds.includes(address));
+    const { seeds } = this.config;
+    return (
+      hasJoined ||
+      !refusals.some(({ address, code }) => seeds.includes(address) || code === "protocol")
+    );
   }
 
   #mayLeave(plannedCrash: PlannedCrash): boolean {
