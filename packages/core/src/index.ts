@@ -103,13 +103,10 @@ export {
   type UserName,
 } from "./revocations.js";
 export {
-  advance,
-  baseAfter,
   declareCounter,
   diff,
   type Difference,
   differenceOf,
-  keepBase,
   type Operation,
   resetCounter,
 } from "./session/diff.js";
@@ -119,8 +116,10 @@ export { beyond, dominates, joinVectors } from "./session/version-vector.js";
 export { EXACT_END } from "./session/field-names.js";
 export type { GenerationChange } from "./session/generation-commit.js";
 export { fieldKey } from "./session/keys.js";
+export { advance, baseAfter, keepBase } from "./session/advance.js";
 export type { InspectedCopy, Inspection } from "./session/table.js";
 export {
+  asCopyOf,
   atomic,
   type Content,
   type DiffLimits,
@@ -136,6 +135,7 @@ export {
   type Snapshot,
   type View,
 } from "./session/view.js";
+export type { MergeRules } from "./session/wholes.js";
 export {
   CookieSlots,
   type IssuedTokens,

@@ -9,6 +9,8 @@
  *
  * An entry with removal ranges stands for the removal of many elements of one list. It supersedes
  * their entries, and other ranges that it contains.
+ *
+ * An assignment hides entries, and supersedes none but those with its own keys (M14, M15).
  */
 import { assert } from "../errors.js";
 import type { Law } from "../events.js";
@@ -41,6 +43,7 @@ import {
   type UpdateContext,
   type View,
 } from "./view.js";
+import { ASSIGNED, isHidden, PART, type Role, SESSION_MARKER_KEY } from "./wholes.js";
 
 /** Measured heap use after a read. An object, list, list element or counter adds `BRANCH_BYTES`. */
 const DOCUMENT_BYTES = 1_500;
@@ -70,6 +73,7 @@ class ParsedEntry {
   readonly writer: WriterId;
   readonly index: number;
   readonly leaf: Leaf;
+  readonly role: Role | undefined;
   memo: View["memo"];
   /** Whether there is a branch at its key. It spares most writes a search for one. */
   hasBranch = false;
@@ -89,11 +93,14 @@ class ParsedEntry {
     this.writer = stored.writer;
     this.index = stored.index;
     this.leaf = leaf;
+    const role = raw.length === 4 ? raw[3] : undefined;
+    this.role = role === ASSIGNED || role === PART ? role : undefined;
     this.isDeletedName = step.kind === "field" && leaf.kind === "cleared";
     this.#rev = context?.rev ?? 0;
     this.#seen = context?.seen;
     const isExact =
-      raw.length === 2 || (raw.length === 3 && equalWholes(leafPayload(leaf), raw[2]));
+      raw.length === 2 ||
+      (raw.length === (this.role ? 4 : 3) && equalWholes(leafPayload(leaf), raw[2]));
     this.#raw = isExact ? undefined : raw;
   }
 
@@ -106,8 +113,10 @@ class ParsedEntry {
   }
 
   get raw(): unknown {
-    const { key, hlc, leaf } = this;
-    return this.#raw ?? (leaf.kind === "cleared" ? [key, hlc] : [key, hlc, leafPayload(leaf)]);
+    const { key, hlc, leaf, role } = this;
+    if (this.#raw) return this.#raw;
+    if (leaf.kind === "cleared") return [key, hlc];
+    return role ? [key, hlc, leafPayload(leaf), role] : [key, hlc, leafPayload(leaf)];
   }
 
   get shown(): Kind {
@@ -162,6 +171,10 @@ class Branch {
   /** The attribute or element that a known commit wrote last. Only merge reports use it. */
   lastWritten: Entry | undefined;
 
+  /** As of the last build: its entry unless that is hidden, and the latest assignment above. */
+  marker: ParsedEntry | undefined;
+  assigned: ParsedEntry | undefined;
+
   view: View | undefined;
   /** True if an entry here or beneath has changed since `view` was built. */
   isStale = false;
@@ -199,6 +212,9 @@ export class Entries extends Map<string, ParsedEntry> {
   #branches: Map<string, Branch> | undefined;
   /** Entries that this version does not understand. They are kept and never shown (P11). */
   #unknown: StoredEntry[] | undefined;
+  /** The values that assignments hide, as of the last `view`. */
+  #hidden: Set<ParsedEntry> | undefined;
+  #sessionMarker: ParsedEntry | undefined;
 
   /** An estimate of the memory in use, without the values. */
   get overheadBytes(): number {
@@ -223,6 +239,7 @@ export class Entries extends Map<string, ParsedEntry> {
 
   #account(entry: ParsedEntry | undefined, sign: 1 | -1): void {
     if (!entry) return;
+    this.#hidden?.delete(entry);
     const mixed = Math.imul(entry.writer ^ Math.imul(entry.index + 1, 0x9e37_79b9), 0x85eb_ca6b);
     this.idSum = (this.idSum + sign * Math.imul(mixed ^ (mixed >>> 15), 0xc2b2_ae35)) >>> 0;
     if (!entry.isDeletedName) return;
@@ -288,7 +305,13 @@ export class Entries extends Map<string, ParsedEntry> {
 
   /** What the entries show, or undefined if they show nothing. */
   view(): View | undefined {
-    return this.#viewOf(this.#root);
+    return this.#viewOf(this.#root, this.#root);
+  }
+
+  /** Whether an assignment hides this value. */
+  hides(entry: ParsedEntry): boolean {
+    this.view();
+    return this.#hidden?.has(entry) === true;
   }
 
   /** All kept entries, in no particular order. */
@@ -375,6 +398,7 @@ export class Entries extends Map<string, ParsedEntry> {
       entry.hasBranch = branch !== undefined;
       if (rival) this.overwrittenBytes += longValueLength(rival.leaf);
       this.set(key, entry);
+      if (parent === this.#root && key === SESSION_MARKER_KEY) this.#sessionMarker = entry;
       if (!branch) markFieldStale(parent, entry);
       markStale(branch ?? parent);
     }
@@ -475,11 +499,13 @@ export class Entries extends Map<string, ParsedEntry> {
   //
   // A path can hold a scalar and, from concurrent writes, attributes, elements or increments beneath
   // it. The kind with the latest live entry is shown (M12). An entry is live unless it is a deletion,
-  // is inside a removed element, or is a cell that is not above its floor.
+  // is inside a removed element, is hidden by an assignment, or is a cell that is not above its floor.
 
-  #viewOf(attribute: Attribute): View | undefined {
-    if (attribute instanceof ParsedEntry)
-      return attribute.leaf.kind === "scalar" ? attribute : undefined;
+  #viewOf(attribute: Attribute, parent: Branch): View | undefined {
+    if (attribute instanceof ParsedEntry) {
+      const isLive = attribute.leaf.kind === "scalar" && this.#isShown(attribute, parent);
+      return isLive ? attribute : undefined;
+    }
     if (attribute.isStale) {
       attribute.view = this.#buildView(attribute);
       attribute.isStale = false;
@@ -487,9 +513,44 @@ export class Entries extends Map<string, ParsedEntry> {
     return attribute.view;
   }
 
+  /** Whether no assignment hides an entry directly beneath `parent`. Notes those that are hidden. */
+  #isShown(entry: ParsedEntry, parent: Branch): boolean {
+    const { kind } = entry.leaf;
+    if (kind === "cleared" || kind === "unknown") return false;
+    const isShown = !isHidden(entry, parent);
+    if (isShown) this.#hidden?.delete(entry);
+    else (this.#hidden ??= new Set()).add(entry);
+    return isShown;
+  }
+
+  /** Updates what a branch hides beneath it. Returns its own entry, if that is live. */
+  #enter(branch: Branch): ParsedEntry | undefined {
+    const { parent } = branch;
+    let marker = parent ? this.get(branch.key) : this.#sessionMarker;
+    if (marker && parent && !this.#isShown(marker, parent)) marker = undefined;
+    // A list element is shown or hidden with all that is in it.
+    let assigned = branch.isElement ? undefined : parent?.assigned;
+    if (parent && marker?.role === ASSIGNED) assigned = marker;
+    if (marker !== branch.marker || assigned !== branch.assigned) {
+      branch.marker = marker;
+      branch.assigned = assigned;
+      this.#markPartsStale(branch);
+    }
+    return parent && marker;
+  }
+
+  #markPartsStale(branch: Branch): void {
+    for (const slot of branch.slots ?? []) slot.isStale = true;
+    branch.fieldViews = branch.staleFields = undefined;
+    for (const key of branch.fields ?? []) {
+      const field = this.#branches?.get(key);
+      if (field) field.isStale = true;
+    }
+  }
+
   #buildView(branch: Branch): View | undefined {
     const { key } = branch;
-    const entry = branch.parent && this.get(key);
+    const entry = this.#enter(branch);
     let own = entry?.leaf;
     let rank: string | undefined;
     if (branch.isElement) {
@@ -499,7 +560,7 @@ export class Entries extends Map<string, ParsedEntry> {
     }
     if (own?.kind === "cleared" || own?.kind === "unknown") own = undefined;
     const fields = this.#fieldViews(branch);
-    const items = branch.slots ? this.#itemViews(branch.slots) : NO_ITEMS;
+    const items = branch.slots ? this.#itemViews(branch, branch.slots) : NO_ITEMS;
     const counter = counterView(branch);
     const inList = latestOf(items);
     const inCounter = counter && latestOfCounter(branch, counter);
@@ -512,7 +573,8 @@ export class Entries extends Map<string, ParsedEntry> {
     if (latest === entry) shown = own?.kind as Kind;
     else if (latest === inList) shown = "list";
     else if (latest === inCounter) shown = "counter";
-    return { key, shown, own, rank, fields, items, counter, latest, memo: undefined };
+    const hidden = branch.parent || !this.#hidden?.size ? undefined : [...this.#hidden].map(keyIn);
+    return { key, shown, own, rank, fields, items, counter, latest, hidden, memo: undefined };
   }
 
   #fieldViews(branch: Branch): Fields {
@@ -523,25 +585,25 @@ export class Entries extends Map<string, ParsedEntry> {
       const live: Attribute[] = [];
       for (const key of fields) {
         const attribute = (this.#branches?.get(key) ?? this.get(key)) as Attribute;
-        if (this.#viewOf(attribute)) live.push(attribute);
+        if (this.#viewOf(attribute, branch)) live.push(attribute);
       }
       sortBy(live, nameIn);
       views = Fields.of(
         live.map(nameIn),
-        live.map((attribute) => this.#viewOf(attribute) as View),
+        live.map((attribute) => this.#viewOf(attribute, branch) as View),
       );
     } else if (staleFields) {
-      for (const stale of staleFields) views = views.with(stale.name, this.#viewOf(stale));
+      for (const stale of staleFields) views = views.with(stale.name, this.#viewOf(stale, branch));
     }
     branch.staleFields = undefined;
     branch.fieldViews = views;
     return views;
   }
 
-  #itemViews(slots: readonly Branch[]): readonly View[] {
+  #itemViews(list: Branch, slots: readonly Branch[]): readonly View[] {
     const items: View[] = [];
     for (const slot of slots) {
-      const view = this.#viewOf(slot);
+      const view = this.#viewOf(slot, list);
       if (view) items.push(view);
     }
     return sortBy(items, rankIn);
@@ -550,6 +612,7 @@ export class Entries extends Map<string, ParsedEntry> {
 
 const indexOf = ({ index }: StoredEntry): number => index;
 
+const keyIn = ({ key }: ParsedEntry): string => key;
 const nameIn = ({ name }: Attribute): string => name;
 const rankIn = ({ rank }: View): string => rank as string;
 
@@ -699,14 +762,15 @@ function mergeOf(
   entry: ParsedEntry,
   parent: Branch,
   branch: Branch | undefined,
-  rival: Entry | undefined,
+  rival: ParsedEntry | undefined,
 ): Merge | undefined {
   if (!entry.context) return undefined;
   const sibling = parent.lastWritten;
   parent.lastWritten = entry;
   const isElement = branch?.isElement === true;
   if (rival && areConcurrent(entry, rival)) {
-    const law = lawOfOneKey(isElement, entry.leaf, rival.leaf);
+    const isWhole = (entry.role ?? rival.role) !== undefined && entry.leaf.kind === rival.leaf.kind;
+    const law = isWhole ? "M2" : lawOfOneKey(isElement, entry.leaf, rival.leaf);
     return report(law, entry, rival, entries.get(entry.key) === entry);
   }
   if (entry.leaf.kind === "cleared") {

@@ -196,6 +196,11 @@ export function rankOf(position: string, slotId: string): string {
   return position + SEPARATOR + slotId;
 }
 
+/** The position in a rank. */
+export function positionOf(rank: string): string {
+  return rank.slice(0, rank.lastIndexOf(SEPARATOR));
+}
+
 /** The unique id of the element that `writer` inserts with its entry at `index`. */
 export function slotIdOf(writer: WriterId, index: number): string {
   return slotPrefixOf(writer) + integerText(index);

@@ -2,8 +2,8 @@
  * One session as one object. {@link SessionDocument} is its attributes, and {@link Session} adds the
  * envelope: lifetimes, revisions and named fields.
  *
- * Every writer appends entries, `[key, hlc]` or `[key, hlc, payload]`, to an array of its own. Each
- * node drops superseded entries by itself, so deltas carry no deletions, and two documents with
+ * Every writer appends entries, `[key, hlc]` or `[key, hlc, payload, role?]`, to an array of its own.
+ * Each node drops superseded entries by itself, so deltas carry no deletions, and two documents with
  * equal state vectors show the same value.
  *
  * A hot session has a map from key to entry and a ready value. A cold one keeps the entries packed
@@ -79,6 +79,7 @@ import {
   type View,
   readSnapshot,
 } from "./view.js";
+import { PART, type Role } from "./wholes.js";
 
 /** Only `applied` changes the document. `gap` means that an earlier update is missing. */
 export type ApplyVerdict = "applied" | "known" | "gap" | "rejected";
@@ -191,13 +192,19 @@ export class SessionDocument {
   protected lowerStamps(limit: Hlc, hlc: Hlc): Operation[] {
     const isAhead = ({ raw }: StoredEntry): boolean => rawClock(raw) > limit;
     const ahead = [...this.#loaded.values()].filter(isAhead).sort(compareEntries);
+    // Under one stamp, nothing would be older than the assignment that hides it.
+    const operations = ahead.map((entry): Operation => {
+      const { key, raw, role } = entry;
+      if (this.#loaded.hides(entry)) return { kind: "clear", key };
+      return { kind: "repeat", key, payload: (raw as unknown[])[2], role };
+    });
     const all = this.#loaded.list().map((entry) => {
       const { writer, index, raw } = entry;
       return isAhead(entry) ? { writer, index, raw: (raw as unknown[]).with(1, hlc) } : entry;
     });
     this.#rebuild(all);
     this.documentHlcMax = all.reduce((max, { raw }) => Math.max(max, rawClock(raw)) as Hlc, hlc);
-    return ahead.map(({ key, raw }) => ({ kind: "repeat", key, payload: (raw as unknown[])[2] }));
+    return operations;
   }
 
   #drop(entries: ReadonlySet<StoredEntry>): void {
@@ -800,7 +807,7 @@ export class Session extends SessionDocument {
 
 // Building a commit
 
-type RawEntry = readonly [key: string, hlc: Hlc, payload?: unknown];
+type RawEntry = readonly [key: string, hlc: Hlc, payload?: unknown, role?: Role];
 
 /** The keys of the lists in which `entries` insert, move or remove an element. */
 function changedLists(entries: readonly RawEntry[]): Iterable<string> {
@@ -837,16 +844,20 @@ class CommitBuilder {
     const { key } = operation;
     switch (operation.kind) {
       case "set":
-        return this.#content(key, operation.content);
+        return this.#content(key, operation.content, operation.role);
       case "clear":
         return this.#push(key);
       case "repeat":
-        return this.#push(key, operation.payload);
+        return this.#push(key, operation.payload, operation.role);
       case "insert":
         return this.#insert(key, operation.position, operation.content);
       case "move":
         if (this.#existing.isRemoved(key)) return;
-        return this.#push(key, slotPayload(operation.position, leafPayload(operation.content)));
+        return this.#push(
+          key,
+          slotPayload(operation.position, leafPayload(operation.content)),
+          operation.role,
+        );
       case "start":
         return this.#push(startKey(key), operation.value);
       case "increment":
@@ -861,38 +872,39 @@ class CommitBuilder {
     }
   }
 
-  #push(key: string, payload?: unknown): void {
+  #push(key: string, payload?: unknown, role?: Role): void {
     const { hlc } = this.#stamp;
-    this.entries.push(payload === undefined ? [key, hlc] : [key, hlc, payload]);
+    if (payload === undefined) this.entries.push([key, hlc]);
+    else this.entries.push(role ? [key, hlc, payload, role] : [key, hlc, payload]);
   }
 
   /** Writes a value at the attribute `key`. */
-  #content(key: string, content: Content): void {
+  #content(key: string, content: Content, role: Role | undefined): void {
     if (content.kind === "counter") {
       const start = content.resetTo ?? 0;
       this.#push(startKey(key), start);
       this.#increment(key, content.total - start);
       return;
     }
-    this.#push(key, contentPayload(content));
-    this.#parts(key, content);
+    this.#push(key, contentPayload(content), role);
+    this.#parts(key, content, role && PART);
   }
 
-  #parts(key: string, content: Content): void {
+  #parts(key: string, content: Content, role?: Role): void {
     if (content.kind === "object") {
       for (const [name, field] of content.fields) {
-        this.#content(fieldKey(key, name), field);
+        this.#content(fieldKey(key, name), field, role);
       }
     } else if (content.kind === "list") {
       const position = positionBetween(undefined, undefined);
-      for (const item of content.items) this.#insert(key, position, item);
+      for (const item of content.items) this.#insert(key, position, item, role);
     }
   }
 
-  #insert(list: string, position: string, content: Content): void {
+  #insert(list: string, position: string, content: Content, role?: Role): void {
     const id = slotIdOf(this.#stamp.writer, this.#index + this.entries.length);
     const key = slotKey(list, id);
-    this.#push(key, slotPayload(position, contentPayload(content)));
+    this.#push(key, slotPayload(position, contentPayload(content)), role);
     this.#parts(key, content);
   }
 

@@ -11,6 +11,7 @@ import type { Bytes } from "../ids.js";
 import { utf8Bytes } from "./bytes.js";
 import { encodeUints, parseUints } from "./codec.js";
 import { hasLoneSurrogate, isPosition, SlotRanges, type Step, STEPS_MAX } from "./keys.js";
+import type { MergeRules } from "./wholes.js";
 
 /** A value without parts. */
 export type Scalar = string | number | boolean | null | Uint8Array;
@@ -23,7 +24,7 @@ export interface JsonObject {
   readonly [name: string]: JsonValue;
 }
 
-/** A validated value. `source` is the original, whose identity tells list elements apart. */
+/** A validated value. `source` is the original, whose identity tells what was assigned. */
 export type Content =
   | { readonly kind: "scalar"; readonly value: Scalar }
   | { readonly kind: "atomic"; readonly whole: unknown }
@@ -51,6 +52,8 @@ export interface DiffLimits {
   readonly bytesMax: Bytes;
   /** How deeply values may nest. At most 100, which is the default too. */
   readonly depthMax?: number;
+  /** Only for a caller that changes the objects it has read, instead of decoding new ones. */
+  readonly rules?: MergeRules | undefined;
 }
 
 /** The deepest nesting that documents can store. */
@@ -97,6 +100,14 @@ class Atomic {
  */
 export function atomic<T>(value: T): T {
   return new Atomic(value) as T;
+}
+
+const ORIGINALS = new WeakMap<object, object>();
+
+/** Lets a store's own copy of an object or list count as the original, and not as an assignment. */
+export function asCopyOf<T extends object>(original: object, copy: T): T {
+  ORIGINALS.set(copy, original);
+  return copy;
 }
 
 /** Copies a Uint8Array, Buffer or ArrayBuffer. Returns undefined for anything else. */
@@ -198,7 +209,8 @@ class Validator {
   }
 
   #parts(value: object, given: unknown, intents: CounterIntents | undefined): Content {
-    const source = typeof given === "object" && given !== null ? given : value;
+    const object = typeof given === "object" && given !== null ? given : value;
+    const source = ORIGINALS.get(object) ?? object;
     if (value instanceof Atomic) return this.#whole(value.value);
     if (Array.isArray(value)) return { kind: "list", items: this.#items(value, intents), source };
     const tag = Object.prototype.toString.call(value).slice(8, -1);
@@ -261,6 +273,7 @@ class Validator {
 //   [6, plus, minus]          the totals of a counter's cell or floor
 //   [8, bytes]                text that UTF-8 cannot carry, two bytes per code unit
 //   [9, bytes]                ranges of removed list elements
+//   [10]                      the marker of a session that is one group
 //
 // Objects are stored as arrays, so that a name such as `__proto__` stays data in every decoder.
 // Other tags belong to a newer version: they are kept and never shown.
@@ -283,6 +296,9 @@ const SLOT = 5;
 const TOTALS = 6;
 const TEXT = 8;
 const RANGES = 9;
+
+/** It decodes as unknown, so no version shows it as an attribute. */
+export const SESSION_MARKER_PAYLOAD: readonly number[] = [10];
 
 const CLEARED: Leaf = { kind: "cleared" };
 const OBJECT_MARKER: Leaf = { kind: "object" };

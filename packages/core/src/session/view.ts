@@ -47,7 +47,7 @@ export type Entry = {
   readonly leaf: Leaf;
   /** Undefined if the entry arrived in a whole document. */
   readonly context: UpdateContext | undefined;
-  /** The entry as it is stored: `[key, hlc]` or `[key, hlc, payload]`. */
+  /** The entry as it is stored: `[key, hlc]`, `[key, hlc, payload]` or `[key, hlc, payload, role]`. */
   readonly raw: unknown;
 };
 
@@ -97,6 +97,8 @@ export interface View {
   readonly counter: CounterView | undefined;
   /** The latest live entry at or beneath the path. */
   readonly latest: Entry;
+  /** Only of a session: the keys of the values that assignments hide, so that a write can clear them. */
+  readonly hidden?: readonly string[] | undefined;
   /** Cached results. A modified copy of a view must reset this. */
   memo: { bytes?: Bytes; holdsElements?: boolean; primitives?: readonly unknown[] } | undefined;
 }
@@ -332,7 +334,7 @@ function wholeOf(leaf: Leaf | undefined): unknown {
 export interface Base {
   /** Undefined for a session that holds nothing. */
   readonly root: View | undefined;
-  /** The list element that each object was read from. */
+  /** The attribute or list element that each object and list was read from. */
   readonly identities: Pick<ReadonlyMap<unknown, View>, "get" | "size"> & Iterable<[unknown, View]>;
   /** Every object, list and byte array handed out. */
   readonly handedOut: readonly unknown[];
@@ -437,12 +439,15 @@ function noteParts(value: JsonValue, handedOut: unknown[]): void {
   for (const part of Object.values(value)) noteParts(part as JsonValue, handedOut);
 }
 
-/** One request's copies of a layout. As a map, it leads from each list element to its view. */
+/** Up to this many copies are searched, which is quicker than building a map. */
+const SEARCHED_COPIES_MAX = 32;
+
+/** One request's copies of a layout. As a map, it leads from each copy to its view. */
 class Copies {
   readonly #layout: Layout;
   /** The session, and then the copy of each row. */
   readonly #copies: readonly unknown[];
-  #elements: Map<unknown, View> | undefined;
+  #views: Map<unknown, View> | undefined;
 
   constructor(layout: Layout, copies: readonly unknown[]) {
     this.#layout = layout;
@@ -450,11 +455,13 @@ class Copies {
   }
 
   get size(): number {
-    return this.#index().size;
+    return this.#layout.length / ROW;
   }
 
   get(object: unknown): View | undefined {
-    return this.#index().get(object);
+    if (this.#copies.length > SEARCHED_COPIES_MAX) return this.#index().get(object);
+    const row = this.#copies.indexOf(object);
+    return row > 0 ? (this.#layout[row * ROW - 1] as View | undefined) : undefined;
   }
 
   [Symbol.iterator](): Iterator<[unknown, View]> {
@@ -474,16 +481,15 @@ class Copies {
     return true;
   }
 
-  /** Built on demand, since most requests change no list. */
+  /** Built on demand, since most requests change no object or list. */
   #index(): Map<unknown, View> {
-    if (this.#elements) return this.#elements;
+    if (this.#views) return this.#views;
     const layout = this.#layout;
-    const elements = new Map<unknown, View>();
+    const views = new Map<unknown, View>();
     for (let at = 0, row = 1; at < layout.length; at += ROW, row++) {
-      if (typeof layout[at + 2] === "number")
-        elements.set(this.#copies[row], layout[at + 3] as View);
+      views.set(this.#copies[row], layout[at + 3] as View);
     }
-    return (this.#elements = elements);
+    return (this.#views = views);
   }
 }
 

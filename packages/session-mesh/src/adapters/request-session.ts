@@ -335,6 +335,7 @@ export class Session {
       acks: this.#adapter.settings.acks,
       idleMs: this.#newIdleMs(),
       onlyIfChanged,
+      rules: this.#adapter.settings.rules,
     };
   }
 
@@ -492,7 +493,7 @@ export class Session {
 
   #unsaved(): Difference | undefined {
     if (!this.#isPublished() || this.#status === "retired" || this.#isBlank()) return undefined;
-    const changes = changesSince(this.#baseline, this.#value());
+    const changes = changesSince(this.#baseline, this.#value(), this.#adapter.settings.rules);
     return changes.operations.length > 0 ? changes : undefined;
   }
 

@@ -3,13 +3,14 @@
  * the answer to a failed write.
  */
 import { type IncomingMessage, STATUS_CODES } from "node:http";
-import { UnsupportedValueError } from "@session-mesh/core";
+import { type MergeRules, UnsupportedValueError } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
 import { requireMesh } from "../settings/require-mesh.js";
 import { requireOptions } from "../settings/required.js";
 import { STORE_PREFIX } from "../sessions/session-ids.js";
+import { mergeRulesOf, type Together } from "../sessions/together.js";
 import {
   type CookieAttributes,
   DEFAULT_COOKIE,
@@ -65,6 +66,8 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   readonly rolling?: boolean;
   /** Stores sessions that nothing was put into, and sets their cookie. @default false */
   readonly saveUninitialized?: boolean;
+  /** Attributes that overlapping requests never mix, such as `[["cart", "total"]]`; or "all". @default [] */
+  readonly together?: Together;
   /** The `prefix` of the `MeshStore` whose sessions this app takes over. @default "sess:" */
   readonly storePrefix?: string;
   /** Believes `X-Forwarded-Proto`. Under Express leave it out and set `trust proxy`. @default false */
@@ -78,11 +81,12 @@ export interface SessionOptions<Incoming = IncomingMessage> {
 
 /** Checked options, with their defaults. */
 export interface SessionSettings extends Required<
-  Omit<SessionOptions, "secret" | "cookie" | "acks" | "onFailure">
+  Omit<SessionOptions, "secret" | "cookie" | "acks" | "onFailure" | "together">
 > {
   readonly secrets: readonly string[];
   readonly cookie: CookieAttributes;
   readonly acks: number | "all" | undefined;
+  readonly rules: MergeRules | "fields";
 }
 
 // RFC 6265: a cookie's name is a token.
@@ -100,6 +104,7 @@ const OPTIONS: readonly (keyof SessionOptions)[] = [
   "onDegraded",
   "rolling",
   "saveUninitialized",
+  "together",
   "storePrefix",
   "proxy",
   "onFailure",
@@ -158,7 +163,7 @@ function sessionSettings<Incoming>(options: SessionOptions<Incoming>): SessionSe
   const cookie = { ...DEFAULT_COOKIE, ...definedOnly(options.cookie ?? {}) };
   checkCookie(cookie);
   const flags = { onDegraded, rolling, saveUninitialized, proxy, storePrefix } as const;
-  return { name, idLength, secrets, cookie, acks, ...flags };
+  return { name, idLength, secrets, cookie, acks, rules: mergeRulesOf(options.together), ...flags };
 }
 
 /** Only a warning, because existing cookies may depend on the secret. */

@@ -167,7 +167,8 @@ export class Migration {
     );
     handle.value = { ...toStoredValue(attributes, cookie, prefix), [MIRRORED]: mirroredAtMs };
     const lifeMs = Math.max(1, Math.round(idleMs ?? lifetimeMs(cookie ?? undefined) ?? ttlMs));
-    const written = handle.write({ touch: true, acks: "all", idleMs: lifeMs });
+    // A copy from the old store is no assignment: it must not hide what a request has added since.
+    const written = handle.write({ touch: true, acks: "all", idleMs: lifeMs, rules: "fields" });
     if (written.status === "full") throw fullError(written.limit);
     await written.acknowledged;
   }

@@ -147,14 +147,19 @@ export class SessionWriter {
 
   /** `lifeMs`: the new idle time, null for the fallback, undefined for the one it has. */
   #write(handle: SessionHandle, lifeMs: Millis | null | undefined): Written {
-    const { counters, acks, ttlMs } = this.#settings;
+    const { counters, acks, ttlMs, rules } = this.#settings;
     for (const path of counters) {
       // Adding 0 declares the counter, so a change of the number becomes an increment.
       if (isNumberAt(handle.value, path)) handle.counter(...path).increment(0);
     }
     const idleMs = lifeMs === undefined ? undefined : Math.max(1, Math.round(lifeMs ?? ttlMs));
     const isIdleSame = idleMs === undefined || (!handle.isNew && idleMs === handle.idleMs);
-    const written = handle.write({ touch: true, acks, idleMs: isIdleSame ? undefined : idleMs });
+    const written = handle.write({
+      touch: true,
+      acks,
+      rules,
+      idleMs: isIdleSame ? undefined : idleMs,
+    });
     if (written.status === "full") throw fullError(written.limit);
     return written;
   }

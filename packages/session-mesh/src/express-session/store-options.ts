@@ -1,8 +1,9 @@
 /** The options of a MeshStore, checked once when it is made; and its one error. */
-import type { Millis } from "@session-mesh/core";
+import type { MergeRules, Millis } from "@session-mesh/core";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import { requireOptions } from "../settings/required.js";
 import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
+import { mergeRulesOf, type Together } from "../sessions/together.js";
 import type { OtherStore } from "./old-store.js";
 
 /** The options of a MeshStore; all may be left out. */
@@ -13,6 +14,8 @@ export interface MeshStoreOptions {
    * value stays, as for every attribute.
    */
   readonly counters?: readonly string[];
+  /** Attributes that overlapping requests never mix, such as `[["cart", "total"]]`; or "all". @default [] */
+  readonly together?: Together;
   /**
    * Asks all live peers for every session read, and waits for their answers, at most the mesh's
    * `pullDeadlineMs`: a redirect then finds on any node what was written before it. Costs a round
@@ -51,6 +54,7 @@ export interface MigrationSettings {
 /** Checked options, with their defaults. */
 export interface StoreSettings {
   readonly counters: readonly (readonly string[])[];
+  readonly rules: MergeRules | "fields";
   readonly freshReads: boolean;
   readonly acks: number | "all" | undefined;
   readonly ttlMs: Millis;
@@ -79,7 +83,16 @@ export class MeshStoreError extends Error {
 
 const PREFIX_LENGTH_MAX = 64;
 const SECONDS_A_DAY = 86_400;
-const KNOWN = ["counters", "freshReads", "acks", "ttl", "prefix", "reusableKeys", "migration"];
+const KNOWN = [
+  "counters",
+  "together",
+  "freshReads",
+  "acks",
+  "ttl",
+  "prefix",
+  "reusableKeys",
+  "migration",
+];
 
 /** Checks and completes. Throws a {@link MeshError} that names the option and the remedy. */
 export function storeSettings(options: MeshStoreOptions): StoreSettings {
@@ -115,6 +128,7 @@ export function storeSettings(options: MeshStoreOptions): StoreSettings {
   const paths = counters.map((path) => path.split("."));
   return {
     counters: paths,
+    rules: mergeRulesOf(options.together),
     freshReads,
     acks,
     ttlMs: ttl * 1_000,

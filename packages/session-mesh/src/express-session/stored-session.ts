@@ -5,7 +5,7 @@
  * as in JSON. Each cookie attribute merges on its own. `expires` is stored only if it is a fixed
  * date. Otherwise it is derived from the idle time, or every response would be a write.
  */
-import type { Millis } from "@session-mesh/core";
+import { asCopyOf, type Millis } from "@session-mesh/core";
 import { setOwn } from "../sessions/counter-handle.js";
 
 /** A session's stored attributes, `cookie` and the mark among them. */
@@ -192,7 +192,7 @@ function timeOf(expires: unknown): Millis | undefined {
 
 /**
  * `value` without the functions and symbols within it. Parts that have none stay the same objects,
- * by which a change is told from a replacement.
+ * and copies count as their originals, because identity tells a change from an assignment.
  */
 function withoutMethods(value: unknown, within: readonly object[] = []): unknown {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
@@ -203,11 +203,11 @@ function withoutMethods(value: unknown, within: readonly object[] = []): unknown
   if (typeof toJSON === "function") {
     const data: unknown = toJSON.call(value, "");
     const cleaned = withoutMethods(data, inside);
-    return cleaned === data ? value : cleaned;
+    return Object.is(cleaned, data) ? value : asCopyOf(value, cleaned as object);
   }
   if (Array.isArray(value)) {
     const items = value.map((item) => (isLeftOut(item) ? null : withoutMethods(item, inside)));
-    return items.every((item, index) => item === value[index]) ? value : items;
+    return items.every((item, index) => item === value[index]) ? value : asCopyOf(value, items);
   }
   const entries = Object.entries(value);
   const kept = entries
@@ -215,7 +215,7 @@ function withoutMethods(value: unknown, within: readonly object[] = []): unknown
     .map(([name, part]) => [name, withoutMethods(part, inside)] as const);
   const isSame =
     kept.length === entries.length && kept.every(([, part], index) => part === entries[index]?.[1]);
-  return isSame && !(value instanceof Error) ? value : Object.fromEntries(kept);
+  return isSame && !(value instanceof Error) ? value : asCopyOf(value, Object.fromEntries(kept));
 }
 
 /** Whether JSON leaves a property with this value out. */

@@ -114,8 +114,8 @@ class Candidates {
 
   constructor(live: readonly unknown[], identities: Base["identities"]) {
     for (const part of live) {
-      const key = identities.get(part)?.key;
-      if (key !== undefined) this.#byKey.set(key, part);
+      const view = identities.get(part);
+      if (view?.rank !== undefined) this.#byKey.set(view.key, part);
       else if (isContainer(part)) this.#new.push(part);
     }
   }

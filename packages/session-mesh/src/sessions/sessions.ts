@@ -20,6 +20,7 @@ import {
   keepBase,
   LIFE_MS_MAX,
   type Limits,
+  type MergeRules,
   type Millis,
   type Opened,
   type ReadDepth,
@@ -41,6 +42,7 @@ import { isLinkedPeer, isStaying } from "../node/members.js";
 import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
 import { type HandedOut, rebase } from "./rebase.js";
 import type { SystemRuntime } from "../node/system-runtime.js";
+import { ASSIGNMENTS_ONLY } from "./together.js";
 import type { Revoked, Users } from "./users.js";
 
 /** How many peers confirmed. */
@@ -344,6 +346,8 @@ export interface CommitOptions {
   readonly touch?: boolean;
   /** If `value` is unchanged, neither create the session nor set `idleMs`. */
   readonly onlyIfChanged?: boolean;
+  /** @internal What stays whole. With "fields", nothing does. */
+  readonly rules?: MergeRules | "fields";
 }
 
 /** The result of {@link SessionHandle.write}. */
@@ -651,7 +655,7 @@ export function commit(
   known?: Difference,
 ): Committed {
   if (baseline.isDestroyed) return { result: { status: "gone" }, value };
-  const difference = known ?? changesSince(baseline, value);
+  const difference = known ?? changesSince(baseline, value, options.rules);
   const { operations } = difference;
   const { name, birth } = baseline;
   const { runtime, users } = baseline.context;
@@ -699,9 +703,14 @@ export function commit(
 }
 
 /** What changed since the baseline. Throws UnsupportedValueError for what cannot be stored. */
-export function changesSince({ context, base }: Baseline, value: SessionValue): Difference {
+export function changesSince(
+  { context, base }: Baseline,
+  value: SessionValue,
+  rules: MergeRules | "fields" = ASSIGNMENTS_ONLY,
+): Difference {
   try {
-    return differenceOf(base, value, { bytesMax: context.limits.sessionBytesMax });
+    const bytesMax = context.limits.sessionBytesMax;
+    return differenceOf(base, value, { bytesMax, rules: rules === "fields" ? undefined : rules });
   } catch (error) {
     const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
     if (size !== undefined)

@@ -2,15 +2,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
-import {
-  advance,
-  baseAfter,
-  declareCounter,
-  diff,
-  differenceOf,
-  keepBase,
-  resetCounter,
-} from "./diff.js";
+import { declareCounter, diff, differenceOf, resetCounter } from "./diff.js";
+import { advance, baseAfter, keepBase } from "./advance.js";
 import { SessionDocument } from "./session.js";
 import type { Snapshot } from "./view.js";
 

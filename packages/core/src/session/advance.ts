@@ -1,0 +1,309 @@
+/**
+ * Continuing after a commit.
+ *
+ * A request can go on using its value after a commit. Concurrent writes are then in the document
+ * but not in that value, and the next diff must not undo them. So the new base shows exactly the
+ * committed value: with the document's views where they agree, and the earlier ones elsewhere.
+ */
+import type { Difference, Operation, Touched } from "./diff.js";
+import { positionBetween, rankOf } from "./keys.js";
+import { matchItems } from "./list-matching.js";
+import { type Content, contentOf, type CounterIntents } from "./values.js";
+import {
+  type Base,
+  equalsView,
+  Fields,
+  isPlainObject,
+  isUntouchedField,
+  scalarOf,
+  type Snapshot,
+  type View,
+} from "./view.js";
+
+type ListContent = Extract<Content, { kind: "list" }>;
+
+/** The size was checked before the commit. */
+const NO_LIMITS = { bytesMax: Number.MAX_SAFE_INTEGER };
+
+/**
+ * A shortcut for {@link advance} in the common case: the operations only set scalars, and `root`
+ * shows exactly the committed value with the same list elements. Otherwise returns undefined.
+ * `isShallow` says that the difference had no `touched`.
+ */
+export function keepBase(
+  { base, value }: Snapshot,
+  operations: readonly Operation[],
+  root: View | undefined,
+  isShallow = false,
+): Base | undefined {
+  for (const operation of operations) {
+    if (operation.kind !== "set" || operation.content.kind !== "scalar") return undefined;
+  }
+  if (!root || root.shown !== "object") return undefined;
+  const { identities, handedOut } = base;
+  const { fields } = root;
+  const before = base.root?.fields ?? Fields.EMPTY;
+  const isAligned = before.names === fields.names;
+  const isNestedSame = isShallow && isAligned && fields.hasLayout(before.layout);
+  if (!isNestedSame && (!isPlainObject(value) || Object.keys(value).length !== fields.size))
+    return undefined;
+  const { names, views, primitives } = fields;
+  for (let i = 0; i < views.length; i++) {
+    const name = names[i] as string;
+    const view = views[i] as View;
+    // The diff has just compared the attributes whose view is unchanged.
+    if (view !== (isAligned ? before.views[i] : before.get(name))) {
+      if (!Object.hasOwn(value, name) || !isUntouchedField(fields, i, value[name]))
+        return undefined;
+    }
+    if (isNestedSame || primitives[i] !== undefined || !holdsElements(view)) continue;
+    if (!areKnown(view, value[name], identities)) return undefined;
+  }
+  return { root, identities, handedOut, intents: undefined };
+}
+
+/** Whether there are list elements within `view` that are told apart by their identity. */
+function holdsElements(view: View): boolean {
+  if (view.shown !== "object" && view.shown !== "list") return false;
+  return ((view.memo ??= {}).holdsElements ??=
+    view.shown === "list" ? view.items.some(hasIdentity) : view.fields.views.some(holdsElements));
+}
+
+function hasIdentity(item: View): boolean {
+  return item.shown !== "counter" && typeof scalarOf(item.own) === "object";
+}
+
+/** Whether `identities` maps every list element in `value` to its counterpart in `view`. */
+function areKnown(view: View, value: unknown, identities: Base["identities"]): boolean {
+  if (view.shown === "list") {
+    return view.items.every((item, i) => {
+      if (!hasIdentity(item)) return true;
+      const live = (value as readonly unknown[])[i];
+      return (
+        live === null ||
+        (identities.get(live)?.key === item.key && areKnown(item, live, identities))
+      );
+    });
+  }
+  if (view.shown !== "object") return true;
+  const { names, views, primitives } = view.fields;
+  for (let i = 0; i < names.length; i++) {
+    if (primitives[i] !== undefined) continue;
+    const field = views[i] as View;
+    const live = (value as Record<string, unknown>)[names[i] as string];
+    if (holdsElements(field) && !areKnown(field, live, identities)) return false;
+  }
+  return true;
+}
+
+/** The base for the next diff of a snapshot that was just committed. `root` is the result. */
+export function advance({ base, value }: Snapshot, root: View | undefined): Base {
+  const contents = contentOf(value, NO_LIMITS, undefined).fields;
+  const deleted = base.root?.fields.names.filter((name) => !contents.has(name)) ?? [];
+  const advancing = new Advancing(base.identities);
+  const advanced = advancing.session(base.root, root, { contents, deleted });
+  const { identities } = advancing;
+  return { root: advanced, identities, handedOut: base.handedOut, intents: undefined };
+}
+
+/** Like {@link advance}, but from the difference that was committed, without reading the value again. */
+export function baseAfter(base: Base, difference: Difference, root: View | undefined): Base {
+  return new LazyBase(base, difference, root);
+}
+
+/** Most requests never compare again, so nothing is computed before the first use. */
+class LazyBase implements Base {
+  readonly handedOut: Base["handedOut"];
+  intents: CounterIntents | undefined;
+  #state: Pick<Base, "root" | "identities"> | (() => Pick<Base, "root" | "identities">);
+
+  constructor(before: Base, difference: Difference, now: View | undefined) {
+    this.handedOut = before.handedOut;
+    this.#state = () => {
+      const touched = difference.touched ?? touchedBy(difference.operations, before.root);
+      const advancing = new Advancing(before.identities);
+      return {
+        root: advancing.session(before.root, now, touched),
+        identities: advancing.identities,
+      };
+    };
+  }
+
+  get root(): Base["root"] {
+    return this.#computed().root;
+  }
+
+  get identities(): Base["identities"] {
+    return this.#computed().identities;
+  }
+
+  #computed(): Pick<Base, "root" | "identities"> {
+    if (typeof this.#state === "function") this.#state = this.#state();
+    return this.#state;
+  }
+}
+
+/** The attributes that the result of `overwritesOf` sets. */
+function touchedBy(operations: readonly Operation[], root: View | undefined): Touched {
+  const names = new Map(Array.from(root?.fields ?? [], ([name, { key }]) => [key, name]));
+  const contents = new Map<string, Content>();
+  for (const operation of operations) {
+    if (operation.kind === "set")
+      contents.set(names.get(operation.key) as string, operation.content);
+  }
+  return { contents, deleted: [] };
+}
+
+/** Once it is committed, a counter that was declared or reset is only its number. */
+function withoutIntents(content: Content): Content {
+  if (content.kind === "counter") return { kind: "scalar", value: content.total };
+  if (content.kind === "list") return { ...content, items: content.items.map(withoutIntents) };
+  if (content.kind !== "object") return content;
+  const fields = new Map<string, Content>();
+  for (const [name, field] of content.fields) fields.set(name, withoutIntents(field));
+  return { ...content, fields };
+}
+
+class Advancing {
+  readonly identities: Map<unknown, View>;
+  readonly #identitiesBefore: Base["identities"];
+  /** The object or list that each key holds now. */
+  readonly #sources = new Map<string, object>();
+
+  constructor(identitiesBefore: Base["identities"]) {
+    this.#identitiesBefore = identitiesBefore;
+    this.identities = new Map(identitiesBefore);
+  }
+
+  /** The view of a session in which only the `touched` attributes have changed. */
+  session(before: View | undefined, now: View | undefined, touched: Touched): View | undefined {
+    const kept = new Map(before?.fields);
+    for (const name of [...touched.deleted, ...touched.contents.keys()]) kept.delete(name);
+    const contents = new Map<string, Content>();
+    for (const [name, content] of touched.contents) contents.set(name, withoutIntents(content));
+    const root = this.#object(before, now, contents, kept);
+    // If the request puts a replaced object back, that is another assignment.
+    for (const [source, { key, rank }] of this.identities) {
+      const isReplaced = rank === undefined && (this.#sources.get(key) ?? source) !== source;
+      if (isReplaced) this.identities.delete(source);
+    }
+    return root;
+  }
+
+  /** A view that shows `content`. Undefined if there is none, as inside a removed element. */
+  #view(before: View | undefined, now: View | undefined, content: Content): View | undefined {
+    for (const view of [now, before]) {
+      if (!view || !equalsView(view, content)) continue;
+      this.#note(view, content);
+      return view;
+    }
+    if (content.kind === "object") return this.#object(before, now, content.fields);
+    if (content.kind === "list") return this.#list(before, now, content);
+    if (content.kind !== "scalar" || typeof content.value !== "number" || !now?.counter) {
+      return undefined;
+    }
+    if (now.shown !== "counter") return undefined;
+    return { ...now, counter: { ...now.counter, value: content.value }, memo: undefined };
+  }
+
+  #object(
+    before: View | undefined,
+    now: View | undefined,
+    contents: ReadonlyMap<string, Content>,
+    kept = new Map<string, View>(),
+  ): View | undefined {
+    const model = [now, before].find((view) => view?.shown === "object");
+    if (!model) return undefined;
+    for (const [name, content] of contents) {
+      const view = this.#view(before?.fields.get(name), now?.fields.get(name), content);
+      if (!view) continue;
+      kept.set(name, view);
+      this.#identify(content, view);
+    }
+    const names = [...kept.keys()].sort();
+    const views = names.map((name) => kept.get(name) as View);
+    return { ...model, fields: Fields.of(names, views), memo: undefined };
+  }
+
+  #list(before: View | undefined, now: View | undefined, { items }: ListContent): View | undefined {
+    const was = before?.shown === "list" ? before : undefined;
+    const is = now?.shown === "list" ? now : undefined;
+    const model = is ?? was;
+    if (!model) return undefined;
+    const { indexes, isKept } = matchItems(was?.items ?? [], items, this.#identitiesBefore);
+    const current = new Map(is?.items.map((view) => [view.key, view]));
+    const added = new Set(is?.items);
+    for (const { key } of was?.items ?? []) added.delete(current.get(key) as View);
+    const kept: View[] = [];
+    const sources: Content[] = [];
+    let low: string | undefined;
+    items.forEach((content, j) => {
+      const old = was?.items[indexes[j] as number];
+      const fresh = old ? current.get(old.key) : takeEqual(added, content, low);
+      const shown = this.#view(old, fresh, content);
+      if (!shown) return;
+      // An element that another request moved keeps the rank that this one read. An element that
+      // this request moved and another removed has no rank.
+      const rank = old && isKept[j] ? old.rank : fresh?.rank;
+      if (rank !== undefined) low = rank;
+      kept.push({ ...shown, rank, memo: undefined });
+      sources.push(content);
+    });
+    const placed = withRanks(kept);
+    // If the ranks leave no room, fall back to the document's list.
+    if (!placed) return model;
+    placed.forEach((view, i) => this.#identify(sources[i] as Content, view));
+    return { ...model, items: placed, memo: undefined };
+  }
+
+  /** Records the identities of the objects and lists in `content`, which equals `view`. */
+  #note(view: View, content: Content): void {
+    if (content.kind === "object") {
+      for (const [name, field] of content.fields) {
+        const part = view.fields.get(name);
+        if (!part) continue;
+        this.#note(part, field);
+        this.#identify(field, part);
+      }
+    } else if (content.kind === "list" && view.shown === "list") {
+      content.items.forEach((item, i) => {
+        const part = view.items[i] as View;
+        this.#note(part, item);
+        this.#identify(item, part);
+      });
+    }
+  }
+
+  #identify(content: Content, view: View): void {
+    if (!("source" in content)) return;
+    this.identities.set(content.source, view);
+    this.#sources.set(view.key, content.source);
+  }
+}
+
+/** Takes the first element after the rank `low` that shows `content`. */
+function takeEqual(views: Set<View>, content: Content, low: string | undefined): View | undefined {
+  for (const view of views) {
+    if (!isAbove(view.rank, low) || !equalsView(view, content)) continue;
+    views.delete(view);
+    return view;
+  }
+  return undefined;
+}
+
+/** Fills in missing ranks between their neighbours. Returns undefined if there is no room. */
+function withRanks(views: readonly View[]): View[] | undefined {
+  let low: string | undefined;
+  const placed: View[] = [];
+  for (const [i, view] of views.entries()) {
+    const high = view.rank ?? views.slice(i).find(({ rank }) => rank !== undefined)?.rank;
+    if (high !== undefined && !isAbove(high, low)) return undefined;
+    low = view.rank ?? rankOf(positionBetween(low, high), "");
+    placed.push({ ...view, rank: low, memo: undefined });
+  }
+  return placed;
+}
+
+function isAbove(rank: string | undefined, low: string | undefined): boolean {
+  return low === undefined || (rank !== undefined && rank > low);
+}
