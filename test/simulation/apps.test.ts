@@ -29,6 +29,7 @@ test(
     for (const checked of [
       "reads after a logout",
       "reads compared with all writes",
+      "reads of assigned values",
       "requests with a full jar",
       "stale responses",
     ]) {

@@ -3,6 +3,7 @@ import type { Millis, Prng } from "@session-mesh/core";
 import type { AppRequest, Cluster, NodeRun, Simulator, UserView } from "@session-mesh/sim";
 import type { App, SentRequest, SentResponse } from "./doors/app.js";
 import type { VirtualProcesses } from "./virtual-process.js";
+import { MIXED, mixtureIn } from "./whole-values.js";
 
 export interface BrowserOptions {
   readonly browsers: number;
@@ -68,6 +69,8 @@ const RETURN_MS_MAX: Millis = 8;
 export class Browsers {
   /** Requests that brought the cookie of a full jar. */
   fullJarCount = 0;
+  /** Responses that had read an assigned value. */
+  wholeCount = 0;
   readonly #parts: Parts;
   readonly #options: BrowserOptions;
   readonly #random: Prng;
@@ -199,6 +202,7 @@ export class Browsers {
         run.machine,
         `answers ${what}${isAborted ? ", too late" : ""}: ${JSON.stringify(response)}`,
       );
+      this.#checkWholes(what, response);
       answered(response, { isReceived: !isAborted });
       if (!isAborted) this.#receive(browser, request, response);
     };
@@ -208,6 +212,12 @@ export class Browsers {
         failed,
       );
     });
+  }
+
+  #checkWholes(what: string, { wholes }: SentResponse): void {
+    if (wholes?.org !== undefined) this.wholeCount += 1;
+    const mixture = wholes && mixtureIn(wholes);
+    if (mixture !== undefined) this.#parts.simulator.fail(MIXED, `${what} reads ${mixture}`);
   }
 
   #receive(browser: Browser, request: SentRequest, response: SentResponse): void {

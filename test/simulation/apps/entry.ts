@@ -121,7 +121,11 @@ class AppsRun {
   }
 
   get counts(): Record<string, number> {
-    return { ...this.#view.counts, "requests with a full jar": this.#browsers.fullJarCount };
+    return {
+      ...this.#view.counts,
+      "requests with a full jar": this.#browsers.fullJarCount,
+      "reads of assigned values": this.#browsers.wholeCount,
+    };
   }
 
   async play(): Promise<void> {

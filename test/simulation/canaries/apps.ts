@@ -4,6 +4,7 @@
  */
 import type { Override } from "@session-mesh/sim";
 import type { AppsOptions } from "../apps/draw.js";
+import { MIXED } from "../apps/whole-values.js";
 import type { Canary, Edit } from "./patch.js";
 
 const CORE = "packages/core/src";
@@ -47,6 +48,21 @@ function canary(
 }
 
 export const APP_CANARIES: readonly Canary[] = [
+  canary("merged-assignment", "an assigned object merges field by field", MIXED, "handles", {
+    file: `${CORE}/session/diff.ts`,
+    find: "!this.#keepsWhole || keepsElements ||",
+    replace: "true ||",
+  }),
+  canary("adapter-without-groups", "the adapters ignore `together`", MIXED, "adapter", {
+    file: `${LIBRARY}/adapters/session-adapter.ts`,
+    find: "mergeRulesOf(options.together)",
+    replace: "mergeRulesOf()",
+  }),
+  canary("store-without-groups", "`MeshStore` ignores `together`", MIXED, "store", {
+    file: `${LIBRARY}/express-session/store-options.ts`,
+    find: "mergeRulesOf(options.together)",
+    replace: "mergeRulesOf()",
+  }),
   canary(
     "unmarked-stand-in",
     "a stand-in is not marked while a member is missing",

@@ -272,6 +272,14 @@ export const SESSION_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "orphaned-parts",
+    says: "the fields of an assigned object outlive its marker",
+    checkers: ["M1-M12"],
+    seedsMax: 60,
+    override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, whole: 8 } } },
+    edits: [{ file: `${CORE}/session/wholes.ts`, find: "role === PART && ", replace: "false && " }],
+  },
+  {
     name: "greedy-range",
     says: "a range of removals also covers the live elements between them",
     checkers: ["M1-M12", "M7", "P1", "P5"],

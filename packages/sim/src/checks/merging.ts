@@ -1,6 +1,7 @@
 /**
- * Checks the merge rules M1–M12 at every read, against an independent model. A node must show what
- * follows from the commits that it holds, and must hold every commit that those build on.
+ * Checks the merge rules M1–M12, M14 and M15 at every read, against an independent model. A node
+ * must show what follows from the commits that it holds, and must hold every commit that those
+ * build on.
  */
 import {
   type Hlc,

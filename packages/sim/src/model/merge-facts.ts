@@ -7,7 +7,14 @@
  */
 import type { JsonObject, JsonValue } from "@session-mesh/core";
 import { canonical } from "../checks/convergence.js";
-import { type Fact, type ModelView, type Own, type Path, textOf } from "./merge-model.js";
+import {
+  type Fact,
+  type ModelView,
+  type Own,
+  type Path,
+  type Standing,
+  textOf,
+} from "./merge-model.js";
 
 /** What a request means to do to top-level attributes, beside changing them. */
 export interface Intents {
@@ -17,6 +24,22 @@ export interface Intents {
   readonly atomics: ReadonlySet<string>;
   /** Attributes that hold lists of objects whose elements were moved. */
   readonly moved: ReadonlySet<string>;
+}
+
+/** What stays whole in a commit (M14, M15). */
+export interface Wholes {
+  /** The objects and lists that the request was given. Any other was assigned. */
+  readonly read: ReadonlySet<unknown>;
+  /** Top-level attributes that belong together. */
+  readonly group: readonly string[];
+}
+
+interface Request {
+  readonly intents: Intents;
+  /** Names the commit among all. */
+  readonly commit: string;
+  /** Without it, everything merges field by field. */
+  readonly wholes: Wholes | undefined;
 }
 
 const NOTHING: ReadonlyMap<string, ModelView> = new Map();
@@ -31,14 +54,15 @@ export function unordered(value: JsonValue): string {
   return `{${entries.map(([name, inner]) => `${JSON.stringify(name)}:${unordered(inner)}`).join(",")}}`;
 }
 
-/** The facts that turn what `view` shows into `wanted`; `commit` names the commit among all. */
+/** The facts that turn what `view` shows into `wanted`. */
 export function factsFor(
   view: ModelView | undefined,
   wanted: JsonObject,
-  { intents, commit }: { intents: Intents; commit: string },
+  request: Request,
 ): Fact[] {
-  const writing = new Writing(intents, commit);
+  const writing = new Writing(request, view?.overruled ?? []);
   writing.fields([], view?.fields ?? NOTHING, wanted);
+  writing.completeGroup(view?.fields ?? NOTHING, wanted);
   return [...writing.facts.values()];
 }
 
@@ -47,11 +71,60 @@ class Writing {
   readonly facts = new Map<string, Fact>();
   readonly #intents: Intents;
   readonly #commit: string;
+  readonly #wholes: Wholes | undefined;
+  readonly #overruled: readonly Path[];
   #ids = 0;
 
-  constructor(intents: Intents, commit: string) {
+  constructor({ intents, commit, wholes }: Request, overruled: readonly Path[]) {
     this.#intents = intents;
     this.#commit = commit;
+    this.#wholes = wholes;
+    this.#overruled = overruled;
+  }
+
+  /** If any attribute of the group has changed, states all of them. */
+  completeGroup(had: ReadonlyMap<string, ModelView>, wanted: JsonObject): void {
+    const group = this.#wholes?.group ?? [];
+    const isOfGroup = ({ path }: Fact): boolean => group.includes((path[0] as string).slice(1));
+    if (![...this.facts.values()].some(isOfGroup)) return;
+    for (const name of group) {
+      const value = wanted[name];
+      this.#assign([`.${name}`], had.get(name), value);
+      if (value === undefined) this.#own([`.${name}`], undefined);
+    }
+  }
+
+  /** Takes back what was said within a path, and states its value as one. */
+  #assign(path: Path, view: ModelView | undefined, value: JsonValue | undefined): true {
+    for (const [about, fact] of this.facts) if (isWithin(fact.path, path)) this.facts.delete(about);
+    this.#eraseOverruled(path);
+    if (view) this.#erase(path, view);
+    if (value !== undefined) this.#state(path, value, "assigned");
+    return true;
+  }
+
+  /** States a value with all its parts. What is in a list element comes and goes with the element. */
+  #state(path: Path, value: JsonValue, as: Standing | undefined): void {
+    const kind = kindOf(value);
+    this.#say("own", { t: "own", path, value: kind === "scalar" ? scalarOf(value) : { kind }, as });
+    const inner = as && !path.at(-1)?.startsWith("#") ? "part" : undefined;
+    if (kind === "object") {
+      for (const [name, part] of Object.entries(value as JsonObject)) {
+        this.#state([...path, `.${name}`], part, inner);
+      }
+    } else if (kind === "list") {
+      for (const part of value as readonly JsonValue[]) {
+        this.#state([...path, `#${this.#nextId()}`], part, inner);
+      }
+    }
+  }
+
+  #eraseOverruled(above: Path): void {
+    for (const path of this.#overruled) {
+      if (!isWithin(path, above)) continue;
+      if (path.at(-1)?.startsWith("#") === true) this.#say("gone", { t: "gone", path });
+      else if (!this.facts.has(`own${JSON.stringify(path)}`)) this.#own(path, undefined);
+    }
   }
 
   /** Writes attributes, and returns whether any changed. */
@@ -60,6 +133,7 @@ class Writing {
     const values = new Map(Object.entries(wanted));
     for (const [name, view] of had) {
       if (values.has(name)) continue;
+      this.#eraseOverruled([...path, `.${name}`]);
       this.#erase([...path, `.${name}`], view);
       isChanged = true;
     }
@@ -86,11 +160,17 @@ class Writing {
         kind === "object"
           ? this.fields(path, view.fields, wanted as JsonObject)
           : this.#items(path, view.items, wanted as readonly JsonValue[]);
-      if (isChanged) this.#passThrough(path, view, kind);
-      return isChanged;
+      if (!isChanged) return false;
+      const isAssigned = this.#wholes?.read.has(wanted) === false && !keepsElement(view, wanted);
+      if (isAssigned) return this.#assign(path, view, wanted);
+      this.#passThrough(path, view, kind);
+      return true;
     }
     if (isEqualLeaf(view, wanted)) return false;
     const isWhole = isAtomic || (view.shown === "atomic" && kind !== "scalar");
+    const hasParts = kind === "object" || kind === "list";
+    if (hasParts && !isWhole && this.#wholes) return this.#assign(path, view, wanted);
+    if (hasParts) this.#eraseOverruled(path);
     this.#erase(path, view);
     if (isWhole) this.#own(path, { kind: "atomic", text: canonical(wanted) });
     else this.#put(path, wanted);
@@ -107,8 +187,8 @@ class Writing {
     for (const value of wanted) {
       const uid = free.get(tokenOf(value))?.shift();
       const at = [...path, `#${uid ?? this.#nextId()}`];
-      const isWritten =
-        uid === undefined ? this.#put(at, value) : this.#value(at, had.get(uid), value);
+      if (uid === undefined) this.#state(at, value, undefined);
+      const isWritten = uid === undefined || this.#value(at, had.get(uid), value);
       isChanged ||= isWritten;
     }
     for (const uid of [...free.values()].flat()) {
@@ -126,7 +206,9 @@ class Writing {
       for (const [name, each] of view.fields) this.#erase([...path, `.${name}`], each);
     if (shown !== "list") this.#eraseItems(path, view);
     this.#eraseCounter(path, view);
-    if (view.own?.kind !== shown && !isElement) this.#own(path, { kind: shown });
+    if (view.own?.kind === shown || isElement) return;
+    this.#eraseOverruled(path);
+    this.#own(path, { kind: shown });
   }
 
   #counter(
@@ -164,17 +246,14 @@ class Writing {
       this.#own(path, { kind: "atomic", text: canonical(value) });
       return true;
     }
-    const kind = kindOf(value);
-    this.#own(path, kind === "scalar" ? scalarOf(value) : { kind });
-    if (kind === "object") {
-      for (const [field, inner] of Object.entries(value as JsonObject)) {
-        this.#put([...path, `.${field}`], inner);
-      }
-    } else if (kind === "list") {
-      for (const inner of value as readonly JsonValue[]) {
-        this.#put([...path, `#${this.#nextId()}`], inner);
-      }
+    if (kindOf(value) !== "object") {
+      this.#state(path, value, undefined);
+      return true;
     }
+    const fields = Object.entries(value as JsonObject);
+    if (this.#wholes && fields.length > 1) return this.#assign(path, undefined, value);
+    this.#own(path, { kind: "object" });
+    for (const [field, inner] of fields) this.#put([...path, `.${field}`], inner);
     return true;
   }
 
@@ -216,6 +295,16 @@ class Writing {
   #say(about: string, fact: Fact): void {
     this.facts.set(about + JSON.stringify(fact.path), fact);
   }
+}
+
+function isWithin(path: Path, above: Path): boolean {
+  return above.every((part, i) => path[i] === part);
+}
+
+function keepsElement({ items }: ModelView, wanted: JsonValue): boolean {
+  if (!Array.isArray(wanted)) return false;
+  const texts = new Set([...items.values()].map(textOf));
+  return wanted.some((element) => texts.has(unordered(element)));
 }
 
 function kindOf(value: JsonValue): "scalar" | "object" | "list" {

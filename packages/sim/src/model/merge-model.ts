@@ -1,5 +1,5 @@
 /**
- * The merge laws M1–M8 and M12 once more, by an independent model: a session is the facts that its
+ * The merge laws M1–M8, M12, M14 and M15 once more, by an independent model: a session is the facts that its
  * commits stated, and what shows follows from the facts that live.
  *
  * It knows nothing of Yjs, keys, slots, cells or floors, and shares no code with the session
@@ -21,9 +21,17 @@ export type Own =
   | { readonly kind: "scalar" | "atomic"; readonly text: string; readonly number?: number }
   | { readonly kind: "object" | "list" };
 
+/** An assigned value overrules what is older in it. Its parts count only while it stands (M14). */
+export type Standing = "assigned" | "part";
+
 /** One effect of a commit. */
 export type Fact =
-  | { readonly t: "own"; readonly path: Path; readonly value: Own | undefined }
+  | {
+      readonly t: "own";
+      readonly path: Path;
+      readonly value: Own | undefined;
+      readonly as?: Standing | undefined;
+    }
   | { readonly t: "gone"; readonly path: Path }
   | { readonly t: "start"; readonly path: Path; readonly value: number | undefined }
   | { readonly t: "increment"; readonly path: Path; readonly by: number; readonly id: string }
@@ -40,6 +48,8 @@ export interface ModelView {
   readonly fields: ReadonlyMap<string, ModelView>;
   readonly items: ReadonlyMap<string, ModelView>;
   readonly counter: ModelCounter | undefined;
+  /** Of the session: the paths whose values assignments overrule. */
+  readonly overruled?: readonly Path[];
 }
 
 /** A counter that lives: its start, if that lives, and the increments that no reset has seen. */
@@ -52,6 +62,22 @@ export interface ModelCounter {
 interface Register<T> {
   readonly value: T;
   readonly stamp: FactStamp;
+  readonly as?: Standing | undefined;
+}
+
+/** How a path is looked at. */
+interface Scope {
+  /** Only facts from this clock on count. */
+  readonly since: number;
+  /** When the object or list that holds the path was written, unless that is overruled. */
+  readonly holder: FactStamp | undefined;
+  /** The latest assignment of a value that holds the path. */
+  readonly assigned: FactStamp | undefined;
+}
+
+interface Built {
+  readonly view: ModelView | undefined;
+  readonly overruled: readonly Path[];
 }
 
 /** All facts about one path. */
@@ -64,13 +90,18 @@ class Place {
   readonly fields = new Map<string, Place>();
   readonly items = new Map<string, Place>();
   /** The cached view. A new fact at or beneath the path clears it. */
-  view: ModelView | null | undefined;
+  cached: { readonly scope: Scope; readonly built: Built } | undefined;
+  readonly path: Path;
+
+  constructor(path: Path) {
+    this.path = path;
+  }
 
   at(part: string): Place {
     const places = part.startsWith("#") ? this.items : this.fields;
     const name = part.slice(1);
     let place = places.get(name);
-    if (!place) places.set(name, (place = new Place()));
+    if (!place) places.set(name, (place = new Place([...this.path, part])));
     return place;
   }
 }
@@ -82,16 +113,16 @@ export function isLater(a: FactStamp, b: FactStamp): boolean {
 
 /** The facts that one node holds of one session. */
 export class ModelSession {
-  readonly #root = new Place();
+  readonly #root = new Place([]);
 
   /** Applies the facts of a commit. Order and repetition do not matter. */
   add(facts: readonly Fact[], stamp: FactStamp): void {
     for (const fact of facts) {
       let place = this.#root;
-      place.view = undefined;
+      place.cached = undefined;
       for (const part of fact.path) {
         place = place.at(part);
-        place.view = undefined;
+        place.cached = undefined;
       }
       state(place, fact, stamp);
     }
@@ -99,19 +130,25 @@ export class ModelSession {
 
   /** The visible value; undefined for an empty session. */
   view(): ModelView | undefined {
-    return viewOf(this.#root, false, 0);
+    return this.viewSince(0);
   }
 
   /** The visible value if only facts from this clock on count. */
   viewSince(since: number): ModelView | undefined {
-    return build(this.#root, false, since);
+    const { view, overruled } = builtOf(this.#root, {
+      since,
+      holder: undefined,
+      assigned: undefined,
+    });
+    return view && { ...view, overruled };
   }
 }
 
 function state(place: Place, fact: Fact, stamp: FactStamp): void {
   switch (fact.t) {
     case "own":
-      if (!place.own || isLater(stamp, place.own.stamp)) place.own = { value: fact.value, stamp };
+      if (!place.own || isLater(stamp, place.own.stamp))
+        place.own = { value: fact.value, stamp, as: fact.as };
       return;
     case "start":
       if (!place.start || isLater(stamp, place.start.stamp)) {
@@ -129,10 +166,16 @@ function state(place: Place, fact: Fact, stamp: FactStamp): void {
   }
 }
 
-function viewOf(place: Place, isElement: boolean, since: number): ModelView | undefined {
-  if (since > 0) return build(place, isElement, since);
-  if (place.view === undefined) place.view = build(place, isElement, since) ?? null;
-  return place.view ?? undefined;
+function builtOf(place: Place, scope: Scope): Built {
+  const { since, holder, assigned } = place.cached?.scope ?? {};
+  const isSame = since === scope.since && holder === scope.holder && assigned === scope.assigned;
+  if (!place.cached || !isSame) place.cached = { scope, built: build(place, scope) };
+  return place.cached.built;
+}
+
+function isOverruled({ stamp, as }: Register<unknown>, { holder, assigned }: Scope): boolean {
+  if (assigned && isLater(assigned, stamp)) return true;
+  return as === "part" && (!holder || isLater(holder, stamp) || isLater(stamp, holder));
 }
 
 /** The register, if it was written at or after `since`. */
@@ -143,11 +186,21 @@ function writtenSince<T>(
   return register && register.stamp.hlc >= since ? register : undefined;
 }
 
-function build(place: Place, isElement: boolean, since: number): ModelView | undefined {
-  const latestOwn = writtenSince(place.own, since);
-  if (isElement && (place.isGone || !latestOwn)) return undefined;
-  const fields = viewsOf(place.fields, false, since);
-  const items = viewsOf(place.items, true, since);
+function build(place: Place, scope: Scope): Built {
+  const { since } = scope;
+  const isElement = place.path.at(-1)?.startsWith("#") === true;
+  const overruled: Path[] = [];
+  let latestOwn = place.isGone ? undefined : writtenSince(place.own, since);
+  if (latestOwn?.value && isOverruled(latestOwn, scope)) {
+    overruled.push(place.path);
+    latestOwn = undefined;
+  }
+  if (isElement && !latestOwn) return { view: undefined, overruled };
+  const inherited = isElement ? undefined : scope.assigned;
+  const assigned = latestOwn?.as === "assigned" ? latestOwn.stamp : inherited;
+  const inner = { since, holder: latestOwn?.stamp, assigned };
+  const fields = viewsOf(place.fields, inner, overruled);
+  const items = viewsOf(place.items, inner, overruled);
   const own = latestOwn?.value;
   let shown: Kind | undefined;
   let latest: FactStamp | undefined;
@@ -160,19 +213,16 @@ function build(place: Place, isElement: boolean, since: number): ModelView | und
   for (const field of fields.values()) offer("object", field.latest);
   for (const item of items.values()) offer("list", item.latest);
   const counter = counterOf(place, since, (stamp) => offer("counter", stamp));
-  if (!shown || !latest) return undefined;
-  return { shown, latest, own, fields, items, counter };
+  if (!shown || !latest) return { view: undefined, overruled };
+  return { view: { shown, latest, own, fields, items, counter }, overruled };
 }
 
-function viewsOf(
-  places: Place["fields"],
-  areElements: boolean,
-  since: number,
-): Map<string, ModelView> {
+function viewsOf(places: Place["fields"], scope: Scope, overruled: Path[]): Map<string, ModelView> {
   const views = new Map<string, ModelView>();
   for (const [name, place] of places) {
-    const view = viewOf(place, areElements, since);
-    if (view) views.set(name, view);
+    const built = builtOf(place, scope);
+    if (built.view) views.set(name, built.view);
+    overruled.push(...built.overruled);
   }
   return views;
 }

@@ -29,7 +29,7 @@ import type { Birth, History } from "../model/history.js";
 import type { Ledger, Mark, SessionRecord } from "../model/ledger.js";
 import { factsFor } from "../model/merge-facts.js";
 import { type Fact, type ModelView, textOf } from "../model/merge-model.js";
-import type { Draft, Mutation } from "./mutations.js";
+import { type Draft, GROUP, type Mutation } from "./mutations.js";
 import type { ClusterPort, Timeline, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
@@ -65,6 +65,8 @@ export interface Made {
   readonly held: VersionVector;
   readonly mark: Mark;
 }
+
+const RULES = { groups: [GROUP], isExempt: () => false };
 
 const NOTHING: VersionVector = [];
 
@@ -155,7 +157,7 @@ export class Commits {
     const { sessionBytesMax: bytesMax } = run.config.limits;
     const size = (): number => canonical(snapshot.value).length;
     try {
-      return diff(snapshot.base, snapshot.value, { bytesMax });
+      return diff(snapshot.base, snapshot.value, { bytesMax, rules: RULES });
     } catch (error) {
       if (!(error instanceof UnsupportedValueError)) throw error;
       this.#parts.counts.refused += 1;
@@ -174,7 +176,8 @@ export class Commits {
   ): readonly Fact[] | undefined {
     if (this.#parts.history.of(session)?.isModelled !== true) return undefined;
     this.#ids += 1;
-    const facts = factsFor(view, snapshot.value, { intents, commit: `c${this.#ids}` });
+    const wholes = { read: new Set(snapshot.base.handedOut), group: GROUP };
+    const facts = factsFor(view, snapshot.value, { intents, commit: `c${this.#ids}`, wholes });
     if (operations.length === 0 && facts.length > 0) {
       const detail = `${session}: no operations for ${JSON.stringify(facts).slice(0, 300)}`;
       this.#parts.simulator.fail("M1-M12", detail);

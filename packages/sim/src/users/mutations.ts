@@ -37,8 +37,17 @@ export interface Draft {
   tree?: Record<string, JsonValue>;
   blob?: Record<string, JsonValue>;
   hot?: number;
+  /** Assigned whole, copied, changed in place and deleted (M14). */
+  profile?: Record<string, JsonValue>;
+  /** The attributes of `GROUP` (M15). */
+  basket?: string[];
+  total?: number;
+  coupon?: Record<string, JsonValue>;
   [name: string]: unknown;
 }
+
+/** Attributes that belong together. */
+export const GROUP: readonly string[] = ["basket", "total", "coupon"];
 
 /** What a change may be made of. */
 export const ACTIVITIES = [
@@ -106,10 +115,12 @@ class Mutating {
   readonly #random: Prng;
   readonly #number: number;
   readonly #blobBytesMax: number;
+  readonly #hadMarks: boolean;
   #isThingsChanged = false;
 
   constructor(draft: Draft, random: Prng, { number, blobBytesMax }: MutationOptions) {
     this.#draft = draft;
+    this.#hadMarks = draft.marks !== undefined;
     this.#random = random;
     this.#number = number;
     this.#blobBytesMax = blobBytesMax;
@@ -120,6 +131,8 @@ class Mutating {
     const draft = this.#draft;
     switch (activity) {
       case "mark":
+        // A new object with two marks would be one value, which a concurrent one may replace.
+        if (draft.marks && !this.#hadMarks) return;
         (draft.marks ??= {})[name] = this.#number;
         this.traces.push({ kind: "mark", name });
         return;
@@ -141,12 +154,14 @@ class Mutating {
       case "thing":
         return this.#things(name);
       case "scratch":
+        this.#profile(name, this.#number + step);
         return this.#scratch();
       case "visit":
         return this.#visit();
       case "shape":
         return this.#shape(name);
       case "whole":
+        this.#group(name, this.#number + step);
         return this.#whole(name);
       case "hostile":
         return this.#hostile();
@@ -190,6 +205,33 @@ class Mutating {
     const values: JsonValue[] = [number, "text", null, { deep: number }, [number], true];
     if (random.chance(0.3)) delete scratch[key];
     else scratch[key] = random.pick(values);
+  }
+
+  #profile(name: string, turn: number): void {
+    const draft = this.#draft;
+    const { profile } = draft;
+    const optional = `may${turn % 3}`;
+    const changes = [
+      () => (draft.profile = { id: name, role: turn % 2, roles: [name], [optional]: { name } }),
+      () => ((draft.profile ??= {})[optional] = { name, turn }),
+      () => (draft.profile = { ...profile, id: name }),
+      () => Array.isArray(profile?.["roles"]) && profile["roles"].push(name),
+      () => (draft.profile = { id: name, role: 0 }),
+      () => profile && (profile["roles"] = [name]),
+      () => delete draft.profile,
+    ];
+    changes[turn % changes.length]?.();
+  }
+
+  #group(name: string, turn: number): void {
+    const draft = this.#draft;
+    if (turn % 5 === 0) draft.coupon = { [name]: 1 };
+    else if (turn % 5 === 1) delete draft.coupon;
+    else {
+      const basket = (draft.basket ??= []);
+      if (basket.push(name) > THINGS_MAX) basket.shift();
+      draft.total = turn;
+    }
   }
 
   /** A counter that is also reset (M8). */

@@ -17,6 +17,7 @@ import type { Session } from "../../../../packages/session-mesh/src/adapters/req
 import type { SessionOptions } from "../../../../packages/session-mesh/src/adapters/session-adapter.js";
 import type { Mesh } from "../../../../packages/session-mesh/src/node/mesh.js";
 import type { Server } from "../server.js";
+import { assignGroup, assignObject, TOGETHER, wholeValuesIn } from "../whole-values.js";
 import {
   type App,
   type AppOptions,
@@ -35,7 +36,7 @@ const FORMER_BROWSER = 2;
 const LONG_REQUEST_MS = 500;
 const ONE_IN_EIGHT = Array.from({ length: 8 }, (_, at) => at === 0);
 
-type Options = Pick<SessionOptions, "secret" | "cookie">;
+type Options = Pick<SessionOptions, "secret" | "cookie" | "together">;
 type Handler = (session: Session) => Promise<void>;
 
 /** Serves one request that brings these cookies. */
@@ -52,7 +53,8 @@ async function handle(mesh: Mesh, request: SentRequest, session: Session): Promi
   const name = mesh.sessions.nameOf(session.id);
   const isListed = mesh.sessions.ofUser(user).some((each) => each.name === name);
   const marks = marksOf(Object.keys(session));
-  const shown = { id, marks, ...(request.browser !== FORMER_BROWSER && { isListed }) };
+  const wholes = wholeValuesIn(session);
+  const shown = { id, marks, wholes, ...(request.browser !== FORMER_BROWSER && { isListed }) };
   if (action === "view" && marks.length > 0 && request.oneOf(ONE_IN_EIGHT)) {
     return { ...shown, reloaded: await reload(request, session) };
   }
@@ -64,6 +66,8 @@ async function handle(mesh: Mesh, request: SentRequest, session: Session): Promi
   if (id === undefined) Object.assign(session, { isGuest: true });
   if (id === undefined || !isWrite(request)) return shown;
   Object.assign(session, { [mark]: true }, action === "login" && { user });
+  assignObject(session, mark);
+  assignGroup(session, mark);
   // Many apps leave the saving to the adapter.
   return { ...shown, confirmed: request.oneOf([true, false]) ? await session.save() : UNCOUNTED };
 }
@@ -80,7 +84,7 @@ async function reload(request: SentRequest, session: Session): Promise<Handled["
 
 function appOn(frameworks: readonly ((mesh: Mesh, options: Options) => Framework)[]) {
   return ({ mesh, meshWithoutUsers }: Server, { idleMs }: AppOptions): App => {
-    const options = { secret: "s".repeat(32), cookie: { maxAge: idleMs } };
+    const options = { secret: "s".repeat(32), cookie: { maxAge: idleMs }, together: TOGETHER };
     const started = new Map<unknown, Framework>();
     const first = randomInt(frameworks.length);
     const former = fetchHandler(meshWithoutUsers, options);

@@ -4,6 +4,7 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { AppRequest, AppResponse } from "@session-mesh/sim";
+import type { WholeValues } from "../whole-values.js";
 
 /** A request with what the browser sends. */
 export interface SentRequest extends AppRequest {
@@ -26,6 +27,8 @@ export interface TokenCookie {
 export interface SentResponse extends AppResponse {
   readonly cookie?: string | undefined;
   readonly tokens?: readonly TokenCookie[];
+  /** What the request read of the values that writes assign, through a door of the library. */
+  readonly wholes?: WholeValues;
 }
 
 export interface AppOptions {
