@@ -29,7 +29,7 @@ const routes: Readonly<Record<string, Handler>> = {
   "/set/:key": async (req, res) => {
     const shown = shownOf(req);
     if (req.query["gate"] !== undefined) await gate.wait();
-    shown.files = { ...shown.files, [String(req.params["key"])]: 1 };
+    (shown.files ??= {})[String(req.params["key"])] = 1;
     res.end();
   },
   "/login": (req, res) => {

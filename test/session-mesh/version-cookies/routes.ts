@@ -4,8 +4,7 @@ import { type Answer, type App, dataOf } from "../../kit/index.js";
 
 export function routes(app: Express): void {
   app.get("/set/:key", (req, res) => {
-    const session = dataOf(req);
-    session.files = { ...session.files, [req.params.key]: 1 };
+    (dataOf(req).files ??= {})[req.params.key] = 1;
     res.end();
   });
   app.get("/n/:n", (req, res) => {
