@@ -3,6 +3,7 @@ import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { type Bytes, DEFAULT_LIMITS, type Limits } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
+import { cgroupMemoryBytes } from "./cgroup-memory.js";
 
 const MIB = 1_024 * 1_024;
 
@@ -38,7 +39,7 @@ export function processMemory(): ProcessMemory {
   const containerBytes = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
   return {
     heapBytes: getHeapStatistics().heap_size_limit,
-    totalBytes: Math.min(containerBytes, totalmem()),
+    totalBytes: Math.min(containerBytes, cgroupMemoryBytes(), totalmem()),
   };
 }
 
