@@ -13,11 +13,18 @@ x-locked: &locked
 
 x-settings: &settings
   SESSION_MESH_LISTEN_PORT: "7946"
-  SESSION_MESH_SEEDS: sidecar-1:7946,sidecar-2:7946
+  SESSION_MESH_SEEDS: machine-1:7946,machine-2:7946
   SESSION_MESH_SECRET_FILE: /run/secrets/secret
   SESSION_MESH_ID_KEY_FILE: /run/secrets/id-key
   SESSION_MESH_REDIS_PASSWORD_FILE: /run/secrets/redis-password
   SESSION_MESH_STORAGE_DATA_DIR: /data/sessions
+
+# Holds the network that a Tomcat and its sidecar share, so that either of them can restart.
+x-machine: &machine
+  <<: *locked
+  image: registry.example.org/session-mesh:0.6.0
+  entrypoint: [sleep, infinity]
+  init: true
 
 x-sidecar: &sidecar
   <<: *locked
@@ -40,13 +47,16 @@ x-tomcat: &tomcat
   stop_grace_period: 35s
 
 services:
+  machine-1: *machine
+  machine-2: *machine
   sidecar-1:
     <<: *sidecar
     environment:
       <<: *settings
       SESSION_MESH_NODE: sidecar-1
       SESSION_MESH_LISTEN_HOST: 0.0.0.0
-      SESSION_MESH_ADVERTISE: sidecar-1:7946
+      SESSION_MESH_ADVERTISE: machine-1:7946
+    network_mode: service:machine-1
     volumes: ["data-1:/data"]
   sidecar-2:
     <<: *sidecar
@@ -54,15 +64,16 @@ services:
       <<: *settings
       SESSION_MESH_NODE: sidecar-2
       SESSION_MESH_LISTEN_HOST: 0.0.0.0
-      SESSION_MESH_ADVERTISE: sidecar-2:7946
+      SESSION_MESH_ADVERTISE: machine-2:7946
+    network_mode: service:machine-2
     volumes: ["data-2:/data"]
   tomcat-1:
     <<: *tomcat
-    network_mode: service:sidecar-1
+    network_mode: service:machine-1
     depends_on: [sidecar-1]
   tomcat-2:
     <<: *tomcat
-    network_mode: service:sidecar-2
+    network_mode: service:machine-2
     depends_on: [sidecar-2]
   balancer:
     <<: *locked

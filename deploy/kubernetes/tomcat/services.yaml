@@ -12,7 +12,7 @@ spec:
     - name: mesh
       port: 7946
 ---
-# For your Ingress. It needs no session affinity.
+# For your Ingress. It needs no session affinity, and should refuse /META-INF/session-mesh/.
 apiVersion: v1
 kind: Service
 metadata:

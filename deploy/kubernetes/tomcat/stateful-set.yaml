@@ -16,7 +16,7 @@ spec:
       labels:
         app: shop
     spec:
-      # For Tomcat's pause and its stop, and then the sidecar's `drain.deadlineMs` (25 s).
+      # For Tomcat's pause, its `drainMs` (20 s) and its stop, and then the sidecar's `drain.deadlineMs` (25 s).
       terminationGracePeriodSeconds: 70
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -57,8 +57,9 @@ spec:
               valueFrom: { secretKeyRef: { name: shop-mesh, key: redis-password } }
             - name: SESSION_MESH_STORAGE_DATA_DIR
               value: /data/sessions
+            # All addresses of both families: `kubectl port-forward` connects to loopback.
             - name: SESSION_MESH_ADMIN_HOST
-              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+              value: "::"
             - name: SESSION_MESH_ADMIN_PORT
               value: "9464"
             - name: SESSION_MESH_ADMIN_TOKEN
@@ -85,7 +86,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
+            requests: { cpu: 100m, memory: 512Mi }
+            # The node sizes its own limits to this.
+            limits: { memory: 512Mi }
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -100,16 +103,18 @@ spec:
           image: registry.example.org/shop
           ports:
             - { name: http, containerPort: 8080 }
-          # Use a page of your application that needs no session. The port opens before it has started.
           readinessProbe:
-            httpGet: { path: /, port: 8080 }
-            periodSeconds: 2
+            httpGet: { path: /META-INF/session-mesh/ready, port: 8080 }
+            periodSeconds: 1
+            timeoutSeconds: 3
+            failureThreshold: 2
           lifecycle:
             # Requests keep coming until every proxy has heard that the pod is going.
             preStop:
               exec: { command: [sleep, "5"] }
           resources:
-            requests: { cpu: 250m, memory: 512Mi }
+            requests: { cpu: 250m, memory: 1Gi }
+            limits: { memory: 1Gi }
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false

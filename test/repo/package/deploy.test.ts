@@ -32,6 +32,7 @@ interface Container extends Record<"startupProbe" | "readinessProbe" | "liveness
   readonly command: readonly string[];
   readonly env: readonly Variable[];
   readonly securityContext: { readonly readOnlyRootFilesystem: boolean };
+  readonly resources: { readonly limits?: { readonly memory?: string } };
   readonly volumeMounts: readonly { readonly mountPath: string }[];
 }
 
@@ -120,8 +121,9 @@ test.each(["library", "tomcat"])("the manifests for %s are complete and locked d
     "StatefulSet",
   ]);
   expect(pod.securityContext).toMatchObject({ runAsNonRoot: true });
-  for (const { securityContext } of [...(pod.initContainers ?? []), ...pod.containers]) {
-    expect(securityContext.readOnlyRootFilesystem).toBe(true);
+  for (const container of [...(pod.initContainers ?? []), ...pod.containers]) {
+    expect(container.securityContext.readOnlyRootFilesystem).toBe(true);
+    expect(container.resources.limits?.memory).toMatch(/^\d+[MG]i$/);
   }
   // A key that is too short to be accepted cannot go into production by mistake.
   const examples = resources.flatMap(({ stringData = {} }) => Object.values(stringData));
@@ -178,7 +180,8 @@ describe.skipIf(whyNot)("pods", { timeout: 5 * MINUTES }, () => {
         await pods[index]?.until(`${httpGet.path} passes`, passes, 2 * MINUTES);
       }
     }
-    const password = manifests.variables("", "")["SESSION_MESH_REDIS_PASSWORD"];
+    const variables = manifests.variables("", "");
+    const password = variables["SESSION_MESH_REDIS_PASSWORD"];
     const count = (server: Server): Promise<string> =>
       folder === "library"
         ? two.run(`curl -gfsS -H 'Host: app' -b jar -c jar ${origin(server)}:3000/`)
@@ -187,6 +190,10 @@ describe.skipIf(whyNot)("pods", { timeout: 5 * MINUTES }, () => {
     if (folder === "tomcat") {
       expect(await two.run(`curl -gs ${origin(one)}:9464/readyz`)).toBe("");
       expect(await two.run(`curl -gs ${origin(one)}:9464/status`)).toContain("SM_HTTP_TOKEN");
+      // This is where `kubectl port-forward` connects.
+      const token = `-H 'Authorization: Bearer ${variables["SESSION_MESH_ADMIN_TOKEN"]}'`;
+      expect(await one.run("curl -fs 127.0.0.1:9464/visualizer/")).toContain("<script");
+      await one.run(`curl -fs ${token} 127.0.0.1:9464/status`);
     }
     expect(await pods[0]?.stop("SIGTERM"), pods[0]?.output).toBe(0);
     expect(await count(two)).toMatch(/^2\s/);
@@ -194,7 +201,7 @@ describe.skipIf(whyNot)("pods", { timeout: 5 * MINUTES }, () => {
 });
 
 test("the sidecars of the Compose file have valid settings, and the secrets that they name", () => {
-  type Service = { environment?: Record<string, string>; secrets: string[] };
+  type Service = { environment?: Record<string, string>; secrets: string[]; network_mode?: string };
   const { services } = load(read("compose.yaml")) as { services: Record<string, Service> };
   const sidecars = Object.entries(services).filter(([name]) => name.startsWith("sidecar"));
   expect(sidecars).toHaveLength(2);
@@ -204,7 +211,12 @@ test("the sidecars of the Compose file have valid settings, and the secrets that
       writeFileSync(join(folder, secret), randomBytes(32).toString("hex"));
     const moved = JSON.parse(JSON.stringify(environment).replaceAll("/run/secrets", folder));
     const { config, warnings } = loadConfig({ environment: moved, flags: {} });
-    expect([config.advertise, warnings]).toEqual([`${name}:7946`, []]);
+    // A container that restarts gets a new network, so neither of the two may own it.
+    const machine = name.replace("sidecar", "machine");
+    for (const user of [name, name.replace("sidecar", "tomcat")]) {
+      expect(services[user]?.network_mode).toBe(`service:${machine}`);
+    }
+    expect([config.advertise, warnings]).toEqual([`${machine}:7946`, []]);
     expect(config.seeds).toContain(config.advertise);
   }
 });
@@ -219,7 +231,7 @@ test("the files name the version of this release", () => {
   expect(new Set(found.match(/[\d.]+$/gm))).toEqual(new Set([version]));
 });
 
-// The sidecar's unit is verified where its program is installed, in debian.test.ts.
+// The sidecar's unit is verified where its program is installed, in deploy-systemd.test.ts.
 test.skipIf(spawnSync("systemd-analyze", ["--version"]).error)(
   "systemd accepts the app's unit",
   () => {
