@@ -41,6 +41,15 @@ describe("a starting sidecar", PATIENCE, () => {
     expect(metrics).toContain(`session_mesh_info{node="${node}"`);
   });
 
+  test.each(["SIGHUP", "SIGUSR1"] as const)("logs %s and serves on", async (signal) => {
+    const serving = serve({ config: ANY });
+    const { redis } = await serving.places();
+    serving.child.kill(signal);
+    await serving.until("it logs the signal", () => serving.stderr.includes(`Ignored ${signal}`));
+    expect(await ask(placeOf(redis[0]), "PING")).toBe("+PONG\r\n");
+    expect(serving.stderr).not.toContain("Debugger");
+  });
+
   test("leaves no key, member or count of its warm-up", async () => {
     const serving = serve({ config: { ...ANY, admin: { port: 0 }, warmUpMs: 60_000 } });
     const { redis, admin } = await serving.places();

@@ -21,6 +21,7 @@ import { meshOptions, serve } from "./serve.js";
 import { CONFIG_FILE } from "./setup/layout.js";
 import { SetupError } from "./setup/setup-error.js";
 import { setupVerbs } from "./setup/verbs.js";
+import { ignoreReloadSignals } from "./signals.js";
 import { tomcatJarVerb } from "./tomcat-jar.js";
 import { transferVerbs } from "./transfer/verbs.js";
 
@@ -74,6 +75,7 @@ function serveVerb(): Command {
   }
   verb.exitOverride();
   return verb.action(async ({ config: path, ...flags }: Record<string, string>) => {
+    ignoreReloadSignals(log);
     const { config, warnings } = loadConfig({ file: path, environment: process.env, flags });
     const files = openFilesWarning(
       config.redis.clientsMax,

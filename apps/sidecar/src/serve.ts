@@ -23,6 +23,7 @@ import { createCommandTable } from "./resp/commands/table.js";
 import { registerDoorMetrics } from "./door-metrics.js";
 import { RedisServer } from "./resp/server.js";
 import { openStorage } from "./storage.js";
+import { notifyWhenReady } from "./systemd.js";
 import { warmUp } from "./warm-up.js";
 
 /** Where a node that serves is found; `serve` prints it as one line of JSON once all doors are open. */
@@ -109,6 +110,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const isCold = (): boolean =>
     performance.now() < warmUntilMs && !keyspace.hasWritten && keyspace.hasFewKeys;
   await warmUp(isCold).catch((failure: unknown) => onFailure(failure, "warm-up"));
+  void notifyWhenReady(mesh, log);
   return {
     node: mesh.node,
     mesh: mesh.address,

@@ -597,6 +597,18 @@ export const ERRORS = {
     problem: "Cannot read {file} ({reason}).",
     remedy: "Correct the file; nothing was changed.",
   },
+  SM_SETUP_LINK: {
+    problem: "{link} is a link that Tomcat's user could have made, so root does not follow it.",
+    remedy: "Check where it leads, and if that is right, run `chown -h root` on it.",
+  },
+  SM_SETUP_TOMCAT_ADDRESS: {
+    problem: "{address} is not the address of a Tomcat.",
+    remedy: "Write HOST or HOST:PORT, as in 10.0.0.5:8080.",
+  },
+  SM_SETUP_NO_MACHINES: {
+    problem: "This machine does not know the cluster: {file} does not exist.",
+    remedy: "Run the command on a machine of the cluster, or pass the address of each Tomcat.",
+  },
   SM_SETUP_TOMCAT_RUNS: {
     problem:
       "Tomcat is running (process {pid}), and would redeploy every application without the right jar.",

@@ -1,13 +1,28 @@
-/** Runs Apache httpd in front of one machine's Tomcat. */
+/**
+ * Runs Apache httpd with the text of `session-mesh apache`. It gets only its own machine's Tomcat,
+ * because the demo must know which Tomcat has answered.
+ */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Daemon } from "./daemon.js";
 import { programPath } from "./debian.js";
 import type { Machine } from "./machines.js";
 import type { Reaper } from "./reaper.js";
+import { apacheText } from "./sidecar.js";
 
 const MODULES = "/usr/lib/apache2/modules";
-const MODULE_NAMES = ["mpm_event", "authz_core", "proxy", "proxy_http"];
+const MODULE_NAMES = [
+  "mpm_event",
+  "authz_core",
+  "alias",
+  "headers",
+  "slotmem_shm",
+  "proxy",
+  "proxy_http",
+  "proxy_balancer",
+  "proxy_hcheck",
+  "lbmethod_byrequests",
+];
 
 /** Starts httpd in `folder`. */
 export async function startApache(
@@ -17,7 +32,7 @@ export async function startApache(
 ): Promise<Daemon> {
   await mkdir(folder, { recursive: true });
   const file = join(folder, "httpd.conf");
-  await writeFile(file, configuration(machine, folder));
+  await writeFile(file, configuration(machine, folder) + (await apacheText(machine)));
   return new Daemon({
     name: `httpd ${machine.number}`,
     command: [programPath("apache2"), "-d", folder, "-f", file, "-DFOREGROUND"],
@@ -42,9 +57,5 @@ ThreadsPerChild 64
 MaxRequestWorkers 256
 KeepAliveTimeout 120
 MaxKeepAliveRequests 0
-Timeout 60
-ProxyRequests Off
-# Retry a restarted Tomcat at once. HAProxy tracks its health.
-ProxyPass / http://127.0.0.1:${ports.tomcat}/ retry=0
 `;
 }

@@ -60,7 +60,8 @@ export async function startService(config: Config, changes: Changes): Promise<vo
   }
   const is = (state: string): boolean => query("systemctl", `is-${state}`, UNIT) === state;
   if (is("enabled") && is("active")) return;
-  run("systemctl", "enable", "--now", UNIT);
+  run("systemctl", "enable", UNIT);
+  if (query("systemctl", "start", UNIT) === undefined) throw setupError("SM_SETUP_START", {});
   changes.made(`Started ${UNIT}, and enabled it at boot`);
   const untilMs = performance.now() + START_MS;
   while (config.admin && (await probe(config)) !== 200) {

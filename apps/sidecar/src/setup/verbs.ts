@@ -1,6 +1,7 @@
-/** The verbs that set a machine up: `init`, `join`, `tomcat install` and `tomcat uninstall`. */
+/** The verbs that set a machine up: `init`, `join`, `tomcat` and `apache`. */
 import { Command, InvalidArgumentError } from "commander";
 import { errorMessage, withoutUnit } from "session-mesh/records";
+import { printApache } from "./apache.js";
 import { init, join } from "./machine.js";
 import { setupError } from "./setup-error.js";
 import { installTomcat, uninstallTomcat } from "./tomcat/install.js";
@@ -34,7 +35,13 @@ export function setupVerbs(): Command[] {
     .exitOverride()
     .addCommand(install)
     .addCommand(uninstall);
-  return [initVerb, joinVerb, tomcat];
+  const apache = new Command("apache")
+    .description("prints Apache's configuration for the Tomcats of this cluster")
+    .exitOverride()
+    .argument("[tomcats...]", "HOST or HOST:PORT of each Tomcat; default: this cluster's machines")
+    .option("--port <port>", "Tomcat's HTTP port", "8080")
+    .action(printApache);
+  return [initVerb, joinVerb, tomcat, apache];
 }
 
 function machineVerb(name: string): Command {

@@ -229,6 +229,14 @@ export const LOG_LINES = {
     problem: "Refused {command} from {client} ({reason}).",
     remedy: "{advice}.",
   },
+  SM_SIGNAL_IGNORED: {
+    problem: "Ignored {signal}: the sidecar has nothing to reload.",
+    remedy: "Restart it to apply a new configuration.",
+  },
+  SM_NOTIFY_FAILED: {
+    problem: "Cannot tell systemd that the sidecar serves ({reason}).",
+    remedy: "Check that `systemd-notify` is installed, and that the unit has `NotifyAccess=all`.",
+  },
   SM_COMMAND_FAILED: {
     problem: "A bug made {command} fail.",
     remedy: "Report this error with its stack trace.",

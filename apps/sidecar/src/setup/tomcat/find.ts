@@ -1,5 +1,5 @@
 /** Finds a Tomcat on this machine: its directory, its version and its user. */
-import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { TomcatRelease } from "@session-mesh/tomcat";
 import { type Access, accessOf } from "../changes.js";
@@ -84,7 +84,10 @@ export function accessForTomcat(base: string, user: string | undefined): Access 
   }
   // Tomcat must write to these.
   const written = ["work", "temp", "logs", "webapps"].map((name) => join(base, name));
-  const folders = written.filter(existsSync).map((path) => statSync(path));
+  // Only root's links are followed. Any other could point at the folder of another user.
+  const folders = written
+    .filter(existsSync)
+    .map((path) => (lstatSync(path).uid === 0 ? statSync(path) : lstatSync(path)));
   const owned = folders.find(({ uid }) => uid !== 0);
   if (owned) return { uid: owned.uid, gid: owned.gid, mode: 0o400 };
   const shared = folders.find(({ gid, mode }) => gid !== 0 && (mode & 0o020) !== 0);

@@ -20,6 +20,7 @@ import {
   withoutManager,
 } from "./context-xml.js";
 import { accessForTomcat, findBase, findVersion } from "./find.js";
+import { resolveRootLinks } from "./links.js";
 import { findOverrides, type Override } from "./overrides.js";
 import { runningTomcats, stopTomcat } from "./processes.js";
 
@@ -40,15 +41,20 @@ const ADVICE: Readonly<Record<Override["kind"], string>> = {
   unreadable: "cannot be read. Check that it has no <Manager> of its own.",
 };
 
+/** Throws if a link that does not belong to root leads to any of them. */
 function filesOf(base: string) {
-  const link = join(base, "conf/context.xml");
-  return {
-    context: existsSync(link) ? realpathSync(link) : link,
-    backup: `${link}.before-session-mesh`,
+  const context = join(base, "conf/context.xml");
+  const files = {
+    context: resolveRootLinks(context),
+    backup: `${context}.before-session-mesh`,
     key: join(base, "conf/session-mesh-key"),
     password: join(base, "conf/session-mesh-password"),
     jar: (release: TomcatRelease): string => join(base, `lib/session-mesh-tomcat${release}.jar`),
   };
+  for (const file of [files.backup, files.key, files.password, ...TOMCATS.map(files.jar)]) {
+    resolveRootLinks(file);
+  }
+  return files;
 }
 
 export async function installTomcat(directory: string | undefined, flags: Flags): Promise<void> {
@@ -137,6 +143,8 @@ async function whileStopped(base: string, { restart }: Flags, edit: () => void):
   const start = await stopTomcat(running);
   say("Stopped Tomcat");
   try {
+    // Tomcat could have made links until now.
+    filesOf(base);
     edit();
   } finally {
     start();
