@@ -48,7 +48,10 @@ for (const file of ["redis_lua.mjs", "redis_lua.wasm"]) {
 }
 cpSync(`${lua}/THIRD_PARTY_NOTICES.md`, `${OUT}/dist/redis_lua.NOTICES.md`);
 cpSync(`${lua}/LICENSE`, `${OUT}/dist/redis_lua.LICENSE`);
-writeFileSync(`${OUT}/dist/THIRD-PARTY-LICENSES.txt`, licencesOf(metafile));
+writeFileSync(
+  `${OUT}/dist/THIRD-PARTY-LICENSES.txt`,
+  `${licencesOf(metafile)}\n${"-".repeat(72)}\n${readFileSync("../../scripts/lua-licences.txt", "utf8")}`,
+);
 const jars = "../../packages/tomcat/dist/jars";
 if (!process.argv.includes("--no-jars")) cpSync(jars, `${OUT}/dist/jars`, { recursive: true });
 cpSync("../visualizer/dist", `${OUT}/visualizer`, { recursive: true });

@@ -17,6 +17,7 @@ import {
 } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join, relative } from "node:path";
+import { gzipSync } from "node:zlib";
 import { repositoryFields } from "./repository-fields.js";
 import type { Runtime } from "./runtime.js";
 import { requireProgram, ROOT, run } from "./tools.js";
@@ -34,7 +35,7 @@ const DEBIAN_ARCHITECTURES: Readonly<Record<string, string>> = {
 export const DEBIAN_ARCHITECTURE = DEBIAN_ARCHITECTURES[process.arch] ?? process.arch;
 
 /** What a package does not need at run time: sources of its native part, hidden files, other packages. */
-const UNNEEDED = /\.(c|cc|cpp|h|map|gyp|musl\.node)$|(^|\/)(\.|node_modules$)/;
+const UNNEEDED = /\.(c|cc|cpp|h|map|gyp|sln|musl\.node)$|(^|\/)(\.|node_modules$)/;
 
 export interface Standalone {
   readonly version: string;
@@ -65,14 +66,19 @@ export function writeDeb(file: string, parts: Standalone): void {
   symlinkSync("../lib/session-mesh/bin/session-mesh", at("usr/bin/session-mesh"));
   const copies = {
     "deploy/systemd/session-mesh.service": "usr/lib/systemd/system/session-mesh.service",
+    "deploy/systemd/apache2.conf": "usr/lib/systemd/system/apache2.service.d/session-mesh.conf",
+    "deploy/systemd/stop-apache": "usr/lib/session-mesh/bin/stop-apache",
     docs: "usr/share/doc/session-mesh/docs",
     "README.md": "usr/share/doc/session-mesh/README.md",
     "CHANGELOG.md": "usr/share/doc/session-mesh/CHANGELOG.md",
-    LICENSE: "usr/share/doc/session-mesh/copyright",
+    "scripts/lintian-overrides": "usr/share/lintian/overrides/session-mesh",
     "scripts/debian": "DEBIAN",
   };
   for (const [from, to] of Object.entries(copies))
     cpSync(join(ROOT, from), at(to), { recursive: true });
+  writeFileSync(at("usr/share/doc/session-mesh/copyright"), copyrightFile(parts.stage));
+  const changelog = gzipSync(readFileSync(join(ROOT, "CHANGELOG.md")), { level: 9 });
+  writeFileSync(at("usr/share/doc/session-mesh/changelog.gz"), changelog);
   for (const script of readdirSync(at("DEBIAN"))) chmodSync(at(`DEBIAN/${script}`), 0o755);
   writeFileSync(at("DEBIAN/control"), controlFile(parts));
   openToAll(parts.stage);
@@ -95,6 +101,10 @@ function writeTree(tree: string, { sidecar, runtime }: Standalone): void {
   cpSync(join(ROOT, "scripts/launcher.sh"), join(tree, "bin/session-mesh"));
   chmodSync(join(tree, "bin/session-mesh"), 0o755);
   copyInstalled("lmdb", join(ROOT, "apps/sidecar"), join(tree, "node_modules"));
+  // Only the launcher runs these, because the machine has no `node` for their first lines.
+  for (const path of ["dist", "node_modules"].flatMap((name) => pathsIn(join(tree, name)))) {
+    if (lstatSync(path).isFile()) chmodSync(path, 0o644);
+  }
   // Fails here, and not on a server, if the native part does not fit this Node.
   run(
     join(tree, "runtime/node"),
@@ -116,6 +126,15 @@ function copyInstalled(name: string, user: string, modules: string): void {
   for (const each of Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })) {
     copyInstalled(each, folder, modules);
   }
+}
+
+/** Our licence, and where those of the bundled programs are. */
+function copyrightFile(stage: string): string {
+  const notices = pathsIn(join(stage, "usr/lib"))
+    .filter((path) => /licen[cs]e|notice/i.test(basename(path)))
+    .map((path) => `  /${relative(stage, path)}\n`);
+  const own = readFileSync(join(ROOT, "LICENSE"), "utf8");
+  return `${own}\nThe package contains programs of others. Their licences are in:\n\n${notices.sort().join("")}`;
 }
 
 function controlFile({ version, runtime, stage }: Standalone): string {

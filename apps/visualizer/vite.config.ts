@@ -65,5 +65,5 @@ export default defineConfig({
   resolve: { conditions: ["session-mesh-source", "module", "browser", "development|production"] },
   plugins: canary ? [defect(canary), guide()] : [guide()],
   worker: { format: "es", plugins: () => (canary ? [defect(canary)] : []) },
-  build: { target: "es2023" },
+  build: { target: "es2023", license: { fileName: "THIRD-PARTY-LICENSES.txt" } },
 });
