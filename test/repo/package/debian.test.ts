@@ -1,6 +1,6 @@
 /**
- * From nothing to a session that survives a deploy, with the commands of the Tomcat guide's first
- * screen: the .deb, Debian's Tomcat and Apache, and machines without Node. The tests build on each other.
+ * The .deb and the tarball on machines without Node and without systemd, with the commands of the
+ * Tomcat guide's first screen. The tests build on each other.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,32 +9,16 @@ import { type Program, scratchDirectory, until } from "../../kit/index.js";
 import { beforeRetry } from "../../kit/shared-setup.js";
 import { whyNoNamespaces } from "../../cluster/processes/namespaces.js";
 import { ROOT } from "../tidy/sources.js";
-import { openSite, pack, type Server, type Site } from "./machines.js";
+import { guide, openSite, pack, type Server, type Site } from "./machines.js";
 
 const MINUTES = 60_000;
 const CONTEXT = "/etc/tomcat10/context.xml";
 const TOKEN = "/etc/session-mesh/join-token";
 
-const needed = [
-  "/usr/share/tomcat10/bin/catalina.sh",
-  "/usr/sbin/apache2",
-  "/usr/bin/curl",
-  "/usr/bin/redis-cli",
-];
+const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/bin/curl", "/usr/bin/redis-cli"];
 const whyNot =
   (await whyNoNamespaces()) ?? needed.find((path) => !existsSync(path))?.concat(" is missing");
 if (whyNot) process.stderr.write(`The .deb is not tested: ${whyNot}\n`);
-
-const [, firstScreen = ""] = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8").split(
-  /^## /m,
-);
-
-/** The guide's command that begins with these words, without its comment. */
-function guide(words: string): string {
-  const line = firstScreen.split("\n").find((each) => each.trim().startsWith(words));
-  if (line === undefined) throw new Error(`The guide has no command "${words}"`);
-  return line.replace(/ +#.*/, "").trim();
-}
 
 /** What Debian's unit runs. */
 const TOMCAT =
@@ -42,16 +26,10 @@ const TOMCAT =
   "CATALINA_BASE=/var/lib/tomcat10 CATALINA_TMPDIR=/tmp CATALINA_OPTS=-XX:TieredStopAtLevel=1 " +
   "sh /usr/libexec/tomcat10/tomcat-start.sh";
 
-const page = (version: number): string => `<%
-  Integer views = (Integer) session.getAttribute("views");
-  session.setAttribute("views", views = views == null ? 1 : views + 1);
-%>version ${version}, view <%= views %>`;
-
 const scratch = scratchDirectory();
 let site: Site;
 let [one, two, three] = [] as unknown as [Server, Server, Server];
 const sidecars = new Map<Server, Program>();
-const tomcats = new Map<Server, Program>();
 let startCommand = "";
 
 async function startSidecar(server: Server, command = startCommand): Promise<void> {
@@ -60,24 +38,10 @@ async function startSidecar(server: Server, command = startCommand): Promise<voi
   await sidecar.untilPrinted(/"redis"/, 2 * MINUTES);
 }
 
-async function untilServes(server: Server): Promise<void> {
-  const ask = "curl -fs http://127.0.0.1:8080/shop/";
-  await until(
-    "Tomcat serves",
-    async () => (await server.try(`${ask} || ! sleep 0.5`)).code === 0,
-    3 * MINUTES,
-  );
+async function untilAnswers(server: Server, path: string): Promise<void> {
+  const ask = `curl -fs http://127.0.0.1:8080${path} || ! sleep 0.5`;
+  await until("Tomcat serves", async () => (await server.try(ask)).code === 0, 3 * MINUTES);
 }
-
-async function startTomcat(server: Server, version: number): Promise<void> {
-  await server.run("mkdir -p /var/lib/tomcat10/webapps/shop; rm -rf /var/cache/tomcat10/Catalina");
-  server.write("/var/lib/tomcat10/webapps/shop/index.jsp", page(version));
-  tomcats.set(server, server.start(TOMCAT));
-  await untilServes(server);
-}
-
-const visit = (origin = "http://127.0.0.1"): Promise<string> =>
-  one.run(`curl -fsS -H 'Host: shop' -b jar -c jar ${origin}/shop/`);
 
 const redis = async (server: Server, command: string): Promise<string> =>
   (
@@ -86,15 +50,6 @@ const redis = async (server: Server, command: string): Promise<string> =>
 
 const filesOf = (server: Server, folders: string): Promise<string> =>
   server.run(`find ${folders} -type f -printf '%p %u:%g %m %T@ ' -exec md5sum {} ';' | sort`);
-
-/** No systemd can boot here. This stand-in records the calls, and reports the state that they led to. */
-async function pretendSystemd(server: Server): Promise<void> {
-  const systemctl = `#!/bin/sh
-    case $1 in is-*) [ -e /run/started ] && echo \${1#is-}; exit;; enable) touch /run/started;; esac
-    echo "$*" >>/run/calls`;
-  server.write("/usr/sbin/systemctl", systemctl);
-  await server.run("chmod +x /usr/sbin/systemctl; mkdir -p /run/systemd/system");
-}
 
 async function openMachines(): Promise<void> {
   site = await openSite(3);
@@ -128,7 +83,6 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     isRetried = true;
     await site.close();
     sidecars.clear();
-    tomcats.clear();
     await openMachines();
     for (const run of passedSteps) await run();
   }, 10 * MINUTES);
@@ -146,7 +100,10 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     }
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(await one.run("session-mesh --version")).toBe(`${version}\n`);
-    expect(await one.run("systemd-analyze verify session-mesh.service")).toBe("");
+    const notices = "$(grep -o '/usr/lib/.*' /usr/share/doc/session-mesh/copyright)";
+    for (const name of ["preact", "uplot", "Lua 5.1", "yjs", "Node.js", "OpenLDAP"]) {
+      await one.run(`grep -q '${name}' ${notices}`);
+    }
   });
 
   step(
@@ -226,7 +183,8 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
   );
 
   step("tomcat install changes a running Tomcat only with --restart", async () => {
-    await startTomcat(two, 1);
+    two.start(TOMCAT);
+    await untilAnswers(two, "/");
     const before = two.read(CONTEXT);
     const refused = await two.try("session-mesh tomcat install");
     expect(refused).toEqual({ code: 1, output: expect.stringContaining("--restart") });
@@ -242,41 +200,29 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     expect((await two.try(`${asService} cat /etc/tomcat10/session-mesh-key`)).output).toContain(
       "denied",
     );
-    await Promise.all([startTomcat(one, 1), untilServes(two)]);
+    await untilAnswers(two, "/META-INF/session-mesh/ready");
   });
 
-  step("a session behind Apache survives a deploy of both Tomcats", async () => {
-    const [, site = ""] = /```apache\n([^`]*)```/.exec(firstScreen) ?? [];
-    const members = site.replace("10.0.0.5", one.address).replace("10.0.0.6", two.address);
-    one.write("/etc/apache2/conf-enabled/shop.conf", members);
-    await one.run(`${guide("a2enmod")}; apache2ctl start >/dev/null 2>&1`);
-    await until(
-      "Apache listens",
-      async () => (await one.try("curl -s http://127.0.0.1/")).code === 0,
-    );
-    const seen = [await visit(), await visit()];
-    await tomcats.get(one)?.stop("SIGTERM");
-    seen.push(await visit());
-    await startTomcat(one, 2);
-    await two.run("kill $(ss -Hltnp 'sport = 8080' | grep -oP 'pid=\\K\\d+')");
-    await until(
-      "Tomcat has stopped",
-      async () => (await two.run("ss -Hltn '( sport = 8080 )'")) === "",
-    );
-    await until(
-      "Apache has the new one",
-      async () => (await one.try("curl -fs http://127.0.0.1/shop/")).code === 0,
-    );
-    seen.push(await visit());
-    await startTomcat(two, 2);
-    seen.push(await visit(`http://${two.address}:8080`));
-    expect(seen).toEqual(
-      [1, 1, 1, 2, 2].map((version, index) => `version ${version}, view ${index + 1}`),
-    );
+  step("tomcat install follows no link that Tomcat's user could have made", async () => {
+    await one.run(`
+      mkdir -p /opt/own/conf /opt/own/work /root/private; cp /etc/tomcat10/web.xml /opt/own/conf
+      echo '<Context/>' | tee /root/private/context.xml >/opt/own/conf/server.xml
+      chown -R tomcat: /opt/own`);
+    const before = await filesOf(one, "/root/private");
+    for (const [target, name] of [
+      ["/root/private/context.xml", "conf/context.xml"],
+      ["/root/private", "lib"],
+    ]) {
+      await one.run(`runuser -u tomcat -- ln -s ${target} /opt/own/${name}`);
+      const { output } = await one.try("session-mesh tomcat install /opt/own");
+      expect(output).toMatch(new RegExp(`/opt/own/${name} is a link.*SM_SETUP_LINK`));
+      await one.run(`rm /opt/own/${name}`);
+    }
+    expect(await filesOf(one, "/root/private")).toBe(before);
+    await one.run("rm -r /opt/own");
   });
 
   step("tomcat uninstall leaves Tomcat as it was", async () => {
-    await Promise.all([...tomcats.values()].map((tomcat) => tomcat.stop("SIGTERM")));
     await one.run("session-mesh tomcat uninstall");
     expect(one.read(CONTEXT)).toBe(readFileSync(CONTEXT, "utf8"));
     expect(await one.run("find /etc/tomcat10 /var/lib/tomcat10/lib -name '*session-mesh*'")).toBe(
@@ -298,23 +244,11 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     // With its data, the third machine loses the members that its storage remembers.
     await three.run("rm -r /var/lib/session-mesh/data");
 
-    expect(await two.run("dpkg -i session-mesh_*.deb")).toMatch(
-      /Draining[^]*Unpacking[^]*Start it again/,
-    );
-    expect(await sidecars.get(two)?.exited).not.toBeNull();
+    expect(await two.run("dpkg -i session-mesh_*.deb")).toContain("start it again");
+    expect(await redis(two, "GET user")).toBe("ada");
+    await sidecars.get(two)?.stop("SIGTERM");
     await Promise.all([startSidecar(two), startSidecar(three, command)]);
     await until("the third has the key", async () => (await redis(three, "GET user")) === "ada");
-  });
-
-  step("where systemd runs, init installs a unit for the tarball and starts it once", async () => {
-    await pretendSystemd(three);
-    await three.run("/opt/session-mesh-*/bin/session-mesh init");
-    expect(await three.run("session-mesh init")).toContain("Nothing changed.");
-    expect(three.read("/run/calls")).toBe("daemon-reload\nenable --now session-mesh.service\n");
-    expect(three.read("/etc/systemd/system/session-mesh.service")).toMatch(
-      /^ExecStart=\/opt\/\S+ serve/m,
-    );
-    expect(await three.run("systemd-analyze verify session-mesh.service")).toBe("");
   });
 
   step("removing the package drains the sidecar, and keeps keys and data", async () => {
@@ -327,11 +261,8 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     expect(await two.run("ls /var/lib/session-mesh/data")).not.toBe("");
   });
 
-  step("where systemd runs, an upgrade stops the service first and starts it again", async () => {
-    await pretendSystemd(one);
-    await one.run("touch /run/started; dpkg -i session-mesh_*.deb");
-    expect(one.read("/run/calls")).toBe(
-      "stop session-mesh.service\ndaemon-reload\nstart session-mesh.service\n",
-    );
-  });
+  test.skipIf(!existsSync("/usr/bin/lintian") || process.env["SESSION_MESH_DEPLOYS"] !== "all")(
+    "has no error for lintian, which is too slow for every run",
+    async () => void (await one.run("lintian --allow-root --fail-on error session-mesh_*.deb")),
+  );
 });

@@ -4,13 +4,17 @@
  */
 import { execFile, execFileSync } from "node:child_process";
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { Program, scratchDirectory } from "../../kit/index.js";
 import { type Machine, NamespaceNetwork } from "../../cluster/processes/namespaces.js";
 import { ROOT } from "../tidy/sources.js";
 
-const ENVIRONMENT = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/root", LC_ALL: "C.UTF-8" };
+export const ENVIRONMENT = {
+  PATH: "/usr/sbin:/usr/bin:/sbin:/bin",
+  HOME: "/root",
+  LC_ALL: "C.UTF-8",
+};
 
 const BOOT = `
 mount -t tmpfs tmpfs "$0"
@@ -24,7 +28,7 @@ mount -t tmpfs -o mode=755 tmpfs root/run
 mkdir root/run/lock
 rm -f root/usr/bin/node root/usr/bin/nodejs
 echo "127.0.0.1 localhost $(hostname)" >root/etc/hosts
-exec chroot root sh -c 'cd /tmp; echo up; exec sleep infinity'
+exec chroot root sh -c 'cd /tmp; echo up; exec cat'
 `;
 
 export interface Result {
@@ -36,13 +40,13 @@ export interface Result {
 /** Commands run as root, in /tmp. */
 export class Server {
   readonly address: string;
-  readonly #namespace: string;
+  readonly namespace: string;
   readonly #folder = scratchDirectory();
   readonly #first: Program;
 
   constructor({ namespace, address }: Machine) {
     this.address = address;
-    this.#namespace = namespace;
+    this.namespace = namespace;
     const unshare = ["unshare", "--mount", "--propagation", "private", "sh", "-ec", BOOT];
     this.#first = new Program("ip", ["netns", "exec", namespace, ...unshare, this.#folder.path]);
   }
@@ -55,7 +59,7 @@ export class Server {
     return new Promise((resolve) => {
       const child = execFile(
         "nsenter",
-        this.#enter(script),
+        this.enter(script),
         { env: ENVIRONMENT },
         (error, out, err) =>
           resolve({ code: error ? Number(error.code ?? 1) : 0, output: out + err }),
@@ -73,7 +77,7 @@ export class Server {
 
   /** Runs a command until it ends, or until the machine is switched off. */
   start(command: string): Program {
-    return new Program("nsenter", this.#enter(`exec ${command}`), { env: ENVIRONMENT });
+    return new Program("nsenter", this.enter(`exec ${command}`), { env: ENVIRONMENT });
   }
 
   /** Copies a file of the real machine into /tmp. */
@@ -91,7 +95,7 @@ export class Server {
 
   /** Ends every process of the machine. */
   async switchOff(): Promise<void> {
-    const pids = execFileSync("ip", ["netns", "pids", this.#namespace], { encoding: "utf8" });
+    const pids = execFileSync("ip", ["netns", "pids", this.namespace], { encoding: "utf8" });
     for (const pid of pids.match(/\d+/g) ?? []) {
       try {
         process.kill(Number(pid), "SIGKILL");
@@ -103,33 +107,49 @@ export class Server {
     this.#folder.remove();
   }
 
-  #pathOf(path: string): string {
-    return `/proc/${this.#first.child.pid}/root${path}`;
+  /** The process whose root and namespaces a command gets. */
+  protected get pid(): number | undefined {
+    return this.#first.child.pid;
   }
 
-  #enter(script: string): string[] {
-    const target = [
+  /** Where the machine's root is mounted, in its own mount namespace. */
+  protected get rootPath(): string {
+    return `${this.#folder.path}/root`;
+  }
+
+  /** The arguments for nsenter. */
+  protected enter(script: string): string[] {
+    return [
       "--target",
-      String(this.#first.child.pid),
+      String(this.pid),
       "--mount",
       "--net",
       "--root",
       "--wd",
+      "sh",
+      "-ec",
+      script,
     ];
-    return [...target, "sh", "-ec", script];
+  }
+
+  #pathOf(path: string): string {
+    return `/proc/${this.pid}/root${path}`;
   }
 }
 
-export interface Site {
+export interface Site<Kind extends Server = Server> {
   readonly network: NamespaceNetwork;
-  readonly servers: readonly Server[];
+  readonly servers: readonly Kind[];
   close(): Promise<void>;
 }
 
 /** Machines at 10.0.0.1, 10.0.0.2 and so on. */
-export async function openSite(count: number): Promise<Site> {
+export async function openSite<Kind extends Server = Server>(
+  count: number,
+  create = (machine: Machine) => new Server(machine) as Kind,
+): Promise<Site<Kind>> {
   const network = await NamespaceNetwork.open(count);
-  const servers = network.machines.map((machine) => new Server(machine));
+  const servers = network.machines.map(create);
   const close = async (): Promise<void> => {
     for (const server of servers) await server.switchOff();
     await network.close();
@@ -144,11 +164,29 @@ export async function openSite(count: number): Promise<Site> {
 }
 
 /** Writes packages for such machines. `npm test` has built. */
-export async function pack(only: string, out: string): Promise<void> {
+export async function pack(only: string, out: string, clone = ROOT): Promise<void> {
   // The Node that runs the tests in CI comes from conda-forge, and needs libraries of its own.
   const runtime = ["/usr/bin/node", "/usr/local/bin/node"].find(existsSync) ?? process.execPath;
   const options = ["--only", only, "--gzip", "1", "--out", out, "--runtime", runtime];
   await promisify(execFile)("node", ["--import", "tsx", "scripts/pack.ts", ...options], {
-    cwd: ROOT,
+    cwd: clone,
   });
+}
+
+const [, FIRST_SCREEN = ""] = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8").split(
+  /^##+ /m,
+);
+
+/** The command on the Tomcat guide's first screen that begins with these words, without its comment. */
+export function guide(words: string): string {
+  const line = FIRST_SCREEN.split("\n").find((each) => each.trim().startsWith(words));
+  if (line === undefined) throw new Error(`The guide has no command "${words}"`);
+  return line.replace(/ +#.*/, "").trim();
+}
+
+/** The block of that language on the same screen. */
+export function guideBlock(language: string): string {
+  const [, block] = FIRST_SCREEN.split(`\`\`\`${language}\n`);
+  if (block === undefined) throw new Error(`The guide has no block of ${language}`);
+  return block.slice(0, block.indexOf("```"));
 }
