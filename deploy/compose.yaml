@@ -22,7 +22,7 @@ x-settings: &settings
 # Holds the network that a Tomcat and its sidecar share, so that either of them can restart.
 x-machine: &machine
   <<: *locked
-  image: registry.example.org/session-mesh:0.6.0
+  image: registry.example.org/session-mesh:0.7.0
   entrypoint: [sleep, infinity]
   init: true
 
