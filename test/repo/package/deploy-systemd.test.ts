@@ -173,9 +173,6 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       expect(await ask("--path-as-is", path), path).toBe("404 ");
     }
     expect(await ask("", "/META-INF/session-mesh/apache")).toBe("204 ");
-    expect(await one.run("cat /var/log/tomcat10/localhost_access*")).not.toContain(
-      `GET ${READY} HTTP/1.0`,
-    );
     expect(await one.run("systemd-analyze verify session-mesh.service apache2.service")).toBe("");
   });
 
@@ -186,6 +183,12 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       await one.run("systemctl restart tomcat10");
       expect(await status).toBe(200);
       await untilReady(one);
+      // The stop has flushed the access log, which Apache's checks must not fill.
+      const log = await one.run(
+        "cat /var/log/tomcat10/localhost_access* | cut -d'\"' -f2 | sort -u",
+      );
+      expect(log).toContain("POST /shop/cart");
+      expect(log).not.toContain(`GET ${READY} HTTP/1.0`);
     }),
   );
 
