@@ -4,25 +4,16 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A placeholder: the project has no domain yet, and nothing is published to Maven Central. -->
-  <groupId>example.sessionmesh</groupId>
+  <parent>
+    <groupId>example.sessionmesh</groupId>
+    <artifactId>session-mesh-parent</artifactId>
+    <version>0.7.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
   <artifactId>session-mesh-tomcat</artifactId>
-  <version>0.7.0</version>
   <name>session-mesh for Tomcat</name>
   <description>A session manager that keeps Tomcat's sessions in the mesh</description>
-
-  <licenses>
-    <license>
-      <name>MIT</name>
-    </license>
-  </licenses>
-
-  <properties>
-    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Tomcat 9 runs on Java 8. The same jar runs in Tomcat 10.1 and 11. -->
-    <maven.compiler.release>8</maven.compiler.release>
-    <tomcat.version>9.0.98</tomcat.version>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -47,41 +38,16 @@
 
   <build>
     <plugins>
+      <!-- PMD skips the parent, so this module also lints the applications of tests and the demo. -->
       <plugin>
-        <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.2</version>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
-      </plugin>
-      <!-- `mvn spotless:apply` formats. -->
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.43.0</version>
+        <artifactId>maven-pmd-plugin</artifactId>
         <configuration>
-          <java>
-            <googleJavaFormat>
-              <version>1.24.0</version>
-            </googleJavaFormat>
-          </java>
+          <testSourceRoots>
+            <root>${project.basedir}/src/test/java</root>
+            <root>${project.basedir}/../../test/tomcat/java</root>
+            <root>${project.basedir}/../../apps/demo/tomcat-shop</root>
+          </testSourceRoots>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -33,6 +33,7 @@ const EXEMPT = [
   // These are caught, and appear at most as the {reason} of a message that has an id.
   "IOException(",
   "EOFException(",
+  "BusyException(",
   "ClassCastException(",
   "InvalidClassException(",
   '"malformed update',

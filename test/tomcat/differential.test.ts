@@ -2,7 +2,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePort } from "../kit/index.js";
 import type { Sidecar } from "../kit/sidecars.js";
 import { ROOT } from "../repo/tidy/sources.js";
 import { Browser } from "./browser.js";
@@ -11,7 +10,7 @@ import { meshOnly, ownManagers } from "./differential/mesh-only.suite.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
 import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
 import { SlowBrowser } from "./differential/scenario.js";
-import { deltaManager, missingDebianApps, type Site, startTomcat } from "./differential/site.js";
+import { missingDebianApps, type Site, startDeltaSite, startTomcat } from "./differential/site.js";
 import { missingFor, TomcatFactory } from "./tomcats.js";
 
 const START_DEADLINE_MS = 600_000;
@@ -39,14 +38,8 @@ describe.skipIf(missing !== undefined)("Tomcat 10.1", { timeout: 120_000 }, () =
     sidecars = await startTwoSidecars();
     const [near, far] = sidecars as [Sidecar, Sidecar];
     const withApps = { hasDebianApps: true };
-    const startDelta = async (): Promise<Site> => {
-      const [own, peer] = [await freePort(), await freePort()];
-      // A starting DeltaManager waits for the sessions of the other, which must be able to answer.
-      const first = await startTomcat(factory, deltaManager(own, peer), withApps);
-      return [first, await startTomcat(factory, deltaManager(peer, own), withApps)];
-    };
     [delta, ...mesh] = await Promise.all([
-      startDelta(),
+      startDeltaSite(factory, withApps),
       startTomcat(factory, meshManager(near, await ownManagers(near)), withApps),
       startTomcat(factory, meshManager(far), withApps),
     ]);

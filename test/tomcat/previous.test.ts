@@ -46,17 +46,18 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     cleanUps.push(() => Promise.all([before.close(), today.close()]));
     const keyFile = join(path, "key.txt");
     writeFileSync(keyFile, "a key that only the Tomcats know");
+    const manager = { timeoutMs: 10_000, allow: "*", keyFile };
     const oldPort = await oldDoor.listen({ host: "127.0.0.1", port: 0 });
     [oldJar, newJar] = await Promise.all([
-      before.start(door.port, { manager: { timeoutMs: 10_000 } }),
-      today.start(oldPort, { manager: { timeoutMs: 10_000, allow: "* shop", keyFile } }),
+      before.start(door.port, { manager }),
+      today.start(oldPort, { manager }),
     ]);
   }, START_DEADLINE_MS);
   afterAll(async () => {
     for (const cleanUp of cleanUps.reverse()) await cleanUp();
   });
 
-  test("each jar reads and changes the other's objects, signed or not", async () => {
+  test("each jar reads and changes the other's objects", async () => {
     for (const [one, other] of [
       [oldJar, newJar],
       [newJar, oldJar],
@@ -71,6 +72,24 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     }
   });
 
+  test("a login that the new jar has signed survives a new id and a new login on the old one", async () => {
+    const user = new Browser();
+    const logIn = async (tomcat: Tomcat): Promise<void> => {
+      await user.get(tomcat, "/secure");
+      await user.get(tomcat, "/j_security_check", { j_username: "ada", j_password: "lovelace" });
+      await user.get(tomcat, "/secure");
+    };
+    await logIn(newJar);
+    await user.get(oldJar, "regenerate");
+    expect((await user.get(newJar, "/secure")).text).toBe("hello ada true");
+    await user.get(newJar, "logout");
+    await logIn(oldJar);
+    await user.get(newJar, "regenerate");
+    for (const tomcat of [oldJar, newJar]) {
+      expect((await user.get(tomcat, "/secure")).text).toBe("hello ada true");
+    }
+  });
+
   test("a login crosses the releases, and the old jar's logout reaches the new one's listeners", async () => {
     const user = new Browser();
     await user.get(oldJar, "/secure");
@@ -80,6 +99,6 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     }
     await user.get(oldJar, "logout");
     const heard = async () => (await new Browser().get(newJar, `heard?value=${user.id}`)).text;
-    await expect.poll(heard, { timeout: 20_000 }).toBe("renamed destroyed");
+    await expect.poll(heard, { timeout: 20_000 }).toBe("created renamed destroyed");
   });
 });

@@ -36,10 +36,10 @@ describe.skipIf(missing !== undefined)("Tomcat 9 beside Tomcat 11", { timeout: 1
 
   test("the password in a principal of Tomcat 9 is not stored", async () => {
     const user = new Browser();
-    await user.get(site[0], "/login?name=ada");
+    await user.get(site[0], "/unsealed/login?name=ada");
     const redis = await RespConnection.open((sidecars[0] as Sidecar).address);
     await redis.call("AUTH", SIDECAR_PASSWORD);
-    const stored = String(await redis.call("HGETALL", `tomcat:/:${user.id}`));
+    const stored = String(await redis.call("HGETALL", `tomcat:/unsealed:${user.id}`));
     redis.close();
     expect(stored).toContain("realm.Staff");
     expect(stored).not.toContain(PASSWORD);

@@ -229,7 +229,7 @@ function expectations(cluster: () => Cluster): void {
       .poll(() => Promise.all([first, second].map(heard)), { timeout: 15_000 })
       .toEqual([
         "created added renamed removed added destroyed removed",
-        "replaced renamed destroyed removed",
+        "created replaced renamed destroyed removed",
       ]);
   });
 

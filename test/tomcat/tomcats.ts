@@ -52,6 +52,8 @@ export type ManagerOptions = Readonly<Record<string, string | number | boolean>>
 export interface Tomcat {
   readonly url: string;
   readonly child: ChildProcess;
+  /** Its CATALINA_BASE, if it was started from one. */
+  readonly base?: string;
   /** What it has logged. */
   log(): string;
   /** Stops it in order. */
@@ -193,7 +195,7 @@ export class TomcatFactory {
     const program = this.#java(flags, [this.#compiled("realm")], words);
     const isUp = (): boolean => program.stderr.includes("Server startup in");
     await program.until("Tomcat has started", isUp, START_DEADLINE_MS);
-    return tomcatOf(program, port);
+    return { ...tomcatOf(program, port), base };
   }
 
   /** Starts one that is embedded as in Spring Boot, with the probe. */

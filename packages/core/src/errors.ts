@@ -591,7 +591,8 @@ export const ERRORS = {
   },
   SM_SETUP_TOMCAT_VERSION: {
     problem: "The version of the Tomcat in {base} is {version}.",
-    remedy: "Use Tomcat 9, 10.1 or 11, and set CATALINA_HOME if its jars are in another directory.",
+    remedy:
+      "Use Tomcat 9.0.48 or later, 10.1 or 11, and set CATALINA_HOME if its jars are in another directory.",
   },
   SM_SETUP_XML: {
     problem: "Cannot read {file} ({reason}).",

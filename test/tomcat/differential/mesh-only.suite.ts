@@ -1,6 +1,7 @@
-/** What has no counterpart in DeltaManager. The last test stops a sidecar. */
+/** What has no counterpart in DeltaManager. The last tests stop a sidecar. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { bundled } from "../../kit/bundled.js";
 import { freePort, Program, tempFolder } from "../../kit/index.js";
@@ -10,6 +11,7 @@ import { ROOT } from "../../repo/tidy/sources.js";
 import { Browser } from "../browser.js";
 import { portOf, whilePaused } from "../cluster.js";
 import type { Tomcat, TomcatFactory } from "../tomcats.js";
+import { deploy, isDeployed, redeploy, UNDEPLOY_MS } from "./deploys.suite.js";
 import { KEY, managerLine, SIDECAR_PASSWORD } from "./mesh-site.js";
 import { heardAfter, openSocket, text } from "./scenario.js";
 import { otherHost, realmOf, type Site } from "./site.js";
@@ -31,6 +33,8 @@ export async function ownManagers(sidecar: Sidecar): Promise<Record<string, stri
     "short-key": managerLine(sidecar, 'allow="*" keyFile="conf/short.txt"'),
     rotated: managerLine(sidecar, 'allow="*" keyFile="conf/two-keys.txt" application="/"'),
     small: managerLine(sidecar, 'localSessionsMax="3" sessionAttributeNameFilter="[^x].*"'),
+    "sealed-keyless": managerLine(sidecar, 'sealed="true"'),
+    explicit: managerLine(sidecar, 'allow="probe" explicitAttributes="rows|list"'),
     "wrong-port": `<Manager className="sessionmesh.tomcat.MeshManager" port="${await freePort()}" reconnectMs="0"/>`,
   };
   const descriptors = Object.entries(lines).map(([name, line]) => [
@@ -46,6 +50,9 @@ export async function ownManagers(sidecar: Sidecar): Promise<Record<string, stri
 
 export function meshOnly(started: () => MeshSite): void {
   classes(started);
+  secrets(started);
+  costs(started);
+  deploys(started);
   operation(started);
   outages(started);
 }
@@ -61,22 +68,22 @@ function classes(started: () => MeshSite): void {
   test("a value is read with any class only under its own MAC", async () => {
     const { site, sidecars } = started();
     const [user, other] = [new Browser(), new Browser()];
-    await user.get(site[0], "/set?name=x&value=seat");
-    await user.get(site[0], "/set?name=jdk&value=list");
-    await other.get(site[0], "/counted/set?name=y&value=1");
+    await user.get(site[0], "/unsealed/set?name=x&value=seat");
+    await user.get(site[0], "/unsealed/set?name=jdk&value=list");
+    await other.get(site[0], "/privileged/set?name=y&value=1");
     const redis = await connectTo(sidecars[0]);
-    const key = `tomcat:/:${user.id}`;
+    const key = `tomcat:/unsealed:${user.id}`;
     const bytesOf = async (field: string): Promise<Buffer> =>
       Buffer.from((await redis.call("HGET", key, field)) as string, "latin1");
     const [signed, list] = [await bytesOf("a:x"), await bytesOf("a:jdk")];
     await redis.call("HSET", key, "a:moved", signed, "a:jdk", list.subarray(0, -32));
-    await redis.call("HSET", `tomcat:/counted:${other.id}`, "a:x", signed);
-    expect(await text(user, site[1], "/get?name=x")).toBe("seat");
-    expect(await text(user, site[1], "/get?name=jdk")).toBe("[]");
-    expect(await text(user, site[1], "/get?name=moved")).toBe("null");
-    expect(await text(other, site[1], "/counted/get?name=x")).toBe("null");
+    await redis.call("HSET", `tomcat:/privileged:${other.id}`, "a:x", signed);
+    expect(await text(user, site[1], "/unsealed/get?name=x")).toBe("seat");
+    expect(await text(user, site[1], "/unsealed/get?name=jdk")).toBe("[]");
+    expect(await text(user, site[1], "/unsealed/get?name=moved")).toBe("null");
+    expect(await text(other, site[1], "/privileged/get?name=x")).toBe("null");
     await redis.call("HSET", key, "a:x", signed.subarray(0, -32));
-    expect(await text(user, site[1], "/get?name=x")).toBe("null");
+    expect(await text(user, site[1], "/unsealed/get?name=x")).toBe("null");
     await expect.poll(site[1].log, PATIENT).toContain("not signed with a key of `keyFile`");
   });
 
@@ -92,16 +99,16 @@ function classes(started: () => MeshSite): void {
   test("a value that is too deep is refused, and an array that is too long is hidden", async () => {
     const { site, sidecars } = started();
     const user = new Browser();
-    await user.get(site[0], "/set?name=x&value=list");
-    expect(await text(user, site[0], "/set?name=y&value=deep")).toBe("status 500");
+    await user.get(site[0], "/unsealed/set?name=x&value=list");
+    expect(await text(user, site[0], "/unsealed/set?name=y&value=deep")).toBe("status 500");
     await expect.poll(site[0].log, PATIENT).toMatch(/it has more (than 1000 )?levels/);
     const redis = await connectTo(sidecars[0]);
-    const key = `tomcat:/:${user.id}`;
+    const key = `tomcat:/unsealed:${user.id}`;
     const list = Buffer.from((await redis.call("HGET", key, "a:x")) as string, "latin1");
     // An empty ArrayList ends with its size, a block with its capacity, and an end mark.
     list.writeInt32BE(2 ** 30, list.length - 32 - 11);
     await redis.call("HSET", key, "a:x", list);
-    expect(await text(user, site[1], "/get?name=x")).toBe("null");
+    expect(await text(user, site[1], "/unsealed/get?name=x")).toBe("null");
     await expect.poll(site[1].log, PATIENT).toContain("far longer than its bytes");
   });
 
@@ -151,6 +158,120 @@ function classes(started: () => MeshSite): void {
     await expect.poll(first.log, PATIENT).toContain("holds more than 3 sessions");
     expect(await text(local, first, "/small/get?name=x")).toBe("1");
     expect(await text(shared, first, "/small/get?name=y")).toBe("1");
+  });
+}
+
+function secrets(started: () => MeshSite): void {
+  test("no stored field has a cookie, whether in a note, a saved request or an attribute", async () => {
+    const { site, sidecars } = started();
+    const [signedOn, asked] = [new Browser(), new Browser()];
+    const [first, second] = site.map(otherHost) as [Tomcat, Tomcat];
+    await signedOn.get(first, "/login?name=grace");
+    await signedOn.get(second, "/b/secret/user");
+    await signedOn.get(second, "/rename");
+    await signedOn.get(first, `/set?name=id&value=${signedOn.id}`);
+    asked.cookies.set("remember-me", "the-cookie-of-another-application");
+    await asked.get(site[0], "/examples/jsp/security/protected/index.jsp");
+    const redis = await connectTo(sidecars[0]);
+    let stored = "";
+    for (const key of (await redis.call("KEYS", "*")) as string[]) {
+      stored += String(await redis.call("HGETALL", key));
+    }
+    expect(stored).toMatch(/n:REQUEST/);
+    const cookies = [...signedOn.cookies, ...asked.cookies].filter(
+      ([name]) => !name.startsWith("mesh"),
+    );
+    expect(cookies).toHaveLength(5);
+    expect(cookies.filter(([, value]) => stored.includes(value))).toEqual([]);
+    expect(await text(signedOn, second, "/get?name=id")).toBe(signedOn.id);
+  });
+
+  const [ACCEPTED, REFUSED] = ["ada of sales true", "null false"];
+  test.each([
+    ["", "unsigned", REFUSED],
+    ["", "moved", REFUSED],
+    ["/privileged", "unsigned", REFUSED],
+    ["/privileged", "moved", REFUSED],
+    ["/unsealed", "altered", REFUSED],
+    ["/unsealed", "unsigned", ACCEPTED],
+  ])("in the application '%s', a login that is %s gives %s", async (app, how, seen) => {
+    const { site, sidecars } = started();
+    const [ada, other] = [new Browser(), new Browser()];
+    await ada.get(site[0], `${app}/login?name=ada`);
+    await other.get(site[0], `${app}/set?name=x&value=1`);
+    expect(await text(ada, site[1], `${app}/user`)).toBe(ACCEPTED);
+    const redis = await connectTo(sidecars[1]);
+    const keyOf = ({ id }: Browser): string => `tomcat:${app || "/"}:${id}`;
+    if (how === "unsigned") await redis.call("HDEL", keyOf(ada), "g");
+    if (how === "altered") await redis.call("HSET", keyOf(ada), "p", "BASIC\0ada\0user\0admin");
+    for (const field of how === "moved" ? ["p", "q", "g"] : []) {
+      const value = (await redis.call("HGET", keyOf(ada), field)) as string;
+      await redis.call("HSET", keyOf(other), field, Buffer.from(value, "latin1"));
+    }
+    expect(await text(how === "moved" ? other : ada, site[1], `${app}/user`)).toBe(seen);
+  });
+
+  test("sealed without a key stops the application", () => {
+    const log = started().site[0].log();
+    expect(log).toContain("(SM_TOMCAT_SEALED_NO_KEY)");
+    expect(log).not.toContain("sessions of /sealed-keyless");
+  });
+}
+
+function costs(started: () => MeshSite): void {
+  /** How often three requests that only read the attribute serialize it. */
+  async function writesOfReads(app: string): Promise<number> {
+    const [first] = started().site;
+    const user = new Browser();
+    await user.get(first, `${app}/set?name=rows&value=rows`);
+    const before = Number(await text(user, first, `${app}/get?name=rows`));
+    for (let read = 0; read < 2; read++) await user.get(first, `${app}/get?name=rows`);
+    return Number(await text(user, first, `${app}/get?name=rows`)) - before;
+  }
+
+  test("an expensive comparison is logged once, and explicitAttributes avoids it", async () => {
+    const [first] = started().site;
+    expect(await writesOfReads("/explicit")).toBe(0);
+    expect(await writesOfReads("")).toBeGreaterThanOrEqual(3);
+    await expect.poll(first.log, PATIENT).toContain("`explicitAttributes` of the Manager");
+    expect(first.log().match(/reads attribute "rows"/g)).toHaveLength(1);
+  });
+
+  test("with explicitAttributes, a change is stored once it is set", async () => {
+    const { site, sidecars } = started();
+    const user = new Browser();
+    await user.get(site[0], "/explicit/set?name=list&value=list");
+    const redis = await connectTo(sidecars[0]);
+    const stored = () => redis.call("HGET", `tomcat:/explicit:${user.id}`, "a:list");
+    await user.get(site[0], "/explicit/add?name=list&value=pear");
+    expect(await stored()).not.toContain("pear");
+    await user.get(site[0], "/explicit/set-again?name=list");
+    expect(await stored()).toContain("pear");
+  });
+}
+
+function deploys(started: () => MeshSite): void {
+  test("a Tomcat without the version that made a session serves it with its newest", async () => {
+    const [first, second] = started().site.map(otherHost) as [Tomcat, Tomcat];
+    const user = new Browser();
+    await Promise.all([deploy(first, "mixed##1"), deploy(second, "mixed##2")]);
+    await user.get(first, "/mixed/set?name=x&value=1");
+    await deploy(first, "mixed##2");
+    expect(await text(user, second, "/mixed/version")).toBe("mixed##2");
+    expect(await text(user, second, "/mixed/get?name=x")).toBe("1");
+    expect(await text(user, first, "/mixed/version")).toBe("mixed##1");
+  });
+
+  test("listeners hear a session from before their start begin and expire", async () => {
+    const [first, second] = started().site.map(otherHost) as [Tomcat, Tomcat];
+    const user = new Browser();
+    await Promise.all([deploy(first, "again"), deploy(second, "again")]);
+    await user.get(first, "/again/set?name=x&value=1");
+    await redeploy(second, "again");
+    const pairs = () => text(new Browser(), second, `/again/pairs?value=${user.id}`);
+    await expect.poll(pairs, PATIENT).toBe("+");
+    await user.get(first, "/again/idle?value=1");
+    await expect.poll(pairs, PATIENT).toBe("+-");
   });
 }
 
@@ -248,6 +369,14 @@ function outages(started: () => MeshSite): void {
       expect([status, headers.get("retry-after"), headers.getSetCookie()]).toEqual([503, "1", []]);
     }
     expect(await text(unshared, site[0], "/own/set?name=x&value=1")).toBe("ok");
+  });
+
+  test("without a sidecar, an old version is not undeployed", async () => {
+    const { site, sidecars } = started();
+    await sidecars[0]?.stop();
+    for (const name of ["kept##1", "kept##2"]) await deploy(site[0], name);
+    await pause(UNDEPLOY_MS);
+    expect(isDeployed(site[0], "kept##1")).toBe(true);
   });
 }
 

@@ -2,6 +2,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { Browser } from "../browser.js";
 import { heard, heardAfter, openSocket, type Scenario, text, whileHeld } from "./scenario.js";
+import { DEPLOYS } from "./deploys.suite.js";
+import { IDIOMS } from "./idioms.suite.js";
 import { otherHost, type Site } from "./site.js";
 
 const VALUES: readonly Scenario[] = [
@@ -279,4 +281,10 @@ const ENDS: readonly Scenario[] = [
   },
 ];
 
-export const PROBE_SCENARIOS: readonly Scenario[] = [...VALUES, ...LOGINS, ...ENDS];
+export const PROBE_SCENARIOS: readonly Scenario[] = [
+  ...VALUES,
+  ...IDIOMS,
+  ...LOGINS,
+  ...ENDS,
+  ...DEPLOYS,
+];

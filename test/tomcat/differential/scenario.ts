@@ -60,8 +60,9 @@ export async function whileHeld(
   tomcat: Tomcat,
   name: string,
   during: () => Promise<unknown>,
+  action = "hold",
 ): Promise<string> {
-  const holding = text(user.copy(), tomcat, `/hold?name=${name}`);
+  const holding = text(user.copy(), tomcat, `/${action}?name=${name}`);
   await new Browser().get(tomcat, "/until-held");
   try {
     await during();

@@ -3,6 +3,7 @@
  * conf/context.xml.
  *
  *   main (127.0.0.1)   /  /counted   the probe, distributable
+ *                      /greeting     the same, with a listener that sets up each new session
  *                      /plain        the probe, never meant to be clustered
  *                      /own          the same, with a Manager of its own
  *                      /examples  /manager  /host-manager   Debian's, unmodified
@@ -44,7 +45,7 @@ export interface Sharing {
 }
 
 /** Tomcat's own replication, which waits for the other Tomcat before it answers. */
-export function deltaManager(own: number, peer: number): Sharing {
+function deltaManager(own: number, peer: number): Sharing {
   const tribes = "org.apache.catalina.tribes";
   const member = (port: number): string =>
     `<Member className="${tribes}.membership.StaticMember" host="127.0.0.1" port="${port}"
@@ -67,6 +68,13 @@ export function deltaManager(own: number, peer: number): Sharing {
   };
 }
 
+export async function startDeltaSite(factory: TomcatFactory, options = {}): Promise<Site> {
+  const [own, peer] = [await freePort(), await freePort()];
+  // A starting DeltaManager waits for the sessions of the other, which must be able to answer.
+  const first = await startTomcat(factory, deltaManager(own, peer), options);
+  return [first, await startTomcat(factory, deltaManager(peer, own), options)];
+}
+
 export async function startTomcat(
   factory: TomcatFactory,
   sharing: Sharing,
@@ -87,6 +95,7 @@ export async function startTomcat(
     "plain/WEB-INF/web.xml": descriptor.replace("<distributable/>", ""),
     "conf/Catalina/main/ROOT.xml": context(probe, `>${realmOf("ada")}</Context>`),
     "conf/Catalina/main/counted.xml": context(probe),
+    "conf/Catalina/main/greeting.xml": context(probe),
     "conf/Catalina/main/plain.xml": context(join(base, "plain")),
     "conf/Catalina/main/own.xml": context(join(base, "plain"), "><Manager/></Context>"),
     "conf/Catalina/localhost/ROOT.xml": context(probe),
@@ -130,7 +139,7 @@ function serverXml(port: number, { cluster = "", signOnValve }: Sharing): string
       <Host name="main" appBase="none" autoDeploy="false">
         <Valve className="org.apache.catalina.valves.CrawlerSessionManagerValve"/>
       </Host>
-      <Host name="localhost" appBase="none" autoDeploy="false">
+      <Host name="localhost" appBase="none" undeployOldVersions="true">
         ${realmOf("grace")}
         <Valve className="${signOnValve}"/>
       </Host>

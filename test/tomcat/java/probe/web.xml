@@ -10,6 +10,12 @@
   <filter-mapping><filter-name>csrf</filter-name><url-pattern>/csrf/*</url-pattern></filter-mapping>
   <servlet><servlet-name>probe</servlet-name><servlet-class>probe.Probe</servlet-class></servlet>
   <servlet-mapping><servlet-name>probe</servlet-name><url-pattern>/*</url-pattern></servlet-mapping>
+  <servlet>
+    <servlet-name>stress</servlet-name>
+    <servlet-class>probe.Stress</servlet-class>
+    <async-supported>true</async-supported>
+  </servlet>
+  <servlet-mapping><servlet-name>stress</servlet-name><url-pattern>/stress/*</url-pattern></servlet-mapping>
   <security-constraint>
     <web-resource-collection>
       <web-resource-name>secret</web-resource-name>

@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.apache.catalina.Session;
@@ -14,8 +15,8 @@ import org.apache.catalina.session.StandardSession;
 import org.apache.catalina.session.StoreBase;
 
 /**
- * Sessions whole in a Redis server, for Tomcat's PersistentManager: how Tomcats use Redis where nothing
- * replicates. A peer that benchmarks compare with; no more than that takes.
+ * Sessions whole in a Redis server, for Tomcat's PersistentManager: how Tomcats use Redis where
+ * nothing replicates. A peer that benchmarks compare with; no more than that takes.
  */
 public final class RedisStore extends StoreBase {
   private static final String IDLE_SECONDS = "1800";
@@ -70,7 +71,7 @@ public final class RedisStore extends StoreBase {
 
   private Connection connect() {
     try {
-      return new Connection(new Socket("127.0.0.1", port));
+      return new Connection(new Socket(InetAddress.getLoopbackAddress(), port));
     } catch (IOException error) {
       throw new IllegalStateException(error);
     }

@@ -1,6 +1,7 @@
 package server;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import org.apache.catalina.Host;
 import org.apache.catalina.ha.session.DeltaManager;
 import org.apache.catalina.ha.tcp.ReplicationValve;
@@ -14,9 +15,9 @@ import org.apache.catalina.tribes.membership.StaticMember;
 import org.apache.catalina.tribes.transport.nio.NioReceiver;
 
 /**
- * Tomcat's own replication between two Tomcats on loopback, without multicast: a response waits until
- * the other has acknowledged, if web.xml says {@code <distributable/>}. The peer that benchmarks
- * compare with.
+ * Tomcat's own replication between two Tomcats on loopback, without multicast: a response waits
+ * until the other has acknowledged, if web.xml says {@code <distributable/>}. The peer that
+ * benchmarks compare with.
  */
 final class Replication {
   private static final int SYNCHRONIZED_WITH_ACK =
@@ -26,7 +27,7 @@ final class Replication {
 
   static void of(Host host, int[] ports) throws IOException {
     NioReceiver receiver = new NioReceiver();
-    receiver.setAddress("127.0.0.1");
+    receiver.setAddress(InetAddress.getLoopbackAddress().getHostAddress());
     receiver.setPort(ports[0]);
     receiver.setAutoBind(1);
     StaticMembershipInterceptor members = new StaticMembershipInterceptor();
@@ -47,7 +48,8 @@ final class Replication {
   }
 
   private static StaticMember member(int port) throws IOException {
-    StaticMember member = new StaticMember("127.0.0.1", port, 0);
+    StaticMember member =
+        new StaticMember(InetAddress.getLoopbackAddress().getHostAddress(), port, 0);
     byte[] id = new byte[16];
     id[0] = (byte) (port >> 8);
     id[1] = (byte) port;

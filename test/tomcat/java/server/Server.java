@@ -1,6 +1,7 @@
 package server;
 
 import java.io.File;
+import java.net.InetAddress;
 import java.util.Arrays;
 import org.apache.catalina.Context;
 import org.apache.catalina.Host;
@@ -20,7 +21,7 @@ public final class Server {
     tomcat.setBaseDir(arguments[0]);
     Connector connector = new Connector();
     connector.setPort(0);
-    connector.setProperty("address", "127.0.0.1");
+    connector.setProperty("address", InetAddress.getLoopbackAddress().getHostAddress());
     tomcat.setConnector(connector);
     tomcat.addUser("ada", "lovelace");
     tomcat.addRole("ada", "user");

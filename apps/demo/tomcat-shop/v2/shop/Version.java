@@ -2,7 +2,9 @@ package shop;
 
 import jakarta.servlet.http.HttpSession;
 
-/** What is particular to the second version: things in the cart are counted, and there are coupons. */
+/**
+ * What is particular to the second version: things in the cart are counted, and there are coupons.
+ */
 final class Version {
   static final int NUMBER = 2;
 

@@ -39,6 +39,9 @@ export function findBase(given: string | undefined): string {
   throw setupError("SM_SETUP_WHICH_TOMCAT", { directories: [base, ...others].join(", ") });
 }
 
+/** Single sign-on needs `getCookieName`, which came with 9.0.48. */
+const TOMCAT9_PATCH_MIN = 48;
+
 /** Throws if the Manager does not support this Tomcat. */
 export function findVersion(base: string): { version: string; release: TomcatRelease } {
   const running = runningTomcats().find((each) => realpathSync(each.base) === base);
@@ -47,8 +50,8 @@ export function findVersion(base: string): { version: string; release: TomcatRel
     .flatMap((home) => (home ? [join(home, "lib/catalina.jar")] : []))
     .find(existsSync);
   const version = (jar && versionOfJar(jar)) ?? versionOfDefaults(base);
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  if (major === 9) return { version, release: "9" };
+  const [major = 0, minor = 0, patch = Infinity] = version.split(".").map(Number);
+  if (major === 9 && patch >= TOMCAT9_PATCH_MIN) return { version, release: "9" };
   if (major > 10 || (major === 10 && minor > 0)) return { version, release: "10" };
   throw setupError("SM_SETUP_TOMCAT_VERSION", { base, version });
 }

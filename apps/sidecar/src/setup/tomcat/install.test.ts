@@ -89,15 +89,15 @@ describe("Tomcat's version", () => {
     });
 
   test.each([
-    ["9.0.98.0", "9"],
+    ["9.0.48.0", "9"],
     ["10.1.34.0", "10"],
     ["11.0.2.0", "10"],
   ])("%s gets the jar for %s", (number, release) => {
     expect(findVersion(withJar(number)).release).toBe(release);
   });
 
-  test.each(["8.5.100.0", "10.0.27.0"])("%s is refused", (number) => {
-    expect(() => findVersion(withJar(number))).toThrow("Use Tomcat 9, 10.1 or 11");
+  test.each(["8.5.100.0", "9.0.46.0", "10.0.27.0"])("%s is refused", (number) => {
+    expect(() => findVersion(withJar(number))).toThrow("Use Tomcat 9.0.48 or later, 10.1 or 11");
   });
 
   test("comes from web.xml if the jar hides it", () => {

@@ -75,7 +75,7 @@ export async function installTomcat(directory: string | undefined, flags: Flags)
   const wanted = { ...placeOf(redis), allow: "*", keyFile: files.key, ...passwordFile };
   const hasContext = existsSync(files.context);
   const before = hasContext ? readFileSync(files.context, "latin1") : EMPTY_CONTEXT;
-  const after = withManager(before, files.context, managerLine(wanted));
+  const after = withManager(before, files.context, managerLine({ ...wanted, sealed: "true" }));
   const jar = readJar(basename(files.jar(release)));
   const secrets = new Map([[files.key, readFileSync(TOMCAT_KEY_FILE)]]);
   if (redis.password !== undefined) secrets.set(files.password, Buffer.from(`${redis.password}\n`));
@@ -169,6 +169,13 @@ function reviewManagers(text: string, file: string, wanted: Record<string, strin
   const managers = managersOf(text, file);
   const own = managers.find(isMeshManager);
   if (!own && managers.length > 0) say(`The earlier <Manager> in ${file} is now a comment.`);
+  if (own && own.attributes["sealed"]?.toLowerCase() !== "true") {
+    say(
+      `When all Tomcats run this jar, add sealed="true" to the MeshManager in ${file}. ` +
+        "Until then, backups contain cookies, and logins need no signature. " +
+        "Users who logged in before this upgrade then log in again.",
+    );
+  }
   const differing = Object.entries(wanted)
     .filter(([name, value]) => own && name !== "allow" && own.attributes[name] !== value)
     .map(([name, value]) => `${name}="${value}"`);

@@ -19,21 +19,7 @@ public final class Attributes extends HttpServlet {
   private static final int ROWS = 2_000;
 
   private static volatile boolean isChanging;
-  private static volatile boolean isInitializing;
   private static volatile boolean isHolding;
-
-  /**
-   * A thread that waits for another one to initialize this class is runnable and uses no time, like
-   * one that has lost its processor. It works once in each Tomcat.
-   */
-  private static final class Stall {
-    static {
-      isInitializing = true;
-      sleepUntilFinish();
-    }
-
-    static void pass() {}
-  }
 
   @Override
   protected void service(HttpServletRequest request, HttpServletResponse response)
@@ -94,11 +80,9 @@ public final class Attributes extends HttpServlet {
     isChanging = true;
     response.flushBuffer();
     if (name.equals("stalls")) {
-      new Thread(() -> Stall.pass()).start();
-      while (!isInitializing) Thread.yield();
       list.clear();
       isHolding = true;
-      Stall.pass();
+      sleepUntilFinish();
       list.addAll(Arrays.asList(1, 2, 3, 4));
       return;
     }
@@ -147,7 +131,7 @@ public final class Attributes extends HttpServlet {
       case "URL":
         return new java.net.URL("http://127.0.0.1/");
       case "Inet4Address":
-        return java.net.InetAddress.getByName("127.0.0.1");
+        return java.net.InetAddress.getLoopbackAddress();
       case "Pattern":
         return java.util.regex.Pattern.compile("a+");
       case "BadAttributeValueExpException":

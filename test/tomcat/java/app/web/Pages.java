@@ -7,8 +7,8 @@ import jakarta.servlet.http.HttpSession;
 import java.io.IOException;
 
 /**
- * Pages that Tomcat shows of itself: an error page that counts errors in the session, the form to log
- * in with, and the page behind it.
+ * Pages that Tomcat shows of itself: an error page that counts errors in the session, the form to
+ * log in with, and the page behind it.
  */
 public final class Pages extends HttpServlet {
   private static final long serialVersionUID = 1L;

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /**
  * The application under test: each path under /do/ uses the session in one way.
  *
- * Written for `jakarta`; for Tomcat 9 the tests compile it with `javax` in its place. Not a good
+ * <p>Written for `jakarta`; for Tomcat 9 the tests compile it with `javax` in its place. Not a good
  * example of a servlet.
  */
 public final class Shop extends HttpServlet {
@@ -156,8 +156,8 @@ public final class Shop extends HttpServlet {
   }
 
   /** Answers in pieces, and counts them in the session. */
-  private static void stream(
-      HttpServletRequest request, HttpServletResponse response, String name) throws IOException {
+  private static void stream(HttpServletRequest request, HttpServletResponse response, String name)
+      throws IOException {
     HttpSession session = request.getSession();
     for (int at = 1; at <= 30; at++) {
       session.setAttribute(name, at);
@@ -195,7 +195,10 @@ public final class Shop extends HttpServlet {
         });
   }
 
-  /** What `value` names is put under `name`, or what is there is shown; by reflection: shop.* differs. */
+  /**
+   * What `value` names is put under `name`, or what is there is shown; by reflection: shop.*
+   * differs.
+   */
   private static String object(HttpSession session, String name, String value)
       throws ServletException {
     try {
@@ -237,11 +240,16 @@ public final class Shop extends HttpServlet {
       attributes.put(name, session.getAttribute(name));
     }
     return session.getId()
-        + " new=" + session.isNew()
-        + " created=" + session.getCreationTime()
-        + " accessed=" + session.getLastAccessedTime()
-        + " idle=" + session.getMaxInactiveInterval()
-        + " " + attributes;
+        + " new="
+        + session.isNew()
+        + " created="
+        + session.getCreationTime()
+        + " accessed="
+        + session.getLastAccessedTime()
+        + " idle="
+        + session.getMaxInactiveInterval()
+        + " "
+        + attributes;
   }
 
   private static void body(PrintWriter writer, int size) {

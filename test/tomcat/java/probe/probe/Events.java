@@ -9,6 +9,7 @@ import jakarta.servlet.http.HttpSessionBindingEvent;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionIdListener;
 import jakarta.servlet.http.HttpSessionListener;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ public final class Events
         HttpSessionAttributeListener,
         ServletRequestListener {
   private static final Map<String, String> HEARD = new ConcurrentHashMap<>();
+  private static final Map<String, String> PAIRS = new ConcurrentHashMap<>();
 
   static String heard(String id) {
     return HEARD.getOrDefault(id, "");
@@ -29,13 +31,32 @@ public final class Events
     HEARD.merge(session.getId(), what, (all, last) -> all + " " + last);
   }
 
+  /** How often this Tomcat's listeners heard the session begin and end. */
+  static String pairs(String id) {
+    return PAIRS.getOrDefault(id, "");
+  }
+
+  /** In /greeting, it sets a new session up. */
+  @Override
+  public void sessionCreated(HttpSessionEvent event) {
+    HttpSession session = event.getSession();
+    PAIRS.merge(session.getId(), "+", String::concat);
+    if (!session.getServletContext().getContextPath().equals("/greeting")) return;
+    session.setMaxInactiveInterval(600);
+    session.setAttribute("role", "guest");
+    session.setAttribute("list", new ArrayList<>());
+    ((List<?>) session.getAttribute("list")).clear();
+  }
+
   @Override
   public void sessionDestroyed(HttpSessionEvent event) {
+    PAIRS.merge(event.getSession().getId(), "-", String::concat);
     note(event.getSession(), "destroyed:" + event.getSession().getAttribute("last"));
   }
 
   @Override
   public void sessionIdChanged(HttpSessionEvent event, String oldId) {
+    PAIRS.merge(event.getSession().getId(), pairs(oldId), (now, before) -> before + now);
     note(event.getSession(), "renamed");
   }
 

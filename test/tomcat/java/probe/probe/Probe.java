@@ -10,7 +10,9 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Exchanger;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Lock;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -19,6 +21,7 @@ import javax.management.ObjectName;
 public final class Probe extends HttpServlet {
   private final Semaphore holding = new Semaphore(0);
   private final Semaphore released = new Semaphore(0);
+  private final Exchanger<String> meeting = new Exchanger<>();
   private final Map<String, HttpSession> kept = new ConcurrentHashMap<>();
 
   @Override
@@ -50,6 +53,30 @@ public final class Probe extends HttpServlet {
         return response.encodeURL("/csrf/user");
       case "heard":
         return Events.heard(value);
+      case "pairs":
+        return Events.pairs(value);
+      case "length":
+        return ((byte[]) session.getAttribute(name)).length;
+      case "idle-time":
+        return session.getMaxInactiveInterval();
+      case "version":
+        request.getSession();
+        return request.getServletContext().getInitParameter("version");
+      case "hold-monitor":
+        return holdMonitor(session, name);
+      case "get-twice":
+        Object before = session.getAttribute(name);
+        hold(null);
+        return before == session.getAttribute(name) ? "same" : "another";
+      case "lock-briefly":
+        ((Lock) session.getAttribute(name)).lock();
+        response.flushBuffer();
+        ((Lock) session.getAttribute(name)).unlock();
+        return "ok";
+      case "hold-lock":
+        return holdLock(session, name, response);
+      case "lock-and-flush":
+        return lockAndFlush(session, name, value, response);
       case "jmx":
         ObjectName manager = new ObjectName("Catalina:type=Manager,host=main,context=" + value);
         return ManagementFactory.getPlatformMBeanServer().getAttribute(manager, name);
@@ -69,6 +96,12 @@ public final class Probe extends HttpServlet {
     switch (action) {
       case "set":
         request.getSession().setAttribute(name, Values.of(value));
+        return;
+      case "set-again":
+        request.getSession().setAttribute(name, request.getSession().getAttribute(name));
+        return;
+      case "remove":
+        request.getSession().removeAttribute(name);
         return;
       case "set-twice":
         request.getSession().setAttribute("one", Values.of("list"));
@@ -113,6 +146,43 @@ public final class Probe extends HttpServlet {
       default:
         throw new ServletException("unknown action " + action);
     }
+  }
+
+  /** Changes a list under its monitor, and sets it there once it is released. */
+  private String holdMonitor(HttpSession session, String name) throws InterruptedException {
+    List<String> list = (List<String>) session.getAttribute(name);
+    synchronized (list) {
+      list.add("held");
+      hold(null);
+      session.setAttribute(name, list);
+    }
+    return "ok";
+  }
+
+  /** As Vaadin does, it asks the session for the lock again to release it. */
+  private String holdLock(HttpSession session, String name, HttpServletResponse response)
+      throws InterruptedException, IOException {
+    ((Lock) session.getAttribute(name)).lock();
+    response.flushBuffer();
+    hold(null);
+    ((Lock) session.getAttribute(name)).unlock();
+    return "ok";
+  }
+
+  /** Two requests meet here. Each has both lists, and flushes under the monitor of one. */
+  private String lockAndFlush(
+      HttpSession session, String name, String other, HttpServletResponse response)
+      throws InterruptedException, IOException {
+    List<String> list = (List<String>) session.getAttribute(name);
+    session.getAttribute(other);
+    synchronized (list) {
+      list.add(name);
+      session.setAttribute(name, list);
+      meeting.exchange(name);
+      response.flushBuffer();
+      meeting.exchange(name);
+    }
+    return "ok";
   }
 
   /** Uses an attribute without changing it, until it is released. */

@@ -5,17 +5,22 @@ import jakarta.servlet.http.HttpSessionBindingEvent;
 import jakarta.servlet.http.HttpSessionBindingListener;
 import jakarta.servlet.http.HttpSessionEvent;
 import java.io.IOException;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.Vector;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** What applications put into sessions. */
 @SuppressWarnings("serial")
@@ -37,7 +42,7 @@ final class Values {
     private String packed;
 
     /** Differs with the copy that packs, as the order of a hash table would. */
-    private int packedBy;
+    int packedBy;
 
     @Override
     public void sessionWillPassivate(HttpSessionEvent event) {
@@ -72,6 +77,23 @@ final class Values {
 
   static final class SharedSeat extends Seat implements Serializable {}
 
+  /** Shows how often any copy was serialized. */
+  static final class Rows implements Serializable {
+    private static final AtomicInteger WRITES = new AtomicInteger();
+
+    final byte[] data = new byte[100_000];
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      WRITES.incrementAndGet();
+      out.defaultWriteObject();
+    }
+
+    @Override
+    public String toString() {
+      return WRITES.toString();
+    }
+  }
+
   interface Service {}
 
   static final class Handler implements InvocationHandler, Serializable {
@@ -91,6 +113,18 @@ final class Values {
         return cart;
       case "list":
         return new ArrayList<>();
+      case "vector":
+        return new Vector<>();
+      case "synchronized":
+        return Collections.synchronizedList(new ArrayList<>());
+      case "lock":
+        return new ReentrantLock();
+      case "rows":
+        return new Rows();
+      case "9MB":
+        return new byte[9_000_000];
+      case "17MB":
+        return new byte[17_000_000];
       case "letter":
         Letter letter = new Letter();
         letter.text.append("dear");

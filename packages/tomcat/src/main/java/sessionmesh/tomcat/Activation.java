@@ -35,6 +35,15 @@ final class Activation {
 
   private Activation() {}
 
+  /** The session as the application sees it. */
+  static Object facadeOf(SyncedSession session) {
+    try {
+      return GET_SESSION.invoke(session);
+    } catch (ReflectiveOperationException error) {
+      throw new IllegalStateException(MeshManager.UNSUPPORTED, error);
+    }
+  }
+
   static boolean listens(Object value) {
     return LISTENER.isInstance(value);
   }
@@ -50,7 +59,7 @@ final class Activation {
   private static void call(Method method, SyncedSession session, Object value) {
     ClassLoader outer = Application.useLoader(session.owner.application().loader);
     try {
-      method.invoke(value, NEW_EVENT.newInstance(GET_SESSION.invoke(session)));
+      method.invoke(value, NEW_EVENT.newInstance(facadeOf(session)));
     } catch (InvocationTargetException error) {
       LOG.error(MeshManager.LISTENER_FAILED, error.getCause());
     } catch (ReflectiveOperationException error) {

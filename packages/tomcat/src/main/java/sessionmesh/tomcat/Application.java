@@ -3,8 +3,11 @@ package sessionmesh.tomcat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Scanner;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.apache.catalina.Container;
 import org.apache.catalina.Context;
 import org.apache.catalina.Engine;
@@ -12,8 +15,14 @@ import org.apache.catalina.Service;
 
 /** What the manager needs to know of its web application. */
 final class Application {
+  /** The field of a session that names the version that made it. Absent for the empty version. */
+  static final String VERSION = "v";
+
   /** Separates its sessions from those of other applications. It is the same on all Tomcats. */
   final String name;
+
+  /** What follows ## in its name, in a parallel deployment. */
+  final String version;
 
   final ClassLoader loader;
   private final Context context;
@@ -23,6 +32,7 @@ final class Application {
     this.context = context;
     String path = context.getPath().isEmpty() ? "/" : context.getPath();
     this.name = name.isEmpty() ? nameOf(context.getParent()) + path : name;
+    version = context.getWebappVersion();
     loader = context.getLoader().getClassLoader();
   }
 
@@ -63,17 +73,37 @@ final class Application {
     }
   }
 
-  /**
-   * Whether a newer version runs beside it, in a parallel deployment. That one gets all requests.
-   */
-  boolean isSuperseded() {
+  /** Null for the empty version. */
+  byte[] versionField() {
+    return version.isEmpty() ? null : version.getBytes(StandardCharsets.UTF_8);
+  }
+
+  static String versionIn(byte[] field) {
+    return field == null ? "" : new String(field, StandardCharsets.UTF_8);
+  }
+
+  /** This version and those that run beside it, in Tomcat's order: the newest is the last. */
+  SortedSet<String> versions() {
+    SortedSet<String> versions = new TreeSet<>();
+    versions.add(version);
     for (Container each : context.getParent().findChildren()) {
       Context other = (Context) each;
-      boolean isNewer = other.getWebappVersion().compareTo(context.getWebappVersion()) > 0;
-      if (isNewer && other.getPath().equals(context.getPath()) && other.getState().isAvailable()) {
-        return true;
+      if (other == context || !other.getPath().equals(context.getPath())) continue;
+      boolean isRunning = other.getState().isAvailable() || other.getPaused();
+      if (isRunning && other.getManager() instanceof MeshManager) {
+        versions.add(other.getWebappVersion());
       }
     }
-    return false;
+    return versions;
+  }
+
+  /** A session stays with the version that made it. If that is not here, the newest takes over. */
+  boolean serves(String madeBy, SortedSet<String> versions) {
+    return version.equals(versions.contains(madeBy) ? madeBy : versions.last());
+  }
+
+  boolean serves(SyncedSession session) {
+    String madeBy = session.madeBy();
+    return madeBy.equals(version) || serves(madeBy, versions());
   }
 }

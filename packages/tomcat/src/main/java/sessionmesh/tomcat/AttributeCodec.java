@@ -14,13 +14,19 @@ import java.io.OutputStream;
 import java.io.StreamCorruptedException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,7 +39,25 @@ import java.util.stream.Stream;
  * object that two attributes share becomes two. With a key, a MAC follows each stream.
  */
 final class AttributeCodec {
-  private static final int TRIES = 4;
+  private static final int TRIES = 8;
+  private static final List<Class<?>> IMMUTABLE =
+      Arrays.asList(
+          String.class,
+          Integer.class,
+          Long.class,
+          Boolean.class,
+          Double.class,
+          Float.class,
+          Short.class,
+          Byte.class,
+          Character.class,
+          BigDecimal.class,
+          BigInteger.class,
+          UUID.class,
+          Locale.class,
+          Instant.class,
+          LocalDate.class,
+          LocalDateTime.class);
   private static final Map<String, Class<?>> PRIMITIVES =
       Stream.of(
               boolean.class,
@@ -72,11 +96,7 @@ final class AttributeCodec {
 
   /** Whether a value cannot be changed in place, so that only setting it can change it. */
   static boolean isImmutable(Object value) {
-    return value instanceof String
-        || value instanceof Integer
-        || value instanceof Long
-        || value instanceof Boolean
-        || value instanceof Double;
+    return value instanceof Enum || IMMUTABLE.contains(value.getClass());
   }
 
   /** Whether the outermost class may be written at all; the inner ones are seen when it is. */
@@ -110,40 +130,51 @@ final class AttributeCodec {
   /**
    * Encodes a value that another thread may be changing. Some collections, such as HashMap, do not
    * notice that and write a wrong count, so bytes that differ from `before` are read back. If other
-   * requests are running, two passes must also agree, with progress of all `holders` between them.
+   * requests have the value, two passes in a row must also agree.
    */
-  byte[] snapshot(Object value, byte[] before, boolean hasOthers, List<Thread> holders)
-      throws IOException {
-    if (isImmutable(value)) return encode(value);
-    boolean isShared = hasOthers || !holders.isEmpty();
+  byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
     Exception cause = null;
+    byte[] previous = null;
     for (int tries = 0; tries < TRIES; tries++) {
       try {
         byte[] bytes = stream(value);
         if (isSame(before, bytes)) return bytes;
-        if (!Holders.awaitProgress(holders)) break;
-        if (isShared && !Arrays.equals(bytes, stream(value))) continue;
-        cause = findTear(bytes);
-        if (cause == null) return bytes;
+        boolean isSteady = !isShared || Arrays.equals(bytes, previous);
+        previous = bytes;
+        if (isSteady) return readBack(bytes, before);
       } catch (ConcurrentModificationException
           | IndexOutOfBoundsException
-          | NoSuchElementException error) {
+          | NoSuchElementException
+          | OptionalDataException
+          | StreamCorruptedException
+          | EOFException error) {
         cause = error;
       } catch (NullPointerException error) {
         // Linked collections fail like this in the middle of a change.
-        if (holders.isEmpty()) throw error;
+        if (!isShared) throw error;
         cause = error;
       }
     }
-    throw new BusyException(cause);
+    // No other request has torn the stream, so its class writes what it cannot read.
+    if (!isShared && cause instanceof IOException) throw (IOException) cause;
+    throw new BusyException("another thread keeps changing it", cause);
   }
 
-  /** The value changed during every attempt to encode it. */
+  /** The value cannot be encoded now, but may be later. */
   static final class BusyException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    BusyException(Exception cause) {
-      super("another thread keeps changing it", cause);
+    private BusyException(String reason, Exception cause) {
+      super(reason, cause);
+    }
+
+    static BusyException locked() {
+      return new BusyException("another thread keeps it locked", null);
+    }
+
+    @Override
+    public String toString() {
+      return getMessage();
     }
   }
 
@@ -156,19 +187,24 @@ final class AttributeCodec {
     }
   }
 
-  /** Returns the error that shows a broken stream, or null. Throws if no server would read it. */
-  private Exception findTear(byte[] bytes) throws StreamLimits.ExceededException {
+  /**
+   * Throws if the stream is broken, or no server would read it. A difference that does not survive
+   * reading is no change: a lock encodes whether it is held, and is always read as free.
+   */
+  private byte[] readBack(byte[] bytes, Digest before) throws IOException {
     try {
-      readStream(bytes, trustsSigned);
-      return null;
-    } catch (StreamLimits.ExceededException error) {
+      Object copy = readStream(bytes, trustsSigned);
+      if (before == null || before.length != bytes.length) return bytes;
+      byte[] again = stream(copy);
+      return isSame(before, again) ? again : bytes;
+    } catch (StreamLimits.ExceededException
+        | OptionalDataException
+        | StreamCorruptedException
+        | EOFException error) {
       throw error;
-    } catch (OptionalDataException | StreamCorruptedException | EOFException error) {
-      return error;
     } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
-      // A fault of the class, which another attempt would not fix. The server that reads it logs
-      // it.
-      return null;
+      // Another attempt would not fix a fault of the class. The server that reads it logs it.
+      return bytes;
     }
   }
 
@@ -190,18 +226,13 @@ final class AttributeCodec {
       case 'j':
         return readStream(bytes, trustsSigned && signer.isSigned(field, bytes));
       default:
+        if (Sealer.isSealed(bytes)) throw new IOException("no key of `keyFile` opens it");
         throw new IOException("it was written by a later version of session-mesh");
     }
   }
 
-  /** Whether `before`, which may be null and may end with a MAC, has the bytes of `encoded`. */
-  static boolean isSame(byte[] before, byte[] encoded) {
-    boolean isSigned =
-        before != null
-            && encoded[0] == 'j'
-            && before.length == encoded.length + ValueSigner.MAC_BYTES;
-    if (!isSigned) return Arrays.equals(before, encoded);
-    return ByteBuffer.wrap(before, 0, encoded.length).equals(ByteBuffer.wrap(encoded));
+  private static boolean isSame(Digest before, byte[] bytes) {
+    return before != null && before.length == bytes.length && before.matches(new Digest(bytes));
   }
 
   private byte[] stream(Object value) throws IOException {

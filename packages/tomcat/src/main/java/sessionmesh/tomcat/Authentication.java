@@ -5,9 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
 import org.apache.catalina.Session;
 import org.apache.catalina.authenticator.SavedRequest;
 import org.apache.juli.logging.Log;
@@ -15,16 +18,18 @@ import org.apache.juli.logging.LogFactory;
 
 /**
  * What Tomcat's own login keeps in one session, as fields of the mesh: the user, the single
- * sign-on, and, while a FORM login goes on, the request that it began with. The session's lock
- * guards it.
+ * sign-on, and, while a FORM login goes on, the request that it began with. A principal is the
+ * application's code, so it is encoded and decoded without a lock.
  */
 final class Authentication {
   private static final Log LOG = LogFactory.getLog(Authentication.class);
 
   static final String PRINCIPAL = "p";
   static final String PRINCIPAL_OBJECT = "q";
+  static final String SIGNATURE = "g";
+  private static final String FORM_SIGNATURE = "n:PRINCIPAL:g";
   private static final String SIGN_ON = "s";
-  private static final String FORM_PRINCIPAL = "n:PRINCIPAL";
+  static final String FORM_PRINCIPAL = "n:PRINCIPAL";
   private static final String FORM_PRINCIPAL_OBJECT = "n:PRINCIPAL:q";
   private static final String SESSION_ID = "n:SESSION_ID";
   private static final String REQUEST = "n:REQUEST";
@@ -46,9 +51,30 @@ final class Authentication {
           "",
           SavedRequest.class.getClassLoader());
 
+  private static final List<String> USER = Arrays.asList(PRINCIPAL, PRINCIPAL_OBJECT, SIGNATURE);
+  private static final List<String> FORM_USER =
+      Arrays.asList(FORM_PRINCIPAL, FORM_PRINCIPAL_OBJECT, FORM_SIGNATURE);
+  private static final List<String> NOTES = Arrays.asList(SIGN_ON, SESSION_ID, REQUEST);
+
+  /** The fields as they should be in the mesh, null where there is none, and what they show. */
+  static final class Fields {
+    final Map<String, byte[]> bytes = new LinkedHashMap<>();
+    private Object[] sources;
+    private Login user;
+    private Login formUser;
+  }
+
+  /** Fields that have changed in the mesh, and that the session does not show yet. */
+  private static final class News {
+    final Map<String, byte[]> fields = new HashMap<>();
+    final Set<String> changed = new HashSet<>();
+    String key;
+  }
+
   private final SyncedSession session;
   private Login user = Login.NONE;
   private Login formUser = Login.NONE;
+  private volatile News news;
 
   Authentication(SyncedSession session) {
     this.session = session;
@@ -59,43 +85,136 @@ final class Authentication {
     return session.getNote(REQUEST_NOTE) != null && session.getNote(FORM_PRINCIPAL_NOTE) == null;
   }
 
-  /** The fields as they should be in the mesh; null where there is none. */
-  Map<String, byte[]> fields() {
+  Fields fields() {
+    catchUp();
     MeshManager owner = session.owner;
-    user =
-        user.update(session.getPrincipal(), session.getAuthType(), owner, owner.principalCodec());
-    Principal formPrincipal = (Principal) session.getNote(FORM_PRINCIPAL_NOTE);
-    formUser = formUser.update(formPrincipal, null, owner, owner.principalCodec());
-    Map<String, byte[]> fields = new LinkedHashMap<>();
-    fields.put(PRINCIPAL, user.text);
-    fields.put(PRINCIPAL_OBJECT, user.object);
-    fields.put(FORM_PRINCIPAL, formUser.text);
-    fields.put(FORM_PRINCIPAL_OBJECT, formUser.object);
-    fields.put(SIGN_ON, bytesOf(session.getNote(MeshSingleSignOn.NOTE)));
-    fields.put(SESSION_ID, bytesOf(session.getNote(SESSION_ID_NOTE)));
-    fields.put(REQUEST, encode(session.getNote(REQUEST_NOTE)));
+    Fields fields = new Fields();
+    synchronized (this) {
+      fields.sources = sources();
+      fields.user = user;
+      fields.formUser = formUser;
+    }
+    Object[] from = fields.sources;
+    AttributeCodec codec = owner.principalCodec();
+    fields.user = fields.user.update((Principal) from[1], (String) from[2], owner, codec);
+    fields.formUser = fields.formUser.update((Principal) from[3], null, owner, codec);
+    String key = owner.client().keyOf((String) from[0]);
+    put(fields.bytes, USER, fields.user, key, owner);
+    put(fields.bytes, FORM_USER, fields.formUser, key, owner);
+    fields.bytes.put(SIGN_ON, bytesOf(from[4]));
+    fields.bytes.put(SESSION_ID, bytesOf(from[5]));
+    fields.bytes.put(REQUEST, encode(from[6]));
+    // What another Tomcat's key has sealed is hidden here, and kept.
+    for (String field : NOTES) {
+      if (Sealer.isSealed(session.content.field(field))) fields.bytes.remove(field, null);
+    }
     return fields;
   }
 
-  /** Gives the session what has changed in the mesh. `isWhole` also undoes unsaved changes. */
-  void apply(Map<String, byte[]> fields, boolean isWhole) {
-    Predicate<String> isNews =
-        field -> isWhole || !Arrays.equals(fields.get(field), session.content.field(field));
-    MeshManager owner = session.owner;
-    if (isNews.test(PRINCIPAL) || isNews.test(PRINCIPAL_OBJECT)) {
-      byte[] object = fields.get(PRINCIPAL_OBJECT);
-      user = Login.read(fields.get(PRINCIPAL), object, owner, owner.principalCodec());
-      session.setPrincipal(user.principal);
-      session.setAuthType(user.authType);
+  /** Whether the session still shows what these fields were made of. */
+  synchronized boolean isCurrent(Fields fields) {
+    Object[] now = sources();
+    for (int at = 0; at < now.length; at++) {
+      if (now[at] != fields.sources[at]) return false;
     }
-    if (isNews.test(FORM_PRINCIPAL) || isNews.test(FORM_PRINCIPAL_OBJECT)) {
-      byte[] object = fields.get(FORM_PRINCIPAL_OBJECT);
-      formUser = Login.read(fields.get(FORM_PRINCIPAL), object, owner, owner.principalCodec());
-      note(FORM_PRINCIPAL_NOTE, formUser.principal);
+    if (news != null) return false;
+    user = fields.user;
+    formUser = fields.formUser;
+    return true;
+  }
+
+  /** Notes what has changed in the mesh. `isWhole` also undoes unsaved changes. */
+  synchronized void receive(Map<String, byte[]> fields, boolean isWhole) {
+    News next = new News();
+    next.key = session.owner.client().keyOf(session.getIdInternal());
+    if (news != null) next.changed.addAll(news.changed);
+    for (List<String> group : Arrays.asList(USER, FORM_USER, NOTES)) {
+      for (String field : group) {
+        next.fields.put(field, fields.get(field));
+        boolean isSame = Arrays.equals(fields.get(field), session.content.field(field));
+        if (isWhole || !isSame) next.changed.add(field);
+      }
     }
-    if (isNews.test(SIGN_ON)) note(MeshSingleSignOn.NOTE, textOf(fields.get(SIGN_ON)));
-    if (isNews.test(SESSION_ID)) note(SESSION_ID_NOTE, textOf(fields.get(SESSION_ID)));
-    if (isNews.test(REQUEST)) note(REQUEST_NOTE, decode(fields.get(REQUEST)));
+    if (!next.changed.isEmpty()) news = next;
+  }
+
+  /** Gives the session what was received. */
+  void catchUp() {
+    for (News taken = news; taken != null; taken = news) {
+      Login newUser = read(taken, USER);
+      Login newFormUser = read(taken, FORM_USER);
+      Object request = taken.changed.contains(REQUEST) ? decode(taken.fields.get(REQUEST)) : null;
+      synchronized (this) {
+        if (news != taken) continue;
+        if (newUser != null) {
+          user = newUser;
+          session.takeLogin(user);
+        }
+        if (newFormUser != null) {
+          formUser = newFormUser;
+          note(FORM_PRINCIPAL_NOTE, formUser.principal);
+        }
+        if (taken.changed.contains(SIGN_ON)) {
+          note(MeshSingleSignOn.NOTE, Sealer.textOf(taken.fields.get(SIGN_ON)));
+        }
+        if (taken.changed.contains(SESSION_ID)) {
+          note(SESSION_ID_NOTE, Sealer.textOf(taken.fields.get(SESSION_ID)));
+        }
+        if (taken.changed.contains(REQUEST)) note(REQUEST_NOTE, request);
+        news = null;
+      }
+    }
+  }
+
+  /** Adds the user's three fields, for the session or sign-on under `key`. */
+  static void putUser(Map<String, byte[]> fields, Login login, String key, MeshManager manager) {
+    put(fields, USER, login, key, manager);
+  }
+
+  static Login readUser(
+      Map<String, byte[]> fields, String key, MeshManager manager, AttributeCodec codec) {
+    return read(fields, USER, key, manager, codec);
+  }
+
+  private static void put(
+      Map<String, byte[]> fields,
+      List<String> names,
+      Login login,
+      String key,
+      MeshManager manager) {
+    fields.put(names.get(0), login.text);
+    fields.put(names.get(1), login.object);
+    fields.put(names.get(2), login.signature(names.get(0) + " " + key, manager));
+  }
+
+  private static Login read(
+      Map<String, byte[]> fields,
+      List<String> names,
+      String key,
+      MeshManager manager,
+      AttributeCodec codec) {
+    byte[] text = fields.get(names.get(0));
+    byte[] object = fields.get(names.get(1));
+    byte[] signature = fields.get(names.get(2));
+    return Login.read(names.get(0) + " " + key, text, object, signature, manager, codec);
+  }
+
+  /** Null if none of these fields has changed. */
+  private Login read(News taken, List<String> names) {
+    if (Collections.disjoint(taken.changed, names)) return null;
+    return read(taken.fields, names, taken.key, session.owner, session.owner.principalCodec());
+  }
+
+  private Object[] sources() {
+    return new Object[] {
+      session.getIdInternal(),
+      session.getPrincipal(),
+      session.getAuthType(),
+      session.getNote(FORM_PRINCIPAL_NOTE),
+      session.getNote(MeshSingleSignOn.NOTE),
+      session.getNote(SESSION_ID_NOTE),
+      session.getNote(REQUEST_NOTE)
+    };
   }
 
   private void note(String name, Object value) {
@@ -124,9 +243,5 @@ final class Authentication {
 
   private static byte[] bytesOf(Object note) {
     return note == null ? null : note.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String textOf(byte[] field) {
-    return field == null ? null : new String(field, StandardCharsets.UTF_8);
   }
 }

@@ -7,10 +7,13 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.AbstractMap;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.catalina.Session;
 
@@ -33,11 +36,12 @@ final class ClusterSessions extends AbstractMap<String, Session> {
   /** Further sessions are loaded when they are used. Tomcat often lists them only to count. */
   private static final int LOADED_MAX = 100;
 
-  private static final long RECENT_MS = 60_000;
-
   private final MeshManager owner;
   private volatile int count;
   private volatile long countEndsAtNanos = System.nanoTime();
+
+  /** In a parallel deployment: which version made each session of the last listing. */
+  private volatile Map<String, String> makers = Collections.emptyMap();
 
   ClusterSessions(MeshManager owner) {
     this.owner = owner;
@@ -46,18 +50,31 @@ final class ClusterSessions extends AbstractMap<String, Session> {
   @Override
   public int size() {
     if (!owner.getState().isAvailable()) return 0;
-    // Tomcat undeploys an old version when it has no sessions.
-    if (owner.application().isSuperseded()) {
-      return (int) owner.held().all().stream().filter(each -> !each.isIdleFor(RECENT_MS)).count();
-    }
+    Application app = owner.application();
+    if (!app.versions().last().equals(app.version)) return sizeOfOldVersion();
     return System.nanoTime() - countEndsAtNanos < 0 ? count : keySet().size();
+  }
+
+  /** Tomcat deletes an old version at a count of 0, so that is never a guess. */
+  private int sizeOfOldVersion() {
+    Set<String> ids = new LinkedHashSet<>(keySet());
+    for (MeshSession each : owner.held().all()) {
+      boolean isOwn = each.requests.get() > 0 || owner.application().serves(each);
+      if (isOwn) ids.add(each.getIdInternal());
+    }
+    if (!ids.isEmpty()) return ids.size();
+    try {
+      return owner.client().isReady() ? readIds(owner.client(), true).size() : 1;
+    } catch (MeshUnavailableException error) {
+      return 1;
+    }
   }
 
   @Override
   public Set<String> keySet() {
     Set<String> ids = new LinkedHashSet<>();
     try {
-      if (owner.getState().isAvailable()) ids.addAll(readIds());
+      if (owner.getState().isAvailable()) ids.addAll(readIds(owner.client(), false));
     } catch (MeshUnavailableException error) {
       owner.onOutage();
       for (MeshSession each : owner.held().all()) ids.add(each.getIdInternal());
@@ -102,13 +119,14 @@ final class ClusterSessions extends AbstractMap<String, Session> {
     return null;
   }
 
-  private Set<String> readIds() {
+  /** The sessions that this version serves. `isFresh`: no earlier listing will do. */
+  Set<String> readIds(MeshClient client, boolean isFresh) {
     String source = owner.client().address() + " " + owner.keyPrefix;
     SoftReference<MeshClient.Listing> kept = LONG_LISTINGS.get(source);
     MeshClient.Listing listing = kept == null ? null : kept.get();
     long keptNanos = LISTING_KEPT_MS * 1_000_000L;
-    if (listing == null || System.nanoTime() - listing.endedAtNanos > keptNanos) {
-      listing = owner.client().under(owner.keyPrefix + ":").list();
+    if (isFresh || listing == null || System.nanoTime() - listing.endedAtNanos > keptNanos) {
+      listing = client.under(owner.keyPrefix + ":").list();
       if (listing.isLong) LONG_LISTINGS.put(source, new SoftReference<>(listing));
     }
     String prefix = owner.client().keyOf("");
@@ -117,17 +135,34 @@ final class ClusterSessions extends AbstractMap<String, Session> {
       String id = key.startsWith(prefix) ? key.substring(prefix.length()) : null;
       if (owner.isId(id)) ids.add(id);
     }
+    keepServed(ids, client);
     count = ids.size();
     countEndsAtNanos = listing.endedAtNanos + (listing.isLong ? keptNanos : 0);
     owner.noteCount(count);
     return ids;
   }
 
+  private void keepServed(Set<String> ids, MeshClient client) {
+    SortedSet<String> versions = owner.application().versions();
+    Map<String, String> known = makers;
+    Map<String, String> now = new HashMap<>();
+    if (versions.size() > 1) {
+      for (String id : ids) {
+        String maker = known.get(id);
+        if (maker == null) maker = Application.versionIn(client.field(id, Application.VERSION));
+        now.put(id, maker);
+      }
+      ids.removeIf(id -> !owner.application().serves(now.get(id), versions));
+    }
+    makers = now;
+  }
+
   private Map<String, Session> list() {
     Map<String, Session> all = new LinkedHashMap<>();
     try {
       if (!owner.getState().isAvailable()) return all;
-      for (String id : readIds()) all.put(id, all.size() < LOADED_MAX ? load(id) : later(id));
+      for (String id : readIds(owner.client(), false))
+        all.put(id, all.size() < LOADED_MAX ? load(id) : later(id));
     } catch (MeshUnavailableException error) {
       owner.onOutage();
       for (MeshSession each : owner.held().all()) all.put(each.getIdInternal(), each);

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.apache.catalina.Session;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -17,6 +16,7 @@ import org.apache.coyote.ActionHook;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import org.apache.tomcat.util.http.MimeHeaders;
+import sessionmesh.tomcat.Serializer.Moment;
 
 /**
  * One request and its response, from the first use of a session to the last byte: which sessions it
@@ -31,30 +31,14 @@ final class Exchange implements ActionHook {
   private static final ThreadLocal<Request> SERVED = new ThreadLocal<>();
   private static final ThreadLocal<Boolean> PEEKING = new ThreadLocal<>();
   private static final String NOTE = "sessionmesh.exchange";
-  private static final Pattern TOKEN = Pattern.compile("mesh-token-(?:[0-3][0-9a-z]{6}|more)");
-  private static final int TOKENS_MAX = 16;
+  private static final String TOKEN_PREFIX = "mesh-token-";
   private static final int TOKEN_AGE_SECONDS = 60;
   private static volatile Field hookField;
-
-  /** What this exchange knows of one session. */
-  static final class View {
-    /** Whether it shows something that another server may lack. */
-    boolean isUnshared;
-
-    /** How often the session had been saved when this exchange last looked. */
-    long commitsSeen;
-
-    /** What had been handed out of it when this exchange last saved it; -1: not yet. */
-    long accessesSeen = -1;
-
-    /** Whether this exchange counts among the session's running requests. */
-    boolean isRunning;
-  }
 
   private final Request request;
   private final Response response;
   private final ActionHook next;
-  private final Map<SyncedSession, View> views = new IdentityHashMap<>();
+  private final Map<SyncedSession, Visit> visits = new IdentityHashMap<>();
   private final Map<MeshManager, Map<String, MeshSession>> found = new IdentityHashMap<>();
   private final Map<String, String> cookies = new LinkedHashMap<>();
   private Map<MeshManager, Map<String, Session>> listed;
@@ -119,6 +103,7 @@ final class Exchange implements ActionHook {
   void enterApplication() {
     isInApplication = true;
     isQuiet = false;
+    for (Visit each : visits().values()) each.isDone = false;
   }
 
   void leaveApplication() {
@@ -130,25 +115,40 @@ final class Exchange implements ActionHook {
     return isInApplication;
   }
 
-  View view(SyncedSession session) {
-    synchronized (views) {
-      return views.computeIfAbsent(session, key -> new View());
+  Visit visit(SyncedSession session) {
+    synchronized (visits) {
+      return visits.computeIfAbsent(session, key -> new Visit(() -> request.getNote(NOTE) != this));
+    }
+  }
+
+  /** Null if this request has not used the session. */
+  Visit knownVisit(SyncedSession session) {
+    synchronized (visits) {
+      return visits.get(session);
+    }
+  }
+
+  private Map<SyncedSession, Visit> visits() {
+    synchronized (visits) {
+      return visits.isEmpty() ? Collections.emptyMap() : new IdentityHashMap<>(visits);
     }
   }
 
   /** The request uses this session until its thread leaves the Engine. */
-  void run(SyncedSession session) {
-    View view = view(session);
-    if (!view.isRunning) session.running.incrementAndGet();
-    view.isRunning = true;
+  Visit run(SyncedSession session) {
+    Visit visit = visit(session);
+    if (!visit.isRunning) session.running.incrementAndGet();
+    visit.isRunning = true;
+    visit.isDone = false;
+    return visit;
   }
 
   void stopRunning() {
-    synchronized (views) {
-      views.forEach(
-          (session, view) -> {
-            if (view.isRunning) session.running.decrementAndGet();
-            view.isRunning = false;
+    synchronized (visits) {
+      visits.forEach(
+          (session, visit) -> {
+            if (visit.isRunning) session.running.decrementAndGet();
+            visit.isRunning = false;
           });
     }
   }
@@ -232,28 +232,25 @@ final class Exchange implements ActionHook {
 
   /** Saves all sessions of this exchange; `isEnd`: the application has done with them. */
   void save(boolean isEnd) {
-    save(isEnd, isEnd);
+    save(isEnd || isQuiet ? Moment.END : Moment.FLUSH);
+    isQuiet = isQuiet || isEnd;
   }
 
-  /** `isComplete`: the response is, although filters may still change the session. */
-  private void save(boolean isEnd, boolean isComplete) {
+  private void save(Moment moment) {
     if (failure != null) return;
     boolean canSetCookies = !response.getCoyoteResponse().isCommitted();
     MeshSession own = ownSession();
-    if (own != null) view(own);
-    Map<SyncedSession, View> all;
-    synchronized (views) {
-      all = new IdentityHashMap<>(views);
-    }
+    if (own != null) visit(own);
     try {
-      for (Map.Entry<SyncedSession, View> each : all.entrySet()) {
-        saveOne(each.getKey(), each.getValue(), canSetCookies, isComplete || isQuiet);
-        if (isEnd) each.getKey().isQuietSince(each.getValue().accessesSeen);
+      for (Map.Entry<SyncedSession, Visit> each : visits().entrySet()) {
+        SyncedSession session = each.getKey();
+        Visit visit = each.getValue();
+        if (visit.isDone && !(canSetCookies && session.needsToken(visit))) continue;
+        session.save(visit, canSetCookies ? this : null, moment);
       }
     } catch (MeshUnavailableException | AttributeException error) {
       fail(error);
     }
-    isQuiet = isQuiet || isEnd;
   }
 
   /** What the request brought of what its user has seen, by the cookies' names. */
@@ -307,7 +304,7 @@ final class Exchange implements ActionHook {
 
   private void open(boolean isClose) {
     boolean hadFailed = failure != null;
-    save(false, isClose);
+    save(isQuiet ? Moment.END : isClose ? Moment.COMPLETE : Moment.FLUSH);
     // The valve, or Tomcat itself, makes an error of it; that one shall leave.
     if (failure != null && !hadFailed && !response.isCommitted()) throw failure;
     if (failure != null && !hadFailed) LOG.error(MeshManager.CHANGE_LOST, failure);
@@ -339,13 +336,6 @@ final class Exchange implements ActionHook {
     }
   }
 
-  private void saveOne(SyncedSession session, View view, boolean canSetCookies, boolean isDone) {
-    // Where the application has done with it, only what it was given since can have changed.
-    boolean isUnchanged = isQuiet && view.accessesSeen == session.accesses();
-    if (isUnchanged && !(canSetCookies && session.needsToken(view))) return;
-    session.save(view, canSetCookies ? this : null, isDone);
-  }
-
   /** The request's session, without looking for one. */
   private MeshSession ownSession() {
     PEEKING.set(Boolean.TRUE);
@@ -359,9 +349,8 @@ final class Exchange implements ActionHook {
 
   private void addToken(String pair) {
     int equals = pair.indexOf('=');
-    if (equals < 0 || tokens.size() >= TOKENS_MAX) return;
+    if (equals < 0 || !pair.startsWith(TOKEN_PREFIX)) return;
     String name = pair.substring(0, equals).trim();
-    if (!TOKEN.matcher(name).matches()) return;
     tokens.put(name, pair.substring(equals + 1).trim().replace("\"", ""));
   }
 }

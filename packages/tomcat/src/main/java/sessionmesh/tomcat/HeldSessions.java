@@ -31,6 +31,9 @@ final class HeldSessions {
   private final ConcurrentMap<String, MeshSession> leaving = new ConcurrentHashMap<>();
   private final ReentrantLock trimming = new ReentrantLock();
 
+  /** Held while a session is between two ids, so that listeners do not hear it begin again. */
+  private final Object moving = new Object();
+
   HeldSessions(MeshManager owner) {
     this.owner = owner;
   }
@@ -77,19 +80,44 @@ final class HeldSessions {
     String newId = session.newId;
     // Requests with the old id must not reach the new session (M13).
     if (newId != null && session.requests.get() > 0) return;
-    if (!leaving.remove(id, session)) return;
     if (newId == null) {
-      session.end();
+      if (leaving.remove(id, session)) session.end();
       return;
     }
-    session.moveTo(newId);
-    MeshSession kept = add(session);
-    if (kept == session) session.tellMoved(id);
-    else kept.succeed(session, id);
+    MeshSession kept;
+    synchronized (moving) {
+      if (!leaving.remove(id, session)) return;
+      session.moveTo(newId);
+      kept = add(session);
+      if (kept != session) kept.succeed(session);
+    }
+    kept.tellMoved(id);
   }
 
-  /** Takes out the session that this Tomcat holds under a former id of `session`; null if none. */
-  MeshSession takeFormer(MeshSession session) {
+  /**
+   * Holds a session that was just loaded, and tells listeners. Returns the copy that is held now,
+   * which may be an earlier one, or the one that had a former id.
+   */
+  MeshSession admit(MeshSession session) {
+    MeshSession kept;
+    String formerId;
+    synchronized (moving) {
+      MeshSession former = takeFormer(session);
+      formerId = former == null ? null : former.getIdInternal();
+      // The application may keep the former copy. Requests with the old id must not follow (M13).
+      boolean canMove = former != null && former.requests.get() == 0;
+      if (canMove) former.moveTo(session.getIdInternal());
+      else if (former != null) session.succeed(former);
+      MeshSession offered = canMove ? former : session;
+      kept = add(offered);
+      if (kept != offered) kept.succeed(offered);
+    }
+    if (formerId != null) kept.tellMoved(formerId);
+    kept.announce();
+    return kept;
+  }
+
+  private MeshSession takeFormer(MeshSession session) {
     for (String id : Renames.formerIds(session.content.field(Renames.FORMER_IDS))) {
       MeshSession former = live.remove(id);
       if (former == null) former = leaving.remove(id);

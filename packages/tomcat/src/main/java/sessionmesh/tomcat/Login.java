@@ -12,10 +12,10 @@ import java.util.Objects;
 import org.apache.catalina.realm.GenericPrincipal;
 
 /**
- * A logged-in user, and the two fields that carry it. `text` has the name and roles of a
+ * A logged-in user, and the three fields that carry it. `text` has the name and roles of a
  * GenericPrincipal, and every release reads it. `object` has the serialized principal if there is
  * more to it. It includes the text, so that it does not outlast a logout by a jar that only knows
- * the text.
+ * the text. A signature binds both to their session.
  */
 final class Login {
   static final Login NONE = new Login(null, null, null, null, false);
@@ -30,6 +30,14 @@ final class Login {
   final byte[] text;
   final byte[] object;
   private final boolean isRead;
+
+  /** False for a login that was read without a signature. This Tomcat does not vouch for it. */
+  private boolean isVouched = true;
+
+  /** The signature that was read or last made, and for which place. */
+  private byte[] signature;
+
+  private String signedFor;
 
   private Login(Principal principal, String authType, byte[] text, byte[] object, boolean isRead) {
     this.principal = principal;
@@ -58,8 +66,42 @@ final class Login {
     }
   }
 
-  /** Either field may be null. */
-  static Login read(byte[] text, byte[] object, MeshManager manager, AttributeCodec codec) {
+  /** The third field, for `place`, which names the session and the field. Null if it has none. */
+  synchronized byte[] signature(String place, MeshManager manager) {
+    if (text == null && object == null) return null;
+    if (isVouched && !place.equals(signedFor)) {
+      signature = manager.loginSigner().sign(place, text, object);
+      signedFor = place;
+    }
+    return signature;
+  }
+
+  /** Any field may be null. A login that is refused has no principal. */
+  static Login read(
+      String place,
+      byte[] text,
+      byte[] object,
+      byte[] signature,
+      MeshManager manager,
+      AttributeCodec codec) {
+    if (text == null && object == null) return NONE;
+    LoginSigner.Verdict verdict = manager.loginSigner().check(place, text, object, signature);
+    boolean isSigned = verdict == LoginSigner.Verdict.SIGNED;
+    boolean isAccepted =
+        isSigned || (verdict == LoginSigner.Verdict.UNSIGNED && manager.acceptsUnsigned());
+    if (!isAccepted) manager.warnOnce(Problem.SM_TOMCAT_LOGIN_UNSIGNED, manager.application().name);
+    Login login =
+        isAccepted
+            ? decode(text, object, manager, codec)
+            : new Login(null, null, text, object, true);
+    login.isVouched = isSigned;
+    login.signature = signature;
+    login.signedFor = place;
+    return login;
+  }
+
+  private static Login decode(
+      byte[] text, byte[] object, MeshManager manager, AttributeCodec codec) {
     try {
       Object[] parts = object == null ? null : (Object[]) codec.decode(SIGNED_AS, object);
       if (parts != null && Arrays.equals((byte[]) parts[0], text)) {

@@ -2,6 +2,8 @@ package sessionmesh.tomcat;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.session.ManagerBase;
 
@@ -13,7 +15,9 @@ import org.apache.catalina.session.ManagerBase;
 public abstract class ManagerOptions extends ManagerBase {
   private static final int KEY_LENGTH_MIN = 16;
 
+  @SuppressWarnings("PMD.AvoidUsingHardCodedIP") // reason: the sidecar listens there
   String host = "127.0.0.1";
+
   int port = 6379;
   String password = "";
   String passwordFile = "";
@@ -33,10 +37,27 @@ public abstract class ManagerOptions extends ManagerBase {
   boolean allowWebappClasses;
   boolean isLeasing = true;
   int localSessionsMax = 100_000;
+  boolean isSealed;
+  private String explicitAttributes = "";
+  private Pattern explicitNames;
 
   void checkOptions() throws LifecycleException {
     check("onError", onError, "fail", "empty");
     if (unserializable != null) check("unserializable", unserializable, "fail", "skip");
+    if (isSealed && keyFile.isEmpty()) {
+      throw new LifecycleException(Problem.SM_TOMCAT_SEALED_NO_KEY.message());
+    }
+    try {
+      String names = "*".equals(explicitAttributes.trim()) ? ".*" : explicitAttributes;
+      explicitNames = names.isEmpty() ? null : Pattern.compile(names, Pattern.DOTALL);
+    } catch (PatternSyntaxException error) {
+      throw new LifecycleException(Problem.SM_TOMCAT_PATTERN.message(error.getDescription()));
+    }
+  }
+
+  /** Whether only setAttribute counts as a change of this attribute. */
+  boolean isExplicit(String name) {
+    return explicitNames != null && explicitNames.matcher(name).matches();
   }
 
   String readPassword() throws LifecycleException {
@@ -120,6 +141,14 @@ public abstract class ManagerOptions extends ManagerBase {
 
   public void setAllowWebappClasses(boolean allowWebappClasses) {
     this.allowWebappClasses = allowWebappClasses;
+  }
+
+  public void setSealed(boolean isSealed) {
+    this.isSealed = isSealed;
+  }
+
+  public void setExplicitAttributes(String explicitAttributes) {
+    this.explicitAttributes = explicitAttributes;
   }
 
   public void setLeases(boolean isLeasing) {

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -149,6 +150,9 @@ final class MeshClient {
     boolean isLong;
   }
 
+  /** Above this size, a value is compared with the sidecar's limit before it is sent. */
+  private static final int LARGE_BYTES = 1 << 20;
+
   private static final String KEYS_PER_SCAN = "1000";
 
   /** How long a key is used: another one comes with another secret, or release of the sidecar. */
@@ -159,16 +163,18 @@ final class MeshClient {
 
   private final RespPool pool;
   private final String prefix;
+  private final Sealer sealer;
   private volatile IdKey idKey = new IdKey(null, 0, 0);
 
-  MeshClient(RespPool pool, String prefix) {
+  MeshClient(RespPool pool, String prefix, Sealer sealer) {
+    this.sealer = sealer;
     this.pool = pool;
     this.prefix = prefix;
   }
 
   /** A client for other keys, on the same connections. */
   MeshClient under(String otherPrefix) {
-    return new MeshClient(pool, otherPrefix);
+    return new MeshClient(pool, otherPrefix, sealer);
   }
 
   /** A client for another kind of key of the same application. */
@@ -178,6 +184,10 @@ final class MeshClient {
 
   String keyOf(String id) {
     return prefix + id;
+  }
+
+  boolean isSealing() {
+    return sealer.isSealing();
   }
 
   InetSocketAddress address() {
@@ -239,6 +249,11 @@ final class MeshClient {
     return load(id, false, "", Collections.emptyMap(), isTouch, null);
   }
 
+  /** Reads one field that is never sealed, without renewing the session. Null if it is absent. */
+  byte[] field(String id, String field) {
+    return understood(() -> (byte[]) call("HGET", keyOf(id), field));
+  }
+
   /** What ids are made with; asked for once a minute. */
   IdKey idKey() {
     if (!idKey.isOld()) return idKey;
@@ -284,7 +299,11 @@ final class MeshClient {
     if (!isTouch) add(command, "NOTOUCH");
     if (!version.isEmpty()) add(command, "VERSION", version);
     addTokens(command, tokens);
-    return understood(() -> new Loaded(leasing(pool::call, command, lease), hasKey));
+    Loaded loaded = understood(() -> new Loaded(leasing(pool::call, command, lease), hasKey));
+    if (loaded.fields != null) {
+      loaded.fields.replaceAll((field, value) -> sealer.open(keyOf(id), field, value));
+    }
+    return loaded;
   }
 
   /** Writes and waits for the acknowledgement; `tokens` null: no cookie can go any more. */
@@ -298,7 +317,9 @@ final class MeshClient {
       add(command, "SET", Integer.toString(options.change.set.size()));
       for (Map.Entry<String, byte[]> each : options.change.set.entrySet()) {
         add(command, each.getKey());
-        command.add(each.getValue());
+        byte[] value = sealer.seal(keyOf(id), each.getKey(), each.getValue());
+        if (value.length > LARGE_BYTES) checkLength(value.length);
+        command.add(value);
       }
     }
     Collection<String> removed = options.change.removed;
@@ -307,6 +328,16 @@ final class MeshClient {
       for (String each : removed) add(command, each);
     }
     return understood(() -> new Saved(leasing(pool::write, command, options.lease)));
+  }
+
+  /** The sidecar would close the connection in the middle of a longer value, as in an outage. */
+  private void checkLength(int length) {
+    Object reply = call("CONFIG", "GET", "proto-max-bulk-len");
+    long max = Long.parseLong(understood(() -> text(array(reply, 2)[1])));
+    if (length <= max) return;
+    String reason = "a value has " + length + " bytes, above `redis.bulkBytesMax` of " + max;
+    throw new AttributeException(
+        Problem.SM_TOMCAT_SESSION_FULL.message(reason), new IOException(reason));
   }
 
   /** What SAVE needs beside id and mode. */
@@ -322,11 +353,14 @@ final class MeshClient {
     Lease lease;
   }
 
-  /** Destroys for good, wherever the session is. `isRegenerated`: it lives on under another id. */
-  void destroy(String id, boolean isRegenerated) {
+  /**
+   * Destroys for good, wherever the session is. `isRegenerated`: it lives on under another id.
+   * Returns whether too few nodes confirmed it.
+   */
+  boolean destroy(String id, boolean isRegenerated) {
     List<byte[]> command = command("MESH.DESTROY", id);
     if (isRegenerated) add(command, "REGENERATED");
-    understood(() -> array(pool.call(command), 2));
+    return understood(() -> (Long) array(pool.call(command), 2)[1] != 0);
   }
 
   /** Sends LOAD or SAVE, and asks for `lease` unless that is null. */

@@ -53,6 +53,10 @@ public final class MeshManager extends ManagerOptions {
   private MeshClient client;
   private AttributeCodec codec;
   private AttributeCodec principalCodec;
+  private Sealer sealer;
+  private LoginSigner loginSigner;
+  private boolean acceptsUnsigned;
+  private Errands errands;
 
   /** For context.xml, or to embed. */
   public MeshManager() {
@@ -93,6 +97,11 @@ public final class MeshManager extends ManagerOptions {
     if (allowed.hasStar && keys.isEmpty()) LOG.error(Problem.SM_TOMCAT_NO_KEY.message(app.name));
     codec = new AttributeCodec(allowed, keys, app.name, app.loader);
     principalCodec = codec.forPrincipals(app.name);
+    sealer = new Sealer(keys, isSealed);
+    loginSigner = new LoginSigner(keys);
+    // The roles of a privileged application, such as Tomcat's Manager, may deploy code.
+    acceptsUnsigned = keys.isEmpty() || !(isSealed || getContext().getPrivileged());
+    errands = new Errands("session-mesh serializer " + app.name);
     // A line for all applications also reaches those that were never meant to be clustered.
     isLenient = !getContext().getDistributable() && (allowed.hasStar || !app.namesManager());
     connect(secret);
@@ -105,8 +114,8 @@ public final class MeshManager extends ManagerOptions {
     pool = new RespPool(address, secret, new int[] {connectTimeoutMs, timeoutMs, reconnectMs});
     watcherPool = new RespPool(address, secret, new int[] {connectTimeoutMs, timeoutMs, 0});
     leases = new Leases(address, secret, isLeasing);
-    client = new MeshClient(pool, prefix);
-    MeshClient impatient = new MeshClient(watcherPool, prefix);
+    client = new MeshClient(pool, prefix, sealer);
+    MeshClient impatient = new MeshClient(watcherPool, prefix, sealer);
     watcher = new SessionWatcher(this, impatient);
     watcher.start();
     Readiness.watch(getContext(), drainMs, () -> !isFailing() || impatient.isReady());
@@ -122,6 +131,7 @@ public final class MeshManager extends ManagerOptions {
       pool.close();
       watcherPool.close();
       leases.close();
+      errands.close();
     }
     super.stopInternal();
   }
@@ -150,7 +160,9 @@ public final class MeshManager extends ManagerOptions {
       onOutage();
       session = withoutMesh(id, exchange, error);
     }
-    if (exchange != null) exchange.remember(this, id, session);
+    // Before any valve, Tomcat asks each version of the application whether the user is its own.
+    if (exchange == null) return session != null && app.serves(session) ? session : null;
+    exchange.remember(this, id, session);
     return session;
   }
 
@@ -219,14 +231,9 @@ public final class MeshManager extends ManagerOptions {
   private SyncedSession.Verdict loadFirst(MeshSession session, Exchange exchange) {
     SyncedSession.Verdict verdict = session.refresh(exchange, client);
     if (verdict != SyncedSession.Verdict.FOUND) return verdict;
-    MeshSession former = held.takeFormer(session);
-    String formerId = former == null ? null : former.getIdInternal();
-    // The application may keep the former copy. Requests with the old id must not follow it (M13).
-    boolean canMove = former != null && former.requests.get() == 0;
-    if (canMove) former.moveTo(session.getIdInternal());
-    MeshSession kept = held.add(canMove ? former : session);
-    if (former == kept) kept.tellMoved(formerId);
-    else if (former != null) kept.succeed(former, formerId);
+    // Listeners of a version that is only asked, or is being reloaded, hear nothing.
+    if (!getState().isAvailable() || (exchange == null && !app.serves(session))) return verdict;
+    MeshSession kept = held.admit(session);
     held.trim(localSessionsMax);
     return kept == session ? verdict : null;
   }
@@ -245,7 +252,7 @@ public final class MeshManager extends ManagerOptions {
 
   private MeshSession withoutMesh(String id, Exchange exchange, MeshUnavailableException error) {
     // Before any valve, Tomcat only asks which of several ids, or of several versions, is meant.
-    if (exchange == null) return null;
+    if (exchange == null) return held.get(id);
     if (isFailing()) exchange.fail(error);
     if (isFailing() && exchange.isInApplication()) throw error;
     return placeholder(id, exchange);
@@ -279,6 +286,22 @@ public final class MeshManager extends ManagerOptions {
 
   HeldSessions held() {
     return held;
+  }
+
+  ClusterSessions cluster() {
+    return (ClusterSessions) sessions;
+  }
+
+  Errands errands() {
+    return errands;
+  }
+
+  LoginSigner loginSigner() {
+    return loginSigner;
+  }
+
+  boolean acceptsUnsigned() {
+    return acceptsUnsigned;
   }
 
   Leases leases() {
@@ -331,6 +354,11 @@ public final class MeshManager extends ManagerOptions {
     if (isDegraded) degradedSaves.incrementAndGet();
   }
 
+  /** Ends a key for good. A logout counts as a save. */
+  void destroy(MeshClient keys, String id, boolean isRegenerated) {
+    onSaved(keys.destroy(id, isRegenerated));
+  }
+
   void onOutage() {
     outages.incrementAndGet();
   }
@@ -347,7 +375,7 @@ public final class MeshManager extends ManagerOptions {
     LOG.error(CHANGE_LOST, error);
   }
 
-  /** Saves that were acknowledged, since the start. */
+  /** Saves and logouts that were acknowledged, since the start. */
   public long getSaves() {
     return saves.get();
   }

@@ -1,9 +1,15 @@
 package sessionmesh.tomcat;
 
 import java.security.Principal;
+import java.util.Collections;
 import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
+import sessionmesh.tomcat.Serializer.Moment;
 
 /**
  * A session as the requests of this Tomcat share it: attributes are read from the mesh when a
@@ -23,6 +29,9 @@ final class MeshSession extends SyncedSession {
 
   /** The id that listeners on this Tomcat last heard it give up. */
   private transient volatile String previousId;
+
+  /** Whether listeners on this Tomcat have heard it begin. */
+  private final transient AtomicBoolean isAnnounced = new AtomicBoolean();
 
   MeshSession(MeshManager manager) {
     super(manager);
@@ -74,10 +83,26 @@ final class MeshSession extends SyncedSession {
     tellNew();
   }
 
+  @Override
+  public void tellNew() {
+    if (isAnnounced.compareAndSet(false, true)) super.tellNew();
+  }
+
+  /**
+   * Tells this Tomcat's listeners of a session that began elsewhere, once. They will set it up as a
+   * new one, so what they do to it stays aside.
+   */
+  void announce() {
+    if (isAnnounced.get()) return;
+    Map<String, Object> values = new HashMap<>();
+    callListeners(() -> map.aside(values, this::tellNew));
+    map.keepLocal(values);
+  }
+
   private boolean isOutsideOfRequests() {
     if (requests.get() > 0 || !isSaved || !isValid || isInvalidating) return false;
     // A listener that is called while the session is read or saved must not start that again.
-    return !talking.isHeldByCurrentThread() && !Thread.holdsLock(content);
+    return !Errands.isInside() && !map.isAside();
   }
 
   private void refreshOutside() {
@@ -91,14 +116,14 @@ final class MeshSession extends SyncedSession {
   }
 
   private void saveOutside() {
-    if (isOutsideOfRequests()) save(null, null, true);
+    if (isOutsideOfRequests()) save(null, null, Moment.COMPLETE);
   }
 
   @Override
   public void access() {
     Exchange exchange = Exchange.current();
-    if (exchange != null) exchange.run(this);
     requests.incrementAndGet();
+    if (exchange != null) content.enter(exchange.run(this));
     super.access();
   }
 
@@ -108,26 +133,45 @@ final class MeshSession extends SyncedSession {
     long tookMs = (System.nanoTime() - usedAtNanos) / 1_000_000L;
     usedAtNanos = System.nanoTime();
     try {
-      // What is left now came after the response; other requests under way will save it as theirs.
-      boolean isLeft = quietAccesses != content.accesses() || !isSaved;
-      if (isLeft && !isSpoiled && requests.get() == 1) save(null, null, true);
+      endVisits(1);
+      if (!isSaved && !isSpoiled && requests.get() == 1) save(null, null, Moment.END);
       // The idle time begins when a request ends, which matters only after a long one.
       if (tookMs > Math.max(LONG_REQUEST_MS, idleMs() / STEPS_PER_IDLE_TIME)) renew(owner.client());
     } catch (RuntimeException error) {
       owner.onLostChange(error);
     } finally {
-      content.leave();
       if (requests.decrementAndGet() == 0) endLastAccess();
     }
   }
 
-  private void endLastAccess() {
-    try {
-      // Requests that end together can each leave an attribute to the other.
-      if (content.hasDeferred() && !isSpoiled) save(null, null, true);
-    } catch (RuntimeException error) {
-      owner.onLostChange(error);
+  /**
+   * Tomcat does not say which request ends, but has recycled it by now. `own`: how many of the
+   * counted requests are the caller's.
+   */
+  private void endVisits(int own) {
+    List<Visit> visits = content.visits();
+    boolean isLast = requests.get() == own;
+    for (Visit each : visits) {
+      try {
+        if (isLast || each.isOver.getAsBoolean()) endVisit(each);
+      } catch (RuntimeException error) {
+        owner.onLostChange(error);
+      }
     }
+  }
+
+  private void endVisit(Visit visit) {
+    try {
+      // What is left now came after the response.
+      if (!visit.isDone && !visit.hasFailed) save(visit, null, Moment.END);
+    } finally {
+      // Requests that end together can each leave the packing of a listener to the other.
+      if (content.leave(visit)) save(null, null, Moment.RETRY);
+    }
+  }
+
+  private void endLastAccess() {
+    endVisits(0);
     boolean hasFailed = isSpoiled;
     rest();
     // The user has no cookie for an id that was not saved.
@@ -139,6 +183,16 @@ final class MeshSession extends SyncedSession {
 
   @Override
   public void setId(String newId, boolean notify) {
+    talking.lock();
+    try {
+      changeId(newId);
+    } finally {
+      talking.unlock();
+    }
+    if (notify) tellNew();
+  }
+
+  private void changeId(String newId) {
     boolean isChange = id != null && !newId.equals(id);
     if (isChange && isPlaceholder) {
       isRenamed = true;
@@ -149,11 +203,12 @@ final class MeshSession extends SyncedSession {
       name = null;
     }
     if (isChange) previousId = id;
-    super.setId(newId, notify);
+    super.setId(newId, false);
   }
 
   @Override
   public void setMaxInactiveInterval(int seconds) {
+    if (map.isAside()) return;
     super.setMaxInactiveInterval(seconds);
     content.noteOtherChange();
     saveOutside();
@@ -179,6 +234,7 @@ final class MeshSession extends SyncedSession {
   @Override
   public void invalidate() {
     if (!isValidInternal()) super.invalidate();
+    if (map.isAside()) return;
     look();
     // Its id may have changed since the application put it aside.
     refreshOutside();
@@ -207,13 +263,14 @@ final class MeshSession extends SyncedSession {
     try {
       if (!isValid || isInvalidating) return;
       MeshSingleSignOn.onLogout(this);
-      if (formerId != null) owner.client().destroy(formerId, false);
+      if (formerId != null) owner.destroy(owner.client(), formerId, false);
       // Also where nothing is known of it here: it may live on the other side of a cut.
-      if (cameAs != null) owner.client().destroy(cameAs, false);
-      if (isShared() && !id.equals(cameAs)) owner.client().destroy(id, false);
+      if (cameAs != null) owner.destroy(owner.client(), cameAs, false);
+      if (isShared() && !id.equals(cameAs)) owner.destroy(owner.client(), id, false);
       isInvalidating = true;
       owner.held().forget(this);
     } catch (MeshUnavailableException error) {
+      owner.onOutage();
       // A logout that was not done must not look like one, whatever `onError` says.
       Exchange exchange = Exchange.current();
       if (exchange != null) exchange.fail(error);
@@ -221,7 +278,13 @@ final class MeshSession extends SyncedSession {
     } finally {
       talking.unlock();
     }
-    content.readAll();
+    tellEnd(notify);
+  }
+
+  private void tellEnd(boolean notify) {
+    if (notify) announce();
+    // Objects are activated while the session is still valid.
+    keys();
     super.expire(notify);
   }
 
@@ -248,11 +311,7 @@ final class MeshSession extends SyncedSession {
       lastAccessedTime = Math.min(lastAccessedTime, idleSince);
       thisAccessedTime = lastAccessedTime;
     }
-    callListeners(
-        () -> {
-          content.readAll();
-          super.expire(true);
-        });
+    callListeners(() -> tellEnd(true));
     // The command line logs out one session, and knows nothing of its sign-on.
     if (ending == Ending.DESTROYED) MeshSingleSignOn.onLogout(this);
   }
@@ -265,15 +324,21 @@ final class MeshSession extends SyncedSession {
   }
 
   /** Takes the place of this Tomcat's copy under an earlier id, where that copy cannot move. */
-  void succeed(MeshSession former, String oldId) {
-    former.content.localValues().forEach(content::addLocal);
-    tellMoved(oldId);
+  void succeed(MeshSession former) {
+    if (former.isAnnounced.get()) isAnnounced.set(true);
+    for (Attribute each : former.content.takeLocal()) content.addLocal(each.name, each.value);
   }
 
   /** This Tomcat drops its copy. Attributes that exist nowhere else can release what they hold. */
   void unbindLocal() {
-    for (String attribute : content.localValues().keySet()) {
-      callListeners(() -> super.removeAttributeInternal(attribute, true));
+    unbind(content.takeLocal());
+  }
+
+  @Override
+  void unbind(List<Attribute> locals) {
+    for (Attribute each : locals) {
+      Map<String, Object> values = new HashMap<>(Collections.singletonMap(each.name, each.value));
+      callListeners(() -> map.aside(values, () -> super.removeAttributeInternal(each.name, true)));
     }
   }
 
@@ -292,60 +357,29 @@ final class MeshSession extends SyncedSession {
   public Object getAttribute(String name) {
     look();
     refreshOutside();
-    if (!isValidInternal() || name == null) return super.getAttribute(name);
-    return content.handOut(name);
+    return super.getAttribute(name);
   }
 
   @Override
   public Enumeration<String> getAttributeNames() {
     look();
     refreshOutside();
-    // Or another request would take a name away between the two, to read its new value when asked.
-    synchronized (content) {
-      content.readAll();
-      return super.getAttributeNames();
-    }
+    return super.getAttributeNames();
   }
 
   @Override
   public void setAttribute(String name, Object value, boolean notify) {
-    if (name == null || value == null || !isValidInternal()) {
-      super.setAttribute(name, value, notify);
-      return;
+    if (name != null && value != null && isValidInternal()) {
+      look();
+      owner.check(name, value, isLocal(name, value));
     }
-    look();
-    owner.check(name, value, isLocal(name, value));
-    content.read(name);
-    content.changing(name);
-    try {
-      super.setAttribute(name, value, notify);
-    } finally {
-      content.changed(name);
-    }
-    saveOutside();
+    super.setAttribute(name, value, notify);
+    if (value != null) saveOutside();
   }
 
   @Override
   protected void removeAttributeInternal(String name, boolean notify) {
-    if (name == null || isInvalidating) {
-      super.removeAttributeInternal(name, notify);
-      return;
-    }
-    content.read(name);
-    content.changing(name);
-    try {
-      super.removeAttributeInternal(name, notify);
-    } finally {
-      content.changed(name);
-    }
+    super.removeAttributeInternal(name, notify);
     saveOutside();
-  }
-
-  @Override
-  protected String[] keys() {
-    synchronized (content) {
-      content.readAll();
-      return super.keys();
-    }
   }
 }

@@ -37,16 +37,16 @@ public final class MeshSingleSignOn extends SingleSignOn {
   private static final int ID_LENGTH_MAX = 256;
 
   /** What one request has read. */
-  private static final class Visit {
+  private static final class Reads {
     final Request request;
     final Map<String, SignOn> signOns = new HashMap<>();
 
-    Visit(Request request) {
+    Reads(Request request) {
       this.request = request;
     }
   }
 
-  private final ThreadLocal<Visit> visits = new ThreadLocal<>();
+  private final ThreadLocal<Reads> reads = new ThreadLocal<>();
 
   /** For server.xml. */
   public MeshSingleSignOn() {
@@ -82,24 +82,29 @@ public final class MeshSingleSignOn extends SingleSignOn {
     if (getRequireReauthentication()) {
       throw new LifecycleException(Problem.SM_TOMCAT_SSO_PASSWORD.message());
     }
+    try {
+      getCookieName();
+    } catch (NoSuchMethodError inEarlyTomcat9) {
+      throw new LifecycleException(MeshManager.UNSUPPORTED, inEarlyTomcat9);
+    }
     super.startInternal();
   }
 
   @Override
   public void invoke(Request request, Response response) {
-    Visit outer = visits.get();
-    visits.set(new Visit(request));
+    Reads outer = reads.get();
+    reads.set(new Reads(request));
     try {
       if (request.getContext() != null && isKnown(request)) super.invoke(request, response);
       else getNext().invoke(request, response);
       // The application may have raised the idle time of its session.
-      Session session = visits.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
-      SignOn joined = session == null ? null : visits.get().signOns.get(session.getNote(NOTE));
+      Session session = reads.get().signOns.isEmpty() ? null : request.getSessionInternal(false);
+      SignOn joined = session == null ? null : reads.get().signOns.get(session.getNote(NOTE));
       if (joined != null && joined.isFound()) joined.join(session);
     } catch (Exception error) {
       throw MeshValve.unchanged(error);
     } finally {
-      visits.set(outer);
+      reads.set(outer);
     }
   }
 
@@ -128,7 +133,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     }
     SignOn signOn = new SignOn(manager, Application.nameOf(getContainer()), id);
     signOn.create(user, authType);
-    if (visits.get() != null) visits.get().signOns.put(id, signOn);
+    if (reads.get() != null) reads.get().signOns.put(id, signOn);
   }
 
   @Override
@@ -154,8 +159,8 @@ public final class MeshSingleSignOn extends SingleSignOn {
 
   @Override
   protected void deregister(String id) {
-    Visit visit = visits.get();
-    Session session = visit == null ? null : visit.request.getSessionInternal(false);
+    Reads current = reads.get();
+    Session session = current == null ? null : current.request.getSessionInternal(false);
     boolean hasJoined = session != null && id.equals(session.getNote(NOTE));
     SignOn signOn = read(id);
     if (signOn != null) signOn.logOut(hasJoined ? session : null);
@@ -184,14 +189,14 @@ public final class MeshSingleSignOn extends SingleSignOn {
   }
 
   private SignOn read(String id, MeshManager manager) {
-    Map<String, SignOn> known = visits.get() == null ? new HashMap<>() : visits.get().signOns;
+    Map<String, SignOn> known = reads.get() == null ? new HashMap<>() : reads.get().signOns;
     String scope = Application.nameOf(getContainer());
     return known.computeIfAbsent(id, key -> new SignOn(manager, scope, id).read());
   }
 
   private MeshManager manager() {
-    Visit visit = visits.get();
-    MeshManager own = visit == null ? null : managerIn(visit.request.getContext());
+    Reads current = reads.get();
+    MeshManager own = current == null ? null : managerIn(current.request.getContext());
     return own != null ? own : managerIn(getContainer());
   }
 
@@ -211,9 +216,10 @@ public final class MeshSingleSignOn extends SingleSignOn {
   private String cookieOf(Request request) {
     ServerCookies cookies = request.getServerCookies();
     for (int at = 0; at < cookies.getCookieCount(); at++) {
-      if (!cookies.getCookie(at).getName().equals(getCookieName())) continue;
-      String id = cookies.getCookie(at).getValue().toString();
-      return id == null || id.length() > ID_LENGTH_MAX ? null : id;
+      if (cookies.getCookie(at).getName().equals(getCookieName())) {
+        String id = cookies.getCookie(at).getValue().toString();
+        return id == null || id.length() > ID_LENGTH_MAX ? null : id;
+      }
     }
     return null;
   }
@@ -224,6 +230,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     public SingleSignOnEntry get(Object id) {
       SignOn signOn = containsKey(id) ? read((String) id) : null;
       if (signOn == null || !(hasJoined(signOn) || signOn.hasLiveSession())) return null;
+      if (signOn.login().principal == null) return null;
       return new SingleSignOnEntry(signOn.login().principal, signOn.login().authType, null, null);
     }
 
@@ -239,8 +246,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     }
 
     private boolean hasJoined(SignOn signOn) {
-      Session session =
-          visits.get() == null ? null : visits.get().request.getSessionInternal(false);
+      Session session = reads.get() == null ? null : reads.get().request.getSessionInternal(false);
       return session != null && signOn.id.equals(session.getNote(NOTE));
     }
   }

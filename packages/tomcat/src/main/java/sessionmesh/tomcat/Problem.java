@@ -15,7 +15,8 @@ enum Problem {
       "allow=\"*\" has no effect without a key, so {application} can only store the classes that are always allowed or named.",
       "Set `keyFile` of the Manager to a file with the same random key on all servers."),
   SM_TOMCAT_UNSUPPORTED(
-      "This Tomcat is not supported.", "Use Tomcat 9, 10.1 or 11, on Java 8u121 or later."),
+      "This Tomcat is not supported.",
+      "Use Tomcat 9.0.48 or later, 10.1 or 11, on Java 8u121 or later."),
   SM_TOMCAT_SIDECAR(
       "Cannot reach the sidecar at {address} ({reason}).",
       "Start `session-mesh serve` there, or correct `host` and `port` of the Manager."),
@@ -38,11 +39,23 @@ enum Problem {
       "Cannot replicate attribute \"{name}\" of {type} ({reason}).",
       "Make its classes Serializable and name them in `allow` (or set allow=\"*\" and `keyFile`), or set unserializable=\"skip\"."),
   SM_TOMCAT_ATTRIBUTE_BUSY(
-      "Cannot replicate attribute \"{name}\" of {type} while it changes ({reason}).",
-      "Change a copy, and set that."),
+      "Attribute \"{name}\" of {type} is replicated only after its response ({reason}).",
+      "Hold its lock only briefly, or change a copy and set that."),
   SM_TOMCAT_ATTRIBUTE_SKIPPED(
       "Attribute \"{name}\" of {type} stays on this server ({reason}).",
-      "To replicate it, make its classes Serializable, and allow them."),
+      "To replicate it, make its classes Serializable, allow them, and keep the session below `limits.sessionBytesMax`."),
+  SM_TOMCAT_ATTRIBUTE_COST(
+      "Each request that reads attribute \"{name}\" serializes {size} bytes to look for changes.",
+      "If the application calls setAttribute after each change, name the attribute in `explicitAttributes` of the Manager."),
+  SM_TOMCAT_PATTERN(
+      "`explicitAttributes` of the Manager is not a regular expression ({reason}).",
+      "Write a regular expression for the names, or * for all."),
+  SM_TOMCAT_SEALED_NO_KEY(
+      "The Manager has sealed=\"true\", but no key.",
+      "Set `keyFile` to a file with the same random key on all servers."),
+  SM_TOMCAT_LOGIN_UNSIGNED(
+      "A login to {application} has no valid signature, so its user has to log in again.",
+      "Use the same jar and `keyFile` on all servers, and check who else can write to the sidecars."),
   SM_TOMCAT_UNREADABLE(
       "Cannot read attribute \"{name}\" ({reason}), so it is hidden on this server.",
       "Unless a deploy is under way, deploy its classes, and use the same `allow` and `keyFile` on all servers."),

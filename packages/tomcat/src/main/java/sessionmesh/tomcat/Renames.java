@@ -23,8 +23,8 @@ final class Renames {
 
   /** Newest first. `field` may be null. */
   static List<String> formerIds(byte[] field) {
-    if (field == null) return Collections.emptyList();
-    return Arrays.asList(new String(field, StandardCharsets.UTF_8).split(" "));
+    String ids = Sealer.textOf(field);
+    return ids == null ? Collections.emptyList() : Arrays.asList(ids.split(" "));
   }
 
   static byte[] withFormerId(byte[] field, String id) {
@@ -44,7 +44,6 @@ final class Renames {
 
   /** Null if none is known. */
   static String newIdOf(MeshClient sessions, String oldId) {
-    byte[] field = sessions.beside("renamed").read(oldId, false).fields.get(NEW_ID);
-    return field == null ? null : new String(field, StandardCharsets.UTF_8);
+    return Sealer.textOf(sessions.beside("renamed").read(oldId, false).fields.get(NEW_ID));
   }
 }

@@ -150,7 +150,7 @@ final class RespConnection implements Closeable {
     long number = 0;
     for (int digits = 0; digit != '\r'; digits++, digit = next()) {
       if (digit < '0' || digit > '9' || digits > 17) throw new IOException("not a number");
-      number = number * 10 + (digit - '0');
+      number = number * 10 + digit - '0';
     }
     at--;
     endOfLine();

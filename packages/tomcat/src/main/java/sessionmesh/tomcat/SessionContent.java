@@ -1,209 +1,216 @@
 package sessionmesh.tomcat;
 
-import java.io.IOException;
-import java.io.NotSerializableException;
-import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentMap;
-import org.apache.juli.logging.Log;
-import org.apache.juli.logging.LogFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 
 /**
  * What one session holds: the bytes as the mesh has them, the objects made of them so far, and
- * which of these may differ.
+ * which request has which object.
  *
- * <p>Invariants: 1. An attribute is in `values` only if it was asked for or set; until then it is
- * bytes. 2. Whatever was handed out or set since the session was last at rest is in `touched`: only
- * there can objects differ from the bytes, and a name in `touched` without a value has been
- * removed. 3. What is in `changing` is being set or removed by a request this moment: others'
- * values do not take its place, and no other request saves it, until that is done. 4. Bytes that
- * cannot be read here (a class of another version) are hidden, and stay as they are until the
- * application sets or removes that name. 5. An object that another request is changing keeps its
- * last whole bytes; that request saves it. 6. An object has changed if it encodes otherwise than it
- * did itself when it was read or saved. The stored bytes cannot tell: another copy of a HashMap may
- * have another order.
+ * <ol>
+ *   <li>An attribute is only bytes until it is asked for.
+ *   <li>What another Tomcat writes replaces the current object for later requests. A request under
+ *       way keeps the object that it has, and if it changes that, it makes the later write.
+ *   <li>What is set on this Tomcat replaces the object for all requests.
+ *   <li>Bytes that cannot be read here (a class of another version) are hidden, and stay as they
+ *       are until the application sets or removes that name.
+ * </ol>
  *
- * <p>Its monitor guards it, and is never held while the sidecar is waited for.
+ * Its monitor guards it. It never calls the application's code, and never waits.
  */
 final class SessionContent {
-  private static final Log LOG = LogFactory.getLog(SessionContent.class);
   private static final String ATTRIBUTE = "a:";
 
-  private final SyncedSession session;
-  private final ConcurrentMap<String, Object> values;
-  private final AttributeCodec codec;
+  /** Stands in the mesh for a value that one server has, which drops it when this field changes. */
+  private static final String LOCAL = "l:";
+
   private final Map<String, byte[]> stored = new HashMap<>();
-  private final Map<String, Baseline> baselines = new HashMap<>();
-  private final Set<String> touched = new HashSet<>();
-  private final Map<String, Integer> changing = new HashMap<>();
-  private final Set<String> unreadable = new HashSet<>();
+  private final Map<String, Attribute> current = new HashMap<>();
 
-  /** The attributes whose values stay on this server. */
-  private final Set<String> local = new HashSet<>();
+  /** The requests under way, oldest first. */
+  private final List<Visit> visits = new ArrayList<>();
 
-  private final List<Detached> detached = new ArrayList<>();
-  private final Holders holders = new Holders();
-  private long accesses;
-  private boolean hasDeferred;
+  /** Unsaved attributes that no particular request has to save. */
+  private final Set<Attribute> due = new LinkedHashSet<>();
 
-  /** How an object encodes while it is unchanged. The two differ only for activation listeners. */
-  private static final class Baseline {
-    /** After sessionWillPassivate. */
-    byte[] packed;
+  /** Local values that another server has replaced, until they are unbound. */
+  private final List<Attribute> dropped = new ArrayList<>();
 
-    /** As the application uses it. */
-    byte[] active;
+  private long clock;
 
-    Baseline(byte[] packed, byte[] active) {
-      this.packed = packed;
-      this.active = active;
-    }
-  }
-
-  /** An object that a request still holds, though another server's value has taken its place. */
-  private static final class Detached {
-    final String name;
-    final Object value;
-    final Baseline baseline;
-
-    Detached(String name, Object value, Baseline baseline) {
-      this.name = name;
-      this.value = value;
-      this.baseline = baseline;
-    }
-  }
-
-  /** A change, and what will stand in the mesh when it is made. */
+  /** A change, and the snapshots that it stores. */
   static final class Draft {
     final MeshClient.Change change = new MeshClient.Change();
-    private final Map<String, Baseline> baselines = new HashMap<>();
-    private final List<Detached> returned = new ArrayList<>();
+    final List<Snapshot> written = new ArrayList<>();
   }
 
-  /** `values`: Tomcat's own map of the session's attributes. */
-  SessionContent(SyncedSession session, ConcurrentMap<String, Object> values) {
-    this.session = session;
-    this.values = values;
-    codec = session.owner.codec();
+  static String fieldOf(String name) {
+    return ATTRIBUTE + name;
+  }
+
+  synchronized void enter(Visit visit) {
+    if (!visits.contains(visit)) visits.add(visit);
+  }
+
+  synchronized List<Visit> visits() {
+    return new ArrayList<>(visits);
+  }
+
+  /** Returns whether it leaves a listener that is to be packed now. */
+  synchronized boolean leave(Visit visit) {
+    visits.remove(visit);
+    if (visit.hasFailed) undo(visit.used);
+    boolean isPackingDue = false;
+    for (Attribute each : visit.used) {
+      if (!each.needsPacking || visit.hasFailed || isUsedByOthers(each, null)) continue;
+      due.add(each);
+      isPackingDue = true;
+    }
+    visit.used.clear();
+    visit.pinned.clear();
+    return isPackingDue;
   }
 
   /**
-   * Makes the attribute's object, if it is only bytes so far; null: there is none, or unreadable.
+   * The attribute that the caller sees; null if there is none, or only bytes. `visit` is null for a
+   * thread that serves no request of this session. It may work for any of them, so it sees what the
+   * newest one sees, and all of them save what it uses.
    */
-  synchronized Object read(String name) {
-    Object value = values.get(name);
-    if (value != null || touched.contains(name) || unreadable.contains(name)) return value;
-    byte[] bytes = stored.get(ATTRIBUTE + name);
-    if (bytes == null) return null;
-    try {
-      value = codec.decode(ATTRIBUTE + name, bytes);
-    } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError error) {
-      unreadable.add(name);
-      LOG.warn(Problem.SM_TOMCAT_UNREADABLE.message(name, error));
-      return null;
-    }
-    if (value == null) return null;
-    byte[] packed = AttributeCodec.isImmutable(value) ? bytes : encodingOf(value, bytes);
-    Baseline baseline = new Baseline(packed, packed);
-    baselines.put(name, baseline);
-    values.put(name, value);
-    if (!Activation.listens(value)) return value;
-    Activation.didActivate(session, value);
-    if (session.isInvalidating) return value;
-    // It may pack the same state otherwise than the copy that was saved. No request has it yet.
-    Activation.willPassivate(session, value);
-    baseline.packed = encodingOf(value, packed);
-    activate(value, baseline);
-    return value;
+  synchronized Attribute find(String name, Visit visit, boolean isUse) {
+    boolean isKnown = visits.contains(visit);
+    Visit viewer = isKnown ? visit : visits.isEmpty() ? null : visits.get(visits.size() - 1);
+    Attribute found = viewer == null ? null : viewer.pinned.get(name);
+    if (found == null || (found.value == null && !found.isSet())) found = current.get(name);
+    if (found == null || viewer == null || !isUse) return found;
+    viewer.pinned.put(name, found);
+    if (isKnown) visit.use(found);
+    else for (Visit each : visits) each.use(found);
+    return found;
   }
 
-  /** Like read, for a caller who may change the object in place from now on. */
-  synchronized Object handOut(String name) {
-    Object value = read(name);
-    if (value == null || AttributeCodec.isImmutable(value)) return value;
-    accesses++;
-    touched.add(name);
-    holders.add(name);
-    return value;
+  /** Adds what was made of `bytes`, unless that is out of date or another thread was quicker. */
+  synchronized void addDecoded(Attribute attribute, byte[] bytes) {
+    if (stored.get(fieldOf(attribute.name)) != bytes) return;
+    attribute.savedAt = ++clock;
+    current.putIfAbsent(attribute.name, attribute);
+  }
+
+  /** Sets an attribute, or removes it with null. Returns the value that the caller saw before. */
+  synchronized Object set(String name, Object value, Visit visit) {
+    Attribute seen = find(name, visit, false);
+    boolean isStored = stored.containsKey(fieldOf(name)) || stored.containsKey(LOCAL + name);
+    if (value == null && seen == null && !isStored) return null;
+    Attribute attribute = current.get(name);
+    if (attribute == null || attribute.value != value) attribute = new Attribute(name, value);
+    attribute.setAt = ++clock;
+    replace(current.put(name, attribute), attribute);
+    if (removeOthers(due, attribute) || !visits.contains(visit)) due.add(attribute);
+    for (Visit each : visits) {
+      each.pinned.remove(name);
+      // A request whose change is overwritten must not be answered before the new value is saved.
+      if (removeOthers(each.used, attribute)) each.use(attribute);
+    }
+    find(name, visit, true);
+    return seen == null ? null : seen.value;
+  }
+
+  /** Includes names that are removed or unreadable. */
+  synchronized Set<String> names(Visit visit) {
+    Set<String> names = new HashSet<>(current.keySet());
+    if (visit != null) names.addAll(visit.pinned.keySet());
+    for (String field : stored.keySet()) {
+      if (field.startsWith(ATTRIBUTE)) names.add(field.substring(ATTRIBUTE.length()));
+    }
+    return names;
   }
 
   /** Whether anything was set, or read so far. */
   synchronized boolean hasAttributes() {
-    return !values.isEmpty();
-  }
-
-  /** Grows whenever something was handed out that can be changed, or was changed. */
-  synchronized long accesses() {
-    return accesses;
+    return current.values().stream().anyMatch(each -> each.value != null);
   }
 
   /** Something that is not an attribute has changed. */
   synchronized void noteOtherChange() {
-    accesses++;
-  }
-
-  /** The attribute is being set or removed, listeners and all, until {@link #changed} is called. */
-  synchronized void changing(String name) {
-    accesses++;
-    touched.add(name);
-    holders.add(name);
-    changing.merge(name, 1, Integer::sum);
-    unreadable.remove(name);
-  }
-
-  /** It is done, whether it succeeded or not. */
-  synchronized void changed(String name) {
-    accesses++;
-    changing.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
-  }
-
-  /** Makes the objects of all attributes that can be read. */
-  synchronized void readAll() {
-    for (String field : new ArrayList<>(stored.keySet())) {
-      if (field.startsWith(ATTRIBUTE)) read(field.substring(ATTRIBUTE.length()));
-    }
+    for (Visit each : visits) each.isDone = false;
   }
 
   synchronized byte[] field(String name) {
     return stored.get(name);
   }
 
+  synchronized boolean hasDue() {
+    return !due.isEmpty();
+  }
+
+  /** Begins a snapshot of each attribute to save that is not in `seen`, and adds it there. */
+  synchronized List<Snapshot> toSave(Visit visit, boolean isAllDue, Set<Attribute> seen) {
+    List<Attribute> all = dueOf(isAllDue);
+    if (visit != null) all.addAll(visit.used);
+    List<Snapshot> snapshots = new ArrayList<>();
+    for (Attribute each : all) {
+      if (seen.add(each)) snapshots.add(new Snapshot(each, ++clock));
+    }
+    return snapshots;
+  }
+
+  synchronized boolean isUsedByOthers(Attribute attribute, Visit own) {
+    for (Visit each : visits) {
+      if (each != own && !each.isDone && each.used.contains(attribute)) return true;
+    }
+    return false;
+  }
+
+  /** Reserves an object for an errand, unless another request has it. */
+  synchronized boolean claim(Attribute attribute, Visit own, Errands.Errand<?> errand) {
+    if (attribute.exclusive != null || isUsedByOthers(attribute, own)) return false;
+    attribute.exclusive = errand;
+    return true;
+  }
+
   /**
-   * What has changed since the mesh was last told; `own` are fields that are not attributes, null
-   * where there is none. `isDone`: the caller's request no longer uses its objects. Throws {@link
-   * AttributeException} where an attribute cannot be carried.
+   * What the mesh has to be told. `own` are fields that are not attributes, null where there is
+   * none. `sign` makes the stored bytes of a field's encoded value.
    */
-  synchronized Draft draft(Map<String, byte[]> own, boolean isWhole, boolean isDone) {
+  synchronized Draft draft(
+      List<Snapshot> snapshots,
+      Map<String, byte[]> own,
+      boolean isWhole,
+      BiFunction<String, byte[], byte[]> sign) {
     Draft draft = new Draft();
-    boolean hasOthers = session.requests.get() > 1;
-    hasDeferred = false;
+    Map<String, byte[]> fields = new LinkedHashMap<>(own);
+    for (Snapshot each : snapshots) {
+      Attribute attribute = each.attribute;
+      // A snapshot that began later has all that this one had to save.
+      if (attribute.isReplaced || each.at < attribute.savedAt) continue;
+      if (each.kind == Snapshot.Kind.LATER) {
+        due.add(attribute);
+        // What it has replaced must not be served meanwhile.
+        if (attribute.savedAt == 0 && each.isSet) fields.put(fieldOf(attribute.name), null);
+      } else if (isNews(each)) {
+        boolean isValue = each.kind == Snapshot.Kind.VALUE;
+        String field = fieldOf(attribute.name);
+        fields.put(field, isValue ? sign.apply(field, each.bytes) : null);
+        fields.put(LOCAL + attribute.name, each.kind == Snapshot.Kind.LOCAL ? newMark() : null);
+        draft.written.add(each);
+      } else {
+        settle(each);
+      }
+    }
     if (isWhole) draft.change.set.putAll(stored);
-    for (Map.Entry<String, byte[]> each : own.entrySet()) {
-      if (!Arrays.equals(each.getValue(), stored.get(each.getKey()))) {
-        draft.change.put(each.getKey(), each.getValue());
-      }
-    }
-    for (Detached each : detached) {
-      Baseline now = changeOf(each.name, each.value, each.baseline, hasOthers, isDone);
-      if (now == null) continue;
-      put(draft, each.name, now);
-      draft.returned.add(each);
-    }
-    // A listener may use other attributes while it packs its state.
-    Set<String> done = new HashSet<>();
-    while (done.size() < touched.size()) {
-      for (String name : touched.toArray(new String[0])) {
-        if (!done.add(name) || changing.containsKey(name)) continue;
-        draftAttribute(draft, name, hasOthers, isDone);
-      }
-    }
+    fields.forEach(
+        (field, bytes) -> {
+          if (!Arrays.equals(bytes, stored.get(field))) draft.change.put(field, bytes);
+        });
     return draft;
   }
 
@@ -211,76 +218,59 @@ final class SessionContent {
   synchronized void saved(Draft draft) {
     stored.putAll(draft.change.set);
     for (String field : draft.change.removed) stored.remove(field);
-    draft.baselines.forEach(
-        (name, baseline) -> {
-          if (baseline == null) baselines.remove(name);
-          else baselines.put(name, baseline);
-        });
-    for (Detached each : draft.returned) {
-      detached.remove(each);
-      values.put(each.name, each.value);
-      touched.add(each.name);
+    for (Snapshot each : draft.written) {
+      Attribute attribute = each.attribute;
+      if (attribute.isReplaced) continue;
+      settle(each);
+      attribute.packed = each.packed == null ? each.active : each.packed;
+      if (attribute.value != null) current.put(attribute.name, attribute);
+      else if (!attribute.isSet()) current.remove(attribute.name);
     }
   }
 
-  /**
-   * Takes in what the mesh has. What was changed here and not saved yet stays, and will be saved as
-   * the later write; of what others changed, requests under way keep the objects that they hold.
-   */
-  synchronized void rebase(Map<String, byte[]> fields, boolean hasOthers) {
-    Set<String> names = new HashSet<>(stored.keySet());
-    names.addAll(fields.keySet());
-    for (String field : names) {
-      byte[] before = stored.get(field);
+  /** Takes in what the mesh has. */
+  synchronized void rebase(Map<String, byte[]> fields) {
+    Set<String> all = new HashSet<>(stored.keySet());
+    all.addAll(fields.keySet());
+    for (String field : all) {
       byte[] now = fields.get(field);
-      if (Arrays.equals(before, now)) continue;
-      if (field.startsWith(ATTRIBUTE)) {
-        rebaseAttribute(field.substring(ATTRIBUTE.length()), before != null, hasOthers);
-      }
+      if (Arrays.equals(stored.get(field), now)) continue;
       if (now == null) stored.remove(field);
       else stored.put(field, now);
+      if (!field.startsWith(ATTRIBUTE) && !field.startsWith(LOCAL)) continue;
+      Attribute before = current.remove(field.substring(field.indexOf(':') + 1));
+      if (before != null && before.isLocal) dropped.add(before);
     }
   }
 
-  /** Whether an attribute was left for another request to save. */
-  synchronized boolean hasDeferred() {
-    return hasDeferred;
-  }
-
-  /** The current thread's request has ended. */
-  synchronized void leave() {
-    holders.leave();
-  }
-
-  /**
-   * Stops tracking the objects that were handed out; false if a new request has begun. `isSpoiled`:
-   * they could not be saved, and are read again.
-   */
-  synchronized boolean rest(boolean isSpoiled) {
-    if (session.requests.get() > 0) return false;
-    for (String name : touched) {
-      if (!isSpoiled || local.contains(name)) continue;
-      values.remove(name);
-      baselines.remove(name);
-    }
-    touched.clear();
-    detached.clear();
-    return true;
+  /** A save has failed. It had the due attributes that {@link #toSave} gave it. */
+  synchronized void undoDue(boolean isAllDue) {
+    undo(dueOf(isAllDue));
   }
 
   synchronized boolean hasLocal() {
-    return !local.isEmpty();
+    return current.values().stream().anyMatch(each -> each.isLocal);
   }
 
-  /** The attributes that exist only on this server. */
-  synchronized Map<String, Object> localValues() {
-    Map<String, Object> found = new HashMap<>(values);
-    found.keySet().retainAll(local);
+  /** Removes and returns the attributes that exist only on this server. */
+  synchronized List<Attribute> takeLocal() {
+    List<Attribute> found = new ArrayList<>(current.values());
+    found.removeIf(each -> !each.isLocal);
+    for (Attribute each : found) current.remove(each.name);
     return found;
   }
 
+  synchronized List<Attribute> takeDropped() {
+    List<Attribute> taken = new ArrayList<>(dropped);
+    dropped.clear();
+    return taken;
+  }
+
+  /** Gives this server a value of its own, unless the name is taken. The mesh is not told. */
   synchronized void addLocal(String name, Object value) {
-    if (values.putIfAbsent(name, value) == null) local.add(name);
+    Attribute attribute = new Attribute(name, value);
+    attribute.isLocal = true;
+    if (!stored.containsKey(fieldOf(name))) current.putIfAbsent(name, attribute);
   }
 
   /** Every field that the mesh is known to have, for a session that it has lost. */
@@ -288,132 +278,47 @@ final class SessionContent {
     return new LinkedHashMap<>(stored);
   }
 
-  private void rebaseAttribute(String name, boolean wasStored, boolean hasOthers) {
-    Baseline baseline = baselines.remove(name);
-    if (changing.containsKey(name)) return;
-    unreadable.remove(name);
-    Object value = values.get(name);
-    if (touched.contains(name)) {
-      if (value == null ? wasStored : isChanged(value, baseline)) return;
-      if (hasOthers && value != null) detached.add(new Detached(name, value, baseline));
-      touched.remove(name);
-    }
-    values.remove(name);
-    local.remove(name);
+  /** Requests save what was set. Only the watcher keeps trying objects that are locked. */
+  private List<Attribute> dueOf(boolean isAll) {
+    List<Attribute> found = new ArrayList<>(due);
+    found.removeIf(each -> !isAll && !each.isSet());
+    return found;
   }
 
-  /** A value that cannot be encoded now counts as changed. Saving it decides. */
-  private boolean isChanged(Object value, Baseline baseline) {
-    if (baseline == null) return true;
-    try {
-      return !AttributeCodec.isSame(baseline.active, codec.encode(value));
-    } catch (IOException | RuntimeException | LinkageError error) {
-      // A listener may be serializable only when it is packed, and then `active` is null.
-      return baseline.active != null;
-    }
+  private static boolean isNews(Snapshot snapshot) {
+    boolean isLocal = snapshot.attribute.isLocal;
+    if (snapshot.kind == Snapshot.Kind.VALUE) return isLocal || snapshot.isChanged();
+    return !isLocal;
   }
 
-  private void draftAttribute(Draft draft, String name, boolean hasOthers, boolean isDone) {
-    Object value = values.get(name);
-    Baseline now = null;
-    if (value == null) {
-      local.remove(name);
-      if (!stored.containsKey(ATTRIBUTE + name)) return;
-    } else {
-      now = changeOf(name, value, baselines.get(name), hasOthers, isDone);
-      if (now == null) return;
-    }
-    put(draft, name, now);
-    draft.returned.removeIf(each -> each.name.equals(name));
+  private void settle(Snapshot snapshot) {
+    Attribute attribute = snapshot.attribute;
+    attribute.savedAt = snapshot.at;
+    attribute.active = snapshot.active;
+    attribute.isLocal = snapshot.kind != Snapshot.Kind.VALUE && attribute.value != null;
+    if (!attribute.isSet()) due.remove(attribute);
   }
 
-  /** Null removes the attribute. */
-  private void put(Draft draft, String name, Baseline now) {
-    byte[] bytes = now == null ? null : codec.sign(ATTRIBUTE + name, now.packed);
-    draft.change.put(ATTRIBUTE + name, bytes);
-    draft.baselines.put(name, now);
-    if (now == null) return;
-    // It shares the stored array, to save memory.
-    if (now.active == now.packed) now.active = bytes;
-    now.packed = bytes;
-  }
-
-  /** Null where the value is unchanged, stays on this server, or is left for a later save. */
-  private Baseline changeOf(
-      String name, Object value, Baseline before, boolean hasOthers, boolean isDone) {
-    if (session.isLocal(name, value)) {
-      local.add(name);
-      return null;
-    }
-    List<Thread> others = holders.othersOf(name);
-    boolean listens = Activation.listens(value) && value instanceof Serializable;
-    // Packing may take the object apart, so no request may be using it.
-    boolean mustWait = listens && !(isDone && (!hasOthers || others.isEmpty()));
-    hasDeferred |= mustWait;
-    try {
-      if (!(value instanceof Serializable)) {
-        throw new NotSerializableException(value.getClass().getName());
-      }
-      Baseline now =
-          listens && !mustWait
-              ? pack(value, before, others)
-              : snapshot(value, before, hasOthers, others);
-      local.remove(name);
-      return now;
-    } catch (IOException | RuntimeException | LinkageError error) {
-      boolean isBusy = error instanceof AttributeCodec.BusyException;
-      if (mustWait || (isBusy && hasOthers)) hasDeferred = true;
-      else keepLocal(name, value, error);
-      return null;
+  /** These are read again, unless another request has them and will save them or fail too. */
+  private void undo(Iterable<Attribute> attributes) {
+    for (Attribute each : attributes) {
+      due.remove(each);
+      if (!each.isLocal && !isUsedByOthers(each, null)) current.remove(each.name, each);
     }
   }
 
-  private Baseline snapshot(Object value, Baseline before, boolean hasOthers, List<Thread> others)
-      throws IOException {
-    byte[] known = before == null ? null : before.active;
-    byte[] bytes = codec.snapshot(value, known, hasOthers, others);
-    return AttributeCodec.isSame(known, bytes) ? null : new Baseline(bytes, bytes);
+  private static boolean removeOthers(Set<Attribute> attributes, Attribute now) {
+    return attributes.removeIf(each -> each.name.equals(now.name) && replace(each, now));
   }
 
-  /** Encodes a listener between its two calls, as Tomcat does when it stores a session. */
-  private Baseline pack(Object value, Baseline before, List<Thread> others) throws IOException {
-    byte[] known = before == null ? null : before.packed;
-    Baseline now = new Baseline(null, null);
-    Activation.willPassivate(session, value);
-    try {
-      now.packed = codec.snapshot(value, known, false, others);
-    } finally {
-      activate(value, now);
-    }
-    if (!AttributeCodec.isSame(known, now.packed)) return now;
-    before.active = now.active;
-    return null;
+  private static boolean replace(Attribute before, Attribute now) {
+    if (before == null || before == now) return false;
+    before.isReplaced = true;
+    return true;
   }
 
-  private void activate(Object value, Baseline baseline) {
-    Activation.didActivate(session, value);
-    baseline.active = encodingOf(value, null);
-  }
-
-  /** Returns `known` if that has the same bytes, or if the value cannot be encoded. */
-  private byte[] encodingOf(Object value, byte[] known) {
-    try {
-      byte[] bytes = codec.encode(value);
-      return AttributeCodec.isSame(known, bytes) ? known : bytes;
-    } catch (IOException | RuntimeException | LinkageError reportedWhenSaved) {
-      return known;
-    }
-  }
-
-  /** Throws unless the application may keep such a value on this server. */
-  private void keepLocal(String name, Object value, Throwable error) {
-    String type = value.getClass().getName();
-    if (!session.owner.keepsLocal(error instanceof AttributeCodec.NotAllowedException)) {
-      boolean isBusy = error instanceof AttributeCodec.BusyException;
-      Problem problem = isBusy ? Problem.SM_TOMCAT_ATTRIBUTE_BUSY : Problem.SM_TOMCAT_ATTRIBUTE;
-      throw new AttributeException(problem.message(name, type, error), error);
-    }
-    local.add(name);
-    session.owner.warnOnce(Problem.SM_TOMCAT_ATTRIBUTE_SKIPPED, name, type, error);
+  private static byte[] newMark() {
+    long mark = ThreadLocalRandom.current().nextLong();
+    return Long.toHexString(mark).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -1,5 +1,6 @@
 package sessionmesh.tomcat;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -8,10 +9,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
+import sessionmesh.tomcat.Serializer.Moment;
 
 /**
  * Notices when held sessions end, although no request comes for them. It also reads what other
- * Tomcats have changed, so that listeners see a session's last state.
+ * Tomcats have changed, so that listeners see a session's last state, and saves what requests had
+ * to leave for later.
  *
  * <p>Only the sidecar decides that a session has ended, so one that is in use elsewhere never ends
  * here.
@@ -25,6 +28,7 @@ final class SessionWatcher {
 
   private static final long DUE_MS_MAX = 1_000;
   private static final long CHANGED_MS_MAX = 100;
+  private static final long EARLIER_MS_MAX = 250;
 
   /** When a session is checked again that may be live on a machine that cannot be reached. */
   private static final long UNKNOWN_MS = 15_000;
@@ -52,6 +56,9 @@ final class SessionWatcher {
 
   /** A session that was being loaded during the last round has not been compared with these yet. */
   private Map<String, String> lastEnded = new HashMap<>();
+
+  /** The sessions from before the start that are not held yet; null until they are listed. */
+  private Iterator<String> earlier;
 
   private String cursor = "";
   private boolean hasAnswered;
@@ -118,6 +125,42 @@ final class SessionWatcher {
     check(ended, ENDED_MS_MAX);
     check(due, DUE_MS_MAX);
     check(changed, CHANGED_MS_MAX);
+    for (MeshSession each : held.all()) retry(each);
+    holdEarlier();
+  }
+
+  private void retry(MeshSession session) {
+    try {
+      if (session.isShared() && session.content.hasDue()) session.save(null, null, Moment.RETRY);
+    } catch (AttributeException error) {
+      owner.onLostChange(error);
+    }
+  }
+
+  /** Listeners must also hear the end of sessions whose users never return after a deploy. */
+  private void holdEarlier() {
+    if (earlier == null) {
+      if (!owner.getContext().getState().isAvailable() || !client.isReady()) return;
+      earlier = owner.cluster().readIds(client, false).iterator();
+    }
+    HeldSessions held = owner.held();
+    long endsAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(EARLIER_MS_MAX);
+    while (earlier.hasNext() && held.all().size() < owner.localSessionsMax) {
+      if (System.nanoTime() - endsAt > 0 || stopping.getCount() == 0) return;
+      holdIfLive(earlier.next());
+    }
+    earlier = Collections.emptyIterator();
+  }
+
+  private void holdIfLive(String id) {
+    if (owner.held().get(id) != null) return;
+    MeshSession session = MeshSession.of(owner, id);
+    try {
+      if (session.refresh(null, client) == SyncedSession.Verdict.FOUND) owner.held().admit(session);
+    } catch (MeshUnavailableException error) {
+      earlier = null;
+      throw error;
+    }
   }
 
   /** The latest versions by the names of their sessions. Null if any session may have changed. */

@@ -1,8 +1,10 @@
 package sessionmesh.tomcat;
 
+import java.nio.charset.StandardCharsets;
 import java.security.Principal;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.catalina.Session;
 
 /**
@@ -13,6 +15,9 @@ final class SignOn {
   /** Followed by the session's key. */
   private static final String SESSION = "s:";
 
+  /** Followed by a hash of the session's key. The key itself is the sealed value. */
+  private static final String SEALED_SESSION = "t:";
+
   /**
    * Followed by the name of an application with another Manager, which other Tomcats cannot ask.
    */
@@ -22,9 +27,12 @@ final class SignOn {
   private final MeshManager manager;
   private final MeshClient client;
   private final AttributeCodec codec;
-  private final Set<String> fields = new HashSet<>();
+  private final Map<String, byte[]> fields = new HashMap<>();
   private String status = "absent";
-  private Login login = Login.NONE;
+
+  /** Null until it is needed: a logout runs under a lock, where no principal may be decoded. */
+  private Login login;
+
   private long idleMs;
 
   /** `scope` names the Host or Engine. `manager` lends its connection and its rules for classes. */
@@ -41,9 +49,7 @@ final class SignOn {
       MeshClient.Loaded loaded = client.read(id, true);
       status = loaded.status;
       idleMs = loaded.idleMs;
-      fields.addAll(loaded.fields.keySet());
-      byte[] object = loaded.fields.get(Authentication.PRINCIPAL_OBJECT);
-      login = Login.read(loaded.fields.get(Authentication.PRINCIPAL), object, manager, codec);
+      fields.putAll(loaded.fields);
     } catch (MeshUnavailableException error) {
       manager.onOutage();
       if (manager.isFailing()) throw error;
@@ -53,6 +59,7 @@ final class SignOn {
   }
 
   Login login() {
+    if (login == null) login = Authentication.readUser(fields, client.keyOf(id), manager, codec);
     return login;
   }
 
@@ -82,25 +89,28 @@ final class SignOn {
   void join(Session session) {
     long sessionIdleMs = Math.max(0, session.getMaxInactiveInterval()) * 1000L;
     boolean isLonger = idleMs != 0 && (sessionIdleMs == 0 || sessionIdleMs > idleMs);
-    if (!fields.add(fieldOf(session)) && !isLonger) return;
+    String field = fieldOf(session);
+    byte[] value = field.startsWith(SEALED_SESSION) ? bytesOf(keyOf(session)) : bytesOf("1");
+    if (fields.put(field, value) != null && !isLonger) return;
     if (isLonger) idleMs = sessionIdleMs;
     MeshClient.Change change = new MeshClient.Change();
-    change.set.put(fieldOf(session), new byte[] {'1'});
+    change.set.put(field, value);
     save(MeshClient.Mode.UPDATE, change);
   }
 
   /** Also drops the sessions that it finds ended. */
   boolean hasLiveSession() {
     MeshClient.Change change = new MeshClient.Change();
-    boolean isLive = fields.stream().anyMatch(field -> field.startsWith(LOCAL));
-    for (String field : fields) {
-      if (isLive || !field.startsWith(SESSION)) continue;
-      MeshClient.Loaded loaded = client.under("").read(field.substring(SESSION.length()), false);
+    boolean isLive = fields.keySet().stream().anyMatch(field -> field.startsWith(LOCAL));
+    for (String field : fields.keySet()) {
+      String key = sessionIn(field);
+      if (isLive || key == null) continue;
+      MeshClient.Loaded loaded = client.under("").read(key, false);
       isLive = "found".equals(loaded.status) || "unknown".equals(loaded.status);
       if (!isLive) change.removed.add(field);
     }
     if (!isLive || change.isEmpty()) return isLive;
-    fields.removeAll(change.removed);
+    fields.keySet().removeAll(change.removed);
     save(MeshClient.Mode.UPDATE, change);
     return isFound();
   }
@@ -109,20 +119,21 @@ final class SignOn {
   void logOut(Session ending) {
     if (isLoggedOut()) return;
     // First, so that no request can start another session with it.
-    client.destroy(id, false);
+    manager.destroy(client, id, false);
     status = "destroyed";
-    if (ending != null) fields.remove(fieldOf(ending));
-    for (String field : fields) {
-      if (!field.startsWith(SESSION)) continue;
-      client.under("").destroy(field.substring(SESSION.length()), false);
+    String kept = ending instanceof MeshSession ? keyOf(ending) : null;
+    for (String field : fields.keySet()) {
+      String key = sessionIn(field);
+      if (key != null && !key.equals(kept)) manager.destroy(client.under(""), key, false);
     }
   }
 
   private MeshClient.Change changeOfUser(Principal principal, String authType) {
-    login = login.update(principal, authType, manager, codec);
+    login = login().update(principal, authType, manager, codec);
+    Map<String, byte[]> user = new HashMap<>();
+    Authentication.putUser(user, login, client.keyOf(id), manager);
     MeshClient.Change change = new MeshClient.Change();
-    change.put(Authentication.PRINCIPAL, login.text);
-    change.put(Authentication.PRINCIPAL_OBJECT, login.object);
+    user.forEach(change::put);
     return change;
   }
 
@@ -142,9 +153,26 @@ final class SignOn {
     }
   }
 
-  private static String fieldOf(Session session) {
-    if (!(session instanceof MeshSession))
+  /** The key of the session that a field lists; null if it lists none. */
+  private String sessionIn(String field) {
+    if (field.startsWith(SESSION)) return field.substring(SESSION.length());
+    return field.startsWith(SEALED_SESSION) ? Sealer.textOf(fields.get(field)) : null;
+  }
+
+  private String fieldOf(Session session) {
+    if (!(session instanceof MeshSession)) {
       return LOCAL + session.getManager().getContext().getName();
-    return SESSION + ((MeshSession) session).owner.client().keyOf(session.getIdInternal());
+    }
+    if (!client.isSealing()) return SESSION + keyOf(session);
+    byte[] hash = Digest.sha256(bytesOf(keyOf(session)));
+    return SEALED_SESSION + Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
+  }
+
+  private static String keyOf(Session session) {
+    return ((MeshSession) session).owner.client().keyOf(session.getIdInternal());
+  }
+
+  private static byte[] bytesOf(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -2,11 +2,13 @@ package sessionmesh.tomcat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.catalina.session.StandardSession;
+import sessionmesh.tomcat.Serializer.Moment;
 
 /**
  * The half of a session that speaks with the mesh: takes in what others changed, and saves what was
@@ -14,7 +16,7 @@ import org.apache.catalina.session.StandardSession;
  */
 abstract class SyncedSession extends StandardSession {
   private static final long serialVersionUID = 1L;
-  private static final String CREATED_AT = "m";
+  static final String CREATED_AT = "m";
 
   /** Tomcat keeps this for the WebSockets of one server. */
   private static final String WEBSOCKETS =
@@ -24,10 +26,15 @@ abstract class SyncedSession extends StandardSession {
   private static final long UNCHECKED_MS_MAX = 600_000;
 
   final transient MeshManager owner;
-  final transient SessionContent content;
+  final transient SessionContent content = new SessionContent();
+  final transient AttributeMap map = new AttributeMap(this);
+  final transient Serializer serializer;
   private final transient Authentication authentication = new Authentication(this);
 
-  /** Held while the sidecar is asked or told something of this session. */
+  /**
+   * Held while the sidecar is asked or told something of this session. The application's code never
+   * runs under it.
+   */
   final transient ReentrantLock talking = new ReentrantLock();
 
   final transient AtomicInteger requests = new AtomicInteger();
@@ -40,7 +47,6 @@ abstract class SyncedSession extends StandardSession {
   transient volatile boolean isInvalidating;
   transient volatile boolean isSpoiled;
   private transient volatile long commits;
-  transient volatile long quietAccesses = -1;
   transient volatile long usedAtNanos = System.nanoTime();
   private transient volatile long dueAtNanos = usedAtNanos + UNCHECKED_MS_MAX * 1_000_000L;
   transient volatile String version = "";
@@ -100,11 +106,36 @@ abstract class SyncedSession extends StandardSession {
   SyncedSession(MeshManager manager) {
     super(manager);
     owner = manager;
-    content = new SessionContent(this, attributes);
+    serializer = new Serializer(this);
+    attributes = map;
+    // Tomcat makes it on first use, and two first requests would synchronize on two objects.
+    Activation.facadeOf(this);
+  }
+
+  /** The visit of the request that this thread serves; null if that has not used this session. */
+  Visit visit() {
+    Exchange exchange = Exchange.current();
+    return exchange == null ? null : exchange.knownVisit(this);
+  }
+
+  /** Tells local values that they are no longer in the session. */
+  abstract void unbind(List<Attribute> locals);
+
+  /** Tomcat's setter would call the principal's `equals`. */
+  void takeLogin(Login login) {
+    principal = login.principal;
+    authType = login.authType;
   }
 
   /** Takes in what the mesh has by now; `exchange` may be null. */
   Verdict refresh(Exchange exchange, MeshClient client) {
+    Verdict verdict = load(exchange, client);
+    authentication.catchUp();
+    unbind(content.takeDropped());
+    return verdict;
+  }
+
+  private Verdict load(Exchange exchange, MeshClient client) {
     talking.lock();
     try {
       if (!isValid || isInvalidating) return Verdict.NONE;
@@ -113,7 +144,7 @@ abstract class SyncedSession extends StandardSession {
       boolean isRequest = exchange != null;
       if (isRequest && !isSpoiled && owner.leases().holds(lease, tokens)) {
         usedAtNanos = System.nanoTime();
-        exchange.view(this).commitsSeen = commits;
+        exchange.visit(this).commitsSeen = commits;
         return Verdict.FOUND;
       }
       // Without a request, the lease stays: the sidecar has ended it if there is anything new.
@@ -141,9 +172,9 @@ abstract class SyncedSession extends StandardSession {
       take(loaded);
       lease = next;
       if (exchange != null) {
-        Exchange.View view = exchange.view(this);
-        view.isUnshared = loaded.isUnshared;
-        view.commitsSeen = commits;
+        Visit visit = exchange.visit(this);
+        visit.isUnshared = loaded.isUnshared;
+        visit.commitsSeen = commits;
       }
       return Verdict.FOUND;
     } finally {
@@ -153,31 +184,56 @@ abstract class SyncedSession extends StandardSession {
 
   /**
    * Saves what has changed, and returns when it is acknowledged. `exchange` takes the tokens; null:
-   * no cookie can be set any more. `view` is null outside of requests. `isDone`: the caller no
-   * longer uses the session's objects.
+   * no cookie can be set any more. `visit` is null outside of requests.
    */
-  void save(Exchange.View view, Exchange exchange, boolean isDone) {
-    talking.lock();
+  void save(Visit visit, Exchange exchange, Moment moment) {
+    if (isPlaceholder) beginIfUsed(exchange);
+    if (!isValid || isPlaceholder || isInvalidating) return;
     try {
-      if (isPlaceholder && (isStandIn || isRenamed) && isUsed()) begin(exchange);
-      if (!isValid || isPlaceholder || isInvalidating) return;
-      long accesses = content.accesses();
-      SessionContent.Draft draft = content.draft(ownFields(), !isSaved, isDone);
-      boolean isChanged = !isSaved || !draft.change.isEmpty() || idleMs() != savedIdleMs;
-      if (isChanged || (exchange != null && needsToken(view))) send(draft, exchange);
-      if (view == null) return;
-      view.accessesSeen = content.hasDeferred() ? -1 : accesses;
-      view.commitsSeen = commits;
-      if (exchange != null) view.isUnshared = false;
+      List<Snapshot> snapshots = serializer.snapshots(visit, moment);
+      boolean isSent = false;
+      while (!isSent) isSent = trySave(snapshots, authentication.fields(), visit, exchange);
+      if (visit != null && moment == Moment.END) visit.isDone = true;
     } catch (AttributeException error) {
-      isSpoiled = true;
+      spoil(visit, moment);
       throw error;
     } catch (MeshUnavailableException error) {
-      isSpoiled = true;
+      // The watcher tries again.
+      if (moment == Moment.RETRY) throw error;
+      spoil(visit, moment);
       owner.onUnsaved(error);
+    }
+  }
+
+  /** False if it has to be tried again: the login has changed, or a value was too large. */
+  private boolean trySave(
+      List<Snapshot> snapshots, Authentication.Fields login, Visit visit, Exchange exchange) {
+    talking.lock();
+    try {
+      if (!isValid || isInvalidating) return true;
+      if (!authentication.isCurrent(login)) return false;
+      SessionContent.Draft draft =
+          content.draft(snapshots, ownFields(login), !isSaved, owner.codec()::sign);
+      boolean isChanged = !isSaved || !draft.change.isEmpty() || idleMs() != savedIdleMs;
+      try {
+        if (isChanged || (exchange != null && needsToken(visit))) send(draft, exchange);
+        else content.saved(draft);
+      } catch (AttributeException tooLarge) {
+        serializer.shrink(draft.written, tooLarge);
+        return false;
+      }
+      if (visit != null) visit.commitsSeen = commits;
+      if (exchange != null) visit.isUnshared = false;
+      return true;
     } finally {
       talking.unlock();
     }
+  }
+
+  private void spoil(Visit visit, Moment moment) {
+    isSpoiled = true;
+    if (visit != null) visit.hasFailed = true;
+    content.undoDue(moment == Moment.RETRY);
   }
 
   /** Whether the mesh has it, so that its user may have a cookie for it. */
@@ -186,17 +242,8 @@ abstract class SyncedSession extends StandardSession {
   }
 
   /** Whether a response that shows this session lets its user see what another server may lack. */
-  boolean needsToken(Exchange.View view) {
-    return view.isUnshared || view.commitsSeen != commits;
-  }
-
-  long accesses() {
-    return content.accesses();
-  }
-
-  /** What was handed out until then has been saved after its user had done with it. */
-  void isQuietSince(long accesses) {
-    quietAccesses = accesses;
+  boolean needsToken(Visit visit) {
+    return visit.isUnshared || visit.commitsSeen != commits;
   }
 
   /** Whether no request uses it, since so many milliseconds at least. */
@@ -229,15 +276,12 @@ abstract class SyncedSession extends StandardSession {
     return attribute.equals(WEBSOCKETS) || exclude(attribute, value);
   }
 
-  /** The last request has ended. What could not be saved is undone, and local attributes stay. */
+  /** The last request has ended. A login or an idle time that could not be saved is undone. */
   void rest() {
-    if (!isSpoiled) {
-      content.rest(false);
-      return;
-    }
+    if (!isSpoiled) return;
     talking.lock();
     try {
-      if (!content.rest(true)) return;
+      if (requests.get() > 0) return;
       isSpoiled = false;
       isDiverged = true;
       version = "";
@@ -300,7 +344,7 @@ abstract class SyncedSession extends StandardSession {
     if (formerId != null) {
       Renames.record(client, formerId, id);
       MeshSingleSignOn.onRenamed(this);
-      client.destroy(formerId, true);
+      owner.destroy(client, formerId, true);
     }
     formerId = null;
     if (exchange == null) return;
@@ -325,13 +369,20 @@ abstract class SyncedSession extends StandardSession {
   }
 
   /** Makes a session of a placeholder; `exchange` gives its user the cookie, if it still can. */
-  private void begin(Exchange exchange) {
-    isPlaceholder = false;
-    isSaved = false;
-    owner.held().add((MeshSession) this);
-    // A login ends the id that it came with, whatever is under that elsewhere.
-    if (isStandIn && isRenamed) formerId = cameAs;
+  private void beginIfUsed(Exchange exchange) {
+    talking.lock();
+    try {
+      if (!isPlaceholder || !(isStandIn || isRenamed) || !isUsed()) return;
+      isPlaceholder = false;
+      isSaved = false;
+      owner.held().add((MeshSession) this);
+      // A login ends the id that it came with, whatever is under that elsewhere.
+      if (isStandIn && isRenamed) formerId = cameAs;
+    } finally {
+      talking.unlock();
+    }
     if (exchange != null && !isRenamed) exchange.giveCookie(id);
+    ((MeshSession) this).announce();
   }
 
   /** A session whose old id was logged out meanwhile does not live on under a new one. */
@@ -359,8 +410,8 @@ abstract class SyncedSession extends StandardSession {
       savedIdleMs = idleMs();
     }
     if (loaded.fields != null) {
-      authentication.apply(loaded.fields, isDiverged);
-      content.rebase(loaded.fields, requests.get() > 0);
+      authentication.receive(loaded.fields, isDiverged);
+      content.rebase(loaded.fields);
       isDiverged = false;
     }
     if (creationTime == 0) creationTime = createdAt(now);
@@ -386,14 +437,22 @@ abstract class SyncedSession extends StandardSession {
     }
   }
 
-  private Map<String, byte[]> ownFields() {
-    Map<String, byte[]> fields = authentication.fields();
+  private Map<String, byte[]> ownFields(Authentication.Fields login) {
+    Map<String, byte[]> fields = login.bytes;
+    boolean isFirstSave = !isSaved && content.field(CREATED_AT) == null;
+    if (isFirstSave) fields.put(Application.VERSION, owner.application().versionField());
     fields.put(CREATED_AT, Long.toString(creationTime).getBytes(StandardCharsets.UTF_8));
     if (formerId != null) {
       fields.put(
           Renames.FORMER_IDS, Renames.withFormerId(content.field(Renames.FORMER_IDS), formerId));
     }
     return fields;
+  }
+
+  /** The version of the application that made it, in a parallel deployment. */
+  String madeBy() {
+    if (!isSaved && content.field(CREATED_AT) == null) return owner.application().version;
+    return Application.versionIn(content.field(Application.VERSION));
   }
 
   long idleMs() {

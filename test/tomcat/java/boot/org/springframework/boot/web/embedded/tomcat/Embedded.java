@@ -1,5 +1,6 @@
 package org.springframework.boot.web.embedded.tomcat;
 
+import java.net.InetAddress;
 import java.util.function.Consumer;
 import org.apache.catalina.Context;
 import org.apache.catalina.Manager;
@@ -11,8 +12,9 @@ import org.apache.catalina.util.StandardSessionIdGenerator;
 import sessionmesh.tomcat.MeshManager;
 
 /**
- * Embeds Tomcat in the steps that Spring Boot takes, for which Debian has no package: no context.xml,
- * the application on the class path, and a context that gives every manager an id generator.
+ * Embeds Tomcat in the steps that Spring Boot takes, for which Debian has no package: no
+ * context.xml, the application on the class path, and a context that gives every manager an id
+ * generator.
  *
  * <p>java …Embedded BASE_DIRECTORY SIDECAR_PORT KEY_FILE PASSWORD_FILE
  */
@@ -34,7 +36,7 @@ public final class Embedded {
     tomcat.setBaseDir(arguments[0]);
     Connector connector = new Connector();
     connector.setPort(0);
-    connector.setProperty("address", "127.0.0.1");
+    connector.setProperty("address", InetAddress.getLoopbackAddress().getHostAddress());
     tomcat.setConnector(connector);
     StandardContext context =
         new StandardContext() {

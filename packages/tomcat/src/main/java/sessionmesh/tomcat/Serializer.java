@@ -1,0 +1,258 @@
+package sessionmesh.tomcat;
+
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.juli.logging.Log;
+import org.apache.juli.logging.LogFactory;
+import sessionmesh.tomcat.Errands.Errand;
+import sessionmesh.tomcat.Errands.Outcome;
+
+/**
+ * Turns the objects of one session into bytes, and back. That runs the application's code, so no
+ * lock of the manager is held here.
+ *
+ * <p>A request saves the objects that it got or set. An object that is locked or keeps changing is
+ * saved later: by the next save of a request that has it, or by the watcher.
+ */
+final class Serializer {
+  private static final Log LOG = LogFactory.getLog(Serializer.class);
+
+  /** How long a save waits for the lock of an object. */
+  private static final long LOCK_MS = 1_000;
+
+  /** The same for an object that was set, once the application has returned. */
+  private static final long SET_LOCK_MS = 10_000;
+
+  /** From this size on, comparing an object costs several times as much as a request does. */
+  private static final int EXPENSIVE_BYTES = 50_000;
+
+  /** When a save happens. */
+  enum Moment {
+    /** The application goes on using its objects. */
+    FLUSH,
+    /** The response is complete, although filters may still change the session. */
+    COMPLETE,
+    /** The application has returned. */
+    END,
+    /** The watcher tries again what was left for later, and waits for no lock. */
+    RETRY
+  }
+
+  private final SyncedSession session;
+  private final MeshManager owner;
+
+  Serializer(SyncedSession session) {
+    this.session = session;
+    owner = session.owner;
+  }
+
+  /** The attribute has no value if the bytes cannot be read here. */
+  Attribute decode(String name, byte[] bytes) {
+    Object value;
+    try {
+      value = Errands.runHere(() -> owner.codec().decode(SessionContent.fieldOf(name), bytes));
+    } catch (Exception | LinkageError error) {
+      LOG.warn(Problem.SM_TOMCAT_UNREADABLE.message(name, error));
+      value = null;
+    }
+    return new Attribute(name, value);
+  }
+
+  /** Activates a decoded object that no request has yet, and notes how it encodes. */
+  void prepare(Attribute attribute) {
+    Object value = attribute.value;
+    if (value == null) return;
+    boolean listens = Activation.listens(value);
+    boolean isCompared = !session.isInvalidating && !owner.isExplicit(attribute.name);
+    Errands.runHere(
+        () -> {
+          if (listens) Activation.didActivate(session, value);
+          if (listens && isCompared) {
+            // It may pack the same state otherwise than the copy that was saved.
+            Activation.willPassivate(session, value);
+            attribute.packed = digestOf(value);
+            Activation.didActivate(session, value);
+          }
+          if (isCompared) attribute.active = digestOf(value);
+          return null;
+        });
+  }
+
+  /**
+   * Looks at all that `visit`, which may be null, has to save. Throws {@link AttributeException}
+   * where an attribute cannot be carried.
+   */
+  List<Snapshot> snapshots(Visit visit, Moment moment) {
+    if (visit != null && visit.isDone) return Collections.emptyList();
+    List<Snapshot> all = new ArrayList<>();
+    Set<Attribute> seen = new HashSet<>();
+    // A listener may use other attributes while it packs its state.
+    while (true) {
+      List<Snapshot> more = session.content.toSave(visit, moment == Moment.RETRY, seen);
+      if (more.isEmpty()) return all;
+      for (Snapshot each : more) {
+        if (each.isSet || isCompared(each.attribute)) all.add(fill(each, visit, moment));
+      }
+    }
+  }
+
+  /** The sidecar has refused a change. Keeps its largest value on this server, or throws. */
+  void shrink(List<Snapshot> written, AttributeException refusal) {
+    Snapshot largest = null;
+    for (Snapshot each : written) {
+      if (each.kind != Snapshot.Kind.VALUE) continue;
+      if (largest == null || each.bytes.length > largest.bytes.length) largest = each;
+    }
+    if (largest == null || !owner.keepsLocal(false)) throw refusal;
+    largest.attribute.refusedBytes = largest.bytes.length;
+    keepLocal(largest, refusal.getCause());
+  }
+
+  /** Waits until no save needs the object for itself. */
+  static void awaitShared(Attribute attribute) {
+    Errand<?> exclusive = attribute.exclusive;
+    if (exclusive != null) exclusive.await(LOCK_MS);
+  }
+
+  private boolean isCompared(Attribute attribute) {
+    if (attribute.value == null || AttributeCodec.isImmutable(attribute.value)) return false;
+    return attribute.needsPacking || !owner.isExplicit(attribute.name);
+  }
+
+  private Snapshot fill(Snapshot snapshot, Visit visit, Moment moment) {
+    Attribute attribute = snapshot.attribute;
+    Object value = attribute.value;
+    if (value == null || session.isLocal(attribute.name, value)) {
+      snapshot.kind = value == null ? Snapshot.Kind.REMOVED : Snapshot.Kind.FILTERED;
+      return snapshot;
+    }
+    try {
+      if (!(value instanceof Serializable)) {
+        throw new NotSerializableException(value.getClass().getName());
+      }
+      if (Activation.listens(value)) encodeListener(snapshot, visit, moment);
+      else encode(snapshot, visit, moment);
+    } catch (AttributeCodec.BusyException error) {
+      if (moment == Moment.END) {
+        owner.warnOnce(
+            Problem.SM_TOMCAT_ATTRIBUTE_BUSY, attribute.name, value.getClass().getName(), error);
+      }
+    } catch (IOException | RuntimeException | LinkageError error) {
+      keepLocal(snapshot, error);
+    }
+    if (snapshot.kind != Snapshot.Kind.VALUE) return snapshot;
+    int length = snapshot.bytes.length;
+    if (length >= attribute.refusedBytes) snapshot.kind = Snapshot.Kind.LOCAL;
+    if (length >= EXPENSIVE_BYTES && !snapshot.isSet && !snapshot.isChanged()) {
+      owner.warnOnce(Problem.SM_TOMCAT_ATTRIBUTE_COST, attribute.name, length);
+    }
+    return snapshot;
+  }
+
+  private void encode(Snapshot snapshot, Visit visit, Moment moment) throws IOException {
+    Attribute attribute = snapshot.attribute;
+    AttributeCodec codec = owner.codec();
+    if (AttributeCodec.isImmutable(attribute.value)) {
+      snapshot.bytes = codec.encode(attribute.value);
+    } else {
+      boolean isShared = session.content.isUsedByOthers(attribute, visit);
+      Callable<byte[]> call = () -> codec.snapshot(attribute.value, attribute.active, isShared);
+      long patienceMs = moment == Moment.END && snapshot.isSet ? SET_LOCK_MS : LOCK_MS;
+      snapshot.bytes = bounded(attribute, visit, call, moment == Moment.RETRY ? 0 : patienceMs);
+    }
+    snapshot.active = new Digest(snapshot.bytes);
+    snapshot.kind = Snapshot.Kind.VALUE;
+  }
+
+  /** Packing may take the object apart, so no request may be using it. */
+  private void encodeListener(Snapshot snapshot, Visit visit, Moment moment) throws IOException {
+    Attribute attribute = snapshot.attribute;
+    try {
+      encode(snapshot, visit, moment);
+    } catch (AttributeCodec.BusyException error) {
+      throw error;
+    } catch (IOException | RuntimeException | LinkageError untilPacked) {
+      // A listener may be serializable only when it is packed.
+      snapshot.kind = Snapshot.Kind.LATER;
+    }
+    attribute.needsPacking = true;
+    if (moment == Moment.FLUSH) return;
+    Errand<Void> packing = new Errand<>(() -> pack(snapshot));
+    if (!runExclusively(attribute, visit, packing)) return;
+    attribute.needsPacking = false;
+    snapshot.kind = Snapshot.Kind.LATER;
+    packing.result();
+    snapshot.kind = Snapshot.Kind.VALUE;
+  }
+
+  /** Encodes a listener between its two calls, as Tomcat does when it stores a session. */
+  private Void pack(Snapshot snapshot) throws IOException {
+    Attribute attribute = snapshot.attribute;
+    Activation.willPassivate(session, attribute.value);
+    try {
+      snapshot.bytes = owner.codec().snapshot(attribute.value, attribute.packed, false);
+    } finally {
+      Activation.didActivate(session, attribute.value);
+    }
+    snapshot.packed = new Digest(snapshot.bytes);
+    snapshot.active = digestOf(attribute.value);
+    return null;
+  }
+
+  /** Calls on another thread, and gives up if the object stays locked. */
+  private byte[] bounded(Attribute attribute, Visit visit, Callable<byte[]> call, long patienceMs)
+      throws IOException {
+    // An object that stays locked takes one thread, not one for each save.
+    Errand<?> earlier = attribute.stuck;
+    Outcome outcome = earlier == null ? Outcome.DONE : earlier.await(patienceMs);
+    if (outcome == Outcome.DONE) {
+      Errand<byte[]> errand = new Errand<>(call);
+      if (!owner.errands().start(errand)) throw AttributeCodec.BusyException.locked();
+      outcome = errand.await(patienceMs);
+      attribute.stuck = outcome == Outcome.DONE ? null : errand;
+      if (outcome == Outcome.DONE) return errand.result();
+    }
+    // Only this thread can pass its own lock. Another request might hold a second one.
+    Errand<byte[]> here = new Errand<>(call);
+    if (outcome == Outcome.OWN_LOCK && runExclusively(attribute, visit, here)) return here.result();
+    throw AttributeCodec.BusyException.locked();
+  }
+
+  /** Runs on this thread, unless another request has the object. */
+  private boolean runExclusively(Attribute attribute, Visit visit, Errand<?> errand) {
+    if (!session.content.claim(attribute, visit, errand)) return false;
+    try {
+      errand.run();
+    } finally {
+      attribute.exclusive = null;
+    }
+    return true;
+  }
+
+  /** Null if the value cannot be encoded, which is reported when it is saved. */
+  private Digest digestOf(Object value) {
+    try {
+      return new Digest(owner.codec().encode(value));
+    } catch (IOException | RuntimeException | LinkageError error) {
+      return null;
+    }
+  }
+
+  /** Throws unless the application may keep such a value on this server. */
+  private void keepLocal(Snapshot snapshot, Throwable error) {
+    String name = snapshot.attribute.name;
+    String type = snapshot.attribute.value.getClass().getName();
+    if (!owner.keepsLocal(error instanceof AttributeCodec.NotAllowedException)) {
+      throw new AttributeException(Problem.SM_TOMCAT_ATTRIBUTE.message(name, type, error), error);
+    }
+    snapshot.kind = Snapshot.Kind.LOCAL;
+    owner.warnOnce(Problem.SM_TOMCAT_ATTRIBUTE_SKIPPED, name, type, error);
+  }
+}
