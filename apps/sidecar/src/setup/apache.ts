@@ -59,7 +59,7 @@ function configuration(members: readonly Member[]): string {
       .map(({ host, port }) => hostPort(host, port).replace(/\d+$/, `${zero}$&`))
       .map((place) => `  BalancerMember http://${place} \${MESH_MEMBER} ${options}`)
       .join("\n");
-  return `# From \`session-mesh apache\`. Print it again when the cluster gains or loses a machine.
+  return `# From "session-mesh apache". Print it again when the cluster gains or loses a machine.
 
 # A new connection for each request finds out within a second that a machine is dead.
 Define MESH_MEMBER "connectiontimeout=1 disablereuse=on timeout=300 upgrade=websocket"
