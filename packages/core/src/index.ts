@@ -94,6 +94,7 @@ export type { WantedAcks } from "./replication.js";
 export {
   fieldsOfLogin,
   isMarked,
+  loginIn,
   isUserName,
   Revocations,
   type Revoked,

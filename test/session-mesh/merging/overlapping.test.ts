@@ -185,3 +185,23 @@ test("mesh.sessions: of two assigned objects, the later stays whole", async () =
   await later.commit();
   expect(later.value).toEqual({ org: { id: 3, role: "member" } });
 });
+
+test.each<[string, Options, Live, Handler]>([
+  ["the whole session", { together: "all" }, { user: { id: "ada" } }, (s) => (s["theme"] = 1)],
+  ["a group", { together: [["user", "org"]] }, { user: { id: "ada" } }, (s) => (s["org"] = 1)],
+  ["a group without a user", { together: [["user", "org"]] }, {}, (s) => (s["org"] = 1)],
+  ["a copy", {}, { user: { id: "ada" } }, (s) => (s["user"] = { ...s["user"], theme: 1 })],
+  ["another attribute", {}, { user: { id: "ada" } }, (s) => (s["theme"] = 1)],
+])("ofUser lists the user that shows after a later write of %s", async (...row) => {
+  const [, options, start, later] = row;
+  const mesh = (await startCluster({ nodes: 1, mesh: { userAttribute: "user.id" } })).nodes[0]!;
+  const store = new MeshStore<session.SessionData & Live>(mesh, options);
+  await store.set("id", structuredClone(start) as never);
+  const [first, second] = [await store.get("id"), await store.get("id")];
+  first.user = { id: "bob", isAdmin: true };
+  await store.set("id", first);
+  later(second);
+  await store.set("id", second);
+  const listed = ["ada", "bob"].filter((user) => mesh.sessions.ofUser(user).length > 0);
+  expect(listed[0]).toBe((await store.get("id")).user?.id);
+});

@@ -258,7 +258,8 @@ export class Session {
 
   #birth(isStandIn: boolean): SessionBirth {
     const { maxAge } = this.#adapter.settings.cookie;
-    return maxAge === null ? { isStandIn } : { isStandIn, idleMs: maxAge };
+    const birth = { isStandIn, isUnseen: isStandIn };
+    return maxAge === null ? birth : { ...birth, idleMs: maxAge };
   }
 
   #begin({ baseline, value }: Copy, status: Status): void {

@@ -292,7 +292,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #handOut(sid: string, rawId: string, opened: OpenResult, ctx: object | undefined): T | null {
     if (opened.status !== "found" && opened.status !== "unknown") return null;
     if (opened.status === "unknown" && this.#keys.includes(sid)) return null;
-    const handle = opened.status === "found" ? opened.session : this.#sessions.createUnder(rawId);
+    const handle =
+      opened.status === "found"
+        ? opened.session
+        : this.#sessions.createUnder(rawId, { isUnseen: true });
     if (hasLapsed(handle.value)) return null;
     if (!this.#migration && MIRRORED in handle.value) {
       // From now on the old store falls behind, and a later migration must not believe it.

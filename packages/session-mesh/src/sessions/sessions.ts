@@ -28,6 +28,7 @@ import {
   readSnapshot,
   type SessionId,
   type SessionLookup,
+  type SessionState,
   type Snapshot,
   type Staleness,
   toReadResult,
@@ -37,6 +38,7 @@ import {
   type WantedAcks,
 } from "@session-mesh/core";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
+import { type Group, groupsOf, showDrafts, withDrafts } from "./drafts.js";
 import { errorText, meshError } from "../messages/mesh-error.js";
 import { isLinkedPeer, isStaying } from "../node/members.js";
 import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
@@ -101,6 +103,8 @@ interface Lifetimes {
   readonly expiresAtMs: Millis;
   readonly absoluteExpiresAtMs: Millis;
   readonly idleMs: Millis;
+  /** The named fields of its envelope, once it is stored. */
+  readonly fields?: SessionState["fields"];
 }
 
 /** What was found under an id. */
@@ -186,6 +190,8 @@ export class Sessions {
       readonly isNew?: boolean;
       /** @internal */
       readonly isAdmitted?: boolean;
+      /** @internal */
+      readonly isUnseen?: boolean;
     } = {},
   ): SessionHandle {
     const { isNew = false, ...lifetimes } = options;
@@ -269,8 +275,11 @@ export class Sessions {
 
   /** Reads a live session on this node by name. The result cannot be committed. */
   peek(name: SessionId): Extract<ReadResult, { status: "found" }> | undefined {
-    const result = toReadResult(get(this.#context, name, "live"));
-    return result.status === "found" ? result : undefined;
+    const copy = get(this.#context, name, "live");
+    const result = toReadResult(copy);
+    if (result.status !== "found" || copy.status !== "held") return undefined;
+    showDrafts(result.value, copy.root);
+    return result;
   }
 
   /** {@link Sessions.destroy} by name. */
@@ -362,6 +371,8 @@ export interface SessionBirth {
   readonly absoluteMs?: Millis;
   /** An unreachable node may hold a session with the same id. */
   readonly isStandIn?: boolean;
+  /** A request has got it in place of that session, whose values it has not seen. */
+  readonly isUnseen?: boolean;
   /** It replaces another session, and room was found before that one ended. */
   readonly isAdmitted?: boolean;
 }
@@ -503,6 +514,8 @@ export class Baseline {
   lifetimes: Lifetimes;
   revisions: VersionVector;
   user: string | undefined;
+  /** The groups that are stored as drafts. */
+  drafts: readonly Group[] | undefined;
   /** How the session is to be created; undefined once it is stored. */
   birth: SessionBirth | undefined;
   isDestroyed = false;
@@ -596,11 +609,14 @@ function readCopy(
   const { runtime, users } = context;
   const snapshot = readSnapshot(copy.root);
   const { value } = snapshot;
+  const drafts = showDrafts(value, copy.root);
   if (users?.isCutOff(name, value, copy.createdAtMs) === true) {
     runtime.run((replica) => replica.destroy(name));
     return { status: "destroyed", regeneratedAtMs: 0 };
   }
-  return { status: "found", value, baseline: new Baseline(context, id, name, snapshot, copy) };
+  const baseline = new Baseline(context, id, name, snapshot, copy);
+  baseline.drafts = drafts;
+  return { status: "found", value, baseline };
 }
 
 /** An empty session, which its first commit creates. */
@@ -665,12 +681,14 @@ export function commit(
     if (options.touch === true) touch(baseline);
     return { result: { status: baseline.isDestroyed ? "gone" : "unchanged" }, value };
   }
-  const { createdAtMs } = baseline.lifetimes;
+  const { createdAtMs, fields } = baseline.lifetimes;
+  const drafts = draftsOf(baseline, options.rules);
+  const isRewritten = users?.isRewrittenBy(operations, options.rules) === true;
   const change = {
     operations,
     isShrinking: !difference.isGrowth,
     idleMs,
-    fields: users?.fieldsFor(name, baseline.user, { value, createdAtMs }),
+    fields: users?.fieldsFor(name, baseline.user, { value, createdAtMs, fields, isRewritten }),
     birth: birth && idleMs !== undefined ? { ...birth, idleMs } : birth,
   };
   const { result, fresh } = runtime.run((replica) => {
@@ -686,31 +704,42 @@ export function commit(
   if (result.status === "committed") baseline.birth = undefined;
   if (fresh?.status !== "held") return { result, value };
 
-  let snapshot = snapshotOf(baseline, value);
+  let snapshot = snapshotOf(baseline, withDrafts(value, drafts));
   const base =
     mode === "advance"
       ? baseAfter(baseline.base, difference, fresh.root)
       : keepBase(snapshot, operations, fresh.root, !difference.touched);
+  baseline.drafts = drafts;
+  let shown = value;
   if (!base) {
     const handedOut = (baseline.handedOut ??= new Set(baseline.base.handedOut));
-    snapshot = rebase({ snapshot, handedOut }, readSnapshot(fresh.root));
+    const read = readSnapshot(fresh.root);
+    baseline.drafts = showDrafts(read.value, fresh.root);
+    snapshot = rebase({ snapshot: snapshotOf(baseline, value), handedOut }, read);
+    shown = snapshot.value;
   }
   baseline.base = base ?? snapshot.base;
   baseline.lifetimes = fresh;
   baseline.revisions = fresh.revisions;
-  baseline.user = users?.userIn(snapshot.value);
-  return { result, value: snapshot.value };
+  baseline.user = users?.userIn(shown);
+  return { result, value: shown };
+}
+
+function draftsOf({ birth, drafts }: Baseline, rules: CommitOptions["rules"]): Baseline["drafts"] {
+  return birth?.isUnseen === true ? groupsOf(rules) : drafts;
 }
 
 /** What changed since the baseline. Throws UnsupportedValueError for what cannot be stored. */
 export function changesSince(
-  { context, base }: Baseline,
+  baseline: Baseline,
   value: SessionValue,
   rules: MergeRules | "fields" = ASSIGNMENTS_ONLY,
 ): Difference {
+  const { context, base } = baseline;
   try {
+    const stored = withDrafts(value, draftsOf(baseline, rules));
     const bytesMax = context.limits.sessionBytesMax;
-    return differenceOf(base, value, { bytesMax, rules: rules === "fields" ? undefined : rules });
+    return differenceOf(base, stored, { bytesMax, rules: rules === "fields" ? undefined : rules });
   } catch (error) {
     const size = error instanceof UnsupportedValueError ? error.sizeBytes : undefined;
     if (size !== undefined)

@@ -16,7 +16,7 @@ export type Together = readonly (readonly string[])[] | "all" | "nothing";
 export const ASSIGNMENTS_ONLY: MergeRules = { groups: [], isExempt: () => false };
 
 /** The library copies the cookie in order to change it, and hides its own marks behind a NUL. */
-function isExempt(name: string): boolean {
+export function isExempt(name: string): boolean {
   return name === "cookie" || name.startsWith("\0");
 }
 

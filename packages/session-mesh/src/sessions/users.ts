@@ -6,13 +6,18 @@ import { createHmac } from "node:crypto";
 import {
   atomic,
   type EventBody,
+  fieldKey,
   fieldsOfLogin,
   isMarked,
   type Limits,
+  loginIn,
+  type MergeRules,
   type Millis,
+  type Operation,
   Revocations,
   type Revoked,
   type SessionId,
+  type SessionState,
   type ShellFields,
   type UserIndex,
   type UserLogin,
@@ -20,6 +25,7 @@ import {
 } from "@session-mesh/core";
 import { errorText, meshError } from "../messages/mesh-error.js";
 import type { SystemRuntime } from "../node/system-runtime.js";
+import { dropsDraft } from "./drafts.js";
 
 export type { Revoked };
 
@@ -32,12 +38,23 @@ export interface UsersParts {
   emit(event: EventBody): void;
 }
 
+/** A commit, as far as it concerns the session's user. */
+interface UserCommit {
+  readonly value: unknown;
+  readonly createdAtMs: Millis;
+  /** The envelope's fields as they were read. */
+  readonly fields: SessionState["fields"] | undefined;
+  readonly isRewritten: boolean;
+}
+
 /** Tracks logins and cutoffs, and ends the sessions that a cutoff covers. */
 export class Users {
   readonly #parts: UsersParts;
   readonly #names: UserNames;
   readonly #revocations: Revocations;
   readonly #index: UserIndex;
+  /** The keys of the user's attribute and of the objects around it, the outermost first. */
+  readonly #keys: string[] = [];
 
   constructor(parts: UsersParts) {
     this.#parts = parts;
@@ -48,6 +65,7 @@ export class Users {
       cutoffIdOf: (user, day, salt) => this.#names.cutoffIdOf(user, day, salt),
     });
     this.#index = this.#revocations.index;
+    for (const name of parts.path) this.#keys.push(fieldKey(this.#keys.at(-1) ?? "", name));
   }
 
   /** The user that a session's value names. */
@@ -55,19 +73,42 @@ export class Users {
     return userAt(value, this.#parts.path);
   }
 
+  /** Whether a commit assigns an object or a group that includes the user's attribute (M14, M15). */
+  isRewrittenBy(operations: readonly Operation[], rules?: MergeRules | "fields"): boolean {
+    const groups = typeof rules === "object" ? rules.groups : [];
+    const [outermost = ""] = this.#parts.path;
+    const isGrouped = groups !== "all" && groups.some((group) => group.includes(outermost));
+    return operations.some((operation) => {
+      // A request repeats only the marker of a session that is one group.
+      if (operation.kind === "repeat") return true;
+      // The draft may have held a login.
+      if (dropsDraft(operation)) return true;
+      const isAssigned = operation.kind === "set" && operation.role !== undefined;
+      return (isAssigned || isGrouped) && this.#keys.includes(operation.key);
+    });
+  }
+
   /**
-   * The envelope fields for a commit. Only a change from `userRead` counts: a request that read the
-   * session before a concurrent login must not undo that login.
+   * The envelope fields for a commit. A request that read the session before a concurrent login
+   * undoes that login only if it writes the user's attribute again.
    */
   fieldsFor(
     session: SessionId,
     userRead: string | undefined,
-    { value, createdAtMs }: { readonly value: unknown; readonly createdAtMs: Millis },
+    { value, createdAtMs, fields, isRewritten }: UserCommit,
   ): ShellFields | undefined {
     const user = this.userIn(value);
-    if (user === undefined) return userRead === undefined ? undefined : fieldsOfLogin(undefined);
-    if (user === userRead) return this.#fieldsOfOld(session, user, createdAtMs);
-    return fieldsOfLogin(this.#revocations.loginNow(this.#names.nameOf(user)));
+    if (user === userRead && !isRewritten) {
+      return user === undefined ? undefined : this.#fieldsOfOld(session, user, createdAtMs);
+    }
+    if (user === undefined) return fieldsOfLogin(undefined);
+    const name = this.#names.nameOf(user);
+    if (user !== userRead) return fieldsOfLogin(this.#revocations.loginNow(name));
+    // The login keeps its time, or it would escape a cutoff that this node has yet to hear of.
+    const read = fields && loginIn(fields, Infinity);
+    return fieldsOfLogin(
+      read?.user === name ? read : { user: name, sinceMs: Math.floor(createdAtMs) },
+    );
   }
 
   /** Whether this is a session of ours that holds a cutoff. */

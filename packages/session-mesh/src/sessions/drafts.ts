@@ -1,0 +1,59 @@
+/**
+ * The groups of a stand-in (P9). Its requests have not seen the original's values, so they must
+ * neither replace them nor mix with them (M15). Each group is therefore stored as a draft: one atomic
+ * value under a hidden name, which shows only while the session has no attribute of that group.
+ */
+import { atomic, type Base, fieldKey, type MergeRules, type Operation } from "@session-mesh/core";
+import { isExempt } from "./together.js";
+
+type Attributes = Record<string, unknown>;
+
+/** The names of a group's attributes, or the whole session. */
+export type Group = readonly string[] | "all";
+
+/** The group follows as JSON, so that a reader needs no options. */
+const PREFIX = "\0draft ";
+
+/** Whether an operation deletes a draft, as the first write after the original's return does. */
+export function dropsDraft({ kind, key }: Operation): boolean {
+  return kind === "clear" && key.startsWith(fieldKey("", PREFIX));
+}
+
+/** The groups that a new stand-in keeps as drafts. */
+export function groupsOf(rules: MergeRules | "fields" | undefined): readonly Group[] | undefined {
+  if (rules === undefined || rules === "fields" || rules.groups.length === 0) return undefined;
+  return rules.groups === "all" ? ["all"] : rules.groups;
+}
+
+/** Puts the attributes of each draft that shows in its place, and returns their groups. */
+export function showDrafts(value: Attributes, root: Base["root"]): Group[] | undefined {
+  let shown: Group[] | undefined;
+  // The names are sorted, so hidden ones come first.
+  for (const name of root?.fields.names ?? []) {
+    if (name >= "\x01") break;
+    if (!name.startsWith(PREFIX)) continue;
+    const group = JSON.parse(name.slice(PREFIX.length)) as Group;
+    const draft = value[name] as Attributes;
+    delete value[name];
+    if (Object.keys(value).some((each) => includes(group, each))) continue;
+    Object.defineProperties(value, Object.getOwnPropertyDescriptors(draft));
+    (shown ??= []).push(group);
+  }
+  return shown;
+}
+
+/** `value` as it is stored, with the attributes of `groups` in their drafts. */
+export function withDrafts(value: Attributes, groups: readonly Group[] | undefined): Attributes {
+  if (!groups) return value;
+  const entries = Object.entries(value);
+  const drafts = groups.map((group) => [
+    PREFIX + JSON.stringify(group),
+    atomic(Object.fromEntries(entries.filter(([name]) => includes(group, name)))),
+  ]);
+  const others = entries.filter(([name]) => !groups.some((group) => includes(group, name)));
+  return Object.fromEntries([...drafts, ...others]);
+}
+
+function includes(group: Group, name: string): boolean {
+  return group === "all" ? !isExempt(name) : group.includes(name);
+}
