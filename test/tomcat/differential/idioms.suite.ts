@@ -119,6 +119,17 @@ const LISTENERS: readonly Scenario[] = [
       return Promise.all(site.map((each) => text(new Browser(), each, `/pairs?value=${user.id}`)));
     },
   },
+  ...Object.entries({ "remove?name=x": "in out", invalidate: "in destroyed:null out" }).map(
+    ([action, heard]): Scenario => ({
+      name: `on each Tomcat, valueUnbound by ${action} follows exactly one valueBound`,
+      seen: [heard, heard],
+      async run(site, user) {
+        await user.get(site[0], "/set?name=x&value=ticket");
+        await user.get(site[1], `/${action}`);
+        return heardAfter("out", site, user.id);
+      },
+    }),
+  ),
   {
     name: "a sessionCreated that sets up the session does not overwrite a live one",
     seen: ["null", "[a]", "900", "null", "[a]", "900"],

@@ -355,6 +355,16 @@ function outages(started: () => MeshSite): void {
     expect([page.text, page.headers.get("session-mesh-stale")]).toEqual(["1", "1"]);
   });
 
+  test("P5: a version cookie counts behind sixteen others", async () => {
+    const { site, sidecars } = started();
+    const user = new Browser();
+    await user.get(site[0], "/set?name=x&value=1");
+    for (let at = 10; at < 26; at++) user.cookies.set(`mesh-token-00000${at}`, "expired");
+    user.cookies.set("mesh-token-more", "1");
+    const page = await whilePaused(sidecars.slice(1), () => user.get(site[0], "/get?name=x"));
+    expect([page.text, page.headers.get("session-mesh-stale")]).toEqual(["1", "1"]);
+  });
+
   test("without a sidecar, valves and listeners lead to a 503, and no cookie changes", async () => {
     const { site, sidecars } = started();
     const [user, signedOn, unshared] = [new Browser(), new Browser(), new Browser()];

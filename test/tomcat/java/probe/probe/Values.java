@@ -77,6 +77,21 @@ final class Values {
 
   static final class SharedSeat extends Seat implements Serializable {}
 
+  /** Counts users online by being bound. */
+  static final class Ticket implements HttpSessionBindingListener, Serializable {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public void valueBound(HttpSessionBindingEvent event) {
+      Events.note(event.getSession(), "in");
+    }
+
+    @Override
+    public void valueUnbound(HttpSessionBindingEvent event) {
+      Events.note(event.getSession(), "out");
+    }
+  }
+
   /** Shows how often any copy was serialized. */
   static final class Rows implements Serializable {
     private static final AtomicInteger WRITES = new AtomicInteger();
@@ -119,6 +134,8 @@ final class Values {
         return Collections.synchronizedList(new ArrayList<>());
       case "lock":
         return new ReentrantLock();
+      case "ticket":
+        return new Ticket();
       case "rows":
         return new Rows();
       case "9MB":

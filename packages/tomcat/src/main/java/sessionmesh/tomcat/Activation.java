@@ -15,6 +15,7 @@ final class Activation {
   private static final Log LOG = LogFactory.getLog(Activation.class);
   private static final Method GET_SESSION;
   private static final Class<?> LISTENER;
+  private static final Class<?> BINDING_LISTENER;
   private static final Constructor<?> NEW_EVENT;
   private static final Method WILL_PASSIVATE;
   private static final Method DID_ACTIVATE;
@@ -25,6 +26,7 @@ final class Activation {
       Class<?> session = GET_SESSION.getReturnType();
       Class<?> event = Class.forName(session.getName() + "Event");
       LISTENER = Class.forName(session.getName() + "ActivationListener");
+      BINDING_LISTENER = Class.forName(session.getName() + "BindingListener");
       NEW_EVENT = event.getConstructor(session);
       WILL_PASSIVATE = LISTENER.getMethod("sessionWillPassivate", event);
       DID_ACTIVATE = LISTENER.getMethod("sessionDidActivate", event);
@@ -46,6 +48,11 @@ final class Activation {
 
   static boolean listens(Object value) {
     return LISTENER.isInstance(value);
+  }
+
+  /** Whether it is an HttpSessionBindingListener. */
+  static boolean binds(Object value) {
+    return BINDING_LISTENER.isInstance(value);
   }
 
   static void willPassivate(SyncedSession session, Object value) {

@@ -68,7 +68,9 @@ final class AttributeMap extends AbstractMap<String, Object>
     if (aside != null) return aside.put(name, value);
     // Listeners are told the value that is replaced.
     read(name, false);
-    return session.content.set(name, value, session.visit());
+    Object before = session.content.set(name, value, session.visit());
+    session.bindings.onSet(name, value);
+    return before;
   }
 
   @Override
@@ -114,7 +116,8 @@ final class AttributeMap extends AbstractMap<String, Object>
     } finally {
       decoding.remove(key);
     }
-    session.content.addDecoded(attribute, bytes);
+    if (session.content.addDecoded(attribute, bytes))
+      session.bindings.onDecoded(name, attribute.value);
   }
 
   @Override

@@ -97,6 +97,16 @@ final class MeshSession extends SyncedSession {
     Map<String, Object> values = new HashMap<>();
     callListeners(() -> map.aside(values, this::tellNew));
     map.keepLocal(values);
+    // These were bound, and stand for the real values of their names.
+    values.forEach(
+        (name, value) -> {
+          if (Activation.binds(value)) bindings.onSet(name, value);
+        });
+    bindings.settle();
+  }
+
+  boolean isAnnounced() {
+    return isAnnounced.get();
   }
 
   private boolean isOutsideOfRequests() {
@@ -326,20 +336,26 @@ final class MeshSession extends SyncedSession {
   /** Takes the place of this Tomcat's copy under an earlier id, where that copy cannot move. */
   void succeed(MeshSession former) {
     if (former.isAnnounced.get()) isAnnounced.set(true);
+    bindings.takeOver(former.bindings);
     for (Attribute each : former.content.takeLocal()) content.addLocal(each.name, each.value);
   }
 
   /** This Tomcat drops its copy. Attributes that exist nowhere else can release what they hold. */
   void unbindLocal() {
-    unbind(content.takeLocal());
+    content.takeLocal().forEach(bindings::dropLocal);
   }
 
-  @Override
-  void unbind(List<Attribute> locals) {
-    for (Attribute each : locals) {
-      Map<String, Object> values = new HashMap<>(Collections.singletonMap(each.name, each.value));
-      callListeners(() -> map.aside(values, () -> super.removeAttributeInternal(each.name, true)));
-    }
+  /** Calls the listeners of setAttribute, without changing the session. */
+  void tellBound(String name, Object value) {
+    if (!isValidInternal()) return;
+    Map<String, Object> values = new HashMap<>(Collections.singletonMap(name, null));
+    callListeners(() -> map.aside(values, () -> super.setAttribute(name, value, true)));
+  }
+
+  /** The same for removeAttribute. */
+  void tellUnbound(String name, Object value) {
+    Map<String, Object> values = new HashMap<>(Collections.singletonMap(name, value));
+    callListeners(() -> map.aside(values, () -> super.removeAttributeInternal(name, true)));
   }
 
   private void callListeners(Runnable call) {

@@ -99,10 +99,14 @@ final class SessionContent {
   }
 
   /** Adds what was made of `bytes`, unless that is out of date or another thread was quicker. */
-  synchronized void addDecoded(Attribute attribute, byte[] bytes) {
-    if (stored.get(fieldOf(attribute.name)) != bytes) return;
+  synchronized boolean addDecoded(Attribute attribute, byte[] bytes) {
+    if (stored.get(fieldOf(attribute.name)) != bytes) return false;
     attribute.savedAt = ++clock;
-    current.putIfAbsent(attribute.name, attribute);
+    return current.putIfAbsent(attribute.name, attribute) == null;
+  }
+
+  synchronized boolean has(String name) {
+    return current.containsKey(name) || stored.containsKey(fieldOf(name));
   }
 
   /** Sets an attribute, or removes it with null. Returns the value that the caller saw before. */

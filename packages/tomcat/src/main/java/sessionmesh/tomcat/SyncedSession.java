@@ -28,6 +28,7 @@ abstract class SyncedSession extends StandardSession {
   final transient MeshManager owner;
   final transient SessionContent content = new SessionContent();
   final transient AttributeMap map = new AttributeMap(this);
+  final transient Bindings bindings = new Bindings((MeshSession) this);
   final transient Serializer serializer;
   private final transient Authentication authentication = new Authentication(this);
 
@@ -118,9 +119,6 @@ abstract class SyncedSession extends StandardSession {
     return exchange == null ? null : exchange.knownVisit(this);
   }
 
-  /** Tells local values that they are no longer in the session. */
-  abstract void unbind(List<Attribute> locals);
-
   /** Tomcat's setter would call the principal's `equals`. */
   void takeLogin(Login login) {
     principal = login.principal;
@@ -131,7 +129,8 @@ abstract class SyncedSession extends StandardSession {
   Verdict refresh(Exchange exchange, MeshClient client) {
     Verdict verdict = load(exchange, client);
     authentication.catchUp();
-    unbind(content.takeDropped());
+    content.takeDropped().forEach(bindings::dropLocal);
+    bindings.settle();
     return verdict;
   }
 
