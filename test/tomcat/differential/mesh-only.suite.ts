@@ -407,8 +407,12 @@ async function startApache([first, second]: Site): Promise<Tomcat> {
     `DefaultRuntimeDir ${folder}\nStartServers 1`,
     process.getuid?.() === 0 ? "User www-data\nGroup www-data" : "",
     ...loaded,
-    lines.replace("http://10.0.0.5:8080", first.url).replace("http://10.0.0.6:8080", second.url),
+    // The fallback members have a 0 before their ports.
+    lines.replace(/http:\/\/10\.0\.0\.([56]):(0?)8080/g, (_, machine: string, zero: string) =>
+      (machine === "5" ? first : second).url.replace(/\d+$/, (own) => zero + own),
+    ),
   ];
+  expect(configuration.join("\n")).not.toContain("10.0.0.");
   writeFileSync(join(folder, "httpd.conf"), configuration.join("\n"));
   const words = ["-d", folder, "-f", "httpd.conf", "-DFOREGROUND"];
   const apache = new Program("/usr/sbin/apache2", words, { detached: true });
