@@ -55,13 +55,6 @@ test("a session whose names rotate stops growing on every node", () => {
   for (const node of ["n1", "n2"]) expect(bytesOn(mesh, node)).toBeLessThan(before * 1.3);
 });
 
-test("P11: no name is forgotten while the cluster can be rolled back", () => {
-  const mesh = scenario({ nodes: 2, limits: FORGETFUL });
-  mesh.crash("n1").crash("n2").restart("n1").run("15s");
-  const before = bytesOn(rotate(mesh, "n1", 50), "n1");
-  expect(bytesOn(rotate(mesh, "n1", 50), "n1")).toBeGreaterThan(before * 1.8);
-});
-
 test("P2: nodes converge if a late write meets its deletion on one and not on the other", () => {
   const mesh = scenario({ nodes: 2, limits: FORGETFUL }).write("n1", "s", { user: 1 }).settle();
   mesh.cut("n2", "n1").write("n2", "s", { late: 1 }).run("10ms");

@@ -1,5 +1,5 @@
 /** Beyond their budget tombstones are forgotten, and logouts stay final all the same (P3). */
-import { createPrng, type LocalCommit } from "@session-mesh/core";
+import { createPrng, type LocalCommit, PARTITION_COUNT } from "@session-mesh/core";
 import { type Scenario, scenario, type ScenarioOptions, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 
@@ -180,3 +180,49 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
   120_000,
 );
+
+const inferred = (mesh: Scenario): string[] =>
+  mesh.events.flatMap(({ event }) => (event.type === "end-inferred" ? [event.outcome] : []));
+
+test("an absent member is owed the logouts of its sessions, and no others", () => {
+  const mesh = start({ limits: { ...LIMITS, goneAfterMs: 60_000 } }).write("n3", "ada", { n: 1 });
+  churn(mesh.run("50ms").crash("n3").run("1s").destroy("n1", "ada"), "n1");
+  expect(tombstonesOn(mesh.expect("n2", "ada", "destroyed"), "n2")).toBeLessThanOrEqual(BUDGET);
+  expectEnded(mesh.restart("n3").run("5s"), "ada");
+  expect(inferred(mesh)).toEqual([]);
+  churn(mesh.run("1m"), "n1").expectEverywhere("ada", "absent");
+});
+
+test("P1: a session from the other side of a long cut lives on, and is counted", () => {
+  const mesh = start({ nodes: 2 }).partition(["n1"], ["n2"]).write("n2", "eve", { n: 1 });
+  churn(mesh.run("10s"), "n1").heal().run("10s").expectEverywhere("eve", { n: 1 });
+  expect(inferred(mesh)).toEqual(["unproven"]);
+});
+
+test("an old disk undoes no logout of a session that came from a backup", () => {
+  const { replica } = start({ seed: 2 }).write("n1", "ada", { n: 1 }).cluster.runOn("n1")!;
+  const records = Array.from({ length: PARTITION_COUNT }, (_, at) => replica.backUp(at)).flat();
+  const mesh = start({ nodes: 2, limits: { ...LIMITS, changeLogEntriesMax: 4 }, clocks: { n1: 60_000, n2: 60_000 } });
+  for (const record of records) mesh.cluster.runOn("n1")!.input((it) => it.restoreBackup(record));
+  mesh.run("1s").expectEverywhere("ada", { n: 1 }).crash("n2").run("10s");
+  churn(mesh.destroy("n1", "ada"), "n1").expect("n1", "ada", "absent");
+  expectEnded(mesh.restart("n2").run("5s"), "ada");
+  expect(inferred(mesh)).toEqual(["ended"]);
+});
+
+test("an old disk undoes no deletion of a key that version 0.5 wrote", () => {
+  const mesh = start({ nodes: 2, limits: { ...LIMITS, sessionsBytesMax: 20_000, changeLogEntriesMax: 4 } });
+  const commit = (key: string, change: Omit<LocalCommit, "operations">): void => {
+    mesh.cluster
+      .runOn("n1")!
+      .input((it) => it.commit(sessionIdOf(key), { operations: [], ...change }));
+    mesh.run("50ms");
+  };
+  const del = { generation: { kind: "delete", keptUntilMs: 2 ** 42 }, birth: {} } as const;
+  commit("ada", { birth: { absoluteExpiresAtMs: Date.UTC(2026, 1, 1) } });
+  mesh.expectEverywhere("ada", {}).run("1s").crash("n2").run("10s");
+  commit("ada", del);
+  for (let i = 0; i < 300; i++) commit(`lock ${i}`, del);
+  expectEnded(mesh.run("5s").expect("n1", "ada", "absent").restart("n2").run("5s"), "ada");
+  expect(inferred(mesh)).toEqual(["ended"]);
+});

@@ -89,7 +89,9 @@ describe("damaged and outdated disks", () => {
     script.run("1s").restart("n1").run("1s");
     const restored = script.events.find(({ event }) => event.type === "restored");
     const torn = script.cluster.diskOf("n1")!.counts.torn;
-    expect(restored?.event).toMatchObject({ sessions: 50 - torn, damaged: torn });
+    // The record of the members may be among the torn ones.
+    const sessions = expect.toBeOneOf([50 - torn, 51 - torn]);
+    expect(restored?.event).toMatchObject({ sessions, damaged: torn });
     script.settle();
     for (let i = 0; i < 50; i++) script.expect("n1", `s${i}`, { n: i });
   });

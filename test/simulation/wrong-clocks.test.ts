@@ -23,28 +23,30 @@ test.each([
 test.each([
   ["keeps running", (mesh: Scenario) => mesh],
   ["restarts on its disk", (mesh: Scenario) => mesh.crash("n3").restart("n3")],
-])("a node that wrote alone and %s is not ready until a peer lets it repair that", (_, restart) => {
-  const mesh = scenario({ nodes: 3, disks: {} });
-  mesh.write("n1", "s", { a: 1, gone: 1, list: [1] }, LONG).write("n1", "other", { a: 1 }, LONG);
-  mesh.settle().increment("n3", "s", "views").settle().partition(["n3"], ["n1", "n2"]).run("10s");
-  mesh
-    .clock("n3", "2d")
-    .write("n3", "s", { a: 2, list: [1, 2] })
-    .write("n3", "new", { a: 1 });
-  mesh.change("n3", "s", (value) => delete value["gone"]).increment("n3", "s", "views");
-  restart(mesh.run("1s").clock("n3", "0s")).write("n3", "other", { b: 1 }).run("15s");
-  expect(mesh.status("n3").stampsAheadMs).toBeGreaterThan(86_400_000);
-  expect(mesh.isReady("n3")).toBe(false);
+])(
+  "a node that wrote alone with a clock long wrong, and %s, repairs that once a peer agrees",
+  (_, restart) => {
+    const mesh = scenario({ nodes: 3, disks: {}, limits: { goneAfterMs: 30_000 } });
+    mesh.write("n1", "s", { a: 1, gone: 1, list: [1] }, LONG).write("n1", "other", { a: 1 }, LONG);
+    mesh.settle().increment("n3", "s", "views").settle().partition(["n3"], ["n1", "n2"]).run("10s");
+    mesh
+      .clock("n3", "2d")
+      .run("31s")
+      .write("n3", "s", { a: 2, list: [1, 2] })
+      .write("n3", "new", { a: 1 });
+    mesh.change("n3", "s", (value) => delete value["gone"]).increment("n3", "s", "views");
+    restart(mesh.run("1s").clock("n3", "0s")).write("n3", "other", { b: 1 }).run("1s");
 
-  mesh.heal().untilReady("n3").settle().expectEverywhere("other", { a: 1, b: 1 });
-  mesh.expectEverywhere("s", { a: 2, list: [1, 2], views: 2 }).expectEverywhere("new", { a: 1 });
-  mesh.write("n1", "s", { a: 3 }).settle().deploy("n3");
-  mesh.settle().expectEverywhere("s", { a: 3, list: [1, 2], views: 2 });
-  expect(refusalsIn(mesh)).toEqual([]);
-  expect(mesh.events.filter(({ event }) => event.type === "stamps-repaired")).toMatchObject([
-    { node: "n3", event: { sessions: 2 } },
-  ]);
-});
+    mesh.heal().run("10s").untilReady("n3").settle().expectEverywhere("other", { a: 1, b: 1 });
+    mesh.expectEverywhere("s", { a: 2, list: [1, 2], views: 2 }).expectEverywhere("new", { a: 1 });
+    mesh.write("n1", "s", { a: 3 }).settle().deploy("n3");
+    mesh.settle().expectEverywhere("s", { a: 3, list: [1, 2], views: 2 });
+    expect(refusalsIn(mesh)).toEqual([]);
+    expect(mesh.events.filter(({ event }) => event.type === "stamps-repaired")).toMatchObject([
+      { node: "n3", event: { sessions: 2 } },
+    ]);
+  },
+);
 
 test("all nodes recover if all clocks were ahead", () => {
   const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }, LONG).settle();
@@ -55,11 +57,11 @@ test("all nodes recover if all clocks were ahead", () => {
   mesh.settle().expectEverywhere("s", { a: 1, b: 2 });
 });
 
-test("a stand-in from the future gives way to the session that only seemed to have expired", () => {
+test("a stand-in on a clock that has leapt does not hide the session that only seemed to have expired", () => {
   const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }).settle();
   mesh.partition(["n3"], ["n1", "n2"]).run("10s").clock("n3", "2d");
   expect(mesh.visit("n3", "s", { b: 1 })).toBe("unknown");
-  mesh.clock("n3", "0s").heal().run("5s").settle().expectEverywhere("s", { a: 1 });
+  mesh.clock("n3", "0s").heal().run("5s").settle().expectEverywhere("s", { a: 1, b: 1 });
 });
 
 test("a key that was deleted by a clock from the future stays deleted, and can be set again", () => {
@@ -91,4 +93,32 @@ test("P4: heartbeats that waited during a pause do not bring an expired session 
   const mesh = scenario({ nodes: 3 }).write("n3", "ada", { n: 1 }, "3s").settle();
   mesh.pause("n3").run("1500ms").partition(["n1", "n2"], ["n3"]).run("2500ms");
   mesh.resume("n3").run("10ms").expect("n3", "ada", "expired");
+});
+
+test("stamps that a restarted node holds from the future make it unready, and stay until a peer agrees", () => {
+  const mesh = scenario({ nodes: 2, disks: {} }).write("n1", "s", { a: 1 }).settle();
+  const { fingerprint } = mesh.status("n1");
+  for (const node of ["n1", "n2"])
+    mesh.crash(node).cluster.clockOf(node).offsetMs = -2 * 86_400_000;
+  mesh.restart("n1").restart("n2").run("30s");
+  expect(mesh.status("n1")).toMatchObject({
+    fingerprint,
+    stampsAheadMs: expect.toSatisfy((ms) => ms > 0),
+  });
+  expect(mesh.isReady("n1")).toBe(false);
+  mesh.clock("n1", "0s").clock("n2", "0s").untilReady("n1").expectEverywhere("s", { a: 1 });
+});
+
+test("a leap of all clocks makes no node unready, and sessions go only when it has lasted", () => {
+  const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }).settle();
+  for (const node of mesh.cluster.names) mesh.clock(node, "2d");
+  for (let i = 0; i < 30; i++) expect(mesh.run("100ms").status("n2").isClockSafe).toBe(true);
+  mesh.run("9m").expectEverywhere("s", "expired").run("3m").expectEverywhere("s", "absent");
+});
+
+test("a node that starts with a disk keeps its expired sessions until a peer confirms its clock", () => {
+  const mesh = scenario({ nodes: 2, disks: {}, limits: { absoluteMs: 60_000 } });
+  mesh.write("n1", "s", { a: 1 }).run("1s").crash("n2").partition(["n1"], ["n2"]).run("3m");
+  mesh.restart("n2").run("1m").expect("n2", "s", "expired");
+  mesh.heal().run("20s").expectEverywhere("s", "absent");
 });

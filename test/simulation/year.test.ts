@@ -13,9 +13,9 @@ test("a quarter of a year levels off, refuses no login, and follows the formula"
 test.each([
   {
     name: "a session from before the horizon is believed",
-    file: "horizon.ts",
-    find: "return isOlder &&",
-    replace: "return false &&",
+    file: "inference.ts",
+    find: "generations && !newest",
+    replace: "true",
     failure: /the logout of "regular \d+" is final/,
   },
   {

@@ -3,9 +3,12 @@
  * about. A read then asks the peers first, once for each session (P3).
  *
  * The node is behind:
- * - after a start with a disk or a stall of its process, until it has compared with a peer;
+ * - after a start with a disk, a stall of its process or a jump of its clock, until it has caught up;
  * - while it starts and a live member is not linked yet;
  * - after a link comes up to a peer that has been serving, until it has compared with that peer.
+ *
+ * A node has *caught up* once it has compared with a peer that has, or with all members. Until then
+ * it vouches for nothing: two such nodes may have missed the same logout.
  *
  * Losing a peer is not among these: the peer cannot be asked, and this node missed nothing of the
  * others. Nor is the start of another node, which has nothing new.
@@ -14,6 +17,7 @@ import type { Context } from "./context.js";
 import type { Millis, NodeId, SessionId } from "./ids.js";
 import type { Filling } from "./lifecycle.js";
 import type { Membership } from "./membership.js";
+import { DOUBTS } from "./messages.js";
 import type { Audits } from "./repair/audits.js";
 
 /** How many sessions are remembered as current. A forgotten one costs one more question. */
@@ -32,7 +36,7 @@ export class CatchUp {
   #epoch = 0;
   /** When the last stall was noticed. */
   #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
-  /** The cluster went on without this node, and it has not compared with any peer since. */
+  /** The cluster went on without this node, and it has not caught up since. */
   #wasAway: boolean;
   /** At the last tick no reason applied, and none has come up since. */
   #isSettled = false;
@@ -93,9 +97,8 @@ export class CatchUp {
     const { roster } = this.#membership;
     if (epoch !== this.#epoch || peers.size === 0) return false;
     if (!this.#trustedAhead().every((peer) => peers.has(peer))) return false;
-    // Peers that have just started may be as far behind as this node.
     const isVouchedFor =
-      [...peers].some((peer) => roster.get(peer)?.isFilled) ||
+      [...peers].some((peer) => this.#vouches(peer)) ||
       roster.expectedNodes().every((member) => peers.has(member));
     if (this.#isReturning && !isVouchedFor) return false;
     this.#markCurrent(session);
@@ -114,6 +117,9 @@ export class CatchUp {
 
   peerUp(peer: NodeId): void {
     const hasServed = this.#membership.roster.get(peer)?.isFilled === true;
+    // Its disk may bring sessions whose logout neither node has seen.
+    const mayBeOutdated = this.#membership.roster.get(peer)?.hasDisk && !this.#vouches(peer);
+    if (mayBeOutdated && !this.#membership.canVouch) this.#wasAway = true;
     if (hasServed || this.#isStarting || this.#wasAway) this.#fallBehind([peer]);
     else this.#ahead.delete(peer);
   }
@@ -138,7 +144,7 @@ export class CatchUp {
     const sinceMs = startedAtMs ?? this.#membership.linkedAtMs(peer) ?? Number.NEGATIVE_INFINITY;
     if (isComplete && sinceMs >= this.#stalledAtMs) {
       this.#ahead.delete(peer);
-      this.#wasAway = false;
+      if (this.#vouches(peer) || this.#hasComparedWithAll) this.#caughtUp();
     } else if (this.#ahead.has(peer)) {
       this.#ahead.set(peer, false);
     }
@@ -150,13 +156,41 @@ export class CatchUp {
       // A request for an audit is dropped while its peer is suspected.
       if (!this.#membership.roster.isTrusted(peer)) this.#ahead.set(peer, false);
     }
-    if (!this.#membership.mayHavePeers && !this.#isStarting) this.#wasAway = false;
+    if (!this.#membership.canVouch) this.#seekVoucher();
     // An audit that the peer started proves nothing here, so this node starts one when that is over.
     if (this.#wasAsked && !this.#hasProgressed) this.#requestAudits();
     this.#hasProgressed = false;
     if (!this.isBehind) this.#current.clear();
     this.#isInStall = false;
     this.#isSettled = this.#ahead.size === 0 && !this.#wasAway && !this.#isStarting;
+  }
+
+  /** Members may have been given up, or have caught up, since this node compared with its peers. */
+  #seekVoucher(): void {
+    const membership = this.#membership;
+    if (membership.isAlone || this.#hasComparedWithAll) return this.#caughtUp();
+    if (!membership.mayHavePeers && !this.#isStarting) this.#wasAway = false;
+    if (!this.#wasAway) return;
+    const peers = membership.roster.linked();
+    const vouchers = peers.filter((peer) => this.#vouches(peer) && !this.#ahead.has(peer));
+    if (vouchers.length > 0) this.#fallBehind(vouchers);
+  }
+
+  #caughtUp(): void {
+    this.#wasAway = false;
+    this.#membership.canVouch = true;
+  }
+
+  #vouches(peer: NodeId): boolean {
+    const member = this.#membership.roster.get(peer);
+    return member?.isFilled === true && (member.doubts & DOUBTS.missed) === 0;
+  }
+
+  get #hasComparedWithAll(): boolean {
+    const { roster } = this.#membership;
+    const members = roster.expectedNodes();
+    const isCompared = (node: NodeId): boolean => roster.isLinked(node) && !this.#ahead.has(node);
+    return members.length > 0 && roster.listing !== "none" && members.every(isCompared);
   }
 
   #requestAudits(): void {
@@ -187,7 +221,9 @@ export class CatchUp {
 
   /** Peers stop waiting for a node that is silent for `suspectFloorMs`. Half of it is a margin. */
   get #hasStalled(): boolean {
-    return this.#membership.stallMs > this.#context.limits.suspectFloorMs / 2;
+    const { stallMs, clock } = this.#membership;
+    // The monotonic clock stands still while a machine is suspended.
+    return stallMs > this.#context.limits.suspectFloorMs / 2 || clock.hasJumped;
   }
 
   #noteStall(): void {
@@ -198,6 +234,7 @@ export class CatchUp {
 
   #goAway(): void {
     this.#wasAway = true;
+    this.#membership.canVouch = false;
     this.#epoch += 1;
     this.#stalledAtMs = this.#context.elapsedMs();
     this.#fallBehind(this.#membership.roster.linked());

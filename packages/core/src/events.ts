@@ -243,6 +243,15 @@ export type EventBody =
       readonly wasOld: boolean;
     }
   | {
+      /**
+       * A node returned with a session whose end may have been forgotten. It has `ended` again, or
+       * its end is `unproven` and it lives on.
+       */
+      readonly type: "end-inferred";
+      readonly session: SessionId;
+      readonly outcome: "ended" | "unproven";
+    }
+  | {
       /** Writes that were stamped while the clock was ahead have been stamped anew. */
       readonly type: "stamps-repaired";
       readonly sessions: number;

@@ -2,8 +2,8 @@
  * Repairs the writes that a clock stamped while it was far ahead. Peers refuse such stamps, and
  * close the link that brings one.
  *
- * A node cannot tell alone whether its stamps or its clock are wrong. Once a peer's clock agrees
- * with its own, it stamps those writes anew. Their values stay, and no other session changes.
+ * A node cannot tell alone whether its stamps or its clock are wrong. Once its clock is beyond doubt
+ * and a peer's agrees with it, it stamps those writes anew. No other session changes.
  */
 import type { Context } from "./context.js";
 import { type Hlc, hlcFromMillis, hlcToMillis, type Millis } from "./ids.js";
@@ -55,10 +55,12 @@ export class FutureStamps {
   }
 
   get #limit(): Hlc {
-    return hlcFromMillis(this.#sessions.nowMs() + this.#context.limits.clockAheadMsMax);
+    const nowMs = this.#membership.clock.latest(this.#sessions.nowMs());
+    return hlcFromMillis(nowMs + this.#context.limits.clockAheadMsMax);
   }
 
   get #isClockConfirmed(): boolean {
+    if (this.#membership.clock.isInDoubt) return false;
     const { elapsedMs, limits } = this.#context;
     const leadMs = this.#sessions.nowMs() - elapsedMs();
     const agrees = (otherMs = Infinity): boolean =>

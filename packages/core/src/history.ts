@@ -8,6 +8,7 @@ import type { Context } from "./context.js";
 import { hlcToMillis, type Millis, type WriterId } from "./ids.js";
 import { type Membership, silentForMsMax } from "./membership.js";
 import type { Contact, HistoryFacts, Horizons, MemberFact, VanishedMember } from "./messages.js";
+import { hasGenerations } from "./session/generations.js";
 import type { Session } from "./session/session.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { MEMBERS_RECORD } from "./stored-records.js";
@@ -41,6 +42,12 @@ export class History {
     if (atMs >= this.beganAtMs) return;
     this.beganAtMs = atMs;
     this.#diskQueue.changed(MEMBERS_RECORD);
+  }
+
+  /** This node has lost sessions, as to a damaged disk, so what it lacks proves nothing. */
+  distrust(): void {
+    this.horizons = NO_HORIZONS;
+    this.contacts.forgetAfter(0);
   }
 
   restore({ horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished }: HistoryFacts): void {
@@ -103,13 +110,17 @@ class Contacts {
 
   /** A link can be dead for a while before that shows. */
   get #sureMs(): Millis {
-    return Math.max(0, this.#membership.nowMs() - silentForMsMax(this.#context.limits));
+    const nowMs = this.#membership.clock.earliest(this.#membership.nowMs());
+    return Math.max(0, nowMs - silentForMsMax(this.#context.limits));
   }
 }
 
 /**
- * Members that were given up without having left. One may be running beyond a cut, where it keeps a
- * session alive that has expired here. The writes that it never got must then still exist (P1).
+ * Members that may return with live copies of sessions that have expired here.
+ *
+ * One that was given up may be running beyond a cut, where it keeps a session alive. The writes that
+ * it never got must then still exist (P1). One that has left with a disk may have a session whose
+ * lifetime was shortened since. The expired copy is then the proof of its end (P3).
  */
 class VanishedMembers {
   readonly #context: Context;
@@ -135,25 +146,34 @@ class VanishedMembers {
     return [...this.#members.values()];
   }
 
-  /** Whether one of them may hold the session, and lack its last write. */
-  mayLack({ createdAtMs, hlcMax }: Session): boolean {
+  /** Whether one of them may hold the session, and lack a change that matters. */
+  mayLack({ createdAtMs, hlcMax, idleStamp, named }: Session): boolean {
     const { clockMarginMs } = this.#context.limits;
-    for (const { sinceMs, goneAtMs } of this.#members.values()) {
+    // Any write to a key can shorten its lifetime.
+    const shortenedHlc = hasGenerations(named) ? hlcMax : idleStamp.hlc;
+    for (const { sinceMs, goneAtMs, hasLeft } of this.#members.values()) {
       const mayHold = createdAtMs <= goneAtMs + clockMarginMs;
-      if (mayHold && hlcToMillis(hlcMax) >= sinceMs - clockMarginMs) return true;
+      const changedMs = hlcToMillis(hasLeft ? shortenedHlc : hlcMax);
+      // The idle time that a session was created with has shortened nothing.
+      const isBirth = hasLeft && changedMs <= createdAtMs;
+      if (mayHold && !isBirth && changedMs >= sinceMs - clockMarginMs) return true;
     }
     return false;
   }
 
-  /** Notes the members that are gone now, and forgets those whose sessions have all ended. */
+  /** Notes the members that have vanished, and forgets those whose sessions have all ended. */
   review(): void {
+    const { clock, roster } = this.#membership;
     const nowMs = this.#membership.nowMs();
-    for (const { fact } of this.#membership.roster.members()) {
-      if (fact.state !== "gone" || this.#noted.has(fact)) continue;
+    for (const { fact, hasDisk } of roster.members()) {
+      const hasLeft = fact.state === "left" && hasDisk;
+      if (!(hasLeft || fact.state === "gone") || this.#noted.has(fact)) continue;
       this.#noted.add(fact);
       const { node, address, writer } = fact;
-      this.learn([{ node, address, sinceMs: this.#contacts.of(writer), goneAtMs: nowMs }]);
+      const sinceMs = this.#contacts.of(writer);
+      this.learn([{ node, address, sinceMs, goneAtMs: clock.latest(nowMs), hasLeft }]);
     }
+    if (clock.isInDoubt) return;
     const { absoluteMs, clockMarginMs } = this.#context.limits;
     this.#forget(({ goneAtMs }) => goneAtMs + absoluteMs + 2 * clockMarginMs < nowMs);
   }
@@ -165,8 +185,9 @@ class VanishedMembers {
       const known = this.#members.get(place) ?? member;
       const sinceMs = Math.min(known.sinceMs, member.sinceMs);
       const goneAtMs = Math.max(known.goneAtMs, member.goneAtMs);
+      const hasLeft = known.hasLeft === true && member.hasLeft === true;
       const { membersMax } = this.#context.limits;
-      setNewest(this.#members, place, { ...member, sinceMs, goneAtMs }, membersMax);
+      setNewest(this.#members, place, { ...member, sinceMs, goneAtMs, hasLeft }, membersMax);
       this.#diskQueue.changed(MEMBERS_RECORD);
     }
   }

@@ -8,8 +8,8 @@
  * concerns only sessions with generations.
  *
  * A node that was last in step before the horizon, such as an old disk, may hold a session whose
- * logout is forgotten. So two such nodes first offer each other all that they hold. A session from
- * before the receiver's horizon that the receiver lacks is destroyed again.
+ * logout is forgotten. So two such nodes first offer each other all that they hold. If the receiver
+ * has had a session and lacks it now, it ends the session again (inference.ts).
  *
  *   A ──history(horizon, contacts)──▶ B    both ways on a new link, before any session
  *   A ──history(ask)────────────────▶ B    if they were last in step before either horizon
@@ -21,27 +21,25 @@
  */
 import type { Context } from "./context.js";
 import { type History, NO_HORIZONS } from "./history.js";
-import type { Bytes, Millis, NodeId, WriterId } from "./ids.js";
+import type { Bytes, Millis, NodeId, SessionId, WriterId } from "./ids.js";
+import { infer, type Inference, type Party } from "./inference.js";
 import type { Membership } from "./membership.js";
-import type {
-  Contact,
-  Envelope,
-  HistoryFacts,
-  HistoryMessage,
-  Horizons,
-  Item,
+import {
+  type Contact,
+  DOUBTS,
+  type Envelope,
+  type HistoryFacts,
+  type HistoryMessage,
+  type Horizons,
+  type Item,
 } from "./messages.js";
 import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { envelopeOfBirth } from "./session/envelope.js";
-import { generationsIn } from "./session/generations.js";
 import { isPinned, TOMBSTONE_BYTES } from "./session/tombstones.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { MEMBERS_RECORD } from "./stored-records.js";
-
-/** The field of a session that holds a cutoff of "log out everywhere" (P13). */
-const CUTOFF_FIELD = "cutoff";
 
 /** A step frees this much beyond the excess. An audit's cells can still name so many differences. */
 const STEP_COUNT_MAX = 1_000;
@@ -54,8 +52,10 @@ const UNPINNED_SHARE_MIN = 1 / 4;
 export interface HistoryStatus {
   /** How far back logouts are remembered. `absoluteMs` while the budget suffices. */
   readonly logoutsRememberedMs: Millis;
+  /** The same for the sidecar's deleted keys. */
+  readonly deletionsRememberedMs: Millis;
   readonly tombstoneBytes: Bytes;
-  /** Members that were given up, and for which expired sessions are kept. */
+  /** Members that were given up or have left with a disk, and for which expired sessions are kept. */
   readonly vanishedCount: number;
 }
 
@@ -107,10 +107,12 @@ export class Horizon {
 
   get status(): HistoryStatus {
     const { sessions } = this.#parts;
-    const { vanished } = this.#history;
-    const ageMs = Math.max(0, sessions.nowMs() - this.#history.horizons.horizonMs);
+    const { vanished, horizons } = this.#history;
+    const ageOf = (horizonMs: Millis): Millis =>
+      Math.min(Math.max(0, sessions.nowMs() - horizonMs), this.#context.limits.absoluteMs);
     return {
-      logoutsRememberedMs: Math.min(ageMs, this.#context.limits.absoluteMs),
+      logoutsRememberedMs: ageOf(horizons.horizonMs),
+      deletionsRememberedMs: ageOf(horizons.deletionHorizonMs),
       tombstoneBytes: sessions.table.tombstones.bytes,
       vanishedCount: vanished.count,
     };
@@ -127,28 +129,43 @@ export class Horizon {
     if (!peer || peer.isInStep) return undefined;
     const envelope = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
     if (!envelope || this.#parts.sessions.table.has(item.session)) return undefined;
-    return this.#mayBeLoggedOut(envelope, peer, this.#history) ? envelope : undefined;
+    const inference = this.#infer(envelope, from, peer, "here");
+    return this.#report(item.session, inference) ? envelope : undefined;
   }
 
   /** Whether the peer's lack of a session that this node holds shows a forgotten logout. */
-  isForgottenBy(from: NodeId, envelope: Envelope): boolean {
+  isForgottenBy(from: NodeId, session: SessionId, envelope: Envelope): boolean {
     const peer = this.#peers.get(from);
-    return peer !== undefined && this.#mayBeLoggedOut(envelope, peer, peer);
+    if (!peer || peer.isInStep) return false;
+    // The peer reports what lives on, when the session arrives there.
+    return this.#infer(envelope, from, peer, "there") === "ended" && this.#report(session, "ended");
   }
 
-  /** `witness` is the one of this node and the peer that lacks the session. */
-  #mayBeLoggedOut(
-    { createdAtMs, named }: Envelope,
-    peer: Peer,
-    { horizons, beganAtMs }: Pick<Peer, "horizons" | "beganAtMs">,
-  ): boolean {
-    // A node that started apart from the cluster never had its earlier sessions.
-    if (createdAtMs < beganAtMs - this.#context.limits.clockMarginMs) return false;
-    const generations = generationsIn(named);
-    const horizonMs = generations ? latestOf(horizons) : horizons.horizonMs;
-    const startMs = generations ? (generations.all[0]?.startMs ?? Infinity) : 0;
-    const isOlder = Math.max(createdAtMs, startMs) < horizonMs;
-    return isOlder && this.#isBefore(peer, horizonMs) && !named.has(CUTOFF_FIELD);
+  #infer(envelope: Envelope, node: NodeId, peer: Peer, missing: "here" | "there"): Inference {
+    const { membership } = this.#parts;
+    const own: Party = {
+      writer: this.#context.config.writer,
+      horizons: this.#history.horizons,
+      beganAtMs: this.#history.beganAtMs,
+      hasClockLeapt: membership.clock.hasLeapt,
+      contactWith: (writer) => this.#history.contacts.of(writer),
+    };
+    const other: Party = {
+      writer: peer.writer,
+      horizons: peer.horizons,
+      beganAtMs: peer.beganAtMs,
+      hasClockLeapt: ((membership.roster.get(node)?.doubts ?? 0) & DOUBTS.leap) !== 0,
+      contactWith: (writer) => peer.contacts.find((each) => each.writer === writer)?.atMs ?? 0,
+    };
+    const [witness, holder] = missing === "here" ? [own, other] : [other, own];
+    const meeting = { witness, holder, sharedMs: this.#sharedMs(peer), nowMs: membership.nowMs() };
+    return infer(envelope, meeting, this.#context.limits);
+  }
+
+  /** Returns whether the session has ended. */
+  #report(session: SessionId, outcome: Inference): boolean {
+    if (outcome !== "lives") this.#context.emit({ type: "end-inferred", session, outcome });
+    return outcome === "ended";
   }
 
   /**
@@ -236,7 +253,7 @@ export class Horizon {
   }
 
   tick(): void {
-    const { sessions } = this.#parts;
+    const { sessions, membership } = this.#parts;
     const { contacts, vanished } = this.#history;
     vanished.review();
     for (const [node, peer] of this.#peers) {
@@ -249,7 +266,7 @@ export class Horizon {
     }
     this.#raiseOwn({ horizonMs: 0, deletionHorizonMs: this.#history.releasedMs });
     // What a clock said while it was ahead must not outlast its correction.
-    const latestMs = sessions.nowMs() + this.#context.limits.clockMarginMs;
+    const latestMs = membership.clock.latest(sessions.nowMs()) + this.#context.limits.clockMarginMs;
     contacts.forgetAfter(latestMs);
     this.#history.began(latestMs);
     const { horizons } = this.#history;
@@ -336,10 +353,11 @@ export class Horizon {
   /** Requests that began before a logout still need its tombstone, and so do peers that lag. */
   #latestHorizonMs(): Millis {
     const { regenerateGraceMs, goneAfterMs } = this.#context.limits;
-    const { pusher, sessions } = this.#parts;
+    const { membership, pusher } = this.#parts;
+    const nowMs = membership.clock.earliest(membership.nowMs());
     let lagMs = 0;
     for (const node of this.#peers.keys()) lagMs = Math.max(lagMs, pusher.lagMs(node));
-    return Math.max(0, sessions.nowMs() - regenerateGraceMs - Math.min(lagMs, goneAfterMs));
+    return Math.max(0, nowMs - regenerateGraceMs - Math.min(lagMs, goneAfterMs));
   }
 
   #set(horizons: Horizons): void {

@@ -4,10 +4,19 @@
  * A commit's clock is above the node's clock and every clock in the session. So a write always
  * supersedes the values that it has read, regardless of clock skew.
  */
+import { type Absences, owedUntilMs } from "./absences.js";
 import { LIFE_MS_MAX } from "./config.js";
 import type { Context } from "./context.js";
 import type { SessionDigest } from "./events.js";
-import { type Bytes, type Hlc, HLC_ZERO, hlcToMillis, type Millis, type SessionId } from "./ids.js";
+import {
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  hlcToMillis,
+  type Millis,
+  type NodeId,
+  type SessionId,
+} from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "./messages.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
@@ -158,6 +167,12 @@ export class SessionState {
     return isEnd ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
   }
 
+  /** Whether it is a single generation that still has the expiry which it was created with. */
+  get hasFirstExpiry(): boolean {
+    const [only, another] = generationsIn(this.fields)?.all ?? [];
+    return only !== undefined && !another && only.stamp?.hlc === only.born;
+  }
+
   /** Whether it can be deleted and created again. */
   get hasGenerations(): boolean {
     return hasGenerations(this.fields);
@@ -270,6 +285,8 @@ export class LocalSessions {
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
   readonly #diskQueue: DiskQueue;
+  readonly #membership: Membership;
+  readonly #absences: Absences;
 
   constructor(
     context: Context,
@@ -277,9 +294,12 @@ export class LocalSessions {
     sessions: ReplicatedSessions,
     pusher: Pusher,
     diskQueue: DiskQueue,
+    absences: Absences,
   ) {
     this.#context = context;
-    this.room = new Room(context, membership, sessions, pusher);
+    this.room = new Room(context, membership, sessions, pusher, absences);
+    this.#membership = membership;
+    this.#absences = absences;
     this.#sessions = sessions;
     this.#pusher = pusher;
     this.#diskQueue = diskQueue;
@@ -315,7 +335,10 @@ export class LocalSessions {
     const idleMs = change.idleMs === undefined ? undefined : lifeMs(change.idleMs, limits.idleMs);
     const isIdleChange = idleMs !== undefined && idleMs !== known?.idleMs;
     const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
-    const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
+    // A stand-in hides its predecessor for good, which a clock in doubt must not decide.
+    const sureMs = this.#membership.clock.earliest(nowMs);
+    const isLive = known !== undefined && lifetimeAt(known, sureMs) === "live";
+    const isStandIn = birth?.isStandIn === true && (!isLive || birth.hasEnded === true);
     if (known && !isChange && !isStandIn && !generation) return this.touch(id);
     const limit = this.#refuseAtLimit(id, known, change);
     if (limit) return { status: "full", limit };
@@ -335,11 +358,11 @@ export class LocalSessions {
     let { fields } = writes;
     if (isNewLife || isNewAuthor) {
       const newAuthor = isNewAuthor ? author : undefined;
-      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs, newAuthor };
+      const beginning = { since: hlc, nowMs: sureMs, idleMs: idleMs ?? session.idleMs, newAuthor };
       const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }
-    const forgot = fieldsToForget(table.use(session).deletedNames, nowMs, limits);
+    const forgot = fieldsToForget(table.use(session).deletedNames, sureMs, limits);
     if (forgot) fields = new Map([...forgot, ...(fields ?? [])]);
     const item = table.commit(session, {
       operations: writes.operations,
@@ -381,17 +404,41 @@ export class LocalSessions {
     const isRegenerated = options.regenerated === true;
     if (table.tombstone(session)) return { status: "gone" };
     const nowMs = this.#sessions.nowMs();
+    const copy = table.get(session);
     const absoluteExpiresAtMs =
-      table.get(session)?.absoluteExpiresAtMs ??
-      options.absoluteExpiresAtMs ??
-      nowMs + config.limits.absoluteMs;
+      copy?.absoluteExpiresAtMs ?? options.absoluteExpiresAtMs ?? nowMs + config.limits.absoluteMs;
     const regeneratedAtMs = isRegenerated ? nowMs : 0;
-    const tombstone = { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs: nowMs };
+    // Without a copy of its own, this node does not know since when a member may have one.
+    const createdAtMs = copy && !hasLives(copy.named) ? copy.createdAtMs : 0;
+    const destroyedAtMs = this.#dateOfTombstone(createdAtMs);
+    const tombstone = { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs };
     table.destroy(session, tombstone);
     const law = isRegenerated ? "M13" : "M9";
     this.#context.emit({ type: "session-destroyed", session, origin: config.node, law });
     const seq = this.#push({ kind: "tombstone", session, ...tombstone });
     return { status: "committed", seq, rev: 0 };
+  }
+
+  /** A link can be dead for a while before that shows, so the latest logouts are owed too. */
+  peerDown(peer: NodeId): void {
+    const { table } = this.#sessions;
+    const destroyedAtMs = this.#dateOfTombstone(0);
+    if (destroyedAtMs <= this.#sessions.nowMs()) return;
+    for (const session of this.#pusher.unmerged(peer)) {
+      const tombstone = table.tombstone(session);
+      if (tombstone) table.destroy(session, { ...tombstone, destroyedAtMs });
+    }
+  }
+
+  /** No node forgets a tombstone before its date, so one that is owed is dated ahead. */
+  #dateOfTombstone(createdAtMs: Millis): Millis {
+    const { sessionsMax, tombstonesMax } = this.#context.limits;
+    const nowMs = this.#sessions.nowMs();
+    if (this.#sessions.table.tombstones.count >= tombstonesMax + sessionsMax) return nowMs;
+    return Math.max(
+      nowMs,
+      owedUntilMs(this.#absences.list(), { createdAtMs, endedAtMs: Infinity }),
+    );
   }
 
   /**

@@ -24,6 +24,7 @@ import { assert } from "./errors.js";
 import type { RefusalCode } from "./events.js";
 import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
 import {
+  DOUBTS,
   type HeartbeatMessage,
   type HelloMessage,
   type MemberFact,
@@ -46,6 +47,7 @@ import {
 } from "./roster.js";
 import { DIGEST_VERSION } from "./session/digests.js";
 import type { DiskQueue } from "./disk-queue.js";
+import { WallClock } from "./wall-clock.js";
 
 export const TICK_MS: Millis = 250;
 
@@ -120,6 +122,9 @@ interface Link {
 
 export class Membership {
   readonly roster: Roster;
+  readonly clock: WallClock;
+  /** This node has caught up since its start and its last stall (catch-up.ts). */
+  canVouch = false;
   readonly #context: Context;
   readonly #dissemination: Dissemination;
   readonly #dialer: Dialer;
@@ -137,12 +142,13 @@ export class Membership {
   #hasSeeds: boolean;
   /** They come from a DNS answer that is older than this node, so better ones may follow. */
   #maySeedsBeOutdated = false;
-  #isClockSafe = true;
+  #wasClockSafe = true;
   #roundTripMsMax: Millis | undefined;
 
   constructor(context: Context, diskQueue: DiskQueue) {
     this.#context = context;
     this.roster = new Roster(context, diskQueue);
+    this.clock = new WallClock(context);
     this.#dissemination = new Dissemination(context, this.roster);
     this.#dialer = new Dialer(context);
     this.#startedAtMs = context.elapsedMs();
@@ -310,12 +316,28 @@ export class Membership {
 
   /** How far the cluster's median clock is ahead of this node's. */
   clockOffsetMs(): Millis {
+    this.roster.clocks.setLeapt(this.#context.config.node, this.clock.hasLeapt);
     return this.roster.clocks.offsetMs(this.#context.wallMs() - this.#context.elapsedMs());
+  }
+
+  /** After a leap, the peers' clocks must be heard again: they may have leapt too. */
+  get isClockSafe(): boolean {
+    if (Math.abs(this.clockOffsetMs()) <= this.#context.limits.clockMarginMs) return true;
+    return this.roster
+      .trusted()
+      .some(({ clockHeardAtMs }) => clockHeardAtMs <= this.clock.leaptAtMs);
   }
 
   /** How far this node's clock is ahead of the cluster's slowest. */
   clockAheadMs(): Millis {
     return this.roster.clocks.aheadMs(this.#context.wallMs() - this.#context.elapsedMs());
+  }
+
+  /** What this node tells its peers that it is not sure of. */
+  get doubts(): number {
+    const { isInDoubt, hasLeapt } = this.clock;
+    const ofClock = (isInDoubt ? DOUBTS.clock : 0) | (hasLeapt ? DOUBTS.leap : 0);
+    return ofClock | (this.canVouch ? 0 : DOUBTS.missed);
   }
 
   /** For how long this process has stalled since the last tick; 0 if the next one is not late. */
@@ -329,6 +351,7 @@ export class Membership {
     const { stallMs } = this;
     if (stallMs > 0) this.#lastStall = { endedAtMs: this.#context.elapsedMs(), lengthMs: stallMs };
     this.#stalledForMs += stallMs;
+    this.clock.ticked();
     this.#tickedAtMs = this.#context.elapsedMs();
   }
 
@@ -407,6 +430,7 @@ export class Membership {
       isDiskless: (config.durability ?? "none") === "none" || undefined,
       upgrade,
       zone: config.zone,
+      doubts: this.doubts,
     });
   }
 
@@ -428,7 +452,9 @@ export class Membership {
     }
     member.isFilled = hello.filledForMs !== 0;
     member.adminUrl = hello.adminUrl;
+    member.hasDisk = hello.isDiskless !== true;
     roster.heardClock(member, hello.wallMs);
+    this.#hearDoubts(member, link, hello);
 
     const isSameProcess = former?.writer === writer;
     const older = member.link === undefined ? undefined : this.#links.get(member.link);
@@ -460,7 +486,7 @@ export class Membership {
       this.#context.closeLink(link.id, "this is the node itself");
       return undefined;
     }
-    const refusal = incompatibility(hello, config, this.#context.wallMs());
+    const refusal = incompatibility(hello, config, this.clock.latest(this.#context.wallMs()));
     if (!refusal && !admits()) return undefined;
     const member = refusal ? undefined : this.roster.meet(hello.member);
     const detail = "the cluster has as many members as `membersMax` allows";
@@ -565,12 +591,25 @@ export class Membership {
     }
   }
 
-  onHeartbeat(from: NodeId, { wallMs, isFilled }: HeartbeatMessage): void {
+  onHeartbeat(from: NodeId, heartbeat: HeartbeatMessage): void {
+    const { wallMs, isFilled } = heartbeat;
     const member = this.roster.get(from);
-    if (!member) return;
+    const link = this.#linkTo(from);
+    if (!member || !link) return;
     // A heartbeat that waited during a stall would set the cluster's time back by its length (P4).
     if (this.frameAgeMs === 0) this.roster.heardClock(member, wallMs);
     if (isFilled === true) member.isFilled = true;
+    this.#hearDoubts(member, link, heartbeat);
+  }
+
+  #hearDoubts(
+    member: Member,
+    link: Link,
+    { wallMs, doubts = 0 }: HelloMessage | HeartbeatMessage,
+  ): void {
+    this.roster.heardDoubts(member, doubts);
+    const runsSinceMs = link.openedAtMs - (link.hello?.filledForMs ?? 0);
+    if (doubts === 0) this.clock.heardSteady(wallMs, runsSinceMs);
   }
 
   onLeave(from: NodeId): void {
@@ -649,7 +688,7 @@ export class Membership {
 
   /** Ages members, spreads news and dials. Returns the members that are now forgotten. */
   tick(): { peer: NodeId; writer: WriterId | undefined }[] {
-    const { goneAfterMs, clockMarginMs } = this.#context.limits;
+    const { goneAfterMs } = this.#context.limits;
     const nowMs = this.#context.elapsedMs();
     const forgotten = [];
     for (const member of this.roster.members()) {
@@ -666,9 +705,9 @@ export class Membership {
     this.#dissemination.tick();
     this.#dialer.tick(this.roster);
     const offsetMs = this.clockOffsetMs();
-    const safe = Math.abs(offsetMs) <= clockMarginMs;
-    if (safe !== this.#isClockSafe) this.#context.emit({ type: "clock-offset", offsetMs, safe });
-    this.#isClockSafe = safe;
+    const safe = this.isClockSafe;
+    if (safe !== this.#wasClockSafe) this.#context.emit({ type: "clock-offset", offsetMs, safe });
+    this.#wasClockSafe = safe;
     return forgotten;
   }
 

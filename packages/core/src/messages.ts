@@ -52,13 +52,15 @@ export interface Contact {
   readonly atMs: Millis;
 }
 
-/** A member that was given up without having left. */
+/** A member that was given up, or has left with a disk. */
 export interface VanishedMember {
   readonly node: NodeId;
   readonly address: string;
   /** It may lack the changes from this time on. */
   readonly sinceMs: Millis;
   readonly goneAtMs: Millis;
+  /** It was stopped in order, so it keeps no session alive. */
+  readonly hasLeft?: boolean;
 }
 
 /** How much a node has forgotten. Each is 0 while its budget has sufficed. */
@@ -84,6 +86,16 @@ export interface HistoryMessage {
   /** `ask`: the receiver is to offer all that it holds. `offered`: the sender has done so. */
   readonly step: "none" | "ask" | "offered";
 }
+
+/** What a node is not sure of, as bits. Version 0.6 says nothing of it. */
+export const DOUBTS = {
+  /** It may have missed changes: it has not caught up since its start or its last stall. */
+  missed: 1,
+  /** Its wall clock has leapt lately, or has not been confirmed since a start with a disk. */
+  clock: 2,
+  /** The first of these two. */
+  leap: 4,
+} as const;
 
 /** The first message on a link, from both ends. */
 export interface HelloMessage {
@@ -114,6 +126,8 @@ export interface HelloMessage {
   readonly upgrade?: UpgradeFacts | undefined;
   /** Nodes that can fail together have the same one. */
   readonly zone?: string | undefined;
+  /** The sender's {@link DOUBTS}, if it has any. */
+  readonly doubts?: number;
 }
 
 /** Says how far the receiver of the link has followed the other's changes; the stream begins there. */
@@ -135,6 +149,8 @@ export interface HeartbeatMessage {
   readonly haveSeq: number;
   /** Said once on each link, when it has become so. */
   readonly isFilled?: boolean;
+  /** The sender's {@link DOUBTS}, if it has any. */
+  readonly doubts?: number;
 }
 
 /** Asks a peer whether it reaches `node`. */
@@ -444,7 +460,10 @@ export interface Tombstone {
    * of use for seconds, so it is neither fingerprinted nor repaired.
    */
   readonly regeneratedAtMs: Millis;
-  /** When it was destroyed; the maximum where copies differ. Version 0.5 does not say. */
+  /**
+   * When it was destroyed, or later if it is owed to an absent member until then. The maximum where
+   * copies differ. Version 0.5 did not store it.
+   */
   readonly destroyedAtMs?: Millis;
 }
 

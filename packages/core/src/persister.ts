@@ -6,7 +6,6 @@
  * session calls `load` first, so nothing is decided or overwritten without the stored record.
  */
 import type { Context, StoredRecord, Ticket } from "./context.js";
-import { NO_HORIZONS } from "./history.js";
 import { DiskScan } from "./disk-scan.js";
 import { BASE64URL, type Millis, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
@@ -65,6 +64,7 @@ export class Persister {
   #restored: Restored | undefined;
   #restoredMembers: readonly MemberFact[] = [];
   #scan: DiskScan | undefined;
+  #hasRecords = false;
   /** Records of unreadable copies that this version can read. */
   #outdatedRecords: SessionId[] = [];
 
@@ -163,11 +163,12 @@ export class Persister {
     const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
     this.#diskQueue.whileRestoring(() => {
       for (const record of records) {
+        this.#hasRecords = true;
         const kind = this.#restoreRecord(record);
         if (kind === "other") continue;
         counts[kind] += 1;
         this.#restored = counts;
-        if (kind === "damaged") this.#distrustHorizons();
+        if (kind === "damaged") this.#sessions.history.distrust();
       }
     });
     return counts;
@@ -225,7 +226,7 @@ export class Persister {
     const unread = records.filter(
       ({ session }) => session !== MEMBERS_RECORD && !this.#holds(session),
     );
-    if (this.#scan?.hasFailed) this.#distrustHorizons();
+    if (this.#scan?.hasFailed) this.#sessions.history.distrust();
     if (unread.length === 0) return;
     this.restore(unread);
     this.#context.loaded?.(unread.map(({ session }) => session));
@@ -240,6 +241,7 @@ export class Persister {
   finishRestore(): void {
     if (this.#scan) this.#context.schedule({ kind: "load" }, LOAD_PAUSE_MS);
     else this.#endRestore();
+    if (this.#hasRecords) this.#membership.clock.startedWithDisk();
     this.#diskQueue.changed(MEMBERS_RECORD);
     this.#diskQueue.urge(MEMBERS_RECORD);
     this.#membership.roster.remember(this.#restoredMembers);
@@ -248,16 +250,11 @@ export class Persister {
     this.#outdatedRecords = [];
   }
 
-  /** A session that is missing from a damaged disk proves no logout. */
-  #distrustHorizons(): void {
-    this.#sessions.history.horizons = NO_HORIZONS;
-  }
-
   #endRestore(): void {
     if (!this.#restored) return;
     this.#context.emit({ type: "restored", ...this.#restored });
     // The record of the cluster may have come after the damaged one.
-    if (this.#restored.damaged > 0) this.#distrustHorizons();
+    if (this.#restored.damaged > 0) this.#sessions.history.distrust();
   }
 
   #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {

@@ -8,6 +8,7 @@
  * A machine calls only machines that the constructor creates before it. It returns what later ones
  * must do, and this file passes that on.
  */
+import { Absences } from "./absences.js";
 import { CatchUp } from "./catch-up.js";
 import { Backups, type RestoreVerdict } from "./backup.js";
 import type { ReplicaConfig } from "./config.js";
@@ -155,7 +156,20 @@ export class Replica {
     });
     this.#follower = new Follower(context, membership, diskQueue);
     this.#acks = new Acks(context, membership, this.#pusher, diskQueue);
-    this.#local = new LocalSessions(context, membership, sessions, this.#pusher, diskQueue);
+    const absences = new Absences(context, {
+      membership,
+      history: sessions.history,
+      audits: this.#audits,
+      pusher: this.#pusher,
+    });
+    this.#local = new LocalSessions(
+      context,
+      membership,
+      sessions,
+      this.#pusher,
+      diskQueue,
+      absences,
+    );
     this.#futureStamps = new FutureStamps(context, membership, sessions, this.#local);
     this.#pullBatches = new PullBatches(context, membership, sessions);
     this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
@@ -334,7 +348,7 @@ export class Replica {
   /** A node that was away for long serves no session whose logout its peer may have forgotten. */
   #onLacked(peer: NodeId, id: SessionId | undefined): void {
     const session = id && this.#sessions.table.get(id);
-    if (session && this.#horizon.isForgottenBy(peer, session))
+    if (session && this.#horizon.isForgottenBy(peer, session.id, session))
       this.#local.endAgain(session.id, session);
   }
 
@@ -466,6 +480,7 @@ export class Replica {
     this.#pusher.peerDown(peer);
     this.#follower.peerDown(peer);
     this.#audits.peerDown(peer);
+    this.#local.peerDown(peer);
     this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
     for (const end of this.#pulls.peerDown(peer)) this.#freshness.searchEnded(end);
@@ -826,7 +841,7 @@ export class Replica {
 
   /** The status without its fingerprint. Its cost does not depend on sessions or writes. */
   health(): ReplicaHealth {
-    const { config, limits } = this.#context;
+    const { config } = this.#context;
     const membership = this.#membership;
     const { roster } = membership;
     const { table, unreadable } = this.#sessions;
@@ -843,7 +858,8 @@ export class Replica {
       upgrade: { isOn: true, onAtMs: undefined },
       clockOffsetMs,
       stampsAheadMs: this.#futureStamps.aheadMs,
-      isClockSafe: Math.abs(clockOffsetMs) <= limits.clockMarginMs,
+      isClockSafe: membership.isClockSafe,
+      isClockInDoubt: membership.clock.isInDoubt,
       members: this.members,
       seq: this.seq,
       sessions: table.counts,
@@ -949,6 +965,8 @@ export interface ReplicaStatus {
   readonly stampsAheadMs: Millis;
   /** Whether the offset is within `clockMarginMs`. */
   readonly isClockSafe: boolean;
+  /** Its clock has leapt lately, or it has just started with a disk, so it keeps expired sessions. */
+  readonly isClockInDoubt?: boolean;
   readonly members: readonly MemberStatus[];
   /** How many changes this process has made. */
   readonly seq: number;

@@ -15,6 +15,7 @@ function bench() {
   const node = new TableNode(11, limits);
   const runtime = new TestRuntime("a", { writer: node.writer, limits });
   runtime.wallMs = () => node.nowMs;
+  runtime.elapsedMs = () => node.nowMs - START_MS;
   const { sessions } = runtime.machines();
   Object.assign(node, { table: sessions.table });
   const { events } = runtime;

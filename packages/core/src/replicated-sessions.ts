@@ -97,14 +97,17 @@ export class ReplicatedSessions {
   }
 
   /**
-   * The cluster's time. Of two nodes either can be wrong, so if one would refuse the other's stamps,
-   * both use the earlier clock.
+   * The cluster's time, unless nodes would refuse such stamps and the time is in dispute. Then a
+   * clock that has leapt gives way to one that has not, and the later of two to the earlier.
    */
   #stampMs(): Millis {
     const membership = this.#membership;
-    const nowMs = this.nowMs();
-    const slowestMs = this.#context.wallMs() - membership.clockAheadMs();
-    const isDisputed = nowMs - slowestMs > this.#context.limits.clockAheadMsMax;
+    const { clockAheadMsMax } = this.#context.limits;
+    const [nowMs, wallMs] = [this.nowMs(), this.#context.wallMs()];
+    const steadyMs = membership.clock.formerMs ?? wallMs;
+    if (nowMs - steadyMs > clockAheadMsMax && membership.roster.clocks.hasAnyLeapt) return steadyMs;
+    const slowestMs = wallMs - membership.clockAheadMs();
+    const isDisputed = nowMs - slowestMs > clockAheadMsMax && !membership.roster.clocks.hasAnyLeapt;
     return isDisputed && membership.roster.trusted().length === 1 ? slowestMs : nowMs;
   }
 
@@ -129,7 +132,8 @@ export class ReplicatedSessions {
     if (table.tombstone(session)) return "tombstoned";
     // What had expired by then has expired by every clock within the margin.
     const deadMs = this.nowMs() - this.#context.limits.clockMarginMs;
-    if (this.#isOver(item, deadMs) || this.#isOfFormerSession(item, deadMs)) return "ok";
+    const overMs = this.#membership.clock.earliest(deadMs);
+    if (this.#isOver(item, overMs) || this.#isOfFormerSession(item, deadMs)) return "ok";
     const isRepair = path === "audit" || path === "join";
     if (item.kind === "state" && !isRepair && this.#hasAllRevisions(item)) return "ok";
 
@@ -169,7 +173,7 @@ export class ReplicatedSessions {
     const inDocument = item.kind === "state" ? item.hlcMax : (item.commit?.hlc ?? HLC_ZERO);
     const inEnvelope = envelopeHlcMax(item.kind === "state" ? item.envelope : item.fields);
     const hlc = inDocument > inEnvelope ? inDocument : inEnvelope;
-    const aheadMs = hlcToMillis(hlc) - this.#context.wallMs();
+    const aheadMs = hlcToMillis(hlc) - this.#membership.clock.latest(this.#context.wallMs());
     if (hlc === HLC_ZERO || aheadMs <= this.#context.limits.clockAheadMsMax) {
       this.sawClock(hlc);
       return true;

@@ -277,6 +277,14 @@ export class Pusher {
     return oldest ? Math.round(this.#context.elapsedMs() - oldest.atMs) : 0;
   }
 
+  /** The sessions of the changes that a peer has not merged, as far as the log has them. */
+  *unmerged(peer: NodeId): Iterable<SessionId> {
+    const { log } = this;
+    for (let seq = Math.max(this.#mergedSeq(peer), log.floorSeq) + 1; seq <= log.headSeq; seq++) {
+      yield log.sessionAt(seq) as SessionId;
+    }
+  }
+
   lostAtMs(peer: NodeId): Millis | undefined {
     return this.#lost.get(peer)?.atMs;
   }
@@ -305,6 +313,8 @@ export class Pusher {
 
   /** Reports peers that are linked but merge nothing. Their users see old sessions. */
   tick(): void {
+    // It may have changes of a session that has been dropped since.
+    this.#lastPush = undefined;
     const nowMs = this.#context.elapsedMs();
     this.#noteLogTime(nowMs);
     const { roster } = this.#membership;
@@ -607,10 +617,11 @@ export class Follower {
   /** A heartbeat carries this node's clock and repeats its last acknowledgement. */
   sendHeartbeats({ isFilled }: { isFilled: boolean }): void {
     const wallMs = this.#context.wallMs();
+    const { doubts } = this.#membership;
     for (const peer of this.#membership.roster.linked()) {
       const following = this.#followings.get(peer);
       const haveSeq = (following && this.#ackedSeqs.get(following.writer)) ?? 0;
-      this.#membership.send(peer, { type: "heartbeat", wallMs, haveSeq, isFilled });
+      this.#membership.send(peer, { type: "heartbeat", wallMs, haveSeq, isFilled, doubts });
     }
   }
 
@@ -641,6 +652,8 @@ export interface WantedAcks {
   readonly seq: number;
   readonly acks: number | "all";
   readonly deadlineMs?: Millis | undefined;
+  /** A logout is also degraded if no peer has confirmed it although other members remain (P3). */
+  readonly isLogout?: boolean | undefined;
 }
 
 interface Waiter {
@@ -677,8 +690,15 @@ export class Acks {
 
   outcomeOf(wanted: WantedAcks): AckOutcome | undefined {
     return this.#diskQueue.isStored(wanted.seq)
-      ? countAcks(wanted, this.#pusher.ackers())
+      ? this.#count(wanted, this.#pusher.ackers())
       : undefined;
+  }
+
+  #count(wanted: WantedAcks, ackers: readonly Acker[]): AckOutcome | undefined {
+    const outcome = countAcks(wanted, ackers);
+    if (wanted.isLogout !== true || outcome?.acks !== 0) return outcome;
+    const remains = this.#membership.roster.expected().some(({ draining }) => !draining);
+    return remains ? { ...outcome, degraded: true } : outcome;
   }
 
   wait(ticket: Ticket, wanted: WantedAcks): void {
@@ -738,7 +758,7 @@ export class Acks {
       if (this.#isDiskLate) this.#giveUp(waiter, ackers);
       return this.#isDiskLate;
     }
-    const outcome = countAcks(waiter.wanted, ackers);
+    const outcome = this.#count(waiter.wanted, ackers);
     if (outcome) this.#settle(waiter, outcome);
     return outcome !== undefined;
   }

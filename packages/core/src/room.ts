@@ -7,10 +7,11 @@
  *   beyond it         only changes that add nothing are accepted
  *
  * Changes from peers are never refused. Deleted sessions count against neither limit: they have a
- * budget of their own, beyond which the oldest expire.
+ * budget of their own, beyond which the oldest expire, unless they are owed to a member.
  */
+import { type Absences, owedUntilMs } from "./absences.js";
 import type { Context } from "./context.js";
-import { type Millis, PARTITION_COUNT, type SessionId } from "./ids.js";
+import { hlcToMillis, type Millis, PARTITION_COUNT, type SessionId } from "./ids.js";
 import type { Membership } from "./membership.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
@@ -27,6 +28,9 @@ const DELETED_SHARE = 1 / 8;
 /** Each tick lets so many deleted sessions expire, and one more for each 4 KiB above the budget. */
 const RELEASES_PER_TICK = 250;
 const EXCESS_BYTES_PER_RELEASE = 4_096;
+
+/** While all deleted sessions are owed, a second passes between two searches of 20,000. */
+const OWED_CHECKS_PER_MS = 20;
 
 /** A few milliseconds of searching for expired sessions. */
 const CHECKS_PER_CALL = 20_000;
@@ -45,10 +49,12 @@ export class Room {
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
+  readonly #absences: Absences;
   /** When each partition may be searched again, on the monotonic clock. */
   readonly #dueAtMs: Millis[] = new Array<Millis>(PARTITION_COUNT).fill(Number.NEGATIVE_INFINITY);
   #nextPartition = 0;
   #nextDeletedPartition = 0;
+  #thinAtMs: Millis = Number.NEGATIVE_INFINITY;
   /** Until when peers may take a new session for one that was dropped early under the same id. */
   #ambiguousUntilMs: Millis = 0;
 
@@ -57,11 +63,13 @@ export class Room {
     membership: Membership,
     sessions: ReplicatedSessions,
     pusher: Pusher,
+    absences: Absences,
   ) {
     this.#context = context;
     this.#membership = membership;
     this.#sessions = sessions;
     this.#pusher = pusher;
+    this.#absences = absences;
   }
 
   /** How full each limit is. 1 is the limit, and merging can exceed it. */
@@ -96,7 +104,8 @@ export class Room {
   tick(): SessionId[] {
     const { sessionsMax, sessionsBytesMax } = this.fill;
     if (sessionsMax > 1 || sessionsBytesMax > 1) this.#dropExpired(undefined);
-    return this.#deletedExcess > 0 ? this.#thinDeleted() : [];
+    const isDue = this.#deletedExcess > 0 && this.#context.elapsedMs() >= this.#thinAtMs;
+    return isDue ? this.#thinDeleted() : [];
   }
 
   get #deletedExcess(): number {
@@ -111,7 +120,9 @@ export class Room {
   #thinDeleted(): SessionId[] {
     const { table } = this.#sessions;
     const nowMs = this.#sessions.nowMs();
+    const absences = this.#absences.list();
     const picked: SessionId[] = [];
+    let owedCount = 0;
     const pickedMax = RELEASES_PER_TICK + this.#deletedExcess / EXCESS_BYTES_PER_RELEASE;
     for (let i = 0, checks = 0; i < PARTITION_COUNT && checks < CHECKS_PER_CALL; i++) {
       if (this.#deletedExcess <= 0 || picked.length >= pickedMax) break;
@@ -122,12 +133,18 @@ export class Room {
         checks += 1;
         const session = table.get(id);
         if (!session || !isDeleted(session.named)) continue;
-        if (lifetimeAt(session, nowMs) === "live") kept.push(session);
+        const proof = { createdAtMs: session.createdAtMs, endedAtMs: hlcToMillis(session.hlcMax) };
+        const isLive = lifetimeAt(session, this.#membership.clock.earliest(nowMs)) === "live";
+        if (owedUntilMs(absences, proof) > 0) owedCount += 1;
+        else if (isLive) kept.push(session);
         else this.#dropIfDelivered(id);
       }
       kept.sort((a, b) => a.hlcMax - b.hlcMax);
       for (const { id } of kept.slice(0, Math.ceil(kept.length / 2))) picked.push(id);
     }
+    // The search would find the same owed ones again.
+    if (picked.length === 0)
+      this.#thinAtMs = this.#context.elapsedMs() + owedCount / OWED_CHECKS_PER_MS;
     return picked;
   }
 

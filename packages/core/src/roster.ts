@@ -9,7 +9,7 @@ import type { Context } from "./context.js";
 import { assert } from "./errors.js";
 import type { MemberState } from "./events.js";
 import type { LinkId, Millis, NodeId, WriterId } from "./ids.js";
-import type { MemberFact, Message } from "./messages.js";
+import { DOUBTS, type MemberFact, type Message } from "./messages.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { MEMBERS_RECORD } from "./stored-records.js";
 
@@ -21,6 +21,7 @@ export interface Member {
   link: LinkId | undefined;
   /** How far its wall clock is ahead of this node's monotonic clock. */
   wallLeadMs: Millis | undefined;
+  clockHeardAtMs: Millis;
   adminUrl: string | undefined;
   /** When a peer last answered a probe with yes. */
   reachedByOthersAtMs: Millis;
@@ -31,6 +32,10 @@ export interface Member {
   isFilled: boolean;
   /** It was filled before this node. If neither was, the lower name is the elder. */
   isElder: boolean;
+  /** It said in its hello that it has storage. */
+  hasDisk: boolean;
+  /** The {@link DOUBTS} that it last told. */
+  doubts: number;
 }
 
 const GRAVITY: Readonly<Record<MemberState, number>> = {
@@ -283,8 +288,14 @@ export class Roster {
   }
 
   heardClock(member: Member, wallMs: Millis): void {
-    member.wallLeadMs = wallMs - this.#context.elapsedMs();
+    member.clockHeardAtMs = this.#context.elapsedMs();
+    member.wallLeadMs = wallMs - member.clockHeardAtMs;
     this.#updateClock(member);
+  }
+
+  heardDoubts(member: Member, doubts: number): void {
+    member.doubts = doubts;
+    this.clocks.setLeapt(member.fact.node, (doubts & DOUBTS.leap) !== 0);
   }
 
   link(member: Member, link: LinkId | undefined): void {
@@ -318,6 +329,7 @@ export class Roster {
     this.#members.delete(node);
     this.#reindex(member, member.fact, undefined);
     this.clocks.put(node, undefined, false);
+    this.clocks.setLeapt(node, false);
     this.#namesakes.forget(node);
   }
 
@@ -333,12 +345,15 @@ export class Roster {
       sinceMs: this.#context.elapsedMs(),
       link: undefined,
       wallLeadMs: undefined,
+      clockHeardAtMs: never,
       adminUrl: undefined,
       reachedByOthersAtMs: never,
       probedAtMs: never,
       greetedAtMs: never,
       isFilled: false,
       isElder: false,
+      hasDisk: false,
+      doubts: 0,
     };
     assert(fact.node !== this.self.node, "this node is no member of its own roster");
     assert(!this.#members.has(fact.node), "a member is added twice", fact.node);
@@ -728,6 +743,7 @@ export class Namesakes {
  *
  * With an even number there are two middle clocks, and their mean would be wrong on every node. So
  * one clock picks the side: that of the elder of two nodes, or that of the lowest name among more.
+ * A clock that has leapt does so only if all have.
  *
  * Clocks are kept as leads on the monotonic clock, so setting the local wall clock does not move
  * the median. Network delay is ignored, since it is far below the margin.
@@ -737,9 +753,9 @@ export class PeerClocks {
   readonly #leadMs = new Map<NodeId, Millis>();
   readonly #sortedMs: Millis[] = [];
   readonly #elders = new Set<NodeId>();
+  readonly #leapt = new Set<NodeId>();
   /** The peer whose clock picks the side; undefined for this node. */
   #guide: NodeId | undefined;
-  #guideLeadMs: Millis | undefined;
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -755,16 +771,29 @@ export class PeerClocks {
       else this.#elders.delete(peer);
       this.#guide = this.#findGuide();
     }
-    this.#guideLeadMs = this.#guide === undefined ? undefined : this.#leadMs.get(this.#guide);
+  }
+
+  get hasAnyLeapt(): boolean {
+    return this.#leapt.size > 0;
+  }
+
+  /** Records whether the clock of a peer or of this node has leapt. */
+  setLeapt(node: NodeId, hasLeapt: boolean): void {
+    if (this.#leapt.has(node) === hasLeapt) return;
+    if (hasLeapt) this.#leapt.add(node);
+    else this.#leapt.delete(node);
+    this.#guide = this.#findGuide();
   }
 
   #findGuide(): NodeId | undefined {
-    const peers = [...this.#leadMs.keys()];
-    const [only] = peers;
-    if (peers.length === 1 && only !== undefined) return this.#elders.has(only) ? only : undefined;
-    let lowest = this.#self;
-    for (const peer of peers) if (peer < lowest) lowest = peer;
-    return lowest === this.#self ? undefined : lowest;
+    const all = [this.#self, ...this.#leadMs.keys()];
+    const steady = all.filter((node) => !this.#leapt.has(node));
+    const nodes = steady.length > 0 ? steady : all;
+    const guide =
+      all.length === 2 && nodes.length === 2
+        ? nodes.find((node) => this.#elders.has(node))
+        : nodes.reduce((lowest, node) => (node < lowest ? node : lowest));
+    return guide === this.#self ? undefined : guide;
   }
 
   #place(peer: NodeId, leadMs: Millis | undefined): void {
@@ -785,7 +814,8 @@ export class PeerClocks {
     const lowMs = this.#leadAt(count >> 1, ownLeadMs) - ownLeadMs;
     const highMs = this.#leadAt((count + 1) >> 1, ownLeadMs) - ownLeadMs;
     if (lowMs === highMs) return Math.round(lowMs) + 0;
-    return Math.round((this.#guideLeadMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
+    const guideLeadMs = this.#guide && this.#leadMs.get(this.#guide);
+    return Math.round((guideLeadMs ?? ownLeadMs) - ownLeadMs <= lowMs ? lowMs : highMs) + 0;
   }
 
   /** How far this node's clock is ahead of the slowest one, or 0. */

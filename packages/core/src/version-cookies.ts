@@ -49,6 +49,22 @@ export interface IssuedTokens {
   readonly isWhole: boolean;
 }
 
+/** Whether a response sets tokens, would rather wait for the peers, or can set no cookie at all. */
+export type CookieUse = "tokens" | "avoided" | "none";
+
+/** What a response does so that its user sees the same on the next node. */
+export interface Handover {
+  readonly cookies: readonly TokenCookie[];
+  /**
+   * If this is set, the response first waits until all peers have the change `unshared.seq`. Call it
+   * with the outcome and with what is unshared then. It returns further cookies.
+   */
+  readonly afterWait?: (outcome: { degraded: boolean }, unshared: Unshared) => TokenCookie[];
+}
+
+/** A request's further tokens count as the `more` cookie. Browsers keep far fewer. */
+const TOKENS_READ_MAX = 32;
+
 /** The tokens that one request brought, and those that its response sets. */
 export class VersionCookies {
   readonly #codec: TokenCodec;
@@ -63,6 +79,7 @@ export class VersionCookies {
     this.#slots = slots;
     this.#came = came;
     for (const value of came.values()) {
+      if (this.#tokens.length === TOKENS_READ_MAX) break;
       const token = codec.decode(value);
       if (token) this.#tokens.push(token);
     }
@@ -70,7 +87,7 @@ export class VersionCookies {
 
   /** The client has seen more than its tokens tell. */
   get hasSeenMore(): boolean {
-    return this.#came.has(this.more.name);
+    return this.#came.has(this.more.name) || this.#came.size > TOKENS_READ_MAX;
   }
 
   /** The cookie that says so. */
@@ -83,6 +100,16 @@ export class VersionCookies {
     // A token that claims nothing new needs no verification.
     const isMore = this.#tokens.some((token) => beyond(token.revisions, held).length > 0);
     return isMore ? beyond(this.#seen(id), held) : NOTHING;
+  }
+
+  /** The one rule for every door: set tokens, else wait for all peers, else set `more`. */
+  handOver(id: string, shown: Shown, use: CookieUse): Handover {
+    const { cookies = [], isWhole = false } = use === "tokens" ? this.issue(id, shown) : {};
+    if (isWhole) return { cookies };
+    // A peer that is lost before or during the wait is not waited for, and may lack the write.
+    const afterWait: Handover["afterWait"] = ({ degraded }, { isCut }) =>
+      use !== "none" && (degraded || isCut || shown.unshared.isCut) ? [this.more] : [];
+    return { cookies, afterWait };
   }
 
   /** The cookies for the revisions that other nodes may lack. */

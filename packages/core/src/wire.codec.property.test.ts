@@ -95,8 +95,8 @@ describe("P11: frames from a newer version", () => {
   test("trailing fields of any message are ignored", () => {
     const property = fc.property(MESSAGE, PLAIN, (message, extra) => {
       const wire = toWire(message);
-      // The last field of a heartbeat is left out where it says nothing.
-      if (message.type === "heartbeat" && message.isFilled !== true) wire.push(null);
+      // The last fields of a heartbeat are left out where they say nothing.
+      if (message.type === "heartbeat") wire.push(null, null);
       expect(decodeFrame(packr.pack([...wire, extra]))).toEqual(message);
     });
     fc.assert(property, { numRuns: 200 });

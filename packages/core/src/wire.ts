@@ -136,9 +136,12 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
     case "members":
       return [message.members.map(memberToWire)];
     case "heartbeat":
-      return message.isFilled === true
-        ? [message.wallMs, message.haveSeq, true]
-        : [message.wallMs, message.haveSeq];
+      return withoutTail([
+        message.wallMs,
+        message.haveSeq,
+        message.isFilled || null,
+        message.doubts || null,
+      ]);
     case "probe":
       return [message.node];
     case "probe-result":
@@ -186,7 +189,11 @@ function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
 
 function helloToWire(message: HelloMessage): Wire {
   const { protocolMin, protocolMax, digestVersion, cluster, member, wallMs, hlc } = message;
-  const sender = withoutTail([...memberToWire(member), message.zone ?? null]);
+  const sender = withoutTail([
+    ...memberToWire(member),
+    message.zone ?? null,
+    message.doubts || null,
+  ]);
   const wire = [protocolMin, protocolMax, digestVersion, cluster, sender];
   const { memberSums = null, adminUrl = null, filledForMs = null, idKeyHashes } = message;
   const hashes = idKeyHashes ? [idKeyHashes.exact, idKeyHashes.plain] : null;
@@ -221,7 +228,9 @@ export function historyToWire(history: HistoryFacts): Wire {
     deletionHorizonMs,
     beganAtMs,
     contacts.map(({ writer, atMs }) => [writer, atMs]),
-    vanished.map(({ node, address, sinceMs, goneAtMs }) => [node, address, sinceMs, goneAtMs]),
+    vanished.map(({ node, address, sinceMs, goneAtMs, hasLeft }) =>
+      withoutTail([node, address, sinceMs, goneAtMs, hasLeft || null]),
+    ),
   ];
 }
 
@@ -380,7 +389,12 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
     MESSAGE_CODES.heartbeat,
     (w) => {
       const life = { wallMs: readTime(w[1], "wallMs"), haveSeq: readCount(w[2], "haveSeq") };
-      return { type: "heartbeat", ...life, ...(w[3] === true && { isFilled: true }) };
+      return {
+        type: "heartbeat",
+        ...life,
+        ...(w[3] === true && { isFilled: true }),
+        ...doubtsIn(w[4]),
+      };
     },
   ],
   [MESSAGE_CODES.probe, (w) => ({ type: "probe", node: readNode(w[1]) })],
@@ -459,7 +473,7 @@ const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new
 ] satisfies [number, (wire: readonly unknown[]) => Message][]);
 
 function readHello(w: readonly unknown[]): Message {
-  const zone = readArray(w[5], "member")[6];
+  const [zone, doubts] = readArray(w[5], "member").slice(6);
   return {
     type: "hello",
     protocolMin: readCount(w[1], "protocolMin"),
@@ -477,7 +491,12 @@ function readHello(w: readonly unknown[]): Message {
     isDiskless: w[13] === true ? true : undefined,
     upgrade: isPresent(w[14]) ? readUpgrade(w[14]) : undefined,
     zone: typeof zone === "string" ? readText(zone, "zone") : undefined,
+    ...doubtsIn(doubts),
   };
+}
+
+function doubtsIn(value: unknown): { doubts?: number } {
+  return typeof value === "number" ? { doubts: readCount(value, "doubts") } : {};
 }
 
 function readStanding(w: readonly unknown[]): Message {
@@ -533,12 +552,13 @@ export function readHistory(value: unknown): HistoryFacts {
       return { writer: readWriter(writer), atMs: readTime(at, "atMs") };
     }),
     vanished: readArray(vanished, "vanished").map((member) => {
-      const [node, address, since, goneAt] = readArray(member, "vanished member");
+      const [node, address, since, goneAt, hasLeft] = readArray(member, "vanished member");
       return {
         node: readNode(node),
         address: readText(address, "address"),
         sinceMs: readTime(since, "sinceMs"),
         goneAtMs: readTime(goneAt, "goneAtMs"),
+        ...(hasLeft === true && { hasLeft }),
       };
     }),
   };

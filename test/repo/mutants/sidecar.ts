@@ -18,7 +18,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a degraded write is answered with OK although onDegraded is fail",
-    file: "apps/sidecar/src/keyspace/keyspace.ts",
+    file: "apps/sidecar/src/keyspace/acknowledgements.ts",
     find: 'this.#onDegraded === "ok"',
     replace: "true",
     tests: ["apps/sidecar/src/keyspace/keyspace.refusals.test.ts"],

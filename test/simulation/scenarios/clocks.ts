@@ -31,9 +31,12 @@ export const CLOCKS: readonly Script[] = [
     play: (begin) => {
       const mesh = begin({ nodes: 2 });
       mesh.write("n1", "ada", { user: "ada" }, "20m").settle();
-      // Nobody can tell which of two clocks is wrong: both go by that of the node that served first.
-      mesh.clock("n2", "1h").run("5m").expectEverywhere("ada", { user: "ada" });
-      mesh.clock("n2", "0ms").clock("n1", "1h").run("5m").expectEverywhere("ada", "expired");
+      // Both go by the clock that has not leapt.
+      mesh.clock("n2", "1h").run("2m").expectEverywhere("ada", { user: "ada" });
+      mesh.clock("n2", "0ms").clock("n1", "1h").run("2m").expectEverywhere("ada", { user: "ada" });
+      mesh.that("only n1 is not ready", !mesh.isReady("n1") && mesh.isReady("n2"));
+      // Once the leap is long past, they go by the node that served first.
+      mesh.run("9m").expectEverywhere("ada", "expired");
       mesh.clock("n1", "0ms").run("5s").expectEverywhere("ada", { user: "ada" });
     },
   },

@@ -39,6 +39,24 @@ export class Acknowledgements {
   }
 }
 
+/** Counts the writes that too few peers have confirmed, and applies `keys.onDegraded` to them. */
+export class Degradations {
+  count = 0;
+  readonly #onDegraded: "ok" | "fail";
+
+  constructor(onDegraded: "ok" | "fail") {
+    this.#onDegraded = onDegraded;
+  }
+
+  /** The error to reply with, if any. */
+  refusalOf({ degraded }: AckResult): string | undefined {
+    if (!degraded) return undefined;
+    this.count += 1;
+    if (this.#onDegraded === "ok") return undefined;
+    return "NOREPLICAS Not enough peers confirmed the write in time; it may stand all the same.";
+  }
+}
+
 function atEndOfTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -5,11 +5,11 @@
  * on this node, and otherwise after the peers were asked for them (P9). If it wrote something, its
  * reply waits for the peers' acknowledgements.
  */
-import type { Mesh, Millis } from "session-mesh";
+import type { AckResult, Mesh, Millis } from "session-mesh";
 import { type Finding, PARTITION_COUNT } from "session-mesh/records";
 import { ExclusiveCommands } from "../exclusive/exclusive-commands.js";
 import { inSlices, type Steps } from "../slices.js";
-import { Acknowledgements } from "./acknowledgements.js";
+import { Acknowledgements, Degradations } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
 import { dbOf, type Key, type KeyId, keyIdOf, MEMCACHED_DB, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
@@ -84,9 +84,8 @@ export class Keyspace {
   readonly #local: LocalKeys;
   readonly #acknowledgements: Acknowledgements;
   readonly #waitsForAll: boolean;
-  readonly #onDegraded: "ok" | "fail";
+  readonly #degradations: Degradations;
   readonly #reservations = new Reservations();
-  #degradedCount = 0;
   #clientIdLast = 0;
   #lastKey: Key | undefined;
 
@@ -109,14 +108,19 @@ export class Keyspace {
     });
     this.#acknowledgements = new Acknowledgements(mesh.records, acks);
     this.#waitsForAll = acks === "all";
-    this.#onDegraded = options.onDegraded ?? "ok";
-    this.sessions = new Sessions(this.#keys, options.sessionAcks ?? 1);
+    this.#degradations = new Degradations(options.onDegraded ?? "ok");
+    this.sessions = new Sessions(this.#keys, options.sessionAcks ?? 1, this.#degradations);
   }
 
   get counts(): KeyspaceCounts {
     const { missAskedCount, missUnknownCount } = this.#keys;
     const { evictedCount } = this.#keys.eviction;
-    return { degradedCount: this.#degradedCount, missAskedCount, missUnknownCount, evictedCount };
+    return {
+      degradedCount: this.#degradations.count,
+      missAskedCount,
+      missUnknownCount,
+      evictedCount,
+    };
   }
 
   /** Names the keys that fill a node that is nearly full. */
@@ -445,18 +449,14 @@ export class Keyspace {
 
   #acknowledged<R>(reply: R | Failure): Done<R> {
     const settled = this.#acknowledgements.of(this.#keys.seq);
-    if (!(settled instanceof Promise)) return this.#verdict(reply, settled.degraded);
-    const waiting = settled.then(({ degraded }) => this.#verdict(reply, degraded));
+    if (!(settled instanceof Promise)) return this.#verdict(reply, settled);
+    const waiting = settled.then((outcome) => this.#verdict(reply, outcome));
     return { kind: "deferred", reply: waiting, unconfirmed: reply };
   }
 
-  #verdict<R>(reply: R, isDegraded: boolean): R | Failure {
-    if (!isDegraded) return reply;
-    this.#degradedCount += 1;
-    if (this.#onDegraded === "ok") return reply;
-    const text =
-      "NOREPLICAS Not enough peers confirmed the write in time; it may stand all the same.";
-    return { kind: "error", text };
+  #verdict<R>(reply: R, outcome: AckResult): R | Failure {
+    const text = this.#degradations.refusalOf(outcome);
+    return text === undefined ? reply : { kind: "error", text };
   }
 }
 

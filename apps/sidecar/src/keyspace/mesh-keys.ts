@@ -706,11 +706,12 @@ export class MeshKey implements Key {
     this.#select(this.#keys.windowOf(this.nowMs));
   }
 
-  /** The proof stays for as long as the deleted value could have lived. */
+  /** The proof stays for as long as any copy can live. An old one may have an earlier expiry. */
   #endGenerations(window: number, record: Copy | undefined, isUnsure: boolean): void {
     const isHere = record !== undefined && this.#keys.isLive(record, this.nowMs);
     if (!isHere && !isUnsure) return;
-    const keptUntilMs = (isHere ? record.exactEndMs : undefined) ?? this.#absoluteEndOf(window);
+    const isEndSure = isHere && record.hasFirstExpiry;
+    const keptUntilMs = (isEndSure ? record.exactEndMs : undefined) ?? this.#absoluteEndOf(window);
     const commit: Writable<LocalCommit> = {
       operations: [],
       generation: { kind: "delete", keptUntilMs },

@@ -16,7 +16,7 @@ import {
   TokenSlots,
   VersionTokens,
 } from "session-mesh/records";
-import { Acknowledgements } from "./acknowledgements.js";
+import { Acknowledgements, type Degradations } from "./acknowledgements.js";
 import type { Copy } from "./expiry.js";
 import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
 import { type LeaseRequest, Leases } from "./leases.js";
@@ -100,8 +100,10 @@ export class Sessions {
   readonly #slots = new TokenSlots(TOKEN_PREFIX);
   readonly #secrets: readonly string[];
   readonly #acknowledgements: Acknowledgements;
+  readonly #degradations: Degradations;
 
-  constructor(keys: MeshKeys, acks: number | "all") {
+  constructor(keys: MeshKeys, acks: number | "all", degradations: Degradations) {
+    this.#degradations = degradations;
     this.leases = new Leases(keys.mesh);
     this.#keys = keys;
     this.#records = keys.records;
@@ -182,7 +184,9 @@ export class Sessions {
     const isUpToDate = namedVersionOf(key) === save.version;
     const isWrite = key.change(save.fields, expiryOf(key, save.ttlMs)) || isNew;
     const version = isUpToDate ? namedVersionOf(key) : NO_VERSION;
-    const { acks, degraded } = isWrite ? await this.#acknowledgements.of(key.writtenSeq) : NO_ACKS;
+    const { acks, degraded } = isWrite
+      ? this.#judged(await this.#acknowledgements.of(key.writtenSeq))
+      : NO_ACKS;
     const status = isWrite ? "committed" : "unchanged";
     // The session may have changed while the peers were awaited.
     const now = this.#keys.sessionKey(id);
@@ -205,7 +209,8 @@ export class Sessions {
     // A late request with a replaced id ends nothing: its session has another id now (M13).
     const isReplaced = !this.#reread(key).isLive && this.#graceLeftMs(key) > 0;
     if (!isReplaced) key.logOut({ regenerated, isSettled });
-    return this.#records.awaitAcks({ seq: this.#keys.seq, acks: "all" });
+    const wanted = { seq: this.#keys.seq, acks: "all", isLogout: true } as const;
+    return this.#judged(await this.#records.awaitAcks(wanted));
   }
 
   /**
@@ -221,6 +226,12 @@ export class Sessions {
       key.expiresAtMs === undefined ? Infinity : Math.min(key.expiresAtMs, copy.expiresAtMs);
     const untilMs = Math.min(validity.untilMs, endMs - copy.idleMs);
     return this.leases.grant(validity.sessions, lease, untilMs - key.nowMs);
+  }
+
+  #judged(outcome: AckResult): AckResult {
+    const refusal = this.#degradations.refusalOf(outcome);
+    if (refusal !== undefined) throw new RefusedWrite(refusal);
+    return outcome;
   }
 
   #versionNow(session: SessionId): string {
@@ -259,14 +270,11 @@ export class Sessions {
 
   /** Issues tokens for what a member may lack. If they cannot say it all, waits for all peers. */
   async #share(session: SessionId, shown: Shown, save: Save): Promise<readonly TokenCookie[]> {
-    const tokens = this.#tokens(save.tokens);
-    const issued = save.isTokenless ? undefined : tokens.issue(session, shown);
-    if (issued?.isWhole) return issued.cookies;
-    const { degraded } = await this.#records.awaitAcks({ seq: shown.unshared.seq, acks: "all" });
-    if (!issued) return [];
-    // A peer that was lost during the wait is no longer waited for, and may lack the write.
-    const { isCut } = this.#records.unshared(session, shown.revisions);
-    return degraded || isCut ? [...issued.cookies, tokens.more] : issued.cookies;
+    const use = save.isTokenless ? "none" : "tokens";
+    const { cookies, afterWait } = this.#tokens(save.tokens).handOver(session, shown, use);
+    if (!afterWait) return cookies;
+    const outcome = await this.#records.awaitAcks({ seq: shown.unshared.seq, acks: "all" });
+    return [...cookies, ...afterWait(outcome, this.#records.unshared(session, shown.revisions))];
   }
 
   #tokens(cookies: ReadonlyMap<string, string>): VersionTokens {

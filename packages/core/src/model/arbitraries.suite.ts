@@ -193,6 +193,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     readsRanges: fc.constant(true as const),
     isDiskless: fc.constant(true as const),
     upgrade: UPGRADE,
+    doubts: fc.integer({ min: 1, max: 7 }),
     zone: TEXT,
   },
   upgrade: { facts: UPGRADE },

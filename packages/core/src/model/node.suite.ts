@@ -20,6 +20,7 @@ import { Membership } from "../membership.js";
 import type { HelloMessage, MemberFact, Message } from "../messages.js";
 import { Persister } from "../persister.js";
 import { Responder } from "../repair/responder.js";
+import { Absences } from "../absences.js";
 import { Audits } from "../repair/audits.js";
 import { Outboxes } from "../repair/outbox.js";
 import { Retention } from "../repair/retention.js";
@@ -124,7 +125,13 @@ export class TestRuntime implements Runtime {
     const repair = { context, membership, sessions, retention, outboxes };
     const audits = new Audits(repair, new Responder(repair));
     const pusher = new Pusher(context, membership, sessions, audits);
-    const local = new LocalSessions(context, membership, sessions, pusher, diskQueue);
+    const absences = new Absences(context, {
+      membership,
+      history: sessions.history,
+      audits,
+      pusher,
+    });
+    const local = new LocalSessions(context, membership, sessions, pusher, diskQueue, absences);
     const persister = new Persister(context, membership, sessions, diskQueue);
     const { roster } = membership;
     return {

@@ -87,7 +87,7 @@ export class Audits {
 
   /** Peers stop waiting for a paused node, so their changes may have piled up. */
   get #wasPaused(): boolean {
-    return this.#membership.stallMs > 0;
+    return this.#membership.stallMs > 0 || this.#membership.clock.hasJumped;
   }
 
   /** Whether this node is fetching sessions, from its disk or from filled peers. */

@@ -88,7 +88,7 @@ export class Retention {
     return true;
   }
 
-  /** What had expired by the result had expired at `moment` by every clock within the margin. */
+  /** A session that ends before the result has expired on every clock within the margin. */
   expiredByMs({ earliestMs }: Moment): Millis {
     return Math.max(0, earliestMs - this.#context.limits.clockMarginMs);
   }
@@ -119,10 +119,11 @@ export class Retention {
   collect(): boolean {
     const { table, unreadable, replaced } = this.#sessions;
     const members = this.#membership.expected();
-    const hasMore = table.collect(this.now().earliestMs, (summary) => {
-      const isSettled = members?.every((member) => this.#cannotRevive(member, summary)) ?? false;
-      return isSettled && !this.#isOwedToVanished(summary.session);
-    });
+    const isSettled = (summary: SessionSummary): boolean =>
+      (members?.every((member) => this.#cannotRevive(member, summary)) ?? false) &&
+      !this.#isOwedToVanished(summary.session);
+    const { keptBeforeMs } = this.#membership.clock;
+    const hasMore = table.collect(this.now().earliestMs, isSettled, keptBeforeMs);
     if (hasMore) return true;
     unreadable.collect();
     replaced.collect();
@@ -170,7 +171,10 @@ export class Retention {
   }
 
   now(): Moment {
-    const earliestMs = this.#context.wallMs() - this.#membership.clockAheadMs();
+    const membership = this.#membership;
+    const earliestMs = membership.clock.earliest(
+      this.#context.wallMs() - membership.clockAheadMs(),
+    );
     return { earliestMs, elapsedMs: this.#context.elapsedMs() };
   }
 }

@@ -492,10 +492,15 @@ export class SessionTable {
 
   /**
    * Does the next slice of a sweep over all partitions, which drops expired sessions and tombstones.
-   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). Returns
-   * whether the sweep has more slices.
+   * An idle-expired session goes only if `isSettled` says that no member can revive it (P4). While
+   * `keptBeforeMs` is set, the sessions from before it stay, and so do all tombstones. Returns whether
+   * the sweep has more slices.
    */
-  collect(nowMs: Millis, isSettled: (summary: SessionSummary) => boolean): boolean {
+  collect(
+    nowMs: Millis,
+    isSettled: (summary: SessionSummary) => boolean,
+    keptBeforeMs: Millis = 0,
+  ): boolean {
     const { clockMarginMs } = this.#context.limits;
     const deadMs = nowMs - clockMarginMs;
     const forgotten: SessionId[] = [];
@@ -508,9 +513,13 @@ export class SessionTable {
       for (const summary of this.expiredIn(partition, deadMs)) {
         checks += 1;
         const isOver = lifetimeAt(summary, deadMs) === "over";
-        if (isOver || isSettled(summary)) this.drop(summary.session, isOver ? "absolute" : "idle");
+        const isKept =
+          keptBeforeMs > 0 && (this.get(summary.session)?.createdAtMs ?? 0) < keptBeforeMs;
+        if (!isKept && (isOver || isSettled(summary)))
+          this.drop(summary.session, isOver ? "absolute" : "idle");
         else sweep.keptCount += 1;
       }
+      if (keptBeforeMs > 0) continue;
       for (const id of this.tombstones.forgettable(partition, nowMs, clockMarginMs)) {
         forgotten.push(id);
       }

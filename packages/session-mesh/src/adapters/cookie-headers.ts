@@ -7,10 +7,7 @@
  */
 import { sign, unsign } from "cookie-signature";
 import { RecentMap } from "../sessions/recent-map.js";
-import { isTokenName, TOKEN_COOKIES_MAX } from "./version-tokens.js";
-
-/** Further tokens are not read: the client then counts as having seen more than its tokens tell. */
-const TOKENS_MAX = 4 * TOKEN_COOKIES_MAX;
+import { isTokenName } from "./version-tokens.js";
 
 /** A browser has one for each domain and path under which the cookie was ever set. */
 const SESSIONS_MAX = 4;
@@ -40,8 +37,7 @@ export function requestCookies(header: string | undefined, name: string): Reques
         if (sessions.length < SESSIONS_MAX) sessions.push(decoded(header.slice(equals + 1, end)));
       } else if (isTokenName(each, name) && !tokens?.has(each)) {
         tokens ??= new Map();
-        if (tokens.size < TOKENS_MAX) tokens.set(each, decoded(header.slice(equals + 1, end)));
-        else tokens.set(`${name}-more`, "1");
+        tokens.set(each, decoded(header.slice(equals + 1, end)));
       }
     }
     at = header.indexOf(name, end);

@@ -415,40 +415,24 @@ export class Session {
     const verdict: HeadVerdict = { send: true, setCookies };
     const unshared = unsharedOf(this.#baseline);
     if (unshared.revisions.length === 0 || this.#canDeferCookies()) return verdict;
-    if (this.#host.avoidsTokens) return this.#withoutTokens(unshared, setCookies);
     const { context, id, revisions } = this.#baseline;
-    const issued = this.#tokens.issue(id, { unshared, revisions, lost: this.#lost });
-    const lifeMs = unshared.isCut ? this.#adapter.mesh.limits.goneAfterMs : TOKEN_LIFE_MS;
+    const use = this.#host.avoidsTokens ? "avoided" : "tokens";
+    const shown = { unshared, revisions, lost: this.#lost };
+    const { cookies, afterWait } = this.#tokens.handOver(id, shown, use);
+    const isLasting = unshared.isCut || use === "avoided";
+    const lifeMs = isLasting ? this.#adapter.mesh.limits.goneAfterMs : TOKEN_LIFE_MS;
     const add = (token: TokenCookie): void => {
       const isSecure = this.#host.isSecure();
       setCookies.push(this.#cookie.companionHeader(token, { isSecure, lifeMs }));
     };
-    issued.cookies.forEach(add);
-    if (issued.isWhole) return verdict;
-    return awaitAcks(context, unshared.seq, { acks: "all" })
-      .then(({ degraded }) => {
-        // A peer that was lost during the wait is no longer waited for, and may lack the write.
-        if (degraded || unsharedOf(this.#baseline).isCut) add(this.#tokens.more);
+    cookies.forEach(add);
+    if (!afterWait) return verdict;
+    return (use === "avoided" ? this.#share() : awaitAcks(context, unshared.seq, { acks: "all" }))
+      .then((outcome) => {
+        afterWait(outcome, unsharedOf(this.#baseline)).forEach(add);
         return verdict;
       })
       .catch((error: unknown) => this.#refuse(error));
-  }
-
-  /** Waits for all peers. Only if one stays behind does the user get the cookie that says so. */
-  async #withoutTokens(unshared: Unshared, setCookies: string[]): Promise<HeadVerdict> {
-    try {
-      const { degraded } = await this.#share();
-      if (degraded || unshared.isCut) {
-        const life = {
-          isSecure: this.#host.isSecure(),
-          lifeMs: this.#adapter.mesh.limits.goneAfterMs,
-        };
-        setCookies.push(this.#cookie.companionHeader(this.#tokens.more, life));
-      }
-      return { send: true, setCookies };
-    } catch (error) {
-      return this.#refuse(error);
-    }
   }
 
   /**

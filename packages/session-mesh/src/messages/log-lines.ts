@@ -54,6 +54,11 @@ export const LOG_LINES = {
     remedy:
       "Replace it with the output of `openssl rand -hex 32`, as docs/guides/NETWORK.md describes.",
   },
+  SM_ENDS_INFERRED: {
+    problem:
+      "A node returned with sessions whose logouts may have been forgotten: {ended} were ended again, and {unproven} live on for lack of proof.",
+    remedy: "To remember more, raise `limits.tombstonesBytesMax` and `limits.sessionsBytesMax`.",
+  },
   SM_LISTENER_FAILED: {
     problem: "An event listener of this app throws an error.",
     remedy: "Correct the app. Further errors of listeners are not logged.",

@@ -10,6 +10,7 @@ export class OperatorLog {
   readonly #node: string;
   readonly #write: (line: string) => void;
   #hasFailingListener = false;
+  #inferred = { ended: 0, unproven: 0 };
 
   constructor(node: string, write: (line: string) => void) {
     this.#node = node;
@@ -29,7 +30,14 @@ export class OperatorLog {
 
   /** Logs the changes that cannot be undone, and that no standing problem announces. */
   hear(event: EventBody): void {
-    if (event.type === "stamps-repaired") {
+    if (event.type === "end-inferred") {
+      this.#inferred[event.outcome] += 1;
+    } else if (event.type === "audit-finished" || event.type === "stopped") {
+      // One audit can bring thousands, so they share a line.
+      const { ended, unproven } = this.#inferred;
+      if (ended + unproven > 0) this.say(logLine("SM_ENDS_INFERRED", { ended, unproven }));
+      this.#inferred = { ended: 0, unproven: 0 };
+    } else if (event.type === "stamps-repaired") {
       this.say(
         `Repaired writes from a clock that was ahead. Sessions affected: ${event.sessions}.`,
       );

@@ -233,6 +233,11 @@ function lifetimeHandlers(registry: Registry, node: string): Handlers {
     label: "reason",
     values: ["idle", "absolute"],
   });
+  const inferred = labelled(registry, "ends_inferred_total", {
+    help: "Sessions that came back after their end may have been forgotten: ended again, or kept",
+    label: "outcome",
+    values: ["ended", "unproven"],
+  });
   const tombstones = counter(registry, "tombstones_collected_total", "Tombstones forgotten");
   const refused = new Counter({
     name: "session_mesh_limit_refusals_total",
@@ -246,6 +251,7 @@ function lifetimeHandlers(registry: Registry, node: string): Handlers {
       destroyed.inc({ origin: isOwn ? "node" : "peer" });
     },
     "session-collected": ({ reason }) => collected.inc({ reason }),
+    "end-inferred": ({ outcome }) => inferred.inc({ outcome }),
     "tombstones-collected": (event) => tombstones.inc(event.count),
     "limit-refused": ({ limit }) => refused.inc({ limit }),
   };

@@ -50,6 +50,7 @@ const FIELDS: { readonly [Type in EventBody["type"]]: readonly FieldOf<Type>[] }
   "stale-served": ["session"],
   "miss-incomplete": ["session"],
   "upgrade-switched": ["isOn", "wasOld"],
+  "end-inferred": ["session", "outcome"],
   "stamps-repaired": ["sessions"],
   "drain-started": [],
   "drain-finished": ["confirmed", "peers", "soleHeldCount"],

@@ -111,6 +111,9 @@ function sessionGauges(registry: Registry, mesh: Mesh): Setter {
   const remembered = gauge(registry, "logouts_remembered_seconds", {
     help: "How far back logouts are remembered; the absolute lifetime while their budget suffices",
   });
+  const deletions = gauge(registry, "deletions_remembered_seconds", {
+    help: "How far back deleted keys are remembered; the absolute lifetime while their budget suffices",
+  });
   const bytes = gauge(registry, "sessions_bytes", { help: "Approximate size of all sessions" });
   const unreadable = gauge(registry, "unreadable_sessions", {
     help: "Sessions of another version that are kept for nodes that can read them",
@@ -121,6 +124,7 @@ function sessionGauges(registry: Registry, mesh: Mesh): Setter {
     sessions.set({ kind: "cold" }, status.sessions.cold);
     tombstones.set(status.sessions.tombstones);
     remembered.set(status.history.logoutsRememberedMs / 1_000);
+    deletions.set(status.history.deletionsRememberedMs / 1_000);
     bytes.set(status.sessions.bytes);
     unreadable.set(status.unreadableCount);
   };

@@ -40,7 +40,7 @@ import {
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { type Group, groupsOf, showDrafts, withDrafts } from "./drafts.js";
 import { errorText, meshError } from "../messages/mesh-error.js";
-import { isLinkedPeer, isStaying } from "../node/members.js";
+import { isLinkedPeer } from "../node/members.js";
 import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
 import { type HandedOut, rebase } from "./rebase.js";
 import type { SystemRuntime } from "../node/system-runtime.js";
@@ -300,7 +300,7 @@ export class Sessions {
    */
   async revoke({ user, deadlineMs }: RevokeOptions): Promise<RevokeResult> {
     const { seq, ...revoked } = this.#requireUsers().revoke(user);
-    return { ...revoked, ...(await awaitAll(this.#context, seq, deadlineMs)) };
+    return { ...revoked, ...(await awaitLogout(this.#context, seq, deadlineMs)) };
   }
 
   /** The user's live sessions on this node, latest login first. Fails like `revoke`. */
@@ -774,7 +774,7 @@ async function destroy(
     // A repeated logout still waits until the peers have the first one.
     return result.status === "committed" ? result.seq : replica.seq;
   });
-  return awaitAll(context, seq, deadlineMs);
+  return awaitLogout(context, seq, deadlineMs);
 }
 
 // Waiting for peers
@@ -820,16 +820,15 @@ export function awaitAcks(
   );
 }
 
-/** Waits for all unsuspected peers. Degraded if none confirmed although other members remain. */
-async function awaitAll(
-  context: SessionContext,
+async function awaitLogout(
+  { runtime }: SessionContext,
   seq: number,
   deadlineMs: Millis | undefined,
 ): Promise<AckResult> {
-  const { acks, degraded } = await awaitAcks(context, seq, { acks: "all", deadlineMs });
-  if (acks > 0 || degraded) return { acks, degraded };
-  const members = context.runtime.run((replica) => replica.members);
-  return { acks, degraded: members.some(isStaying) };
+  const { acks, degraded } = await runtime.ask<AckOutcome>("acks", (replica, ticket) =>
+    replica.awaitAcks(ticket, { seq, acks: "all", deadlineMs, isLogout: true }),
+  );
+  return { acks, degraded };
 }
 
 function isRawId(id: unknown): id is string {

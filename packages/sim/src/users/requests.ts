@@ -188,20 +188,24 @@ export class Requests {
     const unshared = run.input((replica) => replica.unshared(session, revisions));
     const { simulator, counts } = this.#parts;
     const lifeMs = unshared.isCut ? run.config.limits.goneAfterMs : TOKEN_LIFE_MS;
-    const issued = cookies.issue(session, { unshared, revisions, lost });
+    const issued = cookies.handOver(session, { unshared, revisions, lost }, "tokens");
     const shared = beyond(revisions, unshared.revisions);
     const members = this.#membersOf(run);
     const response = { revisions, wrote, shared, members, lost, lifeMs, cookies: issued.cookies };
-    if (issued.isWhole) return jar.take(response, simulator.nowMs);
+    const { afterWait } = issued;
+    if (!afterWait) return jar.take(response, simulator.nowMs);
     counts.tokensWaited += 1;
     const { seq, writer } = unshared;
     const ticket = run.ticket((outcome) => {
       if (outcome.kind !== "acks") return;
-      const { isCut } = run.input((replica) => replica.unshared(session, revisions));
+      const more = afterWait(
+        outcome,
+        run.input((replica) => replica.unshared(session, revisions)),
+      );
       const own = pairsOf(revisions).find(([author]) => author === writer) ?? NOTHING;
       const waited =
-        outcome.degraded || isCut
-          ? { cookies: [...issued.cookies, cookies.more] }
+        more.length > 0
+          ? { cookies: [...issued.cookies, ...more] }
           : { shared: joinVectors(shared, own) };
       jar.take({ ...response, ...waited }, simulator.nowMs);
     });
