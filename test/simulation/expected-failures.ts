@@ -12,16 +12,7 @@ interface ExpectedFailure {
   readonly reason: string;
 }
 
-const EXPECTED_FAILURES: readonly ExpectedFailure[] = [
-  {
-    seed: 26500682,
-    run: "apps",
-    checker: "a session is read after its logout",
-    label: "product fault",
-    reason:
-      "MESH.DESTROY does not call a logout degraded that reached no peer. The reader had no link since.",
-  },
-];
+const EXPECTED_FAILURES: readonly ExpectedFailure[] = [];
 
 /** Whether a seed failed in the way that the list expects. */
 export function isExpectedFailure(

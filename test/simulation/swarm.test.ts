@@ -1,4 +1,5 @@
 /** Random clusters under faults keep every promise. */
+import { readFileSync } from "node:fs";
 import { EXCUSES, type Report, runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
 import { bundleSimulation } from "./bundle.js";
@@ -13,6 +14,14 @@ import { Tally } from "./tally.js";
 
 /** These never change. The rarest fault is missing from one in twenty samples of this size. */
 const SAMPLE_SEEDS = Array.from({ length: 300 }, (_, i) => 1 + i);
+
+/** How many of seeds 1 to 300 use each excuse. Explain a rise in the commit that records it. */
+const RECORDED = JSON.parse(
+  readFileSync(new URL("excuses.json", import.meta.url), "utf8"),
+) as Record<string, number>;
+
+/** One busy run can use an excuse hundreds of times, so it is the runs that are counted. */
+const ceilingOf = (recorded = 0): number => recorded * 1.5 + 5;
 
 const TIMEOUT_MS = 3_600_000;
 
@@ -62,6 +71,14 @@ test.runIf(IS_FULL_RUN)(
     }
     const degraded = meanShare(reports, ({ ledger }) => [ledger.degraded, ledger.acknowledged]);
     expect(degraded).toBeLessThan(1 / 2);
+    const used = Object.keys(EXCUSES).map((excuse) => {
+      return [excuse, reports.filter(({ checks }) => checks[`excused ${excuse}`]).length] as const;
+    });
+    const counts = JSON.stringify(Object.fromEntries(used));
+    expect(
+      used.filter(([excuse, count]) => count > ceilingOf(RECORDED[excuse])),
+      counts,
+    ).toEqual([]);
     const sumOf = (kind: string): number =>
       Object.keys(EXCUSES)
         .filter((excuse) => excuse.startsWith(kind))

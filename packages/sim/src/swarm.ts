@@ -23,6 +23,7 @@ import type { LinkEnd } from "./world/link-end.js";
 import { Network } from "./world/network.js";
 import { writeBulkSessions } from "./users/bulk-sessions.js";
 import type { NodeRun } from "./world/node-run.js";
+import type { Excuse } from "./checks/excuses.js";
 import { type Failure, Halted, SimulationFailure, Simulator } from "./world/simulator.js";
 
 /** How long after the heal all nodes must be equal, in virtual time. */
@@ -200,10 +201,14 @@ export class SwarmRun {
     this.simulator.runFor(this.#quietMs());
     // Each node drops what has expired in its own time, once it has audited all others.
     // But not as long as it misses one that may still come back and revive it (P4).
-    const areFingerprintsCompared = !this.#checked.ledger.excuses.use(
-      "fingerprints: expired copies are kept for a missing member",
-      this.#shortLifeMs > 0 && this.#isAnyoneMissed(),
-    );
+    const isKept = (excuse: Excuse, applies: boolean): boolean =>
+      this.#checked.ledger.excuses.use(excuse, this.#shortLifeMs > 0 && applies);
+    const isInDoubt = this.cluster.runs().some((run) => run.replica.health().isClockInDoubt);
+    const areFingerprintsCompared =
+      !isKept(
+        "fingerprints: expired copies are kept for a missing member",
+        this.#isAnyoneMissed(),
+      ) && !isKept("fingerprints: expired copies are kept while a clock is in doubt", isInDoubt);
     this.#untilEqual(CONVERGENCE_MS_MAX * 2 + this.#shortLifeMs, { areFingerprintsCompared });
     this.#checked.atRest();
     this.#checkReadiness();

@@ -18,6 +18,8 @@ export interface AppsOptions extends ClusterOptions {
   readonly door: DoorName;
   /** Whether clients of the sidecar's keys get a run after the apps, or in their place. */
   readonly keys: "none" | "also" | "only";
+  /** The same for the run in which machines and clocks go away and return. */
+  readonly returns: "none" | "also" | "only";
   readonly nodes: number;
   readonly acks: number | "all";
   /** The same for Redis and memcached. */
@@ -252,6 +254,7 @@ function drawRandom(seed: number, door: DoorName): AppsOptions {
   return {
     door,
     keys: seed % 5 < 2 ? "also" : "none",
+    returns: seed % 5 >= 3 ? "also" : "none",
     nodes,
     acks: random.pick([0, 1, 1]),
     keyAcks: "all",

@@ -23,6 +23,7 @@ import type { App } from "./doors/app.js";
 import { DOORS } from "./doors/list.js";
 import { type AppsOptions, doorsOf, drawAppsOptions } from "./draw.js";
 import { KeysRun } from "./keys.js";
+import { ReturnsRun } from "./returns/run.js";
 import { Server } from "./server.js";
 import { VirtualProcesses } from "./virtual-process.js";
 
@@ -42,11 +43,14 @@ export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise
   const draws = (override?.door ? [override.door] : doorsOf(seed)).map((door) =>
     overridden(drawAppsOptions(seed, door), override),
   );
-  const { keys } = draws[0] as AppsOptions;
-  const runs = [
+  const first = draws[0] as AppsOptions;
+  const { keys, returns } = first;
+  const all = [
     ...(keys === "only" ? [] : draws.map((options) => ({ Run: AppsRun, options }))),
-    ...(keys === "none" ? [] : [{ Run: KeysRun, options: draws[0] as AppsOptions }]),
+    ...(keys === "none" ? [] : [{ Run: KeysRun, options: first }]),
+    ...(returns === "none" ? [] : [{ Run: ReturnsRun, options: first }]),
   ];
+  const runs = returns === "only" ? all.slice(-1) : all;
   const checks: Record<string, number> = {};
   let hash = "";
   for (const { Run, options } of runs) {
@@ -62,7 +66,7 @@ export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise
 }
 
 async function play(
-  Run: typeof AppsRun | typeof KeysRun,
+  Run: typeof AppsRun | typeof KeysRun | typeof ReturnsRun,
   seed: number,
   options: AppsOptions,
   { log }: AppsRunOptions,

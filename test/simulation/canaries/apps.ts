@@ -35,7 +35,7 @@ function canary(
   edit: Edit,
 ): Canary {
   const draw = typeof situation === "string" ? { door: situation } : situation;
-  const override: Override<AppsOptions> = { ...draw, keys: "none" };
+  const override: Override<AppsOptions> = { ...draw, keys: "none", returns: "none" };
   return {
     name,
     says,
@@ -188,17 +188,6 @@ export const APP_CANARIES: readonly Canary[] = [
       replace: "false",
     },
   ),
-  canary(
-    "believed-old-disk",
-    "a node believes a session whose logout it has forgotten",
-    LOGGED_OUT,
-    "tomcat",
-    {
-      file: `${CORE}/horizon.ts`,
-      find: "return isOlder &&",
-      replace: "return false &&",
-    },
-  ),
   canary("stale-fresh-read", "`MeshStore` ignores `freshReads`", OLDER, "store", {
     file: `${LIBRARY}/express-session/mesh-store.ts`,
     find: "this.#settings.freshReads && ",
@@ -299,7 +288,7 @@ export const APP_CANARIES: readonly Canary[] = [
   ),
   canary("short-cookie", "a version cookie lasts only a minute in a cut", OLDER, "adapter", {
     file: `${LIBRARY}/adapters/request-session.ts`,
-    find: "unshared.isCut ? this.#adapter.mesh.limits.goneAfterMs : ",
+    find: "isLasting ? this.#adapter.mesh.limits.goneAfterMs : ",
     replace: "",
   }),
   canary("plain-stand-in", "a stand-in shows what had expired", EXPIRED, "handles", {

@@ -10,7 +10,7 @@ const LOST = "a write to a key is lost";
 const DELETED = "a deleted key is read";
 const EXPIRED = "an expired key is read";
 
-const KEYS_ONLY: Override<AppsOptions> = { keys: "only" };
+const KEYS_ONLY: Override<AppsOptions> = { keys: "only", returns: "none" };
 
 function canary(name: string, says: string, checkers: string[], edit: Edit): Canary {
   return {
@@ -27,8 +27,8 @@ function canary(name: string, says: string, checkers: string[], edit: Edit): Can
 export const KEY_CANARIES: readonly Canary[] = [
   canary("destroying-del", "DEL destroys the session of a key", [LOST, "a key has one record"], {
     file: `${KEYSPACE}/mesh-keys.ts`,
-    find: "if (this.#hasGenerations(record)) this.#endGenerations(",
-    replace: "if (false) this.#endGenerations(",
+    find: "this.#endGenerations(window, this.#copyIn(window), isUnsure);",
+    replace: "if (this.#copyIn(window) || isUnsure) this.#destroy(window, false);",
   }),
   canary("hasty-creation", "a creation ends generations that live behind a cut", [LOST], {
     file: `${SESSION}/generation-commit.ts`,

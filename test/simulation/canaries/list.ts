@@ -6,6 +6,7 @@ import { EXISTENCE_CANARIES } from "./existence.js";
 import { KEY_CANARIES } from "./keys.js";
 import type { Canary } from "./patch.js";
 import { PROTOCOL_CANARIES } from "./protocol.js";
+import { RETURN_CANARIES } from "./returns.js";
 import { SESSION_CANARIES } from "./sessions.js";
 
 export const CANARIES: readonly Canary[] = [
@@ -14,4 +15,5 @@ export const CANARIES: readonly Canary[] = [
   ...SESSION_CANARIES,
   ...APP_CANARIES,
   ...KEY_CANARIES,
+  ...RETURN_CANARIES,
 ];

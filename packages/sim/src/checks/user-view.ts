@@ -86,8 +86,6 @@ const SPREAD_MS: Millis = 1_000;
 /** After a cut, the latest heartbeat can be this old, and the cluster's time lags by as much. */
 const HEARTBEAT_MS: Millis = 1_000;
 
-const FORGOTTEN = "a node missed the login, and has forgotten logouts since";
-
 export class UserView {
   /** What was checked, and how many sessions suffered each harm in each circumstance. */
   readonly counts: Record<string, number> = {};
@@ -176,8 +174,6 @@ export class UserView {
         read,
         {
           "all nodes that confirmed it may have crashed": () => this.#mayBeLost(write),
-          [FORGOTTEN]: () => this.#mayBeTakenForLogout(history.login),
-          "beyond the fault model": () => this.#isBeyondModel(),
         },
         write,
       );
@@ -211,14 +207,13 @@ export class UserView {
           this.#terms.isRecreatedByLateWrite && exchanges.some((each) => isLate(each, logout)),
         "an empty session under an id whose logout is forgotten": () =>
           this.#terms.forgetsLogouts && !last.marks.includes(login.mark),
-        "beyond the fault model": () => this.#isBeyondModel(),
       },
       logout,
     );
   }
 
   #checkOlder(history: History, read: Exchange, { marks }: AppResponse): void {
-    const { login, exchanges, seenAtMs } = history;
+    const { exchanges, seenAtMs } = history;
     this.#count("unmarked reads compared with what the user has seen");
     for (const [mark, atMs] of seenAtMs) {
       if (atMs >= read.sentAtMs || marks.includes(mark)) continue;
@@ -236,7 +231,6 @@ export class UserView {
             !this.#terms.waitsForAll && write.answeredAtMs + SPREAD_MS > read.sentAtMs,
           "a cookie of a minute has run out in a cut": () => this.#hasRunOut(atMs, read),
           "a holder that started during a fault": () => this.#isUnheardOf(write.server),
-          [FORGOTTEN]: () => this.#mayBeTakenForLogout(login),
           "beyond the fault model": () => this.#isBeyondModel(),
         },
         write,
@@ -254,7 +248,6 @@ export class UserView {
       "its holders may have crashed": () => holders.length === 0 && this.#mayBeLost(login),
       "no holder in reach, through a door that cannot keep ids": () =>
         !this.#terms.keepsId && !this.#isCalm(read) && !holders.some(isReached),
-      [FORGOTTEN]: () => this.#mayBeTakenForLogout(login),
       "a holder that started during a fault": () =>
         !this.#isCalm(read) && holders.every((holder) => this.#isUnheardOf(holder)),
       "beyond the fault model": () => this.#isBeyondModel(),
@@ -347,13 +340,6 @@ export class UserView {
     return mayLag && this.#revokes.some(isNear);
   }
 
-  /** Where P3 comes before P1: a node cannot tell a session that it missed from a forgotten logout. */
-  #mayBeTakenForLogout(login: Exchange): boolean {
-    const { sentAtMs, answeredAtMs } = login;
-    if (!this.#terms.forgetsLogouts) return false;
-    return this.#schedule.hasFault(sentAtMs - SPREAD_MS, answeredAtMs + SPREAD_MS);
-  }
-
   /** Whether the uses that surely counted have left a gap of the idle time. */
   #mayHaveExpired({ login, exchanges }: History, read: Exchange): boolean {
     const { idleMs } = this.#terms;
@@ -373,14 +359,25 @@ export class UserView {
     return !this.#schedule.hasFault(use.sentAtMs - SETTLED_MS, use.answeredAtMs + SPREAD_MS);
   }
 
-  /** A change that k peers confirmed survives k crashes, and any number of orderly stops (P1, P7). */
+  /**
+   * A change that k peers confirmed survives k crashes, and any number of orderly stops (P1, P7).
+   * Once the cluster has been whole, all nodes have it, and all must crash before it is whole again.
+   */
   #mayBeLost({ server, sentAtMs, answeredAtMs, response }: Exchange): boolean {
     const { acks = 0, degraded = true } = response?.confirmed ?? {};
     if (server.endedAtMs === Infinity || (this.#terms.isDurable && !degraded)) return false;
-    const ended = this.#schedule.endedSince(sentAtMs);
     // A real server finishes its requests before it hands over. A simulated one does not wait.
     const isLate = (server.drainedFromMs ?? Infinity) <= answeredAtMs;
-    return ended.length > acks && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver));
+    return this.#schedule.spells(this.#simulator.nowMs).some(({ fromMs, untilMs }) => {
+      const ended = this.#schedule
+        .endedSince(Math.max(sentAtMs, fromMs))
+        .filter(({ endedAtMs }) => endedAtMs <= untilMs);
+      const hasSpread = fromMs > answeredAtMs + SPREAD_MS;
+      const holders = hasSpread ? this.#schedule.machines.length : acks + 1;
+      return (
+        ended.length >= holders && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver))
+      );
+    });
   }
 
   /** Whether the cookie of a response at that time may be gone. A cut takes a while to be noticed. */

@@ -87,15 +87,21 @@ export class FaultSchedule {
     );
   }
 
-  /** The longest time so far in which faults followed each other without time to reconnect. */
-  longestOutageMs(nowMs: Millis): Millis {
-    let [fromMs, untilMs, longestMs] = [0, Number.NEGATIVE_INFINITY, 0];
+  /** The times so far in which faults followed each other without time to reconnect. */
+  spells(nowMs: Millis): { fromMs: Millis; untilMs: Millis }[] {
+    const spells: { fromMs: Millis; untilMs: Millis }[] = [];
     for (const outage of this.#outages) {
-      if (outage.fromMs > untilMs + SETTLED_MS) fromMs = outage.fromMs;
-      untilMs = Math.max(untilMs, Math.min(outage.untilMs, nowMs));
-      longestMs = Math.max(longestMs, untilMs - fromMs);
+      const untilMs = Math.min(outage.untilMs, nowMs);
+      const last = spells.at(-1);
+      if (last && outage.fromMs <= last.untilMs + SETTLED_MS)
+        last.untilMs = Math.max(last.untilMs, untilMs);
+      else spells.push({ fromMs: outage.fromMs, untilMs });
     }
-    return longestMs;
+    return spells;
+  }
+
+  longestOutageMs(nowMs: Millis): Millis {
+    return Math.max(0, ...this.spells(nowMs).map(({ fromMs, untilMs }) => untilMs - fromMs));
   }
 
   #started(machine: string, atMs: Millis): void {

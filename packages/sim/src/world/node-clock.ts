@@ -1,6 +1,6 @@
 /**
  * The clocks of one machine: a wall clock that may be off, drift, jump and strobe, and a monotonic
- * one that only drifts.
+ * one that drifts, and stands still while the machine is suspended.
  */
 import type { Millis } from "@session-mesh/core";
 import type { Simulator } from "./simulator.js";
@@ -31,6 +31,8 @@ export class NodeClock {
   farOffMs: Millis | undefined;
   /** Set while the clock jumps back and forth. */
   strobe: Strobe | undefined;
+  /** For how long the machine has been suspended in all. */
+  suspendedMs: Millis = 0;
 
   constructor(simulator: Simulator, { offsetMs = 0, rate = 1 }: Partial<ClockSettings> = {}) {
     this.#simulator = simulator;
@@ -44,7 +46,7 @@ export class NodeClock {
   }
 
   elapsedMs(): Millis {
-    return this.#simulator.nowMs * this.rate;
+    return (this.#simulator.nowMs - this.suspendedMs) * this.rate;
   }
 
   /** True milliseconds in which this clock shows `delayMs`. */

@@ -1,0 +1,178 @@
+/**
+ * Machines with disks, their clients, and what a plain store would hold. The checks compare the two,
+ * and have no excuses.
+ */
+import type { Limits, Millis, Prng } from "@session-mesh/core";
+import { Cluster, Network, type NodeRun, type Simulator } from "@session-mesh/sim";
+import { Keyspace } from "../../../../apps/sidecar/src/keyspace/keyspace.js";
+import type { AppsOptions } from "../draw.js";
+import { Server } from "../server.js";
+import type { VirtualProcesses } from "../virtual-process.js";
+import { type DoorName, DOORS, type Seen } from "./doors.js";
+
+export const HOUR_MS: Millis = 3_600_000;
+
+/** A few logouts and deleted keys exceed these budgets. */
+export const LIMITS = {
+  tombstonesMax: 4,
+  sessionsBytesMax: 64_000,
+  goneAfterMs: 45_000,
+  clockMarginMs: 2_000,
+  regenerateGraceMs: 500,
+  auditIntervalMs: 2_000,
+  collectIntervalMs: 500,
+} satisfies Partial<Limits>;
+
+const DISKS = { durability: "disk", latencyMs: 1, jitterMs: 1, failureRate: 0 } as const;
+const DOOR_NAMES = Object.keys(DOORS) as DoorName[];
+
+export interface Thing {
+  readonly name: string;
+  readonly door: DoorName;
+  hasEnded: boolean;
+}
+
+export class Site {
+  readonly counts: Record<string, number> = {};
+  readonly things: Thing[] = [];
+  readonly cluster: Cluster;
+  readonly network: Network;
+  readonly random: Prng;
+  readonly #simulator: Simulator;
+  readonly #processes: VirtualProcesses;
+  readonly #servers = new Map<NodeRun, { server: Server; keyspace: Keyspace }>();
+  #nameCount = 0;
+
+  constructor(simulator: Simulator, processes: VirtualProcesses, options: AppsOptions) {
+    const { keepsNodeIds, seedsMax } = options;
+    this.#simulator = simulator;
+    this.#processes = processes;
+    this.random = simulator.fork();
+    this.network = new Network(simulator, options.network);
+    const settings = { keepsNodeIds, seedsMax, limits: LIMITS, disks: DISKS };
+    this.cluster = new Cluster(simulator, this.network, settings);
+    this.cluster.onEvent((run, event) => {
+      this.#servers.get(run)?.server.hear(event);
+      if (event.type === "end-inferred") this.count(`inferred ends, ${event.outcome}`);
+    });
+  }
+
+  runFor(durationMs: Millis): Promise<void> {
+    return this.#processes.runFor(durationMs, () => {
+      for (const run of this.cluster.runs()) this.#serverOn(run).server.deliverEvents();
+    });
+  }
+
+  count(name: string): void {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  }
+
+  note(text: string): void {
+    this.#simulator.note("-", text);
+  }
+
+  /** Creates one thing through each door, on any of these machines. */
+  async create(machines: readonly string[], lifeMs = HOUR_MS): Promise<Thing[]> {
+    const created = DOOR_NAMES.map((door) => this.#thingOf(door));
+    for (const thing of created) await this.#write(machines, thing, lifeMs, true);
+    this.things.push(...created);
+    return created;
+  }
+
+  /** Ends each thing by a logout, by a short lifetime, or by both in turn. */
+  async end(
+    machines: readonly string[],
+    things: readonly Thing[],
+    ways: readonly ("logout" | "shortening" | "both")[] = ["logout"],
+  ): Promise<void> {
+    for (const thing of things) {
+      const way = this.random.pick(ways);
+      this.note(`${thing.name} ends by ${way}`);
+      if (way !== "logout") await this.#write(machines, thing, 1_000, false);
+      if (way !== "shortening") await this.#end(machines, thing);
+      thing.hasEnded = true;
+    }
+  }
+
+  /** Logins, logouts and deleted keys beyond both budgets. */
+  async flood(machines: readonly string[]): Promise<void> {
+    this.note(`a flood on ${machines.join()}`);
+    for (let i = 0; i < 48; i++) {
+      const thing = this.#thingOf(i % 6 === 0 ? "library" : "redis");
+      const one = [this.random.pick(machines)];
+      await this.#write(one, thing, HOUR_MS, true);
+      await this.#end(one, thing);
+    }
+    await this.runFor(2_500);
+  }
+
+  /** Every machine shows what the plain store would. */
+  async check(): Promise<void> {
+    for (const thing of this.things) {
+      for (const machine of this.cluster.names) {
+        const seen = await this.read(machine, thing);
+        this.count("sessions compared after a return");
+        if ((seen === "gone") === thing.hasEnded) continue;
+        const checker = thing.hasEnded ? "what ended stays ended" : "nothing ends on a guess";
+        this.#simulator.fail(checker, `on ${machine}: ${thing.name} is ${seen}`);
+      }
+    }
+  }
+
+  /** A machine that may have missed these ends does not show them unmarked. */
+  async checkMarked(machine: string, things: readonly Thing[]): Promise<void> {
+    for (const thing of things.filter(({ door }) => door !== "redis")) {
+      if ((await this.read(machine, thing)) !== "found") continue;
+      this.#simulator.fail("a session is read after its logout", `on ${machine}: ${thing.name}`);
+    }
+  }
+
+  read(machine: string, { door, name }: Thing): Promise<Seen> {
+    return this.#call(machine, (keyspace) => DOORS[door].read(keyspace, name));
+  }
+
+  #thingOf(door: DoorName): Thing {
+    return { name: `${door}-${(this.#nameCount += 1)}`, door, hasEnded: false };
+  }
+
+  #write(machines: readonly string[], { door, name }: Thing, lifeMs: Millis, isNew: boolean) {
+    const machine = this.random.pick(machines);
+    this.#simulator.note(machine, `writes ${name} for ${lifeMs} ms`);
+    return this.#call<unknown>(machine, (keyspace) =>
+      DOORS[door].write(keyspace, name, lifeMs, isNew),
+    );
+  }
+
+  #end(machines: readonly string[], { door, name }: Thing) {
+    return this.#call<unknown>(this.random.pick(machines), (keyspace) =>
+      DOORS[door].end(keyspace, name),
+    );
+  }
+
+  /** Lets time pass until a client has its answer, and a little longer. */
+  async #call<T>(machine: string, act: (keyspace: Keyspace) => Promise<T>): Promise<T> {
+    const run = this.cluster.runOn(machine) as NodeRun;
+    let answer: Promise<T> | undefined;
+    let isSettled = false;
+    this.#processes.after(run, 0, () => {
+      answer = act(this.#serverOn(run).keyspace);
+      void Promise.allSettled([answer]).then(() => (isSettled = true));
+    });
+    for (let waitedMs = 0; !isSettled; waitedMs += 5) {
+      if (waitedMs > 20_000) this.#simulator.fail("a request hangs", `on ${machine}`);
+      await this.runFor(5);
+    }
+    return answer as Promise<T>;
+  }
+
+  #serverOn(run: NodeRun): { server: Server; keyspace: Keyspace } {
+    let started = this.#servers.get(run);
+    if (!started) {
+      const server = new Server(run, this.#processes, "all");
+      const clock = { wallMs: () => run.wallMs(), elapsedMs: () => run.elapsedMs() };
+      const keyspace = new Keyspace(server.meshWithoutUsers, { sessionAcks: "all" }, clock);
+      this.#servers.set(run, (started = { server, keyspace }));
+    }
+    return started;
+  }
+}
