@@ -202,7 +202,11 @@ test("P1: a session from the other side of a long cut lives on, and is counted",
 test("an old disk undoes no logout of a session that came from a backup", () => {
   const { replica } = start({ seed: 2 }).write("n1", "ada", { n: 1 }).cluster.runOn("n1")!;
   const records = Array.from({ length: PARTITION_COUNT }, (_, at) => replica.backUp(at)).flat();
-  const mesh = start({ nodes: 2, limits: { ...LIMITS, changeLogEntriesMax: 4 }, clocks: { n1: 60_000, n2: 60_000 } });
+  const mesh = start({
+    nodes: 2,
+    limits: { ...LIMITS, changeLogEntriesMax: 4 },
+    clocks: { n1: 60_000, n2: 60_000 },
+  });
   for (const record of records) mesh.cluster.runOn("n1")!.input((it) => it.restoreBackup(record));
   mesh.run("1s").expectEverywhere("ada", { n: 1 }).crash("n2").run("10s");
   churn(mesh.destroy("n1", "ada"), "n1").expect("n1", "ada", "absent");
@@ -211,7 +215,10 @@ test("an old disk undoes no logout of a session that came from a backup", () => 
 });
 
 test("an old disk undoes no deletion of a key that version 0.5 wrote", () => {
-  const mesh = start({ nodes: 2, limits: { ...LIMITS, sessionsBytesMax: 20_000, changeLogEntriesMax: 4 } });
+  const mesh = start({
+    nodes: 2,
+    limits: { ...LIMITS, sessionsBytesMax: 20_000, changeLogEntriesMax: 4 },
+  });
   const commit = (key: string, change: Omit<LocalCommit, "operations">): void => {
     mesh.cluster
       .runOn("n1")!

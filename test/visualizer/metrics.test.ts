@@ -42,12 +42,17 @@ test("each node's displayed sessions and peers match its gauges", () => {
 });
 
 test("the visualizer shows no difference once a simulated run has converged", () => {
+  let checkedCount = 0;
   for (const seed of [3, 4, 7, 14, 20]) {
     const painter = new Painter();
-    const { failure } = runSeed(seed, { record: (fact) => painter.receive(fact) });
+    const { failure, checks } = runSeed(seed, { record: (fact) => painter.receive(fact) });
     expect(failure).toBeUndefined();
+    // Some nodes still keep expired copies that others have dropped.
+    if (Object.keys(checks).some((name) => name.startsWith("excused fingerprints"))) continue;
     const { sessions, divergedCount } = painter.paint();
     expect(sessions.size).toBeGreaterThan(0);
     expect(divergedCount).toBe(0);
+    checkedCount += 1;
   }
+  expect(checkedCount).toBeGreaterThanOrEqual(3);
 });

@@ -16,6 +16,7 @@ function bench(limits: Partial<Limits> = {}) {
   const node = new TableNode(11, limits);
   const runtime = new TestRuntime("a", { writer: node.writer, limits });
   runtime.wallMs = () => node.nowMs;
+  runtime.elapsedMs = () => node.nowMs - START_MS;
   const { sessions, local, pusher } = runtime.machines();
   Object.assign(node, { table: sessions.table });
   const { events } = runtime;

@@ -46,3 +46,14 @@ test("P14: a new local key is refused at localKeysMax, and existing ones can sti
   await client("DEL", "lock:a");
   expect(await client("SET", "lock:b", "1")).toBe("OK");
 });
+
+test("P1, P3: onDegraded also fails a Tomcat's save and logout that reach no peer", async () => {
+  const rig = await createRig(2, { onDegraded: "fail" });
+  const client = rig.client();
+  await client("MESH.SAVE", "s", 60_000, "create", "SET", 1, "user", "ada");
+  await rig.cut();
+  const refused = { text: expect.stringMatching(/^NOREPLICAS /) };
+  expect(await client("MESH.SAVE", "s", 60_000, "update", "SET", 1, "n", "1")).toEqual(refused);
+  expect(await client("MESH.DESTROY", "s")).toEqual(refused);
+  expect(rig.keyspaces[0]?.counts.degradedCount).toBe(2);
+});

@@ -39,14 +39,4 @@ describe("the cookies of a request", () => {
     const header = "sid=a; x=1; sid=%20b; sid=; sid=d; sid=e";
     expect(requestCookies(header, NAME).sessions).toEqual(["a", " b", "", "d"]);
   });
-
-  test("are at most 32 tokens, and the cookie that says that there are more", () => {
-    const tokens = Array.from({ length: 100 }, (_, i) => `sid-0${String(i).padStart(6, "0")}=x`);
-    const names = (count: number) => [
-      ...requestCookies(tokens.slice(0, count).join("; "), NAME).tokens.keys(),
-    ];
-    expect(names(32)).not.toContain("sid-more");
-    expect(names(33).slice(32)).toEqual(["sid-more"]);
-    expect(names(100)).toEqual(names(33));
-  });
 });

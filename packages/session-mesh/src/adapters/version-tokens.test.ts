@@ -118,6 +118,12 @@ describe("revisions that fit into no cookie", () => {
     expect(tokensOf("sid=x; sid-more=1", slots()).hasSeenMore).toBe(true);
     expect(tokensOf("sid=x; sid-0aaaaaa=1; id-more=1", slots()).hasSeenMore).toBe(false);
   });
+
+  test("P5: are assumed for a request with more than 32 tokens, which are not all read", () => {
+    const cookies = Array.from({ length: 33 }, (_, i) => `sid-0${String(i).padStart(6, "0")}=x`);
+    expect(tokensOf(cookies.slice(1).join("; "), slots()).hasSeenMore).toBe(false);
+    expect(tokensOf(cookies.join("; "), slots()).hasSeenMore).toBe(true);
+  });
 });
 
 describe("incoming version tokens", () => {
