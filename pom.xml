@@ -64,6 +64,7 @@
               <include>src/*/java/**/*.java</include>
               <include>test/tomcat/java/**/*.java</include>
               <include>apps/demo/tomcat-shop/**/*.java</include>
+              <include>test/repo/package/shop/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>1.24.0</version>

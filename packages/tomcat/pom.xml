@@ -46,6 +46,7 @@
             <root>${project.basedir}/src/test/java</root>
             <root>${project.basedir}/../../test/tomcat/java</root>
             <root>${project.basedir}/../../apps/demo/tomcat-shop</root>
+            <root>${project.basedir}/../../test/repo/package/shop</root>
           </testSourceRoots>
         </configuration>
       </plugin>
