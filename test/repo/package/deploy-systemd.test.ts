@@ -300,6 +300,10 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
   });
 
   slow("goes back to the package and the jar of 0.6, and forward again", async () => {
+    // A jar of 0.6 cannot read sealed sessions.
+    await onBoth(`systemctl stop tomcat10
+      sed -i 's/ sealed="true"//' /etc/tomcat10/context.xml; systemctl start tomcat10`);
+    await Promise.all([one, two].map(untilReady));
     two.upload(await packageOf06());
     await two.run("dpkg -i /tmp/old.pkg");
     await untilPasses(two, "curl -fs localhost:9464/readyz");
