@@ -197,11 +197,11 @@ test.each<[string, Options, Live, Handler]>([
   const mesh = (await startCluster({ nodes: 1, mesh: { userAttribute: "user.id" } })).nodes[0]!;
   const store = new MeshStore<session.SessionData & Live>(mesh, options);
   await store.set("id", structuredClone(start) as never);
-  const [first, second] = [await store.get("id"), await store.get("id")];
+  const [first, second] = [(await store.get("id"))!, (await store.get("id"))!];
   first.user = { id: "bob", isAdmin: true };
   await store.set("id", first);
   later(second);
   await store.set("id", second);
   const listed = ["ada", "bob"].filter((user) => mesh.sessions.ofUser(user).length > 0);
-  expect(listed[0]).toBe((await store.get("id")).user?.id);
+  expect(listed[0]).toBe((await store.get("id"))!.user?.id);
 });
