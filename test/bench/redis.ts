@@ -14,11 +14,13 @@ export interface RedisServer {
 }
 
 /** Starts a server without persistence; undefined where redis-server is not installed. */
-export async function startRedis(): Promise<RedisServer | undefined> {
+export async function startRedis(...more: string[]): Promise<RedisServer | undefined> {
   if (spawnSync("redis-server", ["--version"]).status !== 0) return undefined;
   const port = await freePort();
   const args = ["--port", String(port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"];
-  const server = spawn("redis-server", args, { stdio: ["ignore", "pipe", "inherit"] });
+  const server = spawn("redis-server", [...args, ...more], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.stdout.on("data", (chunk: Buffer) => {

@@ -5,7 +5,7 @@ import { Redis } from "ioredis-5";
 import { describe, expect, test } from "vitest";
 import { startRedis } from "../bench/redis.js";
 import { missing } from "./interop/debian.js";
-import { runNode, tempFolder, whenOver } from "../kit/index.js";
+import { freePort, runNode, tempFolder, until, whenOver } from "../kit/index.js";
 import { BUILT, startSidecars } from "../kit/sidecars.js";
 
 const BYTES = Buffer.from([0, 255, 13, 10, 200]);
@@ -88,6 +88,54 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
       await redis.flushall();
       expect(await run("export", ...withPassword)).toMatch(/^0 Copied 504 keys/);
       expect(await contentOf(redis)).toEqual(before);
+    },
+  );
+
+  test(
+    "report what does not arrive: a shard, a huge value and a long lifetime",
+    { timeout: 120_000 },
+    async () => {
+      const shards = [];
+      for (const slots of [
+        [0, 16_382],
+        [16_383, 16_383],
+      ]) {
+        const bus = await freePort();
+        const server = (await startRedis(
+          "--cluster-enabled",
+          "yes",
+          "--cluster-port",
+          String(bus),
+          "--dir",
+          tempFolder(),
+        ))!;
+        whenOver(() => server.stop());
+        const redis = connect(server.url);
+        await redis.call("CLUSTER", "ADDSLOTSRANGE", ...slots);
+        shards.push({ redis, bus, port: new URL(server.url).port });
+      }
+      const [first, second] = shards as [(typeof shards)[0], (typeof shards)[0]];
+      await first.redis.call("CLUSTER", "MEET", "127.0.0.1", second.port, second.bus);
+      await until("the cluster has formed", async () =>
+        (await first.redis.cluster("INFO")).includes("cluster_state:ok"),
+      );
+      await first.redis.set("huge", Buffer.alloc(17 << 20));
+      await first.redis.set("year", "1", "EX", 365 * 86_400);
+      await first.redis.set("hour", "1", "EX", 3_600);
+
+      const [sidecar] = await startSidecars(1, { redis: { listen: "127.0.0.1:0" } }, BUILT);
+      whenOver(() => sidecar!.stop());
+      const place = `127.0.0.1:${(sidecar!.address as { port: number }).port}`;
+      const program = runNode([...BUILT, "import", `127.0.0.1:${first.port}`, "--sidecar", place]);
+      expect(await program.exited).toBe(1);
+      for (const said of [
+        "Copied 2 keys",
+        "1 end earlier",
+        "Skipped 1 that are larger",
+        `--force: 127.0.0.1:${second.port}.`,
+      ]) {
+        expect(program.output).toContain(said);
+      }
     },
   );
 });

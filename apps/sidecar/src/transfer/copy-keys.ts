@@ -4,11 +4,24 @@ import type { ChainableCommander, Redis } from "ioredis";
 /** How many keys a SCAN is asked for, and how many are in memory at once. */
 const BATCH_KEYS = 200;
 
+/** A lifetime that is shorter by less than this has only run on during the copy. */
+const SHORTENED_MS_MIN = 600_000;
+
 /** Reasons for skipped keys beyond this many count as one. */
 const REASONS_MAX = 20;
 
 /** The databases of a sidecar, and of a Redis with default settings. */
 const DATABASE_COUNT = 16;
+
+/** The two servers, and what the target cannot keep. */
+export interface Ends {
+  readonly from: Redis;
+  readonly to: Redis;
+  /** A larger value would close the connection. */
+  readonly bytesMax: number;
+  /** The target may cut a longer lifetime short. */
+  readonly sureLifeMs: number;
+}
 
 /** What a copy has done so far. */
 export class Tally {
@@ -17,6 +30,8 @@ export class Tally {
   expired = 0;
   /** Keys without a lifetime, among the copied ones. */
   endless = 0;
+  /** Keys that end earlier on the target, among the copied ones. */
+  shortened = 0;
   /** Keys that the target refused, among the skipped ones. */
   refused = 0;
   /** By reason. Whole names are never shown, because they can be session ids. */
@@ -44,12 +59,27 @@ export async function countKeys(server: Redis): Promise<Map<number, number>> {
   return counts;
 }
 
+/** The addresses of the other shards, if the server is a node of a Redis Cluster. */
+export async function otherShards(server: Redis): Promise<string[]> {
+  if (!/^cluster_enabled:1/m.test(await server.info("cluster"))) return [];
+  const nodes = String(await server.cluster("NODES"))
+    .trim()
+    .split("\n");
+  // A line has: id, address@bus, flags, its master, three numbers, the state of its link, and its slots.
+  const fields = nodes.map((line) => line.trim().split(" "));
+  const [ownId, , , masterId] = fields.find(([, , flags]) => flags?.includes("myself")) ?? [];
+  return fields
+    .filter(([id, ...rest]) => id !== ownId && id !== masterId && rest.length > 7)
+    .map(([, address = ""]) => address.replace(/@.*/, ""));
+}
+
 /** Copies these databases, and yields after each batch. A key of the same name is replaced. */
 export async function* copyKeys(
-  { from, to }: { readonly from: Redis; readonly to: Redis },
+  ends: Ends,
   counts: ReadonlyMap<number, number>,
   tally: Tally,
 ): AsyncGenerator<void> {
+  const { from, to } = ends;
   for (const [database, count] of counts) {
     await from.select(database);
     if (!(await select(to, database))) {
@@ -62,7 +92,7 @@ export async function* copyKeys(
       cursor = String(next);
       for (let start = 0; start < keys.length; start += BATCH_KEYS) {
         const batch = keys.slice(start, start + BATCH_KEYS);
-        await Promise.all(batch.map((key) => copyKey(from, to, key, tally)));
+        await Promise.all(batch.map((key) => copyKey(ends, key, tally)));
         yield;
       }
     } while (cursor !== "0");
@@ -77,7 +107,11 @@ function select(server: Redis, database: number): Promise<boolean> {
   );
 }
 
-async function copyKey(from: Redis, to: Redis, key: Buffer, tally: Tally): Promise<void> {
+async function copyKey(
+  { from, to, bytesMax, sureLifeMs }: Ends,
+  key: Buffer,
+  tally: Tally,
+): Promise<void> {
   const [type, leftMs] = await Promise.all([from.type(key), from.pttl(key)]);
   const askedAtMs = performance.now();
   const read = READS[type];
@@ -87,6 +121,10 @@ async function copyKey(from: Redis, to: Redis, key: Buffer, tally: Tally): Promi
   if (!value || (Array.isArray(value) && value.length === 0) || (lifeMs ?? 1) <= 0) {
     tally.expired += 1;
     return;
+  }
+  if ([value].flat().reduce((sum, part) => sum + part.length, 0) > bytesMax) {
+    tally.refused += 1;
+    return tally.skip(`that are larger than \`redis.bulkBytesMax\` (${bytesMax} bytes)`, key);
   }
   const refusal = await write(to, key, { type, value, lifeMs }).catch((error: Error) => {
     if (error.name !== "ReplyError") throw error;
@@ -98,6 +136,8 @@ async function copyKey(from: Redis, to: Redis, key: Buffer, tally: Tally): Promi
   }
   tally.copied += 1;
   if (lifeMs === undefined) tally.endless += 1;
+  else if (lifeMs > sureLifeMs && (await to.pttl(key)) < lifeMs - SHORTENED_MS_MIN)
+    tally.shortened += 1;
 }
 
 /** The command that reads a whole value of each type that a sidecar has. */

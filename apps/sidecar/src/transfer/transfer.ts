@@ -1,11 +1,13 @@
 /** Connects to a Redis server and to this machine's sidecar, and copies the keys of one to the other. */
-import { readFileSync } from "node:fs";
+import { accessSync, constants, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { Redis, type RedisOptions } from "ioredis";
 import { errorMessage } from "session-mesh/records";
+import type { Config } from "../config/config.js";
 import { configError } from "../config/config-error.js";
 import { loadConfig } from "../config/load.js";
-import { copyKeys, countKeys, Tally } from "./copy-keys.js";
+import { CONFIG_FILE } from "../setup/layout.js";
+import { copyKeys, countKeys, type Ends, otherShards, Tally } from "./copy-keys.js";
 
 const PROGRESS_MS = 1_000;
 
@@ -30,15 +32,25 @@ export async function transfer(
   log: Log,
 ): Promise<number> {
   const redis = client({ ...placeOf(address), password: redisPassword(options) });
-  const sidecar = client(sidecarOf(options));
+  const config = configOf(options);
+  const sidecar = client(sidecarOf(config, options));
   try {
     await Promise.all([connect(redis), connect(sidecar)]);
     await sidecar.call("MESH.INFO").catch(() => {
       throw configError("SM_TRANSFER_NO_SIDECAR", { place: nameOf(sidecar) });
     });
-    const [from, to] = verb === "import" ? [redis, sidecar] : [sidecar, redis];
+    const ends: Ends =
+      verb === "import"
+        ? {
+            from: redis,
+            to: sidecar,
+            bytesMax: config.redis.bulkBytesMax,
+            sureLifeMs: config.keys.lifetimeMs,
+          }
+        : { from: sidecar, to: redis, bytesMax: Infinity, sureLifeMs: Infinity };
+    const { to } = ends;
     const held = options.force ? 0 : total(await countKeys(to));
-    if (held === 0) return await copy(from, to, log);
+    if (held === 0) return await copy(ends, log);
     log(
       `session-mesh: ${errorMessage("SM_TRANSFER_NOT_EMPTY", { place: nameOf(to), count: held })}`,
     );
@@ -54,13 +66,15 @@ export async function transfer(
   }
 }
 
-async function copy(from: Redis, to: Redis, log: Log): Promise<number> {
+async function copy(ends: Ends, log: Log): Promise<number> {
+  const { from, to } = ends;
+  const shards = await otherShards(from);
   const startedAtMs = performance.now();
   const counts = await countKeys(from);
   const tally = new Tally();
   let shownAtMs = startedAtMs;
   log(`Copying ${total(counts)} keys from ${nameOf(from)} to ${nameOf(to)}.`);
-  for await (const _ of copyKeys({ from, to }, counts, tally)) {
+  for await (const _ of copyKeys(ends, counts, tally)) {
     if (performance.now() - shownAtMs < PROGRESS_MS) continue;
     shownAtMs = performance.now();
     log(`${tally.copied} of ${total(counts)} keys copied`);
@@ -71,12 +85,20 @@ async function copy(from: Redis, to: Redis, log: Log): Promise<number> {
     lines.push(
       `${tally.endless} have no lifetime. A sidecar keeps such keys for \`keys.lifetimeMs\`.`,
     );
+  if (tally.shortened > 0)
+    lines.push(
+      `${tally.shortened} end earlier than in Redis. To keep them, raise \`keys.lifetimeMs\` and import again.`,
+    );
   if (tally.expired > 0) lines.push(`Skipped ${tally.expired} that expired meanwhile.`);
   for (const [reason, { count, prefix }] of tally.skipped) {
     lines.push(`Skipped ${count} ${plain(reason)}${prefix && `, such as ${prefix}…`}.`);
   }
+  if (shards.length > 0)
+    lines.push(
+      `This was one shard of a Redis Cluster. Import each other shard once, with --force: ${plain(shards.join(", "))}.`,
+    );
   process.stdout.write(`${lines.join("\n")}\n`);
-  return tally.refused > 0 ? 1 : 0;
+  return tally.refused > 0 || shards.length > 0 ? 1 : 0;
 }
 
 function client(options: RedisOptions): Redis {
@@ -124,8 +146,25 @@ function redisPassword({ passwordFile }: TransferOptions): string {
   }
 }
 
-function sidecarOf({ config: file, sidecar }: TransferOptions): RedisOptions {
-  const { redis } = loadConfig({ file, environment: process.env, flags: {} }).config;
+/** Without any word on the sidecar, it is the one that `init` or `join` has set up. */
+function configOf({ config, sidecar }: TransferOptions): Config {
+  const isNamed =
+    sidecar !== undefined ||
+    Object.keys(process.env).some((name) => name.startsWith("SESSION_MESH_REDIS_"));
+  const file = config ?? (!isNamed && isReadable(CONFIG_FILE) ? CONFIG_FILE : undefined);
+  return loadConfig({ file, environment: process.env, flags: {} }).config;
+}
+
+function isReadable(file: string): boolean {
+  try {
+    accessSync(file, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function sidecarOf({ redis }: Config, { sidecar }: TransferOptions): RedisOptions {
   const { password = "" } = redis;
   if (sidecar !== undefined) return { ...placeOf(sidecar), password };
   const [address] = redis.listen;
