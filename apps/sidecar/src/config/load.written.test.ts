@@ -36,6 +36,8 @@ describe("secrets", () => {
     `# session-mesh secret\n${KEY}\n`,
     `\uFEFF#session-mesh-secret\r\n${KEY}\r\n \r\n`,
     `${KEY}\n  # replaced ${OTHER}\n####################\n#new\n// made with openssl\n`,
+    `-----BEGIN SECRET-----\n${KEY}\n-----END SECRET-----\n`,
+    `/* managed by puppet */\n$ANSIBLE_VAULT;1.1;AES256\n====================\n${KEY}\n`,
     Buffer.from(`\uFEFF# made on Windows\r\n${KEY}\r\n`, "utf16le"),
   ])("comments beside a secret are skipped: %j", (content) => {
     const file = saved(content);
@@ -47,6 +49,12 @@ describe("secrets", () => {
     const loaded = fromVariables({ SECRET_FILE: saved(`#${OTHER}\n${KEY}\n`) });
     expect(secretsOf(loaded)).toEqual([`#${OTHER}`, KEY]);
     expect(loaded.warnings).toEqual([expect.stringContaining("SM_SECRET_OR_COMMENT")]);
+  });
+
+  test("a line that may be a passphrase or a heading stays a secret, with a warning", () => {
+    const loaded = fromVariables({ SECRET_FILE: saved(`the secret for production\n${KEY}\n`) });
+    expect(secretsOf(loaded)).toEqual(["the secret for production", KEY]);
+    expect(loaded.warnings).toEqual([expect.stringContaining("SM_SECRET_OR_HEADING")]);
   });
 
   test("a comment that is the only line stays the secret", () => {

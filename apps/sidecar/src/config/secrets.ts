@@ -29,6 +29,9 @@ export function readSecrets(
   if (secrets.length > 1 && secrets.some((secret) => bare(secret).startsWith("#"))) {
     warn(logLine("SM_SECRET_OR_COMMENT", {}));
   }
+  // A passphrase has blanks too, so such a line cannot be skipped.
+  const isText = (secret: string): boolean => /\s|^\[.*\]$|:$/.test(bare(secret));
+  if (secrets.some(isText) && !secrets.every(isText)) warn(logLine("SM_SECRET_OR_HEADING", {}));
   const [meantPassword, ...otherPasswords] = spellings(password ?? "").reverse();
   return {
     ...config,

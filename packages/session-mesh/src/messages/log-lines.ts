@@ -218,6 +218,10 @@ export const LOG_LINES = {
     problem: "The value of `{key}` includes {what}, and is used as it is.",
     remedy: "Correct it only if no node, client or stored session depends on it yet.",
   },
+  SM_SECRET_OR_HEADING: {
+    problem: "A line of `secret` or `secretFile` reads like a heading, and counts as a secret.",
+    remedy: "If it is a heading, remove it or put `# ` before it.",
+  },
   SM_SECRET_OR_COMMENT: {
     problem: "A line of `secret` or `secretFile` begins with `#`, and counts as a secret.",
     remedy: "If it is a comment, remove it or put a blank after the `#`.",

@@ -22,11 +22,15 @@ const KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [
   ],
 ];
 
+/** The armour of a key, the comments of other file formats, and the header of Ansible's vault. */
+const MARKUP = /^(-{3,}\s*(BEGIN|END) .*-{3}|\/\*\s.*\*\/|<!--.*-->|\$ANSIBLE_VAULT;.*|[-=*_~]+)$/;
+
 /**
  * Whether a line of a file of secrets is a comment. A generated password can begin with `#` too, so
  * the line must also read as text: with blanks, or too short for a secret, or in plain words.
  */
 export function isComment(line: string): boolean {
+  if (MARKUP.test(line.trim())) return true;
   const [, text] = /^(?:#|\/\/|;)(.*)$/s.exec(line.trim()) ?? [];
   if (text === undefined) return false;
   return /\s/.test(text) || text.length < 14 || /^([A-Z]?[a-z\W_]*|[A-Z\W_]*)$/.test(text);
