@@ -3,12 +3,14 @@ import type { Context, StoredRecord } from "./context.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Pusher } from "./replication.js";
 import { expiresAtMs } from "./session/expiry.js";
+import { isDeleted } from "./session/generations.js";
 import type { DiskQueue } from "./disk-queue.js";
 import { decodeRecord, encodeRecord } from "./stored-records.js";
 
 /**
- * What happened to a record of a backup. `merged`: a session, whether or not it was here. `ended`:
- * a session that has expired or was logged out. `full`: there is no room for it.
+ * What happened to a record of a backup. `merged`: a session, whether or not it was here. `logout`:
+ * a tombstone or a deleted key. `ended`: a session that has expired, or was logged out or deleted.
+ * `full`: there is no room for it.
  */
 export type RestoreVerdict = "merged" | "logout" | "ended" | "full" | "damaged" | "newer";
 
@@ -45,6 +47,7 @@ export class Backups {
     const { table } = this.#sessions;
     const item = decodeRecord(bytes, { session, key });
     if (typeof item === "string") return item;
+    const isDeletion = item.kind === "state" && isDeleted(item.envelope.named);
     if (item.kind === "state") {
       const isExpired = expiresAtMs(item.envelope) <= this.#sessions.nowMs();
       if (table.tombstone(session) || (isExpired && !table.has(session))) return "ended";
@@ -53,7 +56,7 @@ export class Backups {
     if (this.#sessions.merge(node, item, "audit") !== "ok") return "damaged";
     const merged = table.toItem(session);
     if (merged) this.#diskQueue.committed(session, this.#pusher.push(merged));
-    if (item.kind === "tombstone") return "logout";
-    return merged ? "merged" : "ended";
+    if (item.kind === "tombstone" || isDeletion) return "logout";
+    return merged?.kind === "state" && !isDeleted(merged.envelope.named) ? "merged" : "ended";
   }
 }

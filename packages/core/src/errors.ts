@@ -712,6 +712,10 @@ export const ERRORS = {
     problem: "Cannot write the backup {file} ({reason}).",
     remedy: "Check the folder, its free space, and that the node still runs.",
   },
+  SM_CLI_BACKUP_TARGET: {
+    problem: "{file} is {kind}, so the backup was not written there.",
+    remedy: "Name a file, or pipe the output into a command.",
+  },
   SM_TRANSFER_ADDRESS: {
     problem:
       "The address is not HOST:PORT, a URL without password and database, or a socket's path.",

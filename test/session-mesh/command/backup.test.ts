@@ -1,6 +1,15 @@
 /** `session-mesh backup` and `restore` against real nodes. */
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { exec } from "node:child_process";
+import {
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import type { Mesh } from "session-mesh";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -75,4 +84,41 @@ test("a torn file, another file and a backup of another cluster are refused", as
   }
   expect(other.sessions.names()).toEqual([]);
   expect(readdirSync(folder).sort()).toEqual(["control", "sessions.backup"]);
+});
+
+test("a backup goes through standard output, a pipe and a link, and replaces none of them", async () => {
+  const [mesh] = (await startNodes(1)) as [Mesh];
+  await Promise.all(Array.from({ length: 2_000 }, (_, n) => stored(mesh, { n })));
+  const backup = `"${process.execPath}" "${BIN}" backup`;
+  symlinkSync(file, join(folder, "link"));
+  // A link of the test's own stands in for /dev/stdout, which a faulty build would replace.
+  symlinkSync("/proc/self/fd/1", join(folder, "stdout"));
+  for (const line of [
+    `${backup} - | cat > sessions.backup`,
+    ...(process.platform === "linux" ? [`${backup} stdout > sessions.backup`] : []),
+    `mkfifo pipe; ${backup} pipe & cat pipe > sessions.backup; wait`,
+    `${backup} link`,
+  ]) {
+    writeFileSync(file, "");
+    const { stdout, stderr } = await promisify(exec)(line, { cwd: folder });
+    expect(stdout + stderr, line).toMatch(/^Wrote 2000 records[^]*idKey/);
+    expect(await run("restore", file), line).toMatch(/^0 Merged 2000 sessions/);
+  }
+  expect(lstatSync(join(folder, "pipe")).isFIFO()).toBe(true);
+  expect(lstatSync(join(folder, "link")).isSymbolicLink()).toBe(true);
+}, 120_000);
+
+test("a restore does not count a key as merged that stays deleted", async () => {
+  const [mesh] = (await startNodes(1)) as [Mesh];
+  const commit = (name: string, kind: "begin" | "delete") =>
+    mesh.records.commit(mesh.records.nameOf(name), {
+      operations: [],
+      birth: {},
+      generation: { kind, endsEarlier: true, keptUntilMs: 2 ** 42 },
+    });
+  for (const name of ["kept", "deleted before", "deleted after"]) commit(name, "begin");
+  commit("deleted before", "delete");
+  await run("backup", file);
+  commit("deleted after", "delete");
+  expect(await run("restore", file)).toMatch(/^0 Merged 1 session and 1 logout .*\nLeft out 1 /);
 });

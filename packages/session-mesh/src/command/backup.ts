@@ -1,47 +1,58 @@
 /** `session-mesh backup` and `restore`. The command reads and writes the file, with its user's rights. */
-import { randomBytes } from "node:crypto";
-import { createReadStream, createWriteStream } from "node:fs";
-import { rename, rm, stat } from "node:fs/promises";
-import { pipeline as pipe, type Readable } from "node:stream";
+import { createReadStream } from "node:fs";
+import { PassThrough, pipeline as pipe, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import type { Millis } from "@session-mesh/core";
 import { duration } from "../observe/finding.js";
 import { BackupReader } from "../storage/backup-file.js";
 import type { RestoreReport } from "../storage/backups.js";
+import { type BackupTarget, openTarget } from "./backup-target.js";
 import { ask, download, type Target } from "./node-client.js";
-import { counted, EXIT, type Outcome, size, usageError } from "./output.js";
+import { CommandError, counted, EXIT, type Outcome, size, usageError } from "./output.js";
 
 /** Millions of sessions take minutes. */
 const TRANSFER_MS: Millis = 3_600_000;
 
-/** The file appears only once it is whole, so a failure leaves an earlier backup as it was. */
+const KEEP_TOO = "To restore it on new machines, also keep the cluster's name and its `idKey`.";
+
+/** The records are checked as they pass, because a pipe cannot be read again. */
 export async function backUp(target: Target, file: string): Promise<Outcome> {
   const response = await download(target, "/backup", { timeout: TRANSFER_MS });
-  const part = `${file}.${randomBytes(4).toString("hex")}.part`;
+  let output: BackupTarget | undefined;
   try {
-    const output = createWriteStream(part, { flags: "wx", mode: 0o600, flush: true });
-    await pipeline(response, createGzip({ level: 1 }), output);
-    const records = await countRecords(part);
-    await rename(part, file);
-    const bytes = (await stat(file)).size;
-    const line = `Wrote ${counted(records, "record")} of sessions and logouts to ${file} (${size(bytes)}).`;
-    return { code: EXIT.ok, json: { file, records, bytes }, lines: [line] };
+    output = await openTarget(file);
+    const gzip = createGzip({ level: 1 });
+    let bytes = 0;
+    gzip.on("data", (chunk: Buffer) => (bytes += chunk.length));
+    const checked = new PassThrough();
+    const [records] = await Promise.all([
+      countRecords(checked),
+      pipeline(response, checked),
+      pipeline(response, gzip, output.stream),
+    ]);
+    await output.keep?.();
+    const place = output.isStandardOutput ? "standard output" : file;
+    const line = `Wrote ${counted(records, "record")} of sessions and logouts to ${place} (${size(bytes)}).`;
+    const json = { file, records, bytes };
+    return { code: EXIT.ok, json, lines: [line, KEEP_TOO], isAside: output.isStandardOutput };
   } catch (error) {
-    await rm(part, { force: true });
+    response.destroy();
+    await output?.discard?.();
+    if (error instanceof CommandError) throw error;
     throw usageError("SM_CLI_BACKUP_WRITE", { file, reason: (error as Error).message });
   }
 }
 
 /** Reads the file once before the node gets it, so that a damaged one changes nothing. */
 export async function restore(target: Target, file: string): Promise<Outcome> {
-  await countRecords(file);
+  await countRecords(uncompressed(file));
   const options = { method: "POST", timeout: TRANSFER_MS, body: uncompressed(file) };
   const report = await ask<RestoreReport>(target, "/restore", options);
   const { merged, logout, ended, full, damaged, newer, unconfirmed } = report;
   const age = duration(Math.max(0, Date.now() - report.atMs));
   const notes = [
-    ended > 0 && `Left out ${ended} that have expired or were logged out since.`,
+    ended > 0 && `Left out ${ended} that have expired, or were logged out or deleted since.`,
     full > 0 && `No room for ${full}: raise the limits, and restore again.`,
     damaged + newer > 0 &&
       `Cannot read ${damaged + newer}: restore with the version that wrote them.`,
@@ -56,8 +67,8 @@ export async function restore(target: Target, file: string): Promise<Outcome> {
   };
 }
 
-async function countRecords(file: string): Promise<number> {
-  const reader = new BackupReader(uncompressed(file));
+async function countRecords(chunks: Readable): Promise<number> {
+  const reader = new BackupReader(chunks);
   await reader.head();
   let count = 0;
   for await (const _ of reader.records()) count += 1;

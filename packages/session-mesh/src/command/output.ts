@@ -9,6 +9,8 @@ export interface Outcome {
   readonly code: number;
   readonly json: object;
   readonly lines: readonly string[];
+  /** Standard output carries data, so this goes to standard error. */
+  readonly isAside?: boolean;
 }
 
 /** Ends the command with a message. */

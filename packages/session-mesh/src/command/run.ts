@@ -20,7 +20,7 @@ const DRAIN_SECONDS = 25;
 const ARGUMENTS = {
   address: ["ADDRESS", "an admin endpoint, with SESSION_MESH_ADMIN_TOKEN; default: a local node"],
   name: ["NODE", "the name of a node, or the address of a seed"],
-  file: ["FILE", "the backup"],
+  file: ["FILE", "the backup; `backup -` writes it to standard output"],
   stdin: ["--stdin", "asks for the cookie or id; not needed after a pipe"],
   user: ["--user U", "all sessions of this user"],
   node: ["--node NAME", "one of several nodes on this machine"],
@@ -106,14 +106,15 @@ export async function runCommand(
   }
   const isJson = rest.includes("--json");
   try {
-    const { code, json, lines } = await run(name, parse(verb, rest), readJson);
+    const { code, json, lines, isAside } = await run(name, parse(verb, rest), readJson);
     const shown = isJson
       ? [plainText(JSON.stringify({ ok: code === EXIT.ok, ...json }))]
       : lines.map(printable);
-    if (!isJson && process.stdout.isTTY && process.stdout.hasColors()) {
+    const stream = isAside ? process.stderr : process.stdout;
+    if (!isJson && stream.isTTY && stream.hasColors()) {
       shown[0] = `\x1b[1;${code === EXIT.ok ? 32 : 31}m${shown[0]}\x1b[0m`;
     }
-    process.stdout.write(`${shown.join("\n")}\n`);
+    stream.write(`${shown.join("\n")}\n`);
     return code;
   } catch (error) {
     const { message } = error as Error;
