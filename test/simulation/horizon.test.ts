@@ -233,3 +233,26 @@ test("an old disk undoes no deletion of a key that version 0.5 wrote", () => {
   expectEnded(mesh.run("5s").expect("n1", "ada", "absent").restart("n2").run("5s"), "ada");
   expect(inferred(mesh)).toEqual(["ended"]);
 });
+
+test("a node that starts after a member has left owes it the logouts too", () => {
+  const mesh = start({ keepsNodeIds: false, limits: { ...LIMITS, goneAfterMs: 120_000 } });
+  mesh.write("n3", "ada", { n: 1 }).stop("n3");
+  mesh.deploy("n1");
+  churn(mesh.destroy("n1", "ada"), "n1").expect("n1", "ada", "destroyed");
+});
+
+test("a logout holds for a session from the last moment of a node that has drained", () => {
+  const mesh = start({ limits: { ...LIMITS, changeLogEntriesMax: 4 } });
+  mesh.run("1s").write("n3", "ada", { n: 1 }).run("50ms").stop("n3");
+  churn(mesh.run("10s").destroy("n1", "ada"), "n1").expect("n1", "ada", "absent");
+  expectEnded(mesh.restart("n3").run("5s"), "ada");
+});
+
+test("P1: a session that a full node dropped during a cut is not taken for a logout", () => {
+  const mesh = start({ nodes: 2, limits: { ...LIMITS, goneAfterMs: 120_000, sessionsMax: 2 } });
+  mesh.write("n1", "ada", { n: 1 }, "50s").run("42s").partition(["n1"], ["n2"]).run("1s");
+  for (let i = 0; i < 2; i++) mesh.touch("n2", "ada").run("5s");
+  mesh.write("n1", "bob", {}).write("n1", "eve", {});
+  churn(mesh.expect("n1", "ada", "absent").destroy("n1", "eve"), "n1");
+  mesh.crash("n2").restart("n2").heal().run("15s").expectEverywhere("ada", { n: 1 });
+});

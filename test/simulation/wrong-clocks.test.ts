@@ -57,11 +57,11 @@ test("all nodes recover if all clocks were ahead", () => {
   mesh.settle().expectEverywhere("s", { a: 1, b: 2 });
 });
 
-test("a stand-in on a clock that has leapt does not hide the session that only seemed to have expired", () => {
+test("a stand-in from the future gives way to the session that only seemed to have expired", () => {
   const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }).settle();
   mesh.partition(["n3"], ["n1", "n2"]).run("10s").clock("n3", "2d");
   expect(mesh.visit("n3", "s", { b: 1 })).toBe("unknown");
-  mesh.clock("n3", "0s").heal().run("5s").settle().expectEverywhere("s", { a: 1, b: 1 });
+  mesh.clock("n3", "0s").heal().run("5s").settle().expectEverywhere("s", { a: 1 });
 });
 
 test("a key that was deleted by a clock from the future stays deleted, and can be set again", () => {
@@ -121,4 +121,20 @@ test("a node that starts with a disk keeps its expired sessions until a peer con
   mesh.write("n1", "s", { a: 1 }).run("1s").crash("n2").partition(["n1"], ["n2"]).run("3m");
   mesh.restart("n2").run("1m").expect("n2", "s", "expired");
   mesh.heal().run("20s").expectEverywhere("s", "absent");
+});
+
+test("P4: after a leap, a stand-in does not bring back the session that has expired", () => {
+  const mesh = scenario({ nodes: 2 }).write("n1", "s", { user: "ada" }, "30m").settle();
+  mesh.partition(["n1"], ["n2"]).run("10s").clock("n1", "1h");
+  expect(mesh.visit("n1", "s", { guest: 1 })).toBe("unknown");
+  mesh.expect("n1", "s", { guest: 1 });
+});
+
+test("nodes whose clocks are stepped together catch up, although a member is down", () => {
+  const mesh = scenario({ nodes: 3 }).write("n1", "s", { a: 1 }).settle().crash("n3").run("10s");
+  const isBehind = () => mesh.cluster.runs().map(({ replica }) => replica.isBehind);
+  mesh.clock("n1", "5s").clock("n2", "5s");
+  expect(isBehind()).toEqual([true, true]);
+  mesh.run("15s");
+  expect(isBehind()).toEqual([false, false]);
 });

@@ -53,17 +53,26 @@ export class Absences {
   }
 
   list(): Absence[] {
-    const { membership, audits, pusher } = this.#parts;
+    const { membership, history, audits, pusher } = this.#parts;
+    const { goneAfterMs } = this.#context.limits;
     const nowMs = membership.nowMs();
-    const absences: Absence[] = [];
+    // The roster of a node that started later knows nothing of the members that have left.
+    const absences = history.vanished
+      .list()
+      .filter(({ hasLeft }) => hasLeft)
+      .map(({ sinceMs, goneAtMs }) => ({
+        holdsUntilMs: goneAtMs + TICK_MS,
+        lacksFromMs: sinceMs,
+        untilMs: Math.floor(goneAtMs + goneAfterMs),
+      }));
     for (const member of membership.roster.members()) {
       const { node, state } = member.fact;
-      if (state === "gone" || (state === "left" && !member.hasDisk)) continue;
+      if (state === "gone" || state === "left") continue;
       if (!audits.hasCompared(node)) absences.push(this.#absenceOf(member, nowMs));
       if (member.link === undefined) continue;
       // A link can be dead for a while before that shows.
       const behindMs = membership.silenceMs(node) + pusher.lagMs(node) + TICK_MS;
-      const lacksFromMs = nowMs - Math.min(behindMs, this.#context.limits.goneAfterMs);
+      const lacksFromMs = nowMs - Math.min(behindMs, goneAfterMs);
       absences.push({ holdsUntilMs: nowMs, lacksFromMs, untilMs: nowMs });
     }
     return absences.filter(({ untilMs }) => untilMs >= nowMs);

@@ -8,7 +8,8 @@
  * - after a link comes up to a peer that has been serving, until it has compared with that peer.
  *
  * A node has *caught up* once it has compared with a peer that has, or with all members. Until then
- * it vouches for nothing: two such nodes may have missed the same logout.
+ * it vouches for nothing: two such nodes may have missed the same logout. After a stall, the members
+ * that were out of reach before it do not count.
  *
  * Losing a peer is not among these: the peer cannot be asked, and this node missed nothing of the
  * others. Nor is the start of another node, which has nothing new.
@@ -38,6 +39,8 @@ export class CatchUp {
   #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
   /** The cluster went on without this node, and it has not caught up since. */
   #wasAway: boolean;
+  /** The members that were out of reach when this node, caught up till then, stalled. */
+  #lostEarlier: readonly NodeId[] = [];
   /** At the last tick no reason applied, and none has come up since. */
   #isSettled = false;
   /** A stall was noticed, and no tick has come since. */
@@ -94,12 +97,11 @@ export class CatchUp {
 
   /** These peers have sent their copies of a session. Returns whether that makes it current. */
   answered(session: SessionId, peers: ReadonlySet<NodeId>, epoch: number): boolean {
-    const { roster } = this.#membership;
     if (epoch !== this.#epoch || peers.size === 0) return false;
     if (!this.#trustedAhead().every((peer) => peers.has(peer))) return false;
     const isVouchedFor =
       [...peers].some((peer) => this.#vouches(peer)) ||
-      roster.expectedNodes().every((member) => peers.has(member));
+      this.#witnesses.every((member) => peers.has(member));
     if (this.#isReturning && !isVouchedFor) return false;
     this.#markCurrent(session);
     return true;
@@ -126,7 +128,7 @@ export class CatchUp {
 
   peerDown(peer: NodeId): void {
     // The peer may have closed the link because this node stalled.
-    if (this.#hasStalled) this.#goAway();
+    if (this.#hasStalled) this.#goAway(peer);
     this.#ahead.delete(peer);
   }
 
@@ -186,9 +188,17 @@ export class CatchUp {
     return member?.isFilled === true && (member.doubts & DOUBTS.missed) === 0;
   }
 
+  /** The members that may know what this node has missed. */
+  get #witnesses(): NodeId[] {
+    const { roster } = this.#membership;
+    const isLost = (node: NodeId): boolean =>
+      !roster.isLinked(node) && this.#lostEarlier.includes(node);
+    return roster.expectedNodes().filter((node) => !isLost(node));
+  }
+
   get #hasComparedWithAll(): boolean {
     const { roster } = this.#membership;
-    const members = roster.expectedNodes();
+    const members = this.#witnesses;
     const isCompared = (node: NodeId): boolean => roster.isLinked(node) && !this.#ahead.has(node);
     return members.length > 0 && roster.listing !== "none" && members.every(isCompared);
   }
@@ -232,7 +242,10 @@ export class CatchUp {
     if (this.#isInStall) this.#goAway();
   }
 
-  #goAway(): void {
+  #goAway(justLost?: NodeId): void {
+    const { roster, canVouch } = this.#membership;
+    const isLost = (node: NodeId): boolean => node !== justLost && !roster.isLinked(node);
+    this.#lostEarlier = (canVouch ? roster.expectedNodes() : this.#lostEarlier).filter(isLost);
     this.#wasAway = true;
     this.#membership.canVouch = false;
     this.#epoch += 1;

@@ -92,6 +92,11 @@ class Contacts {
     this.learn([{ writer, atMs: this.#sureMs - lagMs }]);
   }
 
+  /** A process has ended, and this one has all that it wrote. */
+  noteLeft(writer: WriterId): void {
+    this.learn([{ writer, atMs: this.#sureMs + silentForMsMax(this.#context.limits) }]);
+  }
+
   /** Takes over the contacts of a node that is in step with this one, or those on its own disk. */
   learn(contacts: readonly Contact[]): void {
     const { config, limits } = this.#context;

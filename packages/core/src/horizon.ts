@@ -26,7 +26,6 @@ import { infer, type Inference, type Party } from "./inference.js";
 import type { Membership } from "./membership.js";
 import {
   type Contact,
-  DOUBTS,
   type Envelope,
   type HistoryFacts,
   type HistoryMessage,
@@ -147,14 +146,14 @@ export class Horizon {
       writer: this.#context.config.writer,
       horizons: this.#history.horizons,
       beganAtMs: this.#history.beganAtMs,
-      hasClockLeapt: membership.clock.hasLeapt,
+      doubts: membership.doubts,
       contactWith: (writer) => this.#history.contacts.of(writer),
     };
     const other: Party = {
       writer: peer.writer,
       horizons: peer.horizons,
       beganAtMs: peer.beganAtMs,
-      hasClockLeapt: ((membership.roster.get(node)?.doubts ?? 0) & DOUBTS.leap) !== 0,
+      doubts: membership.roster.get(node)?.doubts ?? 0,
       contactWith: (writer) => peer.contacts.find((each) => each.writer === writer)?.atMs ?? 0,
     };
     const [witness, holder] = missing === "here" ? [own, other] : [other, own];
@@ -220,6 +219,16 @@ export class Horizon {
 
   peerDown(node: NodeId): void {
     this.#peers.delete(node);
+  }
+
+  /** A peer that has drained has sent all of its changes. */
+  onLeave(node: NodeId): void {
+    const peer = this.#peers.get(node);
+    const { contacts, vanished } = this.#history;
+    // This comes first: the peer may lack the latest changes of this node.
+    vanished.review();
+    const hasDrained = this.#parts.membership.roster.get(node)?.fact.draining;
+    if (peer?.isInStep && hasDrained) contacts.noteLeft(peer.writer);
   }
 
   onHistory(from: NodeId, { history, step }: HistoryMessage): void {

@@ -7,7 +7,7 @@
  */
 import type { Limits } from "./config.js";
 import { hlcToMillis, type Millis, type WriterId } from "./ids.js";
-import type { Envelope, Horizons } from "./messages.js";
+import { DOUBTS, type Envelope, type Horizons } from "./messages.js";
 import { GENERATION, generationsIn } from "./session/generations.js";
 import { processOf } from "./session/lives.js";
 import { isPinned } from "./session/tombstones.js";
@@ -24,7 +24,7 @@ export interface Party {
   readonly horizons: Horizons;
   /** When it, or the oldest node that it was ever in step with, first started. */
   readonly beganAtMs: Millis;
-  readonly hasClockLeapt: boolean;
+  readonly doubts: number;
   /** When it was last in step with a process; 0 for never. */
   contactWith(writer: WriterId): Millis;
 }
@@ -52,8 +52,8 @@ export function infer(
   if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
   // The witness has kept all proofs for this holder (absences.ts).
   if (witness.contactWith(holder.writer) > nowMs - goneAfterMs) return "lives";
-  // A clock that was wrong for long may have made it drop the session as expired.
-  if (witness.hasClockLeapt) return "unproven";
+  // It may have dropped the session as expired: for room, or by a clock that was wrong for long.
+  if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
 
   const stamp = (newest && named.get(GENERATION + newest.born)?.stamp) ?? idleStamp;
   const isKnown = (writer: WriterId): boolean =>

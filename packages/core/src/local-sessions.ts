@@ -335,21 +335,18 @@ export class LocalSessions {
     const idleMs = change.idleMs === undefined ? undefined : lifeMs(change.idleMs, limits.idleMs);
     const isIdleChange = idleMs !== undefined && idleMs !== known?.idleMs;
     const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
-    // A stand-in hides its predecessor for good, which a clock in doubt must not decide.
-    const sureMs = this.#membership.clock.earliest(nowMs);
-    const isLive = known !== undefined && lifetimeAt(known, sureMs) === "live";
-    const isStandIn = birth?.isStandIn === true && (!isLive || birth.hasEnded === true);
+    const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
     if (known && !isChange && !isStandIn && !generation) return this.touch(id);
     const limit = this.#refuseAtLimit(id, known, change);
     if (limit) return { status: "full", limit };
 
     const session = known ?? this.#create(id, birth ?? {});
-    const hlc = this.#sessions.nextHlc(session.hlcMax);
+    // A generation hides an expired one by itself.
+    const isNewLife = isStandIn && !generation;
+    const hlc = this.#sessions.nextHlc(session.hlcMax, isNewLife);
     const seen = known ? known.hlcMax : HLC_ZERO;
     const wanted = { operations, idleMs, fields: change.fields, generation };
     const writes = intoGeneration(wanted, session.named, { hlc, seen, nowMs });
-    // A generation hides an expired one by itself.
-    const isNewLife = isStandIn && !generation;
     const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
     const isNewAuthor = known
       ? this.#hasForgottenCommits(known)
@@ -358,10 +355,11 @@ export class LocalSessions {
     let { fields } = writes;
     if (isNewLife || isNewAuthor) {
       const newAuthor = isNewAuthor ? author : undefined;
-      const beginning = { since: hlc, nowMs: sureMs, idleMs: idleMs ?? session.idleMs, newAuthor };
+      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs, newAuthor };
       const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
       fields = new Map([...begun, ...(fields ?? [])]);
     }
+    const sureMs = this.#membership.clock.earliest(nowMs);
     const forgot = fieldsToForget(table.use(session).deletedNames, sureMs, limits);
     if (forgot) fields = new Map([...forgot, ...(fields ?? [])]);
     const item = table.commit(session, {

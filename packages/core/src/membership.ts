@@ -125,6 +125,8 @@ export class Membership {
   readonly clock: WallClock;
   /** This node has caught up since its start and its last stall (catch-up.ts). */
   canVouch = false;
+  /** When it last dropped a session for room while a member was missing (room.ts). */
+  droppedAtMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   readonly #dissemination: Dissemination;
   readonly #dialer: Dialer;
@@ -337,7 +339,9 @@ export class Membership {
   get doubts(): number {
     const { isInDoubt, hasLeapt } = this.clock;
     const ofClock = (isInDoubt ? DOUBTS.clock : 0) | (hasLeapt ? DOUBTS.leap : 0);
-    return ofClock | (this.canVouch ? 0 : DOUBTS.missed);
+    const { elapsedMs, limits } = this.#context;
+    const hasDropped = elapsedMs() - this.droppedAtMs < limits.goneAfterMs;
+    return ofClock | (this.canVouch ? 0 : DOUBTS.missed) | (hasDropped ? DOUBTS.dropped : 0);
   }
 
   /** For how long this process has stalled since the last tick; 0 if the next one is not late. */

@@ -93,8 +93,10 @@ export const DOUBTS = {
   missed: 1,
   /** Its wall clock has leapt lately, or has not been confirmed since a start with a disk. */
   clock: 2,
-  /** The first of these two. */
+  /** Its wall clock has leapt lately. */
   leap: 4,
+  /** It was full lately, and dropped expired sessions that a missing member may have renewed. */
+  dropped: 8,
 } as const;
 
 /** The first message on a link, from both ends. */

@@ -294,6 +294,7 @@ export class Replica {
         return this.#membership.onProbeResult(message);
       case "leave":
         this.#membership.onLeave(peer);
+        this.#horizon.onLeave(peer);
         return this.#trustChanged();
       case "signal":
         return this.#signals.receive(peer, message);

@@ -85,9 +85,12 @@ export class ReplicatedSessions {
     if (hlc <= hlcFromMillis(this.#stampMs() + this.#context.limits.clockMarginMs)) this.hlc = hlc;
   }
 
-  /** The clock of a local write to a session whose highest clock is `seen`. */
-  nextHlc(seen?: Hlc): Hlc {
-    const nowMs = this.#stampMs();
+  /**
+   * The clock of a local write to a session whose highest clock is `seen`. A stand-in is stamped with
+   * the time that made it, even a disputed one, so that it gives way if that time proves wrong.
+   */
+  nextHlc(seen?: Hlc, isStandIn = false): Hlc {
+    const nowMs = isStandIn ? this.nowMs() : this.#stampMs();
     // What this node followed while its time was ahead must not outlast the correction.
     const isAhead = hlcToMillis(this.hlc) > nowMs + 2 * this.#context.limits.clockMarginMs;
     if (isAhead) this.hlc = HLC_ZERO;

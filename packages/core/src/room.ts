@@ -189,6 +189,8 @@ export class Room {
     if (!session || !this.#pusher.isDelivered(session.pushedSeq)) return;
     const untilMs = expiresAtMs(session) + 2 * this.#context.limits.clockMarginMs;
     this.#ambiguousUntilMs = Math.max(this.#ambiguousUntilMs, untilMs);
+    const isUnasked = !isDeleted(session.named) && this.#membership.isAnyoneMissing;
+    if (isUnasked) this.#membership.droppedAtMs = this.#context.elapsedMs();
     table.drop(id, "room");
   }
 }

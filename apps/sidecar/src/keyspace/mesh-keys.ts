@@ -708,7 +708,8 @@ export class MeshKey implements Key {
 
   /** The proof stays for as long as any copy can live. An old one may have an earlier expiry. */
   #endGenerations(window: number, record: Copy | undefined, isUnsure: boolean): void {
-    const isHere = record !== undefined && this.#keys.isLive(record, this.nowMs);
+    // A key that seems to have expired is deleted too, since the clock may be wrong.
+    const isHere = record !== undefined && !record.isDeleted;
     if (!isHere && !isUnsure) return;
     const isEndSure = isHere && record.hasFirstExpiry;
     const keptUntilMs = (isEndSure ? record.exactEndMs : undefined) ?? this.#absoluteEndOf(window);

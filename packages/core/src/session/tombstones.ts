@@ -40,6 +40,9 @@ const IS_REGENERATED = 1 << 29;
 /** The words cannot say it exactly, as with a fraction of a millisecond. */
 const IS_ODD = 1 << 30;
 
+/** What such a tombstone takes beside its words, roughly. */
+const ODD_BYTES: Bytes = 160;
+
 /** How many tombstones are looked at to find the age of the oldest ones. */
 const SAMPLE_COUNT = 4_096;
 
@@ -73,7 +76,8 @@ export class Tombstones {
 
   /** All memory taken. */
   get bytes(): Bytes {
-    return this.#partitions.reduce((sum, { words }) => sum + words.byteLength, 0);
+    const oddBytes = this.#odd.size * ODD_BYTES;
+    return this.#partitions.reduce((sum, { words }) => sum + words.byteLength, oddBytes);
   }
 
   countOf(partition: number): number {

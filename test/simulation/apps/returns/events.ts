@@ -82,7 +82,7 @@ export const EVENTS = {
 
   "clocks leap, and are corrected": async (site, one) => {
     const { random, cluster } = site;
-    await site.create(cluster.names);
+    const keys = (await site.create(cluster.names)).filter(({ door }) => door === "redis");
     if (random.chance(0.5)) await site.flood(cluster.names);
     const offsetMs = random.pick([2, -2]) * DAY_MS;
     const wrong = random.shuffle(cluster.names).slice(0, random.range(1, cluster.names.length + 1));
@@ -96,6 +96,7 @@ export const EVENTS = {
       cluster.start(one);
     } else {
       await site.create(serving, 10 * DAY_MS);
+      if (random.chance(0.5)) await site.end(serving, keys);
     }
     await site.runFor(8_000);
     for (const machine of wrong) {
