@@ -6,6 +6,7 @@ export const ENTRY_POINTS = {
   "./express": "adapters/express",
   "./express/types": "adapters/express-types",
   "./fetch": "adapters/fetch",
+  "./next": "adapters/next",
   "./koa": "adapters/koa",
   "./hono": "adapters/hono",
   "./fastify": "adapters/fastify",

@@ -1,5 +1,4 @@
-import { createMesh, type Mesh } from "session-mesh";
-import { meshSession } from "session-mesh/fetch";
+import { nextSession } from "session-mesh/next";
 
 declare module "session-mesh/fetch" {
   interface SessionData {
@@ -10,14 +9,4 @@ declare module "session-mesh/fetch" {
   }
 }
 
-// This file may be loaded several times in one process, which must have only one node.
-const shared = globalThis as { mesh?: Promise<Mesh> };
-
-export const getMesh = () =>
-  (shared.mesh ??= createMesh({
-    listen: { host: process.env.MESH_HOST, port: process.env.MESH_PORT ?? 7946 },
-    seeds: process.env.MESH_SEEDS?.split(","),
-    secret: process.env.MESH_SECRET,
-  }));
-
-export const withSession = meshSession(getMesh, { secret: process.env.SESSION_SECRET ?? "" });
+export const { withSession, start, readyz } = nextSession({ secret: process.env.SESSION_SECRET });

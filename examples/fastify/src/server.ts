@@ -2,7 +2,7 @@ import formBody from "@fastify/formbody";
 import { Authenticator } from "@fastify/passport";
 import fastify from "fastify";
 import { Strategy } from "passport-local";
-import { createMesh, drainOnSignal } from "session-mesh";
+import { drainOnSignal, meshFromEnv } from "session-mesh";
 import { meshSession } from "session-mesh/fastify";
 
 declare module "session-mesh/fastify" {
@@ -16,11 +16,7 @@ declare module "fastify" {
   }
 }
 
-const mesh = await createMesh({
-  listen: { host: process.env.MESH_HOST, port: process.env.MESH_PORT ?? 7946 },
-  seeds: process.env.MESH_SEEDS?.split(","),
-  secret: process.env.MESH_SECRET,
-});
+const mesh = await meshFromEnv();
 
 const passport = new Authenticator();
 passport.use(
@@ -37,7 +33,7 @@ app.get("/readyz", (_, reply) => {
   return reply.code(state.ready ? 200 : 503).send(state);
 });
 await app.register(formBody);
-await app.register(meshSession, { mesh, secret: process.env.SESSION_SECRET ?? "" });
+await app.register(meshSession, { mesh, secret: process.env.SESSION_SECRET });
 await app.register(passport.initialize());
 await app.register(passport.secureSession());
 

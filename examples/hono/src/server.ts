@@ -1,6 +1,6 @@
 import { serve, upgradeWebSocket } from "@hono/node-server";
 import { Hono } from "hono";
-import { createMesh, drainOnSignal } from "session-mesh";
+import { drainOnSignal, meshFromEnv } from "session-mesh";
 import { meshSession } from "session-mesh/hono";
 import { WebSocketServer } from "ws";
 
@@ -11,15 +11,11 @@ declare module "session-mesh/hono" {
   }
 }
 
-const mesh = await createMesh({
-  listen: { host: process.env.MESH_HOST, port: process.env.MESH_PORT ?? 7946 },
-  seeds: process.env.MESH_SEEDS?.split(","),
-  secret: process.env.MESH_SECRET,
-});
+const mesh = await meshFromEnv();
 
 const app = new Hono();
 app.get("/readyz", (c) => c.json(mesh.readiness(), mesh.readiness().ready ? 200 : 503));
-app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET ?? "" }));
+app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
 
 app.get("/", (c) => {
   const { session } = c.var;

@@ -118,6 +118,11 @@ export const ERRORS = {
     problem: "`advertise` is required, because the node listens on all interfaces ({host}).",
     remedy: 'Set it to the address at which other nodes reach this one, such as "10.0.0.5:7946".',
   },
+  SM_WHICH_ADDRESS: {
+    code: "option",
+    problem: "Cannot tell at which of its addresses other machines reach this one: {addresses}.",
+    remedy: "Set SESSION_MESH_LISTEN_HOST, or list that address in SESSION_MESH_SEEDS.",
+  },
   SM_SERVER_NOT_LISTENING: {
     code: "option",
     problem: "`advertise` is required, because `listen.server` is not listening yet.",
@@ -219,7 +224,7 @@ export const ERRORS = {
   SM_WORKER_PORTS_TAKEN: {
     code: "listen",
     problem: "Cannot listen on {host}: all ports from {first} to {last} are in use.",
-    remedy: "Choose another `listen.port`, or start fewer workers.",
+    remedy: "Raise `workerPorts`, choose another `listen.port`, or start fewer workers.",
   },
 
   // Storage

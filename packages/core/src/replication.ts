@@ -654,6 +654,8 @@ export interface WantedAcks {
   readonly deadlineMs?: Millis | undefined;
   /** A logout is also degraded if no peer has confirmed it although other members remain (P3). */
   readonly isLogout?: boolean | undefined;
+  /** The wait emits no event, because another one decides whether the change is degraded. */
+  readonly isUncounted?: boolean;
 }
 
 interface Waiter {
@@ -778,6 +780,7 @@ export class Acks {
     assert(degraded || this.#diskQueue.isStored(wanted.seq), "an unstored change counts as kept");
     const waitedMs = this.#context.elapsedMs() - startedAtMs;
     this.#context.settle(ticket, outcome);
+    if (wanted.isUncounted === true) return;
     this.#context.emit({ type: "acks-settled", wanted: wanted.acks, got, degraded, waitedMs });
   }
 

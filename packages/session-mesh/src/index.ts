@@ -28,6 +28,8 @@ export {
 } from "@session-mesh/core";
 export type { CounterHandle } from "./sessions/counter-handle.js";
 export { createMesh } from "./node/create-mesh.js";
+export { meshFromEnv } from "./node/mesh-from-env.js";
+export type { MeshOrPromise } from "./settings/require-mesh.js";
 export type { DiscoveryOptions } from "./transports/discovery.js";
 export { type Door, type DrainOnSignalOptions, drainOnSignal } from "./deploy/drain-on-signal.js";
 export { liveness, type ProbeHandler, readiness } from "./deploy/http-probes.js";

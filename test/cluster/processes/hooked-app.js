@@ -8,20 +8,34 @@ const HOOKS = {
   "exits at once": () => process.exit(143),
   "sends the signal again": (signal) => process.off(signal, hook).kill(process.pid, signal),
   "exits with a failure": () => setTimeout(() => process.exit(3), 300),
+  "works for three seconds": () => void work(),
+  "works after its server has closed": () => void server.close(work),
+  "leaves an older interval running": () => void server.close(),
+  "never finishes": () => void sleep(600_000),
   throws() {
     throw new Error("the hook's own");
   },
 };
+
+async function work() {
+  await sleep(3_000);
+  console.log("work done");
+  process.exit(143);
+}
+
+if (process.argv[3].includes("interval")) setInterval(() => {}, 1_000);
 
 function hook(signal) {
   console.log("hook, port open:", server.listening);
   HOOKS[process.argv[3]](signal);
 }
 
+// Waiting for the interval would outlast the test.
+const deadlineMs = process.argv[3] === "never finishes" ? 4_000 : 600_000;
 const mesh = await createMesh({ seeds: [process.argv[2]], log() {} });
 const server = createServer((_, res) => res.end()).listen(0, "127.0.0.1");
 process.on("SIGTERM", hook);
-drainOnSignal(mesh, { readinessDelayMs: 200 });
+drainOnSignal(mesh, { readinessDelayMs: 200, deadlineMs });
 process.once("SIGTERM", () => console.log("later hook"));
 process.on("SIGTERM", console.error);
 process.on("exit", () => console.log("drained:", mesh.status().isDraining));

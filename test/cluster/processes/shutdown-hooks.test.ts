@@ -22,3 +22,17 @@ test.each([
   );
   expect(peer.sessions.names()).toHaveLength(1);
 });
+
+test.each([
+  ["works for three seconds", /work done/, /^$/],
+  ["works after its server has closed", /work done/, /^$/],
+  ["leaves an older interval running", /^(?!.*work done)/s, /^$/],
+  ["never finishes", /^(?!.*work done)/s, /SM_SHUTDOWN_WORK_CUT_OFF/],
+])("a hook that %s gets the time that it needs, within the deadline", async (hook, out, error) => {
+  const peer = await startNode();
+  const program = runNode([APP, peer.address, hook]);
+  await program.untilPrinted(/ready/);
+  expect(await program.stop("SIGTERM"), program.output).toBe(0);
+  expect(program.stdout).toMatch(out);
+  expect(program.stderr).toMatch(error);
+});

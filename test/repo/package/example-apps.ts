@@ -33,14 +33,18 @@ export async function install(cwd: string, ...packages: string[]): Promise<void>
 }
 
 /** Copies, installs and builds an example. The build fails if it starts a node. */
-export async function build(example: Example, cwd: string, packed: string): Promise<void> {
+export async function build(
+  example: Example | "browser",
+  cwd: string,
+  packed: string,
+): Promise<void> {
   cpSync(join(ROOT, "examples", example), cwd, { recursive: true });
   await install(cwd, packed);
   const env = {
     ...process.env,
     NODE_ENV: "production",
     NEXT_TELEMETRY_DISABLED: "1",
-    MESH_PORT: "no port",
+    SESSION_MESH_LISTEN_PORT: "no port",
   };
   await run("npm", ["run", "build"], { cwd, env }).catch((cause) => {
     throw new Error(`The build of ${example} failed:\n${cause.stdout}${cause.stderr}`, { cause });
@@ -79,8 +83,8 @@ export function environment(
     DENO_NO_UPDATE_CHECK: "1",
     ORIGIN: SITE,
     PORT: String(web),
-    MESH_PORT: String(mesh),
-    MESH_SEEDS: seeds.map((seed) => `127.0.0.1:${seed}`).join(","),
+    SESSION_MESH_LISTEN_PORT: String(mesh),
+    SESSION_MESH_SEEDS: seeds.map((seed) => `127.0.0.1:${seed}`).join(","),
     SESSION_SECRET: "a cookie secret for the examples",
   };
 }

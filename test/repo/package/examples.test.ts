@@ -4,14 +4,16 @@
  */
 import { once } from "node:events";
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
-import { get } from "node:http";
+import { createServer, get } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import express from "express";
 import { afterAll, beforeAll, describe, test, type TestContext, vi } from "vitest";
 import { WebSocket } from "ws";
-import { Browser, Program, scratchDirectory, until } from "../../kit/index.js";
+import { Browser, listen, Program, scratchDirectory, until } from "../../kit/index.js";
 import { PortBlock } from "../../kit/port-block.js";
+import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import {
   build,
   environment,
@@ -248,7 +250,28 @@ describe.skipIf(major * 100 + minor < 2217)("the examples", () => {
     await Promise.all([
       install(folderOf("pm2"), "pm2@7.0.4", "lmdb@3", packed),
       ...NAMES.map((example) => build(example, folderOf(example), packed)),
+      hasChromium && build("browser", folderOf("browser"), packed),
     ]);
+  });
+
+  test.skipIf(!hasChromium)("browser: two tabs share a list", async (context) => {
+    const server = createServer(express().use(express.static(folderOf("browser"))));
+    const origin = await listen(server);
+    const chromium = await launchChromium();
+    context.onTestFinished(() => chromium.close());
+    const tabs = await chromium.newContext();
+    tabs.setDefaultTimeout(2 * MINUTES);
+    for (const name of ["a", "b"]) {
+      const tab = await tabs.newPage();
+      await tab.goto(`${origin}/#${name}`);
+      await tab.waitForSelector("body[data-started]");
+      await tab.click("#add");
+    }
+    for (const tab of tabs.pages()) {
+      await tab.waitForSelector("li:nth-child(2)");
+      const lines = await tab.locator("li").allTextContents();
+      context.expect(lines.sort()).toEqual(["from tab a", "from tab b"]);
+    }
   });
 
   test.concurrent.for(NAMES)("%s: rolling restarts log nobody out", async (example, context) => {

@@ -4,9 +4,9 @@ import { createMesh, drainOnSignal, readiness } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { createLmdbStorage } from "session-mesh/lmdb";
 
-const { MESH_PORT, NODE_APP_INSTANCE, PORT, SESSION_SECRET } = process.env;
+const { SESSION_MESH_LISTEN_PORT: port, NODE_APP_INSTANCE, PORT, SESSION_SECRET } = process.env;
 const storage = createLmdbStorage({ dataDir: `data-${NODE_APP_INSTANCE}` });
-const mesh = await createMesh({ listen: { port: MESH_PORT }, storage });
+const mesh = await createMesh({ listen: { port }, storage });
 const session = meshSession(mesh, { secret: SESSION_SECRET });
 const server = createServer((req, res) => {
   if (req.url === "/readyz") return readiness(mesh)(req, res);

@@ -485,7 +485,7 @@ test.each([
 });
 
 test("a store without a mesh, or with null for options, names the remedy", () => {
-  for (const given of [undefined, null, {}, Promise.resolve()]) {
+  for (const given of [undefined, null, {}]) {
     expect(() => new MeshStore(given as never)).toThrow(
       /MeshStore was called without a mesh.*createMesh/,
     );

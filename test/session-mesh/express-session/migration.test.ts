@@ -195,3 +195,24 @@ test("meshSession and MeshStore continue and end each other's sessions", async (
   expect(names.sort()).toEqual(["cart", "user"]);
   expect(maxAge).toBeGreaterThan(47 * HOUR_MS);
 });
+
+test("on the way back, a read copies a session that an earlier old store had held", async () => {
+  const mesh = (await startCluster({ nodes: 1 })).nodes[0];
+  await storeFor("mesh decides", mesh, new session.MemoryStore()).set("id", sessionWith({ n: 1 }));
+  const emptied = new session.MemoryStore();
+  await storeFor("mesh decides", mesh, emptied, new Date(0)).get("id");
+  const copy = await until("it is copied", () => storeFor("old decides", mesh, emptied).get("id"));
+  expect(copy).toMatchObject({ n: 1 });
+});
+
+test("while the mesh decides, a read does not wait for the old store's touch", async () => {
+  const mesh = (await startCluster({ nodes: 1 })).nodes[0];
+  let touchCount = 0;
+  const old = Object.assign(new session.MemoryStore(), { touch: () => void (touchCount += 1) });
+  const store = storeFor("mesh decides", mesh, old);
+  await store.set("id", sessionWith({ n: 1 }));
+  await store.touch("id", (await store.get("id"))!);
+  // Had it waited, the time-out would be a problem by now.
+  expect(mesh.problems.list().map(({ id }) => id)).not.toContain("migration-failing");
+  expect(touchCount).toBe(1);
+});

@@ -6,9 +6,10 @@ import { Browser, dataOf, SECRET, serveApp, startApps } from "../../kit/index.js
 
 function routes(app: Express): void {
   app.use((req, res, next) => {
-    const { cache, cdn } = req.query as Record<string, string>;
+    const { cache, cdn, surrogate } = req.query as Record<string, string>;
     if (cache !== undefined) res.set("Cache-Control", cache);
     if (cdn !== undefined) res.set("CDN-Cache-Control", cdn);
+    if (surrogate !== undefined) res.set("Surrogate-Control", surrogate);
     next();
   });
   app.get("/page", (req, res) => void res.json({ ...sessionOf(req) }));
@@ -99,3 +100,20 @@ test("a response without cookies keeps its Cache-Control", async () => {
   await get("/login");
   expect(await get("/page")).toEqual({ cookies: 0, cache: null, cdn: null });
 });
+
+test.each([
+  ['content="ESI/1.0"', 1, 'content="ESI/1.0", no-store'],
+  ['content="ESI/1.0 ESI-Inline/1.0";edge', 1, 'content="ESI/1.0 ESI-Inline/1.0";edge, no-store'],
+  ['max-age=60, content="ESI/1.0"', 0, 'max-age=60, content="ESI/1.0"'],
+])(
+  "Surrogate-Control: %s keeps its ESI mark, with %i rolling cookie",
+  async (value, cookies, sent) => {
+    const { a } = await startApps({ nodes: 1, session: { rolling: true }, routes });
+    const browser = new Browser();
+    const query = `?surrogate=${encodeURIComponent(value)}`;
+    const login = await browser.get(`${a.origin}/login${query}`);
+    expect(login.headers.get("surrogate-control")).toMatch(/^content="ESI.*, no-store$/);
+    const { setCookies, headers } = await browser.get(`${a.origin}/page${query}`);
+    expect([setCookies.length, headers.get("surrogate-control")]).toEqual([cookies, sent]);
+  },
+);

@@ -14,7 +14,7 @@ beforeAll(() => {
   folder = mkdtempSync(join(ROOT, "test/session-mesh/fetch/guide-"));
   const guide = readFileSync(join(ROOT, "docs/guides/NODE-FRAMEWORKS.md"), "utf8");
   for (const [, path = "", code = ""] of guide.matchAll(/```js\n\/\/ (\S+)\n([\s\S]*?)```/g)) {
-    write(path, code.replace(/port: 7946.*7947"\]/, "port: 0 }"));
+    write(path, code);
   }
 });
 
@@ -71,4 +71,21 @@ test("the guide's h3 server keeps a session", async () => {
     return new Response("in");
   });
   expect(await (await fetch(requestAfter(login))).json()).toEqual({ views: 1 });
+});
+
+test("the guide's session.js gets the same node when a dev server evaluates it again", async () => {
+  write("saved.js", readFileSync(join(folder, "session.js"), "utf8"));
+  const [first, second] = [
+    await load<{ mesh: Mesh }>("session.js"),
+    await load<{ mesh: Mesh }>("saved.js"),
+  ];
+  expect(second.mesh).toBe(first.mesh);
+});
+
+test("the guide's React Router and h3 have a readiness route", async () => {
+  const { loader } = await load<{ loader: () => Response }>("app/routes/readyz.js");
+  const { fetch } = await load<{ fetch: (request: Request) => Promise<Response> }>("server.js");
+  for (const response of [loader(), await fetch(new Request("http://app.example/readyz"))]) {
+    expect(await response.json()).toMatchObject({ ready: true });
+  }
 });

@@ -88,3 +88,34 @@ test("save fails for a new session whose cookie can no longer be set", async () 
   late.user = "ada";
   await expect(late.save()).rejects.toThrow("SM_SESSION_TOO_LATE");
 });
+
+test("a page can ask whether its session may be stale", async () => {
+  const { cluster, at, action, page } = await start();
+  await cluster.cut(cluster.nodes[4]!);
+  await at(0)(action, (session) => void (session.stored = 1));
+  const look = (turn: number) => at(turn)(page, ({ stored, isStale }) => ({ stored, isStale }));
+  expect(await look(4)).toEqual({ stored: 0, isStale: true });
+  await cluster.heal();
+  await cluster.settle();
+  expect(await look(4)).toEqual({ stored: 1, isStale: false });
+});
+
+test("an attribute named isStale is stored like any other", async () => {
+  const { at, action } = await start();
+  await at(0)(action, (session) => void (session.isStale = true));
+  expect(await at(1)(action, (session) => ({ ...session }))).toEqual({ stored: 0, isStale: true });
+});
+
+test.each([
+  ["inside Next's proxy", { nextUrl: {} }, "secret"],
+  ["in a server that relays Next's response", {}, null],
+])("%s, a request's header is passed on as %j", async (_, extra, passed) => {
+  const { at } = await start();
+  const request = new Request("http://app.example/", { headers: { "x-token": "secret" } });
+  const response = await at(0)(Object.assign(request, extra), (session) => {
+    session.stored = 1;
+    return new Response(null, { headers: { "x-middleware-rewrite": "/en" } });
+  });
+  expect(response.headers.get("x-middleware-request-x-token")).toBe(passed);
+  expect(response.headers.has("x-middleware-request-cookie")).toBe(passed !== null);
+});

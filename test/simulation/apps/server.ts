@@ -94,6 +94,7 @@ export class Server {
       ids,
       nameOf: rawIdHasher(ID_KEY),
       acks,
+      isAcksSet: true,
       isStorageAwaited: durability === "disk",
     };
     const meshWith = (users: Users | undefined): Mesh =>

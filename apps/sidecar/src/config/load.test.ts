@@ -230,7 +230,11 @@ describe("an invalid setting is reported with its key and its remedy", () => {
     ["a relative path", { redis: { listen: { path: "x" } } }, [/`redis.listen` .* must be/]],
     ["no place at all", { redis: { listen: [] } }, [/`redis.listen` .* must be/]],
     ["storage without a place", { storage: {} }, [/`storage.dataDir` .* must be a non-empty text/]],
-    ["a long name", { cluster: "x".repeat(65) }, [/`cluster` .* must have at most 64 characters/]],
+    [
+      "a long name",
+      { cluster: "x".repeat(65) },
+      [/`cluster` .* must be a string of 1 to 64 characters/],
+    ],
     ["a short key", { idKey: "short" }, [/`idKey` .* at least 16 characters; make one with/]],
     [
       "a memcached port beyond loopback",

@@ -5,8 +5,8 @@
  * it. zod, because its schemas can be walked (flags, variables, reference) and its issues name the
  * path; JSON, because every tool writes it.
  */
-import { DEFAULT_LIMITS } from "session-mesh";
-import { parseAddress } from "session-mesh/records";
+import { DEFAULT_LIMITS, type MeshOptions } from "session-mesh";
+import { optionProblem } from "session-mesh/records";
 import { z } from "zod";
 import { DEFAULT_REDIS_SETTINGS } from "../resp/redis-settings.js";
 import type { Config } from "./config.js";
@@ -34,25 +34,25 @@ const text = (example: string): z.ZodString => {
   const problem = `must be a non-empty text, such as ${JSON.stringify(example)}`;
   return z.string(problem).min(1, problem);
 };
-const name = (example: string): z.ZodString =>
-  text(example).max(64, "must have at most 64 characters");
 const flag = (): z.ZodBoolean => z.boolean("must be true or false");
 const file = (): z.ZodString => text("/etc/session-mesh/key");
-const key = (): z.ZodString => {
-  const problem = "must have at least 16 characters; make one with `openssl rand -hex 32`";
-  return z.string(problem).min(16, problem);
-};
+/** A text that the library judges, as `option` or as the value that `wrap` makes of it. */
+const checkedText = (
+  option: keyof MeshOptions,
+  wrap = (given: unknown): unknown => given,
+): z.ZodString =>
+  z
+    .string({ error: ({ input }) => optionProblem(option, wrap(input)) })
+    .superRefine((given, context) => {
+      const message = optionProblem(option, wrap(given));
+      if (message !== undefined) context.addIssue({ code: "custom", message });
+    });
+const key = (): z.ZodString => checkedText("idKey");
 const port = (): z.ZodInt => {
   const problem = "must be a port from 0 (any free port) to 65535";
   return z.int(problem).min(0, problem).max(65_535, problem);
 };
-const address = (): z.ZodString =>
-  z.string('must be an address, such as "10.0.0.6:7946"').superRefine((given, context) => {
-    const parsed = parseAddress(given.replace(/^dns:(?!\/\/)/i, ""));
-    if (parsed.ok) return;
-    const message = `${JSON.stringify(given)} ${parsed.problem}; write "10.0.0.6:7946"`;
-    context.addIssue({ code: "custom", message });
-  });
+const address = (): z.ZodString => checkedText("seeds", (given) => [given]);
 const acks = () =>
   z.union([z.literal("all"), count(0)], 'must be "all" or a whole number of at least 0');
 const texts = (example: string): z.ZodArray<z.ZodString> =>
@@ -290,13 +290,13 @@ const drain = object({
 
 /** The configuration: what it must be. */
 export const configSchema: z.ZodType<Config> = object({
-  node: name("web-1")
+  node: checkedText("node")
     .optional()
     .meta(notes("name of this node; default: host name and a random part")),
-  zone: name("rack-1")
+  zone: checkedText("zone")
     .optional()
     .meta(notes("nodes that can fail together have the same one; default: host name")),
-  cluster: name("shop")
+  cluster: checkedText("cluster")
     .default("default")
     .meta(notes("name of the cluster; nodes of other clusters are refused")),
   listen: listen.prefault({}),

@@ -1,15 +1,13 @@
 /** What editors and env files add to a value: byte order marks, line ends, blanks and quotes. */
+import { bare } from "session-mesh/records";
+
+export { bare };
 
 /** The text of a file. Some editors and shells of Windows write UTF-16. */
 export function decodeText(bytes: Buffer): string {
   const mark = bytes.toString("hex", 0, 2);
   if (mark === "feff" && bytes.length % 2 === 0) return decodeText(Buffer.from(bytes).swap16());
   return new TextDecoder(mark === "fffe" ? "utf-16le" : "utf-8").decode(bytes);
-}
-
-/** A value without them. `docker run --env-file`, unlike a shell, keeps the quotes. */
-export function bare(text: string): string {
-  return text.trim().replace(/^"([^"]*)"$|^'([^']*)'$/, "$1$2");
 }
 
 /** Whether a number reads as thousands in much of the world, and as a fraction in JSON: `100.000`. */

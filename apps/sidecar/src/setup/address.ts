@@ -4,33 +4,10 @@ import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { networkInterfaces } from "node:os";
-import { hostPort } from "session-mesh/records";
+import { candidatesOf, hostPort } from "session-mesh/records";
 import { say } from "./changes.js";
 import { ask, canAsk } from "./input.js";
 import { setupError } from "./setup-error.js";
-
-/** Bridges to containers and virtual machines, which other machines do not reach. */
-const LOCAL_BRIDGE = /^(docker\d|br-[\da-f]{12}|virbr|lx[cd]br|incusbr|podman|cni|vboxnet|vmnet)/;
-const LINK_LOCAL = /^(169\.254\.|fe80:)/i;
-
-/** An address of this machine. */
-export interface Candidate {
-  readonly address: string;
-  readonly device: string;
-}
-
-/** The addresses worth offering. IPv6 addresses count only on a machine without IPv4. */
-export function candidatesOf(devices: ReturnType<typeof networkInterfaces>): Candidate[] {
-  const all = Object.entries(devices)
-    .filter(([device]) => !LOCAL_BRIDGE.test(device))
-    .flatMap(([device, addresses = []]) =>
-      addresses
-        .filter(({ internal, address }) => !internal && !LINK_LOCAL.test(address))
-        .map(({ address }) => ({ address, device })),
-    );
-  const ipv4 = all.filter(({ address }) => !address.includes(":"));
-  return ipv4.length > 0 ? ipv4 : all;
-}
 
 /** The address that was given, or the one that leads to a seed, or the only one, or the answer. */
 export async function chooseAddress(

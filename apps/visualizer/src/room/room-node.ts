@@ -1,29 +1,17 @@
 /** One tab's node: a replica in real time, with links over the page's transport. */
+import type { EventBody, Limits } from "@session-mesh/core";
 import {
-  createPrng,
-  DEFAULT_LIMITS,
-  type EventBody,
-  type Limits,
-  type NodeId,
-  Replica,
-  type WriterId,
-} from "@session-mesh/core";
-import {
-  browserCrypto,
+  BrowserNode,
   type Connection,
   type ConnectionListener,
-  createCredentials,
-  deriveNamingKeys,
   type Dial,
-  Links,
-  SystemRuntime,
+  type SystemRuntime,
   type Transport,
 } from "session-mesh/browser";
 import type { Pass } from "./pass.js";
 
 /** Short time-outs, because tabs open and close often. */
-const LIMITS: Limits = {
-  ...DEFAULT_LIMITS,
+const LIMITS: Partial<Limits> = {
   goneAfterMs: 30_000,
   redialDelayMsMax: 1_000,
   auditIntervalMs: 3_000,
@@ -32,9 +20,6 @@ const LIMITS: Limits = {
   sessionBytesMax: 16_384,
   frameBytesMax: 1_048_576,
 };
-
-/** The bytes that sealing adds to a frame. */
-const SEND_BUFFER_BYTES_MAX = 4 * LIMITS.frameBytesMax;
 
 /** Callbacks for the node's events. */
 export interface RoomNodeListener {
@@ -46,64 +31,26 @@ export interface RoomNodeListener {
 export class RoomNode {
   readonly name: string;
   readonly runtime: SystemRuntime;
-  readonly #links: Links;
+  readonly #node: BrowserNode;
   readonly #transport: CutTransport;
-  readonly #cluster: string;
 
   constructor(name: string, pass: Pass, transport: Transport, listener: RoomNodeListener) {
     this.name = name;
-    this.#cluster = pass.cluster;
-    const emit = (event: EventBody): void => listener.emit(event);
-    const [seed = 1] = crypto.getRandomValues(new Uint32Array(1));
-    const runtime = new SystemRuntime(
-      {
-        send: (link, frame) => this.#links.send(link, frame),
-        closeLink: (link, reason) => this.#links.close(link, reason),
-        dial: (address) => this.#links.dial(address),
-        emit,
-        persist: () => runtime.feed((replica) => replica.persisted()),
-        failed: (error) => {
-          throw error;
-        },
-      },
-      createPrng(seed),
-    );
-    this.runtime = runtime;
     this.#transport = new CutTransport(transport, (address) => listener.isCut(address));
-    const credentials = createCredentials(pass.cluster, [pass.secret], browserCrypto);
-    this.#links = new Links(this.#transport, credentials, {
-      limits: { sendBufferBytesMax: SEND_BUFFER_BYTES_MAX },
-      observer: {
-        opened: (link, address) => runtime.feed((replica) => replica.linkOpened(link, { address })),
-        received: (link, frame) => runtime.feed((replica) => replica.receive(link, frame)),
-        closed: (link, reason) => runtime.feed((replica) => replica.linkClosed(link, reason)),
-        dialFailed: (address, failure) =>
-          runtime.feed((replica) => replica.dialFailed(address, failure)),
-        refused: ({ remote: address, ...refusal }) =>
-          emit({ type: "peer-refused", address, ...refusal }),
-        misbehaved: (remote, reason) =>
-          emit({ type: "frame-rejected", peer: undefined, reason: `${remote}: ${reason}` }),
-      },
+    this.#node = new BrowserNode({
+      transport: this.#transport,
+      cluster: pass.cluster,
+      secret: pass.secret,
+      node: name,
+      limits: LIMITS,
+      onEvent: (event) => listener.emit(event),
     });
+    this.runtime = this.#node.runtime;
   }
 
   /** Starts the node without peers. */
-  async start(): Promise<void> {
-    const address = await this.#links.listen();
-    const { digestKey } = deriveNamingKeys(this.#cluster, undefined, browserCrypto);
-    const [a = 0, b = 1] = crypto.getRandomValues(new Uint32Array(2));
-    const config = {
-      cluster: this.#cluster,
-      node: this.name as NodeId,
-      address,
-      digestKey,
-      // 53 random bits: two equal ones would lose data.
-      writer: ((a & 0x1fffff) * 2 ** 32 + b) as WriterId,
-      seeds: [],
-      limits: LIMITS,
-    };
-    this.runtime.attach(new Replica(config, this.runtime));
-    this.runtime.run((replica) => replica.start());
+  start(): Promise<void> {
+    return this.#node.start();
   }
 
   /** Closes the connections that are now cut. */

@@ -134,6 +134,9 @@ const DIRECTIVE = /([^\s,"=]+)(?:\s*=\s*("[^"]*"|[^\s,]*))?/g;
 /** Fields that a CDN follows in place of Cache-Control (RFC 9213, and older ones). */
 const TARGETED = /^(?:(?:[\w-]+-)?cdn-cache-control|surrogate-control|x-accel-expires)$/;
 
+/** In Surrogate-Control, this asks for processing such as ESI, and says nothing of storing. */
+const PROCESSING = /\bcontent\s*=\s*(?:"[^"]*"|[^\s,;]*)(?:\s*;\s*[^\s,]+)?/gi;
+
 /** Whether the app offers this response to shared caches: it is then the same for everyone. */
 export function isForSharedCaches(fields: ResponseFields): boolean {
   if (targetedFields(fields).some((name) => isOffer(fields, name))) return true;
@@ -170,7 +173,11 @@ function keepFromSharedCaches(fields: ResponseFields): void {
   for (const name of targetedFields(fields)) {
     const isNginx = name === "x-accel-expires";
     const mayStore = isNginx ? isOffer(fields, name) : !isKeptOut(directivesOf(fields, name));
-    if (mayStore) fields.delete(name);
+    if (!mayStore) continue;
+    const processing = fields.get(name)?.match(PROCESSING);
+    // Varnish ignores Cache-Control in a response that has Surrogate-Control.
+    if (processing) fields.set(name, [...processing, "no-store"].join(", "));
+    else fields.delete(name);
   }
   const directives = directivesOf(fields);
   if (directives.length === 0) return fields.set("Cache-Control", "private");
@@ -188,7 +195,8 @@ interface Directive {
 function directivesOf(fields: ResponseFields, header = "cache-control"): readonly Directive[] {
   const field = fields.get(header);
   if (field === null) return [];
-  return [...field.matchAll(DIRECTIVE)].map(([text, name = "", value]) => {
+  const caching = header === "surrogate-control" ? field.replace(PROCESSING, "") : field;
+  return [...caching.matchAll(DIRECTIVE)].map(([text, name = "", value]) => {
     return { name: name.toLowerCase(), text, hasValue: value !== undefined };
   });
 }

@@ -53,6 +53,7 @@ export class JarSessions {
 
   /** Returns or throws what `handle` does, once its changes are saved and the cookies are set. */
   async serve(jar: CookieJar, handle: (session: Session) => unknown): Promise<unknown> {
+    if (this.#adapter.starting) await this.#adapter.starting;
     const visit = new JarVisit(this.#adapter, jar, (cookies) =>
       this.#set(jar, visit.session, cookies),
     );

@@ -8,7 +8,7 @@
  * `req.session` typed, `import "session-mesh/express/types"`.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Mesh } from "../node/mesh.js";
+import type { MeshOrPromise } from "../settings/require-mesh.js";
 import { serveSession } from "./hold-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
@@ -56,7 +56,7 @@ interface MaybeExpressRequest extends IncomingMessage {
  * The cookie's path limits it to requests beneath; a request that already has a session is left alone.
  * On a WebSocket's upgrade, `{}` may stand for the response: the session can be read and saved.
  */
-export function meshSession(mesh: Mesh, options: MeshSessionOptions): SessionMiddleware {
+export function meshSession(mesh: MeshOrPromise, options: MeshSessionOptions): SessionMiddleware {
   const remedy = 'call app.set("trust proxy", 1) (without Express: proxy: true)';
   const adapter = new SessionAdapter(mesh, options, remedy);
   const { proxy } = adapter.settings;

@@ -4,7 +4,7 @@
  *   await app.register(meshSession, { mesh, secret: process.env.SESSION_SECRET });
  */
 import type { FastifyPluginCallback, FastifyRequest } from "fastify";
-import type { Mesh } from "../node/mesh.js";
+import type { MeshOrPromise } from "../settings/require-mesh.js";
 import { serveSession } from "./hold-response.js";
 import { FastifySession } from "./fastify-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
@@ -35,8 +35,8 @@ declare module "fastify" {
 
 /** The options of {@link meshSession}. `mesh` and `secret` are required. */
 export interface MeshSessionOptions extends SessionOptions<FastifyRequest> {
-  /** What `await createMesh(…)` returned. */
-  readonly mesh: Mesh;
+  /** What `createMesh` or `meshFromEnv` returned, awaited or not. */
+  readonly mesh: MeshOrPromise;
 }
 
 /**

@@ -31,7 +31,7 @@ export async function answered(
   if (verdict.setCookies.length === 0 && !visit.isStale) return response;
   const headers = new Headers(response.headers);
   visit.addFields(headers, verdict.setCookies);
-  passToNextPage(request.headers, headers, verdict.setCookies);
+  passToNextPage(request, headers, verdict.setCookies);
   // A copy of a NextResponse keeps its `cookies`.
   const Copy = "cookies" in response ? (response.constructor as typeof Response) : Response;
   const { status, statusText } = response;

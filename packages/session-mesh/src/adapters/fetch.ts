@@ -6,7 +6,7 @@
  *   const GET = (request) => withSession(request, (session) => Response.json(session.cart ?? []));
  */
 import { errorText } from "../messages/mesh-error.js";
-import type { Mesh } from "../node/mesh.js";
+import type { MeshOrPromise } from "../settings/require-mesh.js";
 import type { ResponseFields } from "./cookie-headers.js";
 import { type CookieJar, JarSessions, setIn } from "./cookie-jar.js";
 import { answered, isResponse, responseFor } from "./fetch-response.js";
@@ -88,7 +88,7 @@ type Handle = (session: RequestSession) => unknown;
  * it is called and the options are checked at the first request, so that a build can load the module.
  */
 export function meshSession(
-  mesh: Mesh | (() => Mesh | Promise<Mesh>),
+  mesh: MeshOrPromise | (() => MeshOrPromise),
   options: MeshSessionOptions,
 ): WithSession {
   if (typeof mesh === "function") return lazily(async () => meshSession(await mesh(), options));

@@ -33,6 +33,7 @@ export function serveSession(
   adapter: Omit<SessionAdapter<never>, "answerTo">,
   host: FrameworkHost,
 ): undefined | Promise<void> {
+  if (adapter.starting) return adapter.starting.then(() => serveSession(adapter, host));
   const { req, res } = host;
   const { session, loading } = Session.load(adapter, {
     cookies: requestCookies(req.headers.cookie, adapter.settings.name),

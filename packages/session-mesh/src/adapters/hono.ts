@@ -4,7 +4,7 @@
  *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
  */
 import type { Context, MiddlewareHandler } from "hono";
-import type { Mesh } from "../node/mesh.js";
+import type { MeshOrPromise } from "../settings/require-mesh.js";
 import { answered } from "./fetch-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
@@ -42,7 +42,7 @@ export type MeshSessionOptions = SessionOptions<Context>;
  * acknowledged (P1). Throws a MeshError when an option is wrong. The cookie's path limits it to
  * requests beneath.
  */
-export function meshSession(mesh: Mesh, options: MeshSessionOptions): MiddlewareHandler {
+export function meshSession(mesh: MeshOrPromise, options: MeshSessionOptions): MiddlewareHandler {
   const adapter = new SessionAdapter(mesh, options, "set proxy: true");
   return async (c, next) => {
     const request = c.req.raw;

@@ -4,7 +4,7 @@
  *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
  */
 import type { DefaultState, Middleware, ParameterizedContext } from "koa";
-import type { Mesh } from "../node/mesh.js";
+import type { MeshOrPromise } from "../settings/require-mesh.js";
 import { serveSession } from "./hold-response.js";
 import { replaceAttributes, type Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";
@@ -51,7 +51,7 @@ interface Holder {
  * requests beneath. A write that fails is told to the app's "error" listeners.
  */
 export function meshSession(
-  mesh: Mesh,
+  mesh: MeshOrPromise,
   options: MeshSessionOptions,
 ): Middleware<DefaultState, SessionContext> {
   const adapter = new SessionAdapter(mesh, options, "set app.proxy = true");

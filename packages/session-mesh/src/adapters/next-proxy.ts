@@ -8,10 +8,13 @@ const OVERRIDE = "x-middleware-request-";
 
 /** If `response` lets a request go on, gives that request the cookies that the response sets. */
 export function passToNextPage(
-  request: Headers,
+  source: { readonly headers: Headers },
   response: Headers,
   setCookies: readonly string[],
 ): void {
+  // Only Next takes these headers off again. Any other server would send them to the browser.
+  if (!("nextUrl" in source)) return;
+  const request = source.headers;
   const goesOn = response.has("x-middleware-next") || response.has("x-middleware-rewrite");
   if (!goesOn || setCookies.length === 0) return;
   // Next drops the request's headers that are not listed.

@@ -11,10 +11,12 @@
  */
 import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../sessions/counter-handle.js";
+import { checkCookieLife } from "../sessions/long-cookies.js";
 import { errorText } from "../messages/mesh-error.js";
 import {
   type AckResult,
   awaitAcks,
+  awaitShared,
   type Baseline,
   blank,
   changesSince,
@@ -101,9 +103,6 @@ export type HeadVerdict =
  */
 type Status = "stored" | "new" | "unknown" | "retired";
 
-/** How long a busy peer is waited for where no cookie can make up for it. */
-const SHARE_DEADLINE_MS = 1_000;
-
 const NO_ACKS: AckResult = { acks: 0, degraded: false };
 const GONE: CommitOutcome = { status: "gone", acks: 0, degraded: false };
 const UNCHANGED: CommitOutcome = { ...GONE, status: "unchanged" };
@@ -151,6 +150,7 @@ export class Session {
   #incoming: VerifiedId | undefined;
   /** This request has ended it. After another request's logout, the peers may not know yet. */
   #isIncomingDestroyed = false;
+  #isStale = false;
   /** Revisions that the user has seen and no member has. */
   #lost: VersionVector = [];
   /** The cookie of a session that this request ended. */
@@ -231,6 +231,7 @@ export class Session {
     if (result.staleness) {
       this.#lost = result.staleness.lost;
       this.#adapter.mesh.note("stale-served", id);
+      this.#isStale = true;
       this.#host.markStale();
     }
     switch (result.status) {
@@ -345,6 +346,7 @@ export class Session {
     const maxAge = this.#cookie.originalMaxAge;
     if (maxAge === null)
       return this.#cookieRead.maxAge === null ? undefined : this.#adapter.mesh.limits.idleMs;
+    checkCookieLife(this.#adapter.mesh, maxAge);
     const idleMs = Math.max(1, Math.round(maxAge));
     return idleMs === this.#baseline.lifetimes.idleMs ? undefined : idleMs;
   }
@@ -489,9 +491,7 @@ export class Session {
 
   /** Waits for all reachable peers, where no version cookie can be set (P5). */
   #share(): Promise<AckResult> {
-    const deadlineMs = Math.max(this.#adapter.mesh.limits.ackDeadlineMs, SHARE_DEADLINE_MS);
-    const { seq } = unsharedOf(this.#baseline);
-    return awaitAcks(this.#baseline.context, seq, { acks: "all", deadlineMs });
+    return awaitShared(this.#baseline.context, unsharedOf(this.#baseline).seq);
   }
 
   /** Whether a change is lost if the client keeps the session cookie that it has. */
@@ -507,6 +507,16 @@ export class Session {
   /** The raw id. It is the user's key: don't log it. */
   get id(): string {
     return (this.#hasIncomingId && this.#incoming?.inCookie) || this.#baseline.id;
+  }
+
+  /** Whether it may lack a change, because a node that could have one did not answer (P5, P9). */
+  get isStale(): boolean {
+    return this.#isStale;
+  }
+
+  /** The name is not reserved: an attribute that has it hides the getter. */
+  set isStale(value: boolean) {
+    setOwn(this, "isStale", value);
   }
 
   get #hasIncomingId(): boolean {
@@ -667,6 +677,7 @@ export class Session {
     if (!this.#baseline.birth) ids.add(this.#baseline.id);
     if (this.#incoming && !this.#isIncomingDestroyed) ids.add(this.#incoming.id);
     this.#isIncomingDestroyed = true;
+    this.#isStale = false;
     if (this.#status !== "retired" && this.#host.cookies.sessions.length > 0) {
       this.#endedCookie = this.#cookie;
     }

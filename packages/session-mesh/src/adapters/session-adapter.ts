@@ -7,8 +7,9 @@ import { type MergeRules, UnsupportedValueError } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
-import { requireMesh } from "../settings/require-mesh.js";
+import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
 import { requireOptions } from "../settings/required.js";
+import { checkCookieLife } from "../sessions/long-cookies.js";
 import { STORE_PREFIX } from "../sessions/session-ids.js";
 import { mergeRulesOf, type Together } from "../sessions/together.js";
 import {
@@ -48,7 +49,7 @@ export interface SessionFailure {
 /** Options that all HTTP adapters share; `Incoming` is what the framework calls a request. */
 export interface SessionOptions<Incoming = IncomingMessage> {
   /** Signs the cookie. Of several, the first signs and any verifies: put a new one in front to rotate. */
-  readonly secret: string | readonly string[];
+  readonly secret: string | readonly string[] | undefined;
   /** The cookie's name. @default "sm.sid" */
   readonly name?: string;
   /** How many characters a new id has. One of 32 does not tell when it was made. @default 48 */
@@ -267,7 +268,9 @@ export interface Connection {
 
 /** One for each call of `meshSession`. `Incoming` is the framework's request type. */
 export class SessionAdapter<Incoming> {
-  readonly mesh: Mesh;
+  /** Requests wait for this while the mesh starts. */
+  starting: Promise<void> | undefined;
+  mesh!: Mesh;
   readonly settings: SessionSettings;
   readonly ids: SignedIds;
   /** The names of this process's version cookies. */
@@ -281,17 +284,23 @@ export class SessionAdapter<Incoming> {
    * Throws a MeshError when an option is wrong. `proxyRemedy` says how an app of this framework is told
    * that a proxy before it ends TLS.
    */
-  constructor(mesh: Mesh, options: SessionOptions<Incoming>, proxyRemedy: string) {
-    requireMesh(mesh, "meshSession");
-    this.mesh = mesh;
+  constructor(mesh: MeshOrPromise, options: SessionOptions<Incoming>, proxyRemedy: string) {
     this.settings = sessionSettings(options);
-    const reason = whyRejected(this.settings.name, this.settings.cookie);
-    if (reason !== undefined) mesh.warn(logLine("SM_COOKIE_REJECTED", { reason }));
     this.#onFailure = options.onFailure;
     this.#proxyRemedy = proxyRemedy;
-    mesh.noteCookieSecrets(this.settings.secrets);
     this.ids = new SignedIds(this.settings.secrets);
     this.slots = new TokenSlots(this.settings.name);
+    this.starting = whenStarted(mesh, "meshSession", (started) => this.#attach(started));
+  }
+
+  #attach(mesh: Mesh): void {
+    const { name, cookie, secrets } = this.settings;
+    this.mesh = mesh;
+    this.starting = undefined;
+    const reason = whyRejected(name, cookie);
+    if (reason !== undefined) mesh.warn(logLine("SM_COOKIE_REJECTED", { reason }));
+    checkCookieLife(mesh, cookie.maxAge);
+    mesh.noteCookieSecrets(secrets);
   }
 
   /** Whether browsers send the cookie to this URL or path (RFC 6265, 5.1.4). */

@@ -48,6 +48,7 @@ export class Visit implements SessionHost {
     request: SessionRequest,
     incoming: Incoming,
   ): Promise<Visit> {
+    if (adapter.starting) await adapter.starting;
     const { headers, url } = request;
     const visit = new Visit({
       cookies: requestCookies(headers.get("cookie") ?? undefined, adapter.settings.name),

@@ -1,10 +1,12 @@
 /**
  * session-mesh/browser: what a replica needs around it on a web page or in a worker.
  *
- * A `SystemRuntime` runs the replica of `@session-mesh/core` on real time, and `Links` prove the
+ * `createBrowserNode` puts the parts together. A `SystemRuntime`
+ * runs the replica of `@session-mesh/core` on real time, and `Links` prove the
  * cluster's secret and seal frames over any transport, as a node in Node does at the other end. A page
  * lends its transport to the worker in which its replica runs.
  */
+export { BrowserNode, type BrowserNodeOptions, createBrowserNode } from "./browser-node.js";
 export { borrowTransport } from "./borrowed-transport.js";
 export { lendTransport } from "./lent-transport.js";
 export type { Port } from "./port-messages.js";

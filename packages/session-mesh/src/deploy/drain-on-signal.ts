@@ -16,7 +16,7 @@
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "../node/mesh.js";
 import { meshError } from "../messages/mesh-error.js";
-import { requireMesh } from "../settings/require-mesh.js";
+import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
 import { requireOptions } from "../settings/required.js";
 import { type AnyServer, ServerCloser } from "./server-closer.js";
 import { FrameworkServers } from "./framework-servers.js";
@@ -60,7 +60,7 @@ const DEADLINE_MS: Millis = 25_000;
 /** The share of the deadline that is reserved for the mesh if requests do not finish. */
 const MESH_SHARE = 0.2;
 
-/** How long other listeners of the signal may go on after the handover. */
+/** How long other listeners of the signal get after the handover, if no work of theirs is seen. */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
 type Settled = Required<DrainOnSignalOptions>;
@@ -70,23 +70,25 @@ type Settled = Required<DrainOnSignalOptions>;
  * the framework keeps it to itself. Returns a function that removes the signal handlers. Throws a
  * MeshError for invalid options.
  */
-export function drainOnSignal(mesh: Mesh, options?: DrainOnSignalOptions): () => void;
+export function drainOnSignal(mesh: MeshOrPromise, options?: DrainOnSignalOptions): () => void;
 export function drainOnSignal(
-  mesh: Mesh,
+  mesh: MeshOrPromise,
   server: AnyServer | Door | undefined,
   options?: DrainOnSignalOptions,
 ): () => void;
 export function drainOnSignal(
-  mesh: Mesh,
+  given: MeshOrPromise,
   server?: AnyServer | Door | DrainOnSignalOptions,
   options: DrainOnSignalOptions = {},
 ): () => void {
-  if (isOptions(server)) return drainOnSignal(mesh, undefined, server);
-  requireMesh(mesh, "drainOnSignal");
+  if (isOptions(server)) return drainOnSignal(given, undefined, server);
+  let mesh: Mesh | undefined;
+  const starting = whenStarted(given, "drainOnSignal", (started) => (mesh = started));
   requireOptions(options, NAMES, "drainOnSignal");
   const settled = settle(options);
   const closer = closerOf(server);
-  const say = (line: string): void => settled.log(`[session-mesh] ${mesh.node}: ${line}`);
+  const say = (line: string): void =>
+    settled.log(`[session-mesh] ${mesh?.node ?? "starting"}: ${line}`);
   const exit = (code: number): void => {
     others.close();
     settled.exit(code);
@@ -99,7 +101,8 @@ export function drainOnSignal(
     }
     isLeaving = true;
     others.hold();
-    leave(mesh, { closer, others, say }, settled).then(exit, (error: unknown) => {
+    const begin = (): Promise<number> => leave(mesh as Mesh, { closer, others, say }, settled);
+    (starting && !mesh ? starting.then(begin) : begin()).then(exit, (error: unknown) => {
       say(logLine("SM_SHUTDOWN_FAILED", { reason: String(error) }));
       exit(1);
     });
@@ -166,7 +169,8 @@ async function leave(
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
   const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }));
   if (line !== undefined) say(line);
-  await others.finish(Math.min(LISTENERS_GRACE_MS, leftMs()));
+  const isFinished = await others.finish(LISTENERS_GRACE_MS, leftMs());
+  if (!isFinished) say(logLine("SM_SHUTDOWN_WORK_CUT_OFF", { deadlineMs: options.deadlineMs }));
   return isSafe ? others.exitCode : 1;
 }
 

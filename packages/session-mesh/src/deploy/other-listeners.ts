@@ -4,6 +4,7 @@
  * the readiness delay, and their end of the process waits for the handover.
  */
 import type { Millis } from "@session-mesh/core";
+import { StartedWork } from "./started-work.js";
 
 /** Marks our listeners for every copy of this package in the process. */
 const OURS = Symbol.for("session-mesh.signal-listener");
@@ -13,6 +14,8 @@ const GATE = Symbol.for("session-mesh.signal-gate");
 
 /** Programs that end because of a signal exit with this number plus the signal's. */
 const SIGNAL_EXIT_BASE = 128;
+
+const POLL_MS: Millis = 25;
 
 type Listener = ((...args: unknown[]) => unknown) & { listener?: Listener };
 
@@ -30,6 +33,7 @@ export class OtherListeners {
   #held: (() => unknown)[] | undefined;
   /** Resolves when the released listeners want the process to end. */
   #ended: Promise<void> | undefined;
+  readonly #work = new StartedWork();
   #restore = (): void => {};
 
   constructor(signals: readonly string[]) {
@@ -48,18 +52,31 @@ export class OtherListeners {
     const held = this.#held?.splice(0) ?? [];
     if (held.length === 0) return;
     this.#ended = new Promise((resolve) => this.#deferExit(resolve));
-    const running = held.map(async (call) => call()).map((result) => result.catch(onError));
+    const running = held
+      .map(async (call) => this.#work.run(call))
+      .map((result) => result.catch(onError));
     await Promise.race([Promise.all(running), this.#ended]);
   }
 
-  /** Gives released listeners at most `graceMs` for work that they began and did not return. */
-  async finish(graceMs: Millis): Promise<void> {
-    if (!this.#ended) return;
-    const idle = new Promise((resolve) => {
-      process.once("beforeExit", resolve);
-      setTimeout(resolve, graceMs).unref();
+  /**
+   * Waits until released listeners end the process, or it has nothing left to do. After `graceMs`,
+   * it waits only for work that they began. Returns false if some is left after `deadlineMs`.
+   */
+  async finish(graceMs: Millis, deadlineMs: Millis): Promise<boolean> {
+    if (!this.#ended) return true;
+    const startedAtMs = performance.now();
+    let timer: NodeJS.Timeout | undefined;
+    const waited = new Promise<boolean>((resolve) => {
+      process.once("beforeExit", () => resolve(true));
+      timer = setInterval(() => {
+        const waitedMs = performance.now() - startedAtMs;
+        const { isPending } = this.#work;
+        if (waitedMs >= deadlineMs || (waitedMs >= graceMs && !isPending)) resolve(!isPending);
+      }, POLL_MS).unref();
     });
-    await Promise.race([this.#ended, idle]);
+    const isFinished = await Promise.race([this.#ended.then(() => true), waited]);
+    clearInterval(timer);
+    return isFinished;
   }
 
   /** Leaves signals and the end of the process to the others again. */
@@ -67,6 +84,7 @@ export class OtherListeners {
     this.#held = undefined;
     this.#process.off("newListener", this.#onNewListener);
     this.#restore();
+    this.#work.stop();
   }
 
   /** The event comes before the listener is added. */

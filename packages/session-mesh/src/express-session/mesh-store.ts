@@ -1,7 +1,7 @@
 /**
  * `session-mesh/express-session`: a store for express-session, for apps that change one line.
  *
- *   app.use(session({ store: new MeshStore(mesh), secret, resave: false, saveUninitialized: false }));
+ *   app.use(session({ store: new MeshStore(meshFromEnv()), secret }));
  *
  * What a request read is remembered with the session object that express-session made of it, so that
  * saving writes what the request changed and no more: overlapping requests keep one another's writes
@@ -16,11 +16,12 @@
 import type { Millis, SessionId } from "@session-mesh/core";
 import session, { type Session, type SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
-import { requireMesh } from "../settings/require-mesh.js";
+import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
+import { checkCookieLife } from "../sessions/long-cookies.js";
 import { ID_LENGTH, STORE_PREFIX } from "../sessions/session-ids.js";
 import {
   open,
-  type OpenResult,
+  type LoadResult,
   type SessionHandle,
   type Sessions,
   withHandle,
@@ -47,6 +48,9 @@ import {
 } from "./store-options.js";
 import { COOKIE, hasLapsed, isOfStore, MIRRORED, toSessionData } from "./stored-session.js";
 
+export { drainOnSignal } from "../deploy/drain-on-signal.js";
+export { readiness } from "../deploy/http-probes.js";
+export { meshFromEnv } from "../node/mesh-from-env.js";
 export {
   MeshStoreError,
   type MeshStoreErrorCode,
@@ -64,24 +68,31 @@ interface KoaCall {
 
 /** The store. Every method takes a callback or returns a promise. */
 export class MeshStore<T extends SessionData = SessionData> extends session.Store {
-  readonly #mesh: Mesh;
-  readonly #sessions: Sessions;
   readonly #settings: StoreSettings;
-  readonly #writer: SessionWriter;
-  readonly #keys: ReusableKeys;
-  readonly #migration: Migration | undefined;
+  /** Calls wait for this while the mesh starts. `#attach` then sets the next five. */
+  #starting: Promise<void> | undefined;
+  #mesh!: Mesh;
+  #sessions!: Sessions;
+  #writer!: SessionWriter;
+  #keys!: ReusableKeys;
+  #migration: Migration | undefined;
+  readonly #staleReads = new WeakSet<SessionHandle>();
   /** By session object, by the mark of what it is a copy of, or by Koa's context. */
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
 
   /** Throws a MeshError when an option is wrong. The mesh stays the caller's to close. */
-  constructor(mesh: Mesh, options: MeshStoreOptions = {}) {
+  constructor(mesh: MeshOrPromise, options: MeshStoreOptions = {}) {
     super();
-    requireMesh(mesh, "MeshStore");
+    this.#settings = storeSettings(options);
+    this.#starting = whenStarted(mesh, "MeshStore", (started) => this.#attach(started));
+  }
+
+  #attach(mesh: Mesh): void {
+    this.#starting = undefined;
     this.#mesh = mesh;
     this.#sessions = mesh.sessions;
-    this.#settings = storeSettings(options);
     mesh.inspector.prefixes.add(this.#settings.prefix);
     this.#writer = new SessionWriter(mesh.sessions, this.#settings);
     this.#keys = new ReusableKeys(mesh.sessions, this.#settings, () => mesh.nowMs());
@@ -102,7 +113,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     koa?: KoaCall,
   ): Promise<T | null> | undefined {
     const inMesh = () => this.#get(sid, koa?.ctx);
-    return answer(() => this.#migration?.get(sid, inMesh) ?? inMesh(), callback);
+    return this.#answer(() => this.#migration?.get(sid, inMesh) ?? inMesh(), callback);
   }
 
   /**
@@ -130,7 +141,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       }
     };
     this.#generated.stored(sid);
-    return answer(() => this.#migration?.set(sid, session, inMesh) ?? inMesh(), last);
+    return this.#answer(() => this.#migration?.set(sid, session, inMesh) ?? inMesh(), last);
   }
 
   /** Puts a session's expiry off, a write only now and then; keeps a changed cookie, no attributes. */
@@ -142,7 +153,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     callback?: Answer<void>,
   ): Promise<void> | undefined {
     const inMesh = () => this.#touch(sid, session);
-    return answer(() => this.#migration?.touch(sid, session, inMesh) ?? inMesh(), callback);
+    return this.#answer(() => this.#migration?.touch(sid, session, inMesh) ?? inMesh(), callback);
   }
 
   /** Ends sessions on every node, for good (P3), and answers when all unsuspected peers know. */
@@ -154,14 +165,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ): Promise<void> | undefined {
     const ctx = (callback as KoaCall | undefined)?.ctx;
     if (ctx && this.#sources.get(ctx)?.sid === sid) this.#sources.delete(ctx);
-    return answer(() => this.#destroy([sid].flat()), callback);
+    return this.#answer(() => this.#destroy([sid].flat()), callback);
   }
 
   /** All live sessions of this store that this node holds, without ids: the mesh has none. */
   override all(): Promise<T[]>;
   override all(callback: (error: unknown, sessions?: T[]) => void): void;
   override all(callback?: Answer<T[]>): Promise<T[]> | undefined {
-    return answer(async () => {
+    return this.#answer(async () => {
       const all: T[] = [];
       await this.#forEach((name) => {
         const found = this.#sessions.peek(name);
@@ -186,14 +197,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
       return opened?.status === "found" && !hasLapsed(opened.session.value);
     };
-    return answer(() => this.#seen.all().filter(isAlive), callback);
+    return this.#answer(() => this.#seen.all().filter(isAlive), callback);
   }
 
   /** How many live sessions of this store this node holds. */
   override length(): Promise<number>;
   override length(callback: (error: unknown, length?: number) => void): void;
   override length(callback?: Answer<number>): Promise<number> | undefined {
-    return answer(async () => {
+    return this.#answer(async () => {
       let count = 0;
       await this.#forEach(() => void (count += 1));
       return count;
@@ -204,7 +215,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   override clear(): Promise<void>;
   override clear(callback?: (error?: unknown) => void): void;
   override clear(callback?: Answer<void>): Promise<void> | undefined {
-    return answer(async () => {
+    return this.#answer(async () => {
       const endings: Promise<unknown>[] = [];
       await this.#forEach((name) => void endings.push(this.#sessions.destroyNamed(name)));
       await Promise.all(endings);
@@ -216,6 +227,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     req: Parameters<session.Store["regenerate"]>[0],
     callback: (error?: unknown) => unknown,
   ): void {
+    if (this.#starting) {
+      return void this.#starting.then(() => this.regenerate(req, callback), callback);
+    }
     let isAdmitted: boolean;
     try {
       isAdmitted = this.#admitSuccessorOf(req.sessionID);
@@ -229,6 +243,16 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       if (isAdmitted) this.#generated.admit(req.sessionID);
       callback(error);
     });
+  }
+
+  /**
+   * Whether a request's session may lack a change, because a node that could have one did not
+   * answer (P5, P9). Pass `req.session`, or Koa's `ctx`.
+   */
+  isStale(session: object): boolean {
+    const mark = markOf(session);
+    const handle = this.#sources.get(mark ?? session)?.handle ?? mark?.handleOf(this);
+    return handle !== undefined && this.#staleReads.has(handle);
   }
 
   /** For express-session, which assigns it: gives a request a new session under a new id. */
@@ -261,6 +285,14 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return created;
   }
 
+  #answer<R>(
+    work: () => R | Promise<R>,
+    last: Answer<R> | number | undefined,
+  ): Promise<R> | undefined {
+    const starting = this.#starting;
+    return answer(starting ? () => starting.then(work) : work, last);
+  }
+
   #get(sid: string, ctx: object | undefined): T | null | Promise<T | null> {
     if (!this.#keys.includes(sid)) return this.#getSession(sid, ctx);
     // The id of a session may look like a reusable key, and version 0.5 stored all keys as sessions.
@@ -282,14 +314,15 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) return null;
     if (this.#settings.freshReads && this.#sessions.hasPeers) {
-      return this.#sessions.refresh(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
+      const asking = this.#sessions.load(rawId, { hasSeenMore: true });
+      return asking.then((opened) => this.#handOut(sid, rawId, opened, ctx));
     }
     const { reading, mustAsk } = open(this.#sessions.context, rawId);
     if (!mustAsk) return this.#handOut(sid, rawId, withHandle(reading), ctx);
     return this.#sessions.load(rawId).then((opened) => this.#handOut(sid, rawId, opened, ctx));
   }
 
-  #handOut(sid: string, rawId: string, opened: OpenResult, ctx: object | undefined): T | null {
+  #handOut(sid: string, rawId: string, opened: LoadResult, ctx: object | undefined): T | null {
     if (opened.status !== "found" && opened.status !== "unknown") return null;
     if (opened.status === "unknown" && this.#keys.includes(sid)) return null;
     const handle =
@@ -297,6 +330,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
         ? opened.session
         : this.#sessions.createUnder(rawId, { isUnseen: true });
     if (hasLapsed(handle.value)) return null;
+    if (opened.status === "unknown" || opened.staleness) this.#staleReads.add(handle);
     if (!this.#migration && MIRRORED in handle.value) {
       // From now on the old store falls behind, and a later migration must not believe it.
       delete handle.value[MIRRORED];
@@ -325,6 +359,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) throw badIdError(this.#settings);
     this.#seen.add(sid);
+    // koa-session adds ten seconds to the life of its cookie.
+    checkCookieLife(this.#mesh, data.cookie?.maxAge ?? (maxAge && maxAge - 10_000));
     const owner = ctx && !markOf(data) ? ctx : data;
     const source = this.#sourceOf(sid, owner);
     if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));
@@ -360,6 +396,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #touch(sid: string, data: SessionData): void | Promise<void> {
     const rawId = this.#rawIdOf(sid);
     const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
+    checkCookieLife(this.#mesh, data.cookie?.originalMaxAge);
     if (opened?.status !== "found")
       return this.#keys.includes(sid) ? this.#keys.touch(sid) : undefined;
     return this.#note(data, this.#writer.touch(opened.session, this.#sourceOf(sid, data), data));
@@ -435,7 +472,11 @@ class ReadMark {
 
   /** The handle of this read, if it belongs to `store` and `sid`. */
   handleFor(store: object, sid: string): SessionHandle | undefined {
-    return store === this.#store && sid === this.#sid ? this.#handle : undefined;
+    return sid === this.#sid ? this.handleOf(store) : undefined;
+  }
+
+  handleOf(store: object): SessionHandle | undefined {
+    return store === this.#store ? this.#handle : undefined;
   }
 
   /** Keeps the mark out of JSON, by which libraries tell whether a session has changed. */

@@ -82,11 +82,14 @@ export class Migration {
       await this.#endInOldStoreIfEnded(sid);
       return withoutEnd(await this.#old.get(sid)) as T | null;
     }
-    if (this.#mesh.nowMs() >= this.#adoptUntilMs) return inMesh();
-    if (this.#keys.includes(sid))
+    const isAdopting = this.#mesh.nowMs() < this.#adoptUntilMs;
+    if (isAdopting && this.#keys.includes(sid))
       return (await inMesh()) ?? ((await this.#old.get(sid)) as T | null);
-    await this.#adopt(sid);
-    return inMesh();
+    if (isAdopting) await this.#adopt(sid);
+    const found = await inMesh();
+    // Some libraries call neither `set` nor `touch` for a request that only reads.
+    void this.#reportFailure(this.#mirrorIfMissing(sid, isAdopting));
+    return found;
   }
 
   async set(sid: string, data: SessionData, inMesh: InMesh<void>): Promise<void> {
@@ -110,10 +113,8 @@ export class Migration {
     }
     await inMesh();
     const here = this.#open(sid);
-    // On the way out, the old store does not have the session yet.
-    const isMissing = here.status === "found" && !(MIRRORED in here.session.value);
     if (here.status === "found") restoreIdleTime(here.session);
-    await this.#reportFailure(isMissing ? this.#mirror(sid) : this.#old.touch(sid, data));
+    void this.#reportFailure(this.#old.touch(sid, data));
   }
 
   /** Call it once the mesh has ended these sessions, so that a concurrent write finds that out. */
@@ -171,6 +172,15 @@ export class Migration {
     const written = handle.write({ touch: true, acks: "all", idleMs: lifeMs, rules: "fields" });
     if (written.status === "full") throw fullError(written.limit);
     await written.acknowledged;
+  }
+
+  /** On the way out, the old store lacks even the sessions that it held on the way in. */
+  async #mirrorIfMissing(sid: string, isAdopting: boolean): Promise<void> {
+    const here = this.#open(sid);
+    if (here.status !== "found") return;
+    const wasMirrored = MIRRORED in here.session.value;
+    if (wasMirrored && (isAdopting || (await this.#old.get(sid)))) return;
+    await this.#mirror(sid);
   }
 
   /** Gives the old store the merged session. */

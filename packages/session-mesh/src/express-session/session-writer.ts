@@ -157,6 +157,8 @@ export class SessionWriter {
     const written = handle.write({
       touch: true,
       acks,
+      // A store sets no version cookies, so the next request relies on every node having the write.
+      isShared: acks === undefined && !this.#sessions.context.isAcksSet,
       rules,
       idleMs: isIdleSame ? undefined : idleMs,
     });

@@ -22,7 +22,7 @@ export interface MeshStoreOptions {
    * trip a request, and calls back later. @default false
    */
   readonly freshReads?: boolean;
-  /** How many peers must hold a write before `set` calls back. @default the mesh's `acks` */
+  /** How many peers must hold a write before `set` calls back. @default the mesh's `acks` if that is set, or else all reachable ones */
   readonly acks?: number | "all";
   /** Idle seconds of a session whose cookie has no `maxAge`. @default 86_400, one day */
   readonly ttl?: number;

@@ -145,6 +145,32 @@ export const LOG_LINES = {
     problem: "A shutdown hook of this app failed ({reason}).",
     remedy: "Correct the app. The sessions are handed over all the same.",
   },
+  SM_START_FAILED: {
+    problem: "The node could not start, so this process ends: {reason}",
+    remedy: "Correct that, and start the app again.",
+  },
+  SM_NO_SEEDS: {
+    problem:
+      "SESSION_MESH_SEEDS is not set, so this node shares its sessions with no other machine.",
+    remedy: "Set it on every machine, even if there is only one.",
+  },
+  SM_VARIABLE_NOT_READ: {
+    problem: "meshFromEnv does not read {variable}.",
+    remedy: "Check its spelling, or pass the setting as an option.",
+  },
+  SM_OPTIONS_IGNORED: {
+    problem: "meshFromEnv got other options than those with which its node already runs.",
+    remedy: "Pass them to the first call, and restart the process.",
+  },
+  SM_COOKIE_OUTLIVES_SESSION: {
+    problem:
+      "A session cookie lasts {days} days, but `absoluteMs` ends every session after {limit}.",
+    remedy: "Raise `absoluteMs` on all nodes, or shorten the cookie's `maxAge`.",
+  },
+  SM_SHUTDOWN_WORK_CUT_OFF: {
+    problem: "A shutdown hook of this app had not finished after {deadlineMs} ms.",
+    remedy: "Raise `deadlineMs` of drainOnSignal, and the time that the supervisor allows.",
+  },
   SM_SHUTDOWN_FAILED: {
     problem: "The shutdown failed ({reason}): sessions may be lost.",
     remedy: "Report this error.",

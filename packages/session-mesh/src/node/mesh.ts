@@ -92,13 +92,13 @@ export class Mesh {
   readonly records: SessionRecords;
   /** The bounds and periods in force. */
   readonly limits: Limits;
-  /** For `createObservers`: short texts to other members, linked or not. */
+  /** @internal For `createObservers`: short texts to other members, linked or not. */
   readonly signalling: MeshSignalling;
-  /** For the admin endpoint and the command. */
+  /** @internal For the admin endpoint and the command. */
   readonly inspector: Inspector;
   /** What needs an operator: `problems.list()`. */
   readonly problems: ProblemWatch;
-  /** For `session-mesh backup` and `restore`. */
+  /** @internal For `session-mesh backup` and `restore`. */
   readonly backups: Backups;
   readonly #parts: MeshParts;
   readonly #events = new EventEmitter<{ event: [Event] }>();
@@ -117,7 +117,7 @@ export class Mesh {
   #closing: Promise<CloseOutcome> | undefined;
   readonly #hurry = new AbortController();
 
-  /** For `createMesh`; nothing is opened before {@link Mesh.start}. */
+  /** @internal For `createMesh`; nothing is opened before {@link Mesh.start}. */
   constructor(parts: MeshParts) {
     const { options, config, credentials, transport, idKey } = parts;
     const ids = new RawIds(rawIdKeys(idKey, options.secrets));
@@ -171,7 +171,8 @@ export class Mesh {
       ids,
       users: this.#users,
       nameOf: rawIdHasher(idKey),
-      acks: options.acks,
+      acks: options.acks ?? 1,
+      isAcksSet: options.acks !== undefined,
       isStorageAwaited: options.durability === "disk",
     });
     this.inspector = new Inspector(this, config.cluster, this.#users);
@@ -192,12 +193,12 @@ export class Mesh {
     return true;
   }
 
-  /** For adapters: `Date.now()`, unless a test has moved this node's clock. */
+  /** @internal For adapters: `Date.now()`, unless a test has moved this node's clock. */
   nowMs(): Millis {
     return this.#parts.clock.wallMs();
   }
 
-  /** Opens the port and begins to join. Rejects with a MeshError when it cannot; nothing stays open. */
+  /** @internal Opens the port and begins to join. If it rejects with a MeshError, nothing stays open. */
   async start(): Promise<void> {
     const { options, config } = this.#parts;
     const listening = await this.#stored.openBefore(() => this.#links.listen());
@@ -240,19 +241,19 @@ export class Mesh {
   }
 
   /**
-   * For adapters: reports that a session changed after the headers were sent, may be stale (P5), or
+   * @internal For adapters: reports that a session changed after the headers were sent, may be stale (P5), or
    * may live on an unreachable node (P9).
    */
   note(type: "changed-after-headers" | "stale-served" | "miss-incomplete", id: string): void {
     this.#emit({ type, session: this.sessions.nameOf(id) }, this.nowMs());
   }
 
-  /** For adapters: writes a line to this node's log. */
+  /** @internal For adapters: writes a line to this node's log. */
   warn(line: string): void {
     this.#log.say(line);
   }
 
-  /** For adapters: the app's cookie secrets. Nodes that share none log a warning. */
+  /** @internal For adapters: the app's cookie secrets. Nodes that share none log a warning. */
   noteCookieSecrets(secrets: readonly string[]): void {
     const hashes = secrets.map((secret) => hashOfSecret(secret, this.#parts.idKey));
     this.#runtime.feed((replica) => replica.addCookieSecrets(hashes));

@@ -12,6 +12,8 @@ export interface NamingKeys {
   readonly digestKey: readonly [number, number];
   /** By which two nodes see that they name sessions alike. */
   readonly idKeyHashes: KeyHashes;
+  /** @deprecated The former name of `idKeyHashes`. */
+  readonly idKeyPrints: KeyHashes;
 }
 
 /** Derives the keys; the same on every node of a cluster. */
@@ -27,10 +29,12 @@ export function deriveNamingKeys(
     toHex(crypto.hkdf(key, { salt, info: "session-mesh id key print v1", length: 8 }));
   const digest = derive("session-mesh digest key v1", 8);
   const words = new DataView(digest.buffer, digest.byteOffset);
+  const idKeyHashes = { exact: hashOf(idKey ?? ""), plain: hashOf(plainKey(idKey ?? "")) };
   return {
     idKey: derive("session-mesh id key v1", 32),
     digestKey: [words.getUint32(0), words.getUint32(4)],
-    idKeyHashes: { exact: hashOf(idKey ?? ""), plain: hashOf(plainKey(idKey ?? "")) },
+    idKeyHashes,
+    idKeyPrints: idKeyHashes,
   };
 }
 

@@ -17,7 +17,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-test("a worker reports the ports and the remedy when all 16 are taken", async () => {
+test("a worker reports the ports and the remedy when all are taken", async () => {
   const first = 28_000 + (process.pid % 100) * 16;
   for (let port = first; port < first + 16; port++) {
     // Where another program is first, that does as well.
@@ -27,11 +27,13 @@ test("a worker reports the ports and the remedy when all 16 are taken", async ()
     );
   }
   vi.stubEnv("pm_id", "0");
-  await expect(takeWorkerPort(checkOptions({ listen: { port: first } }))).rejects.toThrow(
-    new RegExp(
-      `all ports from ${first} to ${first + 15} are in use. Choose another \`listen.port\``,
-    ),
+  const options = { listen: { port: first }, workerPorts: 16 };
+  await expect(takeWorkerPort(checkOptions(options))).rejects.toThrow(
+    new RegExp(`all ports from ${first} to ${first + 15} are in use. Raise \`workerPorts\``),
   );
+  const seventeenth = await takeWorkerPort(checkOptions({ listen: { port: first }, log() {} }));
+  servers.push(seventeenth!.server);
+  expect(seventeenth!.options.listen).not.toMatchObject({ port: first });
 });
 
 test("a worker warns when its siblings cannot find it, unless it has seeds", async () => {

@@ -2,7 +2,7 @@
  * Workers of one app on one machine, under node:cluster or PM2: each takes a port of its own, and those
  * that listen beside it are its seeds.
  *
- *   listen.port 7946:   7946 taken ─▶ 7947 taken ─▶ 7948 opened ─▶ probe the other 15
+ *   listen.port 7946:   7946 taken ─▶ 7947 taken ─▶ 7948 opened ─▶ probe the others
  *
  * A worker asks only after its port is open, so of two that start together the later one finds the
  * other. Each port names its app, since another app's workers may listen beside it.
@@ -11,6 +11,7 @@ import cluster from "node:cluster";
 import { createHash } from "node:crypto";
 import { get, type Server } from "node:http";
 import { get as getByTls } from "node:https";
+import { cpus } from "node:os";
 import type { Millis } from "@session-mesh/core";
 import { addressOf, isWildcardHost, portOf, withPort } from "../settings/addresses.js";
 import { meshError } from "../messages/mesh-error.js";
@@ -18,8 +19,8 @@ import { type CheckedOptions, NAME_LENGTH_MAX } from "../settings/options.js";
 import { APP_HEADER, isPortTaken, openPort } from "../transports/own-port.js";
 import { logLine } from "../messages/log-lines.js";
 
-/** How many ports the workers of an app share, from `listen.port` on. */
-const PORTS = 16;
+/** By default there is a port for a worker on each core, and this many more for reloads. */
+const SPARE_PORTS = 16;
 
 const PORT_MAX = 65_535;
 
@@ -47,7 +48,7 @@ export async function takeWorkerPort(options: CheckedOptions): Promise<WorkerPor
     return undefined;
   }
   const app = appOf(options.cluster);
-  const ports = portsFrom(listen.port, options.advertise);
+  const ports = portsFrom(listen.port, options);
   const { server, port } = await openFirstFree(listen, ports, app);
   const others = ports.filter((other) => other !== port);
   const holders = await Promise.all(others.map((other) => holderOf(other, options, app)));
@@ -61,7 +62,7 @@ export async function takeWorkerPort(options: CheckedOptions): Promise<WorkerPor
 }
 
 /** Whether PM2 or node:cluster started this process. PM2 sets `pm_id` in both of its modes. */
-function isWorker(): boolean {
+export function isWorker(): boolean {
   return process.env["pm_id"] !== undefined || cluster.isWorker;
 }
 
@@ -75,9 +76,9 @@ export function appOf(meshCluster: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 32);
 }
 
-function portsFrom(first: number, advertise: string | undefined): number[] {
+function portsFrom(first: number, { advertise, workerPorts }: CheckedOptions): number[] {
   const highest = Math.max(first, advertise === undefined ? 0 : portOf(advertise));
-  const length = Math.min(PORTS, PORT_MAX - highest + 1);
+  const length = Math.min(workerPorts ?? cpus().length + SPARE_PORTS, PORT_MAX - highest + 1);
   return Array.from({ length }, (_, i) => first + i);
 }
 

@@ -1,5 +1,6 @@
 /** Answers an operator's questions about this node and its peers. It changes no session. */
 import {
+  type EventBody,
   type ReplicaHealth,
   type Bytes,
   isSessionId,
@@ -29,6 +30,7 @@ const NAMES_MAX = 500;
 
 type Mesh = ReportedMesh & {
   readonly node: string;
+  readonly problems: { hear(event: EventBody): void };
   readonly records: SessionRecords;
   readonly sessions: Sessions;
   readonly signalling: MeshSignalling;
@@ -94,6 +96,11 @@ export class Inspector {
         ? withPeersSign(vitalsOf(this.report()))
         : this.#copies(question.filter(isSessionId), false),
     );
+  }
+
+  /** @deprecated The mesh notes its own events. Adds one to those from which it finds problems. */
+  hear(event: Extract<EventBody, { type: "persist-failed" | "peer-refused" }>): void {
+    this.#mesh.problems.hear(event);
   }
 
   /** This node's own view. */

@@ -139,6 +139,8 @@ export interface SessionContext {
   readonly ids: RawIds;
   readonly limits: Limits;
   readonly acks: number | "all";
+  /** The application has chosen `acks`. */
+  readonly isAcksSet: boolean;
   /** A commit waits for this node's disk, even with `acks: 0`. */
   readonly isStorageAwaited: boolean;
   readonly nameOf: (rawId: string) => SessionId;
@@ -355,6 +357,8 @@ export interface CommitOptions {
   readonly touch?: boolean;
   /** If `value` is unchanged, neither create the session nor set `idleMs`. */
   readonly onlyIfChanged?: boolean;
+  /** @internal `write` also waits for all reachable peers. Only `acks` decides what is degraded. */
+  readonly isShared?: boolean;
   /** @internal What stays whole. With "fields", nothing does. */
   readonly rules?: MergeRules | "fields";
 }
@@ -646,10 +650,11 @@ export function write(baseline: Baseline, value: SessionValue, options: CommitOp
   const isAwaited =
     result.status === "committed" &&
     ((options.acks ?? context.acks) !== 0 || context.isStorageAwaited);
-  return {
-    status: result.status,
-    acknowledged: isAwaited ? awaitAcks(context, result.seq, options) : undefined,
-  };
+  if (!isAwaited) return { status: result.status, acknowledged: undefined };
+  const acknowledged = awaitAcks(context, result.seq, options);
+  if (options.isShared !== true) return { status: result.status, acknowledged };
+  const both = Promise.all([acknowledged, awaitShared(context, result.seq)]);
+  return { status: result.status, acknowledged: both.then(([outcome]) => outcome) };
 }
 
 /** The replica's answer to a commit, and the attributes to continue with. */
@@ -818,6 +823,15 @@ export function awaitAcks(
   return context.runtime.ask<AckOutcome>("acks", (replica, ticket) =>
     replica.awaitAcks(ticket, wanted),
   );
+}
+
+/**
+ * Waits for all reachable peers in place of a version cookie (P5). A peer that misses the deadline
+ * does not make the write count as degraded.
+ */
+export function awaitShared({ runtime }: SessionContext, seq: number): Promise<AckResult> {
+  const wanted = { seq, acks: "all", isUncounted: true } as const;
+  return runtime.ask<AckOutcome>("acks", (replica, ticket) => replica.awaitAcks(ticket, wanted));
 }
 
 async function awaitLogout(

@@ -111,6 +111,8 @@ export interface MeshOptions {
   readonly joinGraceMs?: Duration;
   /** Never ready before a seed was joined. @default false */
   readonly requirePeers?: boolean;
+  /** How many ports the workers of an app share, from `listen.port` on. Default: 16 plus the cores. */
+  readonly workerPorts?: number;
   /** Bounds and periods; see {@link Limits}. */
   readonly limits?: { readonly [Name in keyof Limits]?: LimitValue<Name> };
   /**
@@ -160,7 +162,8 @@ export interface CheckedOptions {
   readonly node: string | undefined;
   readonly zone: string | undefined;
   readonly userPath: UserPath | undefined;
-  readonly acks: number | "all";
+  readonly acks: number | "all" | undefined;
+  readonly workerPorts: number | undefined;
   readonly joinGraceMs: Millis;
   readonly requirePeers: boolean;
   readonly limits: Limits;
@@ -205,6 +208,14 @@ const absoluteMs: Check = (value) =>
   value === Number.POSITIVE_INFINITY
     ? "must be finite, because logouts are remembered for as long; set the longest lifetime that you need"
     : durationMs(value);
+
+/** A new worker asks each of these ports at once. */
+const WORKER_PORTS_MAX = 1_024;
+
+const workerPorts: Check = (value) =>
+  Number.isInteger(value) && (value as number) >= 1 && (value as number) <= WORKER_PORTS_MAX
+    ? undefined
+    : `must be a whole number from 1 to ${WORKER_PORTS_MAX}`;
 
 const boolean: Check = (value) =>
   typeof value === "boolean" ? undefined : "must be true or false";
@@ -432,6 +443,7 @@ const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
   ackDeadlineMs: durationMs,
   joinGraceMs: delayMs,
   requirePeers: boolean,
+  workerPorts,
   limits: limitsProblem,
   adminUrl,
   transport,
@@ -442,6 +454,11 @@ const CHECKS: { readonly [Name in keyof Required<MeshOptions>]: Check } = {
   log: callback,
 };
 
+/** What is wrong with the value of one option, with its remedy; undefined if it is valid. */
+export function optionProblem(option: keyof MeshOptions, value: unknown): string | undefined {
+  return CHECKS[option](value);
+}
+
 /** Checks every option by itself and fills in defaults. Throws a MeshError; nothing is opened. */
 export function checkOptions(written: MeshOptions): CheckedOptions {
   requireOptions(written, Object.keys(CHECKS), "createMesh");
@@ -449,7 +466,7 @@ export function checkOptions(written: MeshOptions): CheckedOptions {
   const given: Readonly<Record<string, unknown>> = { ...options };
   for (const [option, value] of Object.entries(given)) {
     if (value === undefined) continue;
-    const problem = CHECKS[option as keyof MeshOptions](value);
+    const problem = optionProblem(option as keyof MeshOptions, value);
     if (problem !== undefined) throw meshError("SM_INVALID_OPTION", { option, problem });
   }
   const limits = withLifetimes(options);
@@ -480,7 +497,8 @@ export function checkOptions(written: MeshOptions): CheckedOptions {
     node: options.node,
     zone: options.zone,
     userPath: options.userAttribute === undefined ? undefined : userPathOf(options.userAttribute),
-    acks: options.acks ?? 1,
+    acks: options.acks,
+    workerPorts: options.workerPorts,
     joinGraceMs: options.joinGraceMs ?? (waitsForDns ? DNS_CACHE_GRACE_MS : JOIN_GRACE_MS),
     requirePeers: options.requirePeers ?? false,
     limits,

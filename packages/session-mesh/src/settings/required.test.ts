@@ -30,7 +30,7 @@ describe("a call without a mesh", () => {
     ["meshSession", session],
     ["drainOnSignal", drainOnSignal],
   ])("%s throws an error that explains how to create one", (name, call) => {
-    for (const given of [undefined, null, {}, Promise.resolve(mesh), "mesh"]) {
+    for (const given of [undefined, null, {}, "mesh"]) {
       const refusal = refusalOf(call as (...args: never[]) => unknown, given);
       expect(refusal).toContain(`${name} was called without a mesh`);
       expect(refusal).toContain("`await createMesh(…)`");

@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from "node:os";
 import { describe, expect, test } from "vitest";
-import { candidatesOf } from "./address.js";
+import { candidatesOf } from "./own-address.js";
 
 describe("the addresses that init offers", () => {
   const offered = (devices: Record<string, string[]>): string[] => {

@@ -1,0 +1,50 @@
+/** The one node of a process, placed by its environment. */
+import { networkInterfaces } from "node:os";
+import { inspect } from "node:util";
+import { logLine } from "../messages/log-lines.js";
+import { optionsFrom } from "../settings/environment.js";
+import type { MeshOptions } from "../settings/options.js";
+import { createMesh } from "./create-mesh.js";
+import type { Mesh } from "./mesh.js";
+import { isWorker } from "./worker-port.js";
+
+/** A dev server evaluates a module again when it is saved, and a bundler may copy it. */
+const NODE = Symbol.for("session-mesh.node-of-process");
+
+const shared = globalThis as { [NODE]?: { mesh: Promise<Mesh>; options: string } | undefined };
+
+/**
+ * Starts this process's node from the `SESSION_MESH_…` variables, which override `defaults`. Later
+ * calls return the same node. Without variables it runs alone, on loopback. Rejects like
+ * `createMesh`.
+ */
+export function meshFromEnv(defaults?: MeshOptions): Promise<Mesh> {
+  const options = inspect(defaults ?? {});
+  const running = shared[NODE];
+  if (running) {
+    if (defaults && options !== running.options) warn(defaults, logLine("SM_OPTIONS_IGNORED", {}));
+    return running.mesh;
+  }
+  const mesh = start(defaults ?? {}).catch((error: unknown) => {
+    shared[NODE] = undefined;
+    throw error;
+  });
+  shared[NODE] = { mesh, options };
+  return mesh;
+}
+
+async function start(defaults: MeshOptions): Promise<Mesh> {
+  const machine = { variables: process.env, devices: networkInterfaces, isWorker: isWorker() };
+  const { options, unread } = optionsFrom(machine, defaults);
+  for (const variable of unread) warn(defaults, logLine("SM_VARIABLE_NOT_READ", { variable }));
+  // A deployment that lacks its variables would otherwise split its users without a word.
+  const isPlaced = options.seeds?.length || options.transport || machine.isWorker;
+  if (!isPlaced && process.env["NODE_ENV"] === "production") {
+    warn(defaults, logLine("SM_NO_SEEDS", {}));
+  }
+  return createMesh(options);
+}
+
+function warn({ log = console.warn }: MeshOptions, line: string): void {
+  log(`[session-mesh] ${line}`);
+}

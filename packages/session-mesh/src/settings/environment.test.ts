@@ -1,0 +1,79 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type NetworkInterfaceInfo, tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { optionsFrom } from "./environment.js";
+import { checkOptions, checkPlacement, type MeshOptions } from "./options.js";
+
+const SECRET = "sixteen characters or more";
+
+/** Nothing is opened: the options are only read and checked. */
+function read(
+  given: Record<string, string>,
+  { addresses = ["10.0.0.5"], isWorker = false, defaults = {} as MeshOptions } = {},
+) {
+  const named = Object.entries(given).map(([name, value]) => [`SESSION_MESH_${name}`, value]);
+  const eth0 = addresses.map((address) => ({ address, internal: false }) as NetworkInterfaceInfo);
+  const machine = { variables: Object.fromEntries(named), devices: () => ({ eth0 }), isWorker };
+  const { options, unread } = optionsFrom(machine, defaults);
+  const checked = checkOptions(options);
+  checkPlacement(checked);
+  return { ...checked, unread };
+}
+
+test.each([
+  ["a laptop", {}, {}, "127.0.0.1", 0],
+  ["workers", {}, { isWorker: true }, "127.0.0.1", 7946],
+  ["seeds on loopback", { SEEDS: "127.0.0.1:8000" }, {}, "127.0.0.1", 8000],
+  ["a Service's name", { SEEDS: "dns:app-mesh:7946", SECRET }, {}, "10.0.0.5", 7946],
+  [
+    "two addresses, of which the seeds name one",
+    { SEEDS: "10.0.0.4:7000, 10.0.0.5:7001", SECRET },
+    { addresses: ["192.168.1.2", "10.0.0.5"] },
+    "10.0.0.5",
+    7001,
+  ],
+  ["a given place", { LISTEN_HOST: '"10.0.0.9"', LISTEN_PORT: "81", SECRET }, {}, "10.0.0.9", 81],
+])("chooses where to listen for %s", (_, variables, machine, host, port) => {
+  expect(read(variables, machine).listen).toMatchObject({ host, port });
+});
+
+test("refuses to guess among several addresses", () => {
+  const addresses = ["10.0.0.5", "192.168.1.2"];
+  expect(() => read({ SEEDS: "app:7946", SECRET }, { addresses })).toThrow(/LISTEN_HOST/);
+});
+
+test("variables override the code's options, and empty ones do not", () => {
+  const defaults = { cluster: "code", zone: "code", limits: { sessionsMax: 5 } };
+  const variables = { CLUSTER: "shop", ZONE: "", REQUIRE_PEERS: "Yes", LIMITS_ABSOLUTE_MS: "90d" };
+  expect(read({ ...variables, SEEDS: '["127.0.0.1:1"]' }, { defaults })).toMatchObject({
+    cluster: "shop",
+    zone: "code",
+    requirePeers: true,
+    seeds: ["ws://127.0.0.1:1"],
+    limits: { sessionsMax: 5, absoluteMs: 90 * 86_400_000 },
+  });
+});
+
+test("reads secrets from a file, without its comments", () => {
+  const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "secret");
+  writeFileSync(file, `# The secret of the shop\r\n${SECRET}\r\n${SECRET}!\n`);
+  expect(read({ SECRET_FILE: file }).secrets).toEqual([SECRET, `${SECRET}!`]);
+});
+
+test.each([
+  [{ SEEDS: "10.0.0.4:7946" }, "SM_SECRET_REQUIRED"],
+  [{ SECRET_FILE: "/no/such/file" }, "SESSION_MESH_SECRET_FILE"],
+  [{ LISTEN_TLS_KEY_FILE: "/no/such/file" }, "SESSION_MESH_LISTEN_TLS_KEY_FILE"],
+  [{ REQUIRE_PEERS: "maybe" }, "must be true or false"],
+  [{ WORKER_PORTS: "0" }, "from 1 to 1024"],
+])("refuses %j", (variables, text) => {
+  expect(() => read(variables)).toThrow(text);
+});
+
+test("names the variables that it does not read, except those of other programs", () => {
+  const others = { REDIS_LISTEN: "a", SERVICE_HOST: "a", PORT: "tcp://10.96.0.7:7946" };
+  expect(read({ SEED: "a", ...others }).unread).toEqual(["SESSION_MESH_SEED"]);
+});
