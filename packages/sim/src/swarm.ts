@@ -237,10 +237,14 @@ export class SwarmRun {
     this.simulator.fail("P9 readiness", "no node is ready");
   }
 
-  /** Whether a machine was removed while it was down, so that the others still expect it back. */
+  /** Whether a machine was removed unnoticed, so that the others still expect it back. */
   #isAnyoneMissed(): boolean {
     const misses = ({ members, history }: ReplicaHealth): boolean =>
-      history.vanishedCount > 0 || members.some(({ state }) => state === "down");
+      history.vanishedCount > 0 ||
+      members.some(
+        ({ state, isLinked, isSelf }) =>
+          !isSelf && !isLinked && state !== "left" && state !== "gone",
+      );
     return (
       this.cluster.hasSharedNames || this.cluster.runs().some((run) => misses(run.replica.health()))
     );
