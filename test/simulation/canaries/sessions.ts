@@ -125,7 +125,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     edits: [
       {
         file: `${CORE}/local-sessions.ts`,
-        find: "nextHlc(session.hlcMax);",
+        find: "nextHlc(session.hlcMax, isNewLife);",
         replace: "nextHlc();",
       },
       {

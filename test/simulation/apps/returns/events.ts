@@ -74,7 +74,7 @@ export const EVENTS = {
     await site.end(cluster.names, earlier, ["logout", "both"]);
     await site.create(cluster.names);
     await site.runFor(IN_STEP_MS);
-    await site.flood(cluster.names);
+    if (site.random.chance(0.5)) await site.flood(cluster.names);
     await stop(site, one);
     diskOf(site, one).replace(image);
     cluster.start(one);
