@@ -58,6 +58,9 @@ async function startSite(release: Release, manager = "") {
 const missing = (["9", "10", "11"] as const).map(missingFor).find(Boolean);
 if (missing) process.stderr.write(`Tomcat's readiness is not tested: ${missing}\n`);
 
+/** `.ci/run` has no time for these. `npm run test:deploys` runs them. */
+const slow = test.runIf(process.env["SESSION_MESH_DEPLOYS"] === "all");
+
 describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => {
   test("fails before a reload of the root application, which waits for a running request", async () => {
     const { app, get, untilRoute, begin } = await startSite("9");
@@ -70,7 +73,7 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     await untilRoute("200 ready");
   });
 
-  test("fails before Tomcat stops, which waits for an asynchronous request", async () => {
+  slow("fails before Tomcat stops, which waits for an asynchronous request", async () => {
     const { get, untilRoute, begin, terminate } = await startSite("11");
     await untilRoute("200 ready");
     const { answer } = await begin("/shop/work?ms=10000&async");
@@ -101,7 +104,7 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     expect(tomcat.log().slice(logged)).not.toContain("\tat ");
   });
 
-  test("ignores the sidecar with onError=empty, and a stop waits at most drainMs", async () => {
+  slow("ignores the sidecar with onError=empty, and a stop waits at most drainMs", async () => {
     const site = await startSite("10", 'onError="empty" reconnectMs="0" drainMs="1000"');
     await site.sidecar.stop();
     expect(await site.get(ROUTE)).toBe("200 ready");
@@ -110,8 +113,9 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     expect(await answer).not.toBe("200 done");
   });
 
-  test("does not delay a stop if no balancer has asked", async () => {
-    const { tomcat, get, terminate } = await startSite("10", 'drainMs="600000"');
+  test("does not delay a stop if no balancer has asked, although a request runs", async () => {
+    const { tomcat, get, begin, terminate } = await startSite("10", 'drainMs="600000"');
+    await begin("/work?ms=30000");
     expect(await get("/work?ms=0")).toBe("200 done");
     const startMs = performance.now();
     const stopped = terminate();

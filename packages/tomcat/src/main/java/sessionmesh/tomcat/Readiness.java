@@ -35,6 +35,9 @@ public final class Readiness implements LifecycleListener {
    */
   private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(7);
 
+  /** After this long without a health check, no balancer is left that a wait could turn away. */
+  private static final long ASKED_NANOS = TimeUnit.SECONDS.toNanos(60);
+
   /** How long a Host may be idle between the stop of an application and its successor's start. */
   private static final long SUCCESSOR_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -90,6 +93,7 @@ public final class Readiness implements LifecycleListener {
   private final Map<Context, Watched> applications = new ConcurrentHashMap<>();
   private final Map<String, Absent> absent = new HashMap<>();
   private long noticedAtNanos = System.nanoTime();
+  private long askedAtNanos = System.nanoTime() - ASKED_NANOS;
   private boolean isStopping;
 
   private Readiness() {}
@@ -138,6 +142,7 @@ public final class Readiness implements LifecycleListener {
     boolean hasSessions =
         applications.values().stream().allMatch(each -> each.hasSessions.getAsBoolean());
     synchronized (this) {
+      askedAtNanos = System.nanoTime();
       absent.values().removeIf(each -> !each.isAwaited());
       if (isStopping) return "Tomcat is stopping";
       if (!absent.isEmpty()) return "an application is being replaced";
@@ -169,11 +174,17 @@ public final class Readiness implements LifecycleListener {
     absent.clear();
   }
 
+  /** Without one, new requests keep coming, and a busy Tomcat would always use up `drainMs`. */
+  private boolean hasBalancer() {
+    return System.nanoTime() - askedAtNanos < ASKED_NANOS;
+  }
+
   private void drainServer() {
     long untilNanos;
     synchronized (this) {
       if (isStopping) return;
       isStopping = true;
+      if (!hasBalancer()) return;
       untilNanos = noticedAtNanos;
     }
     long drainMs = applications.values().stream().mapToLong(each -> each.drainMs).max().orElse(0);
@@ -189,6 +200,7 @@ public final class Readiness implements LifecycleListener {
       // In a parallel deployment, another version takes the requests.
       untilNanos = gone.isServed() ? System.nanoTime() : noticedAtNanos;
       absent.put(gone.host.getName() + gone.path, gone);
+      if (!hasBalancer()) return;
     }
     Drain.awaitOne(context, untilNanos, watched.drainMs);
   }
