@@ -66,7 +66,8 @@ export function writeDeb(file: string, parts: Standalone): void {
   symlinkSync("../lib/session-mesh/bin/session-mesh", at("usr/bin/session-mesh"));
   const copies = {
     "deploy/systemd/session-mesh.service": "usr/lib/systemd/system/session-mesh.service",
-    "deploy/systemd/apache2.conf": "usr/lib/systemd/system/apache2.service.d/session-mesh.conf",
+    // Drop-ins apply in the order of their names, and `systemctl edit` must have the last word.
+    "deploy/systemd/apache2.conf": "usr/lib/systemd/system/apache2.service.d/10-session-mesh.conf",
     "deploy/systemd/stop-apache": "usr/lib/session-mesh/bin/stop-apache",
     docs: "usr/share/doc/session-mesh/docs",
     "README.md": "usr/share/doc/session-mesh/README.md",

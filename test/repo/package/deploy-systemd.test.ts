@@ -29,7 +29,7 @@ const whyNot =
   needed.find((path) => !existsSync(path))?.concat(" is missing") ?? (await whyNoSystemd());
 if (whyNot) process.stderr.write(`Deploys under systemd are not tested: ${whyNot}\n`);
 
-/** These rows do not fit into the five minutes that `.ci/run` has for this file. */
+/** `.ci/run` has no time for these rows. */
 const slow = test.runIf(process.env["SESSION_MESH_DEPLOYS"] === "all");
 
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
@@ -192,7 +192,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  test(
+  slow(
     "copies a new WAR over the old one",
     unnoticed(async () => {
       await two.run(`cp shop-2.war ${WAR}`);
@@ -214,7 +214,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  test(
+  slow(
     "sends the sidecar the signals for a reload, and restarts it",
     unnoticed(async () => {
       const before = await sidecarPid(two);
@@ -226,7 +226,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
-  test(
+  slow(
     "reboots one machine under a request of 10 s",
     unnoticed(async () => {
       const { status } = await beginSlow(two, 10_001);
@@ -270,7 +270,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(faultsOf(visits)).toEqual([]);
   });
 
-  test(
+  slow(
     "stops one Tomcat and drains the other's sidecar, so that none is ready",
     unnoticed(async () => {
       await two.run("systemctl stop tomcat10");
@@ -321,7 +321,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     await untilReady(two);
   });
 
-  test(
+  slow(
     "loses a machine to a power cut",
     unnoticed(async (users) => {
       await site.network.unplug(1);
@@ -332,11 +332,20 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     }),
   );
 
+  test("keeps an ExecStop that was added to Apache with systemctl edit", async () => {
+    const folder = "/etc/systemd/system/apache2.service.d";
+    const commands = await one.run(`mkdir -p ${folder}
+      printf '[Service]\\nExecStop=/bin/echo edited\\n' >${folder}/override.conf
+      systemctl daemon-reload; systemctl show --property ExecStop apache2; rm -r ${folder}`);
+    expect(commands).toMatch(/stop-apache.*echo edited/s);
+  });
+
   test("is warned when the package is removed under a Tomcat", async () => {
     expect(await one.run("dpkg --purge session-mesh")).toContain(
       "the Tomcat in /var/lib/tomcat10 keeps its sessions in the sidecar",
     );
     expect(await sidecarPid(one)).toBe("0\n");
+    expect(await one.run("systemctl show --property ExecStop apache2")).not.toContain("stop-apache");
   });
 
   slow("gets a unit from init where the tarball is installed", async () => {
