@@ -19,6 +19,7 @@
 
   <modules>
     <module>packages/tomcat</module>
+    <module>packages/spring-boot-starter</module>
   </modules>
 
   <properties>
@@ -63,6 +64,8 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <include>test/tomcat/java/**/*.java</include>
+              <include>test/spring-boot/variants/**/*.java</include>
+              <include>examples/spring-boot/src/**/*.java</include>
               <include>apps/demo/tomcat-shop/**/*.java</include>
               <include>test/repo/package/shop/*.java</include>
             </includes>

@@ -30,6 +30,7 @@ const NEED_MORE = [
   "test/session-mesh/compliance/transport-webrtc-browser.test.ts",
   "test/sidecar/{beside-redis,transfer}.test.ts",
   "test/sidecar/interop/**",
+  "test/spring-boot/**",
   "test/tomcat/**",
   "test/visualizer/browser/**",
 ];

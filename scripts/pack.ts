@@ -2,12 +2,13 @@
  * `npm run pack`: writes every package that this machine can build, and names the others with what
  * they lack. That is a failure only for a package which the command line asked for.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { TomcatJarError } from "../packages/tomcat/src/compile-jar.js";
 import { buildJars } from "../packages/tomcat/src/place-jars.js";
+import { writeMavenRepository } from "./maven.js";
 import { checkRuntime, endOfLifeWarning, type Runtime } from "./runtime.js";
 import { DEBIAN_ARCHITECTURE, type Standalone, writeDeb, writeTarball } from "./standalone.js";
 import { Missing, ROOT, run } from "./tools.js";
@@ -16,7 +17,7 @@ const USAGE = `Usage: npm run pack -- [OPTIONS]
 
   --runtime PATH          the Node for the .deb and the tarball; default: the running one
   --runtime-license FILE  its licence, if that is not beside it
-  --only NAMES            some of library,sidecar,deb,tarball
+  --only NAMES            some of library,sidecar,maven,deb,tarball
   --gzip LEVEL            from 1 (fast) to 9 (small); default: 6
   --out DIRECTORY         where to write; default: the root of the clone`;
 
@@ -29,6 +30,7 @@ const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"))
 const FILES = {
   library: `session-mesh-${version}.tgz`,
   sidecar: `session-mesh-cli-${version}.tgz`,
+  maven: `session-mesh-${version}-maven`,
   deb: `session-mesh_${version}_${DEBIAN_ARCHITECTURE}.deb`,
   tarball: `session-mesh-${version}-linux-${process.arch}.tar.gz`,
 };
@@ -46,13 +48,15 @@ mkdirSync(out, { recursive: true });
 const hasSidecar = names.some((name) => name !== "library");
 const noJars = hasSidecar ? buildSidecar() : undefined;
 const warnings = new Set<string>();
+let mavenStage: string | undefined;
 for (const name of names) {
   const file = join(out, FILES[name]);
   // An earlier file would pass for this run's.
-  rmSync(file, { force: true });
+  rmSync(file, { recursive: true, force: true });
   try {
     write(name, file);
-    process.stdout.write(`${FILES[name]}  ${(statSync(file).size / 1e6).toFixed(1)} MB\n`);
+    const size = name === "maven" ? "/" : `  ${(statSync(file).size / 1e6).toFixed(1)} MB`;
+    process.stdout.write(`${FILES[name]}${size}\n`);
   } catch (error) {
     if (!(error instanceof Missing)) throw error;
     process.stderr.write(`Not built: ${FILES[name]}. ${error.message}\n`);
@@ -69,9 +73,23 @@ function write(name: Name, file: string): void {
     run("npm", "pack", SIDECAR, "--pack-destination", out);
     if (noJars)
       warnings.add(`Warning: ${FILES.sidecar} compiles the jars when they are needed. ${noJars}`);
+  } else if (name === "maven") {
+    cpSync(mavenRepository(), file, { recursive: true });
   } else {
     writeStandalone(file, name === "deb" ? writeDeb : writeTarball);
   }
+}
+
+/** Builds the folder once for all packages that carry it. */
+function mavenRepository(): string {
+  if (noJars) throw new Missing(noJars);
+  if (mavenStage) return mavenStage;
+  const stage = mkdtempSync(join(tmpdir(), "session-mesh-maven-"));
+  process.once("exit", () => rmSync(stage, { recursive: true, force: true }));
+  mavenStage = join(stage, "maven");
+  const noStarter = writeMavenRepository(mavenStage, version);
+  if (noStarter) warnings.add(`Not built: the starter for Spring Boot. ${noStarter}`);
+  return mavenStage;
 }
 
 function writeStandalone(file: string, archive: (file: string, parts: Standalone) => void): void {
@@ -80,7 +98,14 @@ function writeStandalone(file: string, archive: (file: string, parts: Standalone
   const runtime = checkAll(path, licence && fromCaller(licence));
   const stage = mkdtempSync(join(tmpdir(), "session-mesh-pack-"));
   try {
-    archive(file, { version, runtime, sidecar: SIDECAR, stage, gzipLevel });
+    archive(file, {
+      version,
+      runtime,
+      sidecar: SIDECAR,
+      maven: mavenRepository(),
+      stage,
+      gzipLevel,
+    });
   } finally {
     rmSync(stage, { recursive: true, force: true });
   }

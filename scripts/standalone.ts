@@ -1,7 +1,7 @@
 /**
  * The sidecar with everything that it needs, as a tarball and as a .deb. Both hold this tree:
  *
- *   bin/session-mesh   runtime/node   dist/ (with jars and unit)   visualizer/   node_modules/ (lmdb)
+ *   bin/session-mesh   runtime/node   dist/ (jars, unit)   maven/   visualizer/   node_modules/ (lmdb)
  */
 import {
   chmodSync,
@@ -42,6 +42,8 @@ export interface Standalone {
   readonly runtime: Runtime;
   /** The folder of the sidecar's npm package. */
   readonly sidecar: string;
+  /** The Maven repository. */
+  readonly maven: string;
   /** An empty folder to work in. */
   readonly stage: string;
   /** From 1 (fast) to 9 (small). */
@@ -95,8 +97,9 @@ export function writeDeb(file: string, parts: Standalone): void {
   );
 }
 
-function writeTree(tree: string, { sidecar, runtime }: Standalone): void {
+function writeTree(tree: string, { sidecar, maven, runtime }: Standalone): void {
   cpSync(sidecar, tree, { recursive: true });
+  cpSync(maven, join(tree, "maven"), { recursive: true });
   cpSync(runtime.path, join(tree, "runtime/node"));
   cpSync(realpathSync(runtime.licence), join(tree, "runtime/LICENSE"));
   cpSync(join(ROOT, "scripts/launcher.sh"), join(tree, "bin/session-mesh"));

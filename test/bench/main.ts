@@ -16,6 +16,7 @@ import { printResults, type Result } from "./result.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
 import { sidecarBench } from "./sidecar.bench.js";
 import { sizesBench } from "./sizes.bench.js";
+import { springBootBench } from "./spring-boot.bench.js";
 import { storageBench } from "./storage.bench.js";
 import { storeBench } from "./store.bench.js";
 import { tomcatBench } from "./tomcat.bench.js";
@@ -41,6 +42,7 @@ const benches: Record<
   sidecar: (_, isBrief) => sidecarBench(isBrief),
   "first-keys": firstKeysBench,
   tomcat: (_, isBrief) => tomcatBench(isBrief),
+  "spring-boot": springBootBench,
   transfer: transferBench,
   visualizer: visualizerBench,
   webrtc: webRtcBench,

@@ -8,20 +8,29 @@ import { isTest, ROOT, type Source, sources, withoutComments } from "./tidy/sour
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 const TABLE = "packages/core/src/errors.ts";
-const JAVA_TABLE = "packages/tomcat/src/main/java/sessionmesh/tomcat/Problem.java";
+const JAVA_TABLES = [
+  "packages/tomcat/src/main/java/sessionmesh/tomcat/Problem.java",
+  "packages/spring-boot-starter/src/main/java/sessionmesh/boot/Problem.java",
+];
 
 const MESSAGES = [
   ...Object.entries(ERRORS).map(([id, text]) => ({ id, ...text })),
-  ...[...read(JAVA_TABLE).matchAll(/(SM_\w+)\(\s*(".*"),\s*(".*")\)/g)].map((match) => ({
+  ...[
+    ...JAVA_TABLES.map(read)
+      .join("")
+      .matchAll(/(SM_\w+)\(\s*(".*"),\s*(".*")\)/g),
+  ].map((match) => ({
     id: match[1]!,
     problem: JSON.parse(match[2]!) as string,
     remedy: JSON.parse(match[3]!) as string,
   })),
 ];
 
-const SHIPPED = /^(packages\/(core|session-mesh|tomcat)|apps\/sidecar)\/(src|java)\//;
+const SHIPPED =
+  /^(packages\/(core|session-mesh|tomcat|spring-boot-starter)|apps\/sidecar)\/(src|java)\//;
 const CODE = sources(".ts", ".java").filter(
-  ({ path }) => SHIPPED.test(path) && !isTest(path) && path !== TABLE && path !== JAVA_TABLE,
+  ({ path }) =>
+    SHIPPED.test(path) && !isTest(path) && path !== TABLE && !JAVA_TABLES.includes(path),
 );
 
 /** Errors that need no id, by class or by the start of their text. */
@@ -72,7 +81,7 @@ test("every defined id is used in the source", () => {
 });
 
 test("the code makes no error without an id", () => {
-  expect(CODE.flatMap(withoutId), `Define the message in ${TABLE} or ${JAVA_TABLE}`).toEqual([]);
+  expect(CODE.flatMap(withoutId), `Define the message in ${TABLE} or a Problem.java`).toEqual([]);
 });
 
 test.each([

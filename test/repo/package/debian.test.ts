@@ -222,6 +222,23 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     await one.run("rm -r /opt/own");
   });
 
+  step("grant gives one user the secrets, and the package has the starter", async () => {
+    const folder = "/etc/session-mesh-users/shop";
+    await one.run("useradd --system shop; umask 077; session-mesh grant $(id -u shop)");
+    expect(await one.run("session-mesh grant shop")).toBe("Nothing changed.\n");
+    const read = (user: string) =>
+      one.try(`setpriv --reuid ${user} --clear-groups --regid $(id -g ${user}) cat ${folder}/*`);
+    const secrets = ["tomcat-key", "redis-password"].map((name) =>
+      one.read(`/etc/session-mesh/${name}`).trim(),
+    );
+    for (const secret of secrets) {
+      expect((await read("shop")).output).toContain(secret);
+      expect((await read("nobody")).output).not.toContain(secret);
+    }
+    expect((await one.try("session-mesh grant shoop")).output).toContain("There is no user shoop");
+    await one.run("ls /usr/lib/session-mesh/maven/*/*/*-starter/*/*-sources.jar");
+  });
+
   step("tomcat uninstall leaves Tomcat as it was", async () => {
     await one.run("session-mesh tomcat uninstall");
     expect(one.read(CONTEXT)).toBe(readFileSync(CONTEXT, "utf8"));

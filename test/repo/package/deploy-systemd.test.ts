@@ -345,7 +345,9 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       "the Tomcat in /var/lib/tomcat10 keeps its sessions in the sidecar",
     );
     expect(await sidecarPid(one)).toBe("0\n");
-    expect(await one.run("systemctl show --property ExecStop apache2")).not.toContain("stop-apache");
+    expect(await one.run("systemctl show --property ExecStop apache2")).not.toContain(
+      "stop-apache",
+    );
   });
 
   slow("gets a unit from init where the tarball is installed", async () => {

@@ -7,24 +7,38 @@ import { checkRuntime, endOfLifeWarning } from "../../../scripts/runtime.js";
 import { tempFolder } from "../../kit/index.js";
 import { ROOT } from "../tidy/sources.js";
 
+/** Packs on a machine that has only the basic programs and these. */
+function packWith(programs: readonly string[], ...options: string[]) {
+  const [bin, out] = [tempFolder(), tempFolder()];
+  for (const program of ["node", "npm", "sh", "git", "ldd", ...programs]) {
+    const places = (process.env["PATH"] ?? "")
+      .split(delimiter)
+      .map((folder) => join(folder, program));
+    symlinkSync(places.find(existsSync) ?? program, join(bin, program));
+  }
+  const pack = ["--import", "tsx", "scripts/pack.ts", "--out", out, ...options];
+  const env = { ...process.env, PATH: bin };
+  return { out, ...spawnSync(process.execPath, pack, { cwd: ROOT, env, encoding: "utf8" }) };
+}
+
+test.skipIf(!existsSync("/usr/share/java/tomcat10-catalina.jar"))(
+  "without Maven, the repository lacks only the starter, and pack says so",
+  { timeout: 300_000 },
+  () => {
+    const { out, status, stderr } = packWith(["javac", "jar"], "--only", "maven");
+    expect(stderr).toMatch(/Not built: the starter for Spring Boot.*apt install maven/);
+    expect(status).toBe(0);
+    const files = readdirSync(out, { recursive: true, encoding: "utf8" }).join("\n");
+    expect(files).toMatch(/session-mesh-tomcat-[\d.]+-sources\.jar/);
+    expect(files).not.toContain("starter");
+  },
+);
+
 test(
   "without Java, the npm packages are written, and the rest is named with what to install",
   { timeout: 300_000 },
   () => {
-    const [bin, out] = [tempFolder(), tempFolder()];
-    for (const program of ["node", "npm", "sh", "git", "ldd"]) {
-      const places = (process.env["PATH"] ?? "")
-        .split(delimiter)
-        .map((folder) => join(folder, program));
-      symlinkSync(places.find(existsSync) ?? program, join(bin, program));
-    }
-    const pack = ["--import", "tsx", "scripts/pack.ts", "--out", out];
-    const env = { ...process.env, PATH: bin };
-    const { status, stderr } = spawnSync(process.execPath, pack, {
-      cwd: ROOT,
-      env,
-      encoding: "utf8",
-    });
+    const { out, status, stderr } = packWith([]);
     expect(stderr).toMatch(
       /Not built: \S+\.deb\. .*apt install default-jdk-headless libtomcat10-java/,
     );

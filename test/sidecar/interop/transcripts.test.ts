@@ -26,10 +26,6 @@ for (const target of TARGETS) {
       stop: async () => machines?.stop(),
     });
 
-    test("Spring Session: attributes changed on two machines both stay, a logout is final", async () => {
-      expect(await replay("spring-session", machines as Machines)).toBeGreaterThan(30);
-    });
-
     test("Redisson's Tomcat manager: its scripts merge attributes, and a logout is final", async () => {
       expect(await replay("redisson", machines as Machines)).toBeGreaterThan(30);
     });

@@ -5,6 +5,8 @@ export const SERVICE = "session-mesh";
 
 export const CONFIG_FILE = "/etc/session-mesh.json";
 export const KEY_FOLDER = "/etc/session-mesh";
+/** The starter for Spring Boot looks here, in the folder of its user. */
+export const USERS_FOLDER = "/etc/session-mesh-users";
 export const STATE_FOLDER = "/var/lib/session-mesh";
 
 export const SECRET_FILE: string = `${KEY_FOLDER}/secret`;

@@ -1,7 +1,8 @@
-/** The verbs that set a machine up: `init`, `join`, `tomcat` and `apache`. */
+/** The verbs that set a machine up: `init`, `join`, `tomcat`, `grant` and `apache`. */
 import { Command, InvalidArgumentError } from "commander";
 import { errorMessage, withoutUnit } from "session-mesh/records";
 import { printApache } from "./apache.js";
+import { grant } from "./grant.js";
 import { init, join } from "./machine.js";
 import { setupError } from "./setup-error.js";
 import { installTomcat, uninstallTomcat } from "./tomcat/install.js";
@@ -41,7 +42,12 @@ export function setupVerbs(): Command[] {
     .argument("[tomcats...]", "HOST or HOST:PORT of each Tomcat; default: this cluster's machines")
     .option("--port <port>", "Tomcat's HTTP port", "8080")
     .action(printApache);
-  return [initVerb, joinVerb, tomcat, apache];
+  const grantVerb = new Command("grant")
+    .description("gives the user of a Spring Boot application the sidecar's password and the key")
+    .exitOverride()
+    .argument("<user>", "the user that the application runs as")
+    .action(grant);
+  return [initVerb, joinVerb, tomcat, grantVerb, apache];
 }
 
 function machineVerb(name: string): Command {

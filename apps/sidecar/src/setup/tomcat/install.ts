@@ -153,7 +153,7 @@ async function whileStopped(base: string, { restart }: Flags, edit: () => void):
 }
 
 /** The attributes that lead to the sidecar, where they differ from the Manager's defaults. */
-function placeOf({ listen, user }: RedisConfig): Record<string, string> {
+export function placeOf({ listen, user }: RedisConfig): Record<string, string> {
   const place = listen.find((each) => "port" in each);
   if (!place || place.port === 0 || user !== "default") {
     throw setupError("SM_SETUP_NO_REDIS_PORT", { file: CONFIG_FILE });

@@ -51,6 +51,7 @@ public final class MeshManager extends ManagerOptions {
   private SessionWatcher watcher;
   private Leases leases;
   private MeshClient client;
+  private MeshClient impatient;
   private AttributeCodec codec;
   private AttributeCodec principalCodec;
   private Sealer sealer;
@@ -115,10 +116,10 @@ public final class MeshManager extends ManagerOptions {
     watcherPool = new RespPool(address, secret, new int[] {connectTimeoutMs, timeoutMs, 0});
     leases = new Leases(address, secret, isLeasing);
     client = new MeshClient(pool, prefix, sealer);
-    MeshClient impatient = new MeshClient(watcherPool, prefix, sealer);
+    impatient = new MeshClient(watcherPool, prefix, sealer);
     watcher = new SessionWatcher(this, impatient);
     watcher.start();
-    Readiness.watch(getContext(), drainMs, () -> !isFailing() || impatient.isReady());
+    Readiness.watch(getContext(), drainMs, () -> !isFailing() || isSidecarReady());
   }
 
   @Override
@@ -373,6 +374,11 @@ public final class MeshManager extends ManagerOptions {
   void onLostChange(RuntimeException error) {
     lostChanges.incrementAndGet();
     LOG.error(CHANGE_LOST, error);
+  }
+
+  /** Asks the sidecar whether it serves, without waiting for one that restarts. */
+  public boolean isSidecarReady() {
+    return impatient != null && impatient.isReady();
   }
 
   /** Saves and logouts that were acknowledged, since the start. */

@@ -1,0 +1,91 @@
+package sessionmesh.boot;
+
+import java.lang.reflect.Method;
+import org.apache.catalina.Context;
+import org.apache.catalina.Lifecycle;
+import org.apache.catalina.LifecycleListener;
+import org.apache.catalina.Manager;
+import org.apache.catalina.session.StandardManager;
+import org.springframework.boot.web.server.WebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.util.ReflectionUtils;
+import sessionmesh.tomcat.MeshManager;
+import sessionmesh.tomcat.Readiness;
+
+/** Gives Spring Boot's Tomcat the Manager before it starts, and drains it before it stops. */
+final class EmbeddedTomcat
+    implements WebServerFactoryCustomizer<WebServerFactory>,
+        ApplicationListener<ContextClosedEvent>,
+        Ordered {
+  private final ApplicationContext application;
+
+  /** Ours or the application's own. Null if the sessions are not in the mesh. */
+  private volatile MeshManager manager;
+
+  EmbeddedTomcat(ApplicationContext application) {
+    this.application = application;
+  }
+
+  @Override
+  public void customize(WebServerFactory factory) {
+    // Boot 3 and 4 have Tomcat's servlet factory in different packages, with the same methods.
+    Class<?> type = factory.getClass();
+    Method addListeners =
+        ReflectionUtils.findMethod(type, "addContextLifecycleListeners", LifecycleListener[].class);
+    boolean hasServlets = ReflectionUtils.findMethod(type, "getContextPath") != null;
+    if (addListeners == null || !hasServlets) {
+      Problem.SM_BOOT_OTHER_SERVER.warn(type.getSimpleName());
+      return;
+    }
+    // At this event, every customizer of the application has run, whatever its order.
+    LifecycleListener listener =
+        event -> {
+          if (Lifecycle.BEFORE_START_EVENT.equals(event.getType())) {
+            install((Context) event.getLifecycle());
+          }
+        };
+    ReflectionUtils.invokeMethod(
+        addListeners, factory, (Object) new LifecycleListener[] {listener});
+  }
+
+  private void install(Context context) {
+    Manager present = context.getManager();
+    if (present instanceof MeshManager own) {
+      manager = own;
+    } else if (application.containsBean("springSessionRepositoryFilter")) {
+      Problem.SM_BOOT_SPRING_SESSION.warn();
+    } else if (present == null && context.getCluster() != null && context.getDistributable()) {
+      Problem.SM_BOOT_OTHER_MANAGER.warn(context.getCluster().getClass().getName());
+    } else if (present != null && present.getClass() != StandardManager.class) {
+      // Boot itself sets a StandardManager for server.servlet.session.persistent and for DevTools.
+      Problem.SM_BOOT_OTHER_MANAGER.warn(present.getClass().getName());
+    } else {
+      manager = new ManagerProperties(application.getEnvironment()).newManager();
+      context.setManager(manager);
+    }
+  }
+
+  /** The name of a status of Actuator. */
+  String health() {
+    if (manager == null) return "UNKNOWN";
+    return manager.isSidecarReady() ? "UP" : "DOWN";
+  }
+
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    // The events of child contexts arrive here too.
+    if (manager != null && event.getApplicationContext() == application) {
+      Readiness.drain(manager.getContext());
+    }
+  }
+
+  /** Other listeners of the close, such as executors, stop what requests still need. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
+}

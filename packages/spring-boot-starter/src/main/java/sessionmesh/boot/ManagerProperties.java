@@ -1,0 +1,124 @@
+package sessionmesh.boot;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.ReflectionUtils;
+import sessionmesh.boot.SetupAnalyzer.SetupException;
+import sessionmesh.tomcat.ManagerOptions;
+import sessionmesh.tomcat.MeshManager;
+
+/**
+ * Sets each option of the Manager from its property under `session-mesh`. An option without one
+ * comes from the file that `session-mesh grant` has written for this user.
+ */
+final class ManagerProperties {
+  private static final String PREFIX = "session-mesh.";
+  private static final Map<String, Method> SETTERS = findSetters();
+
+  private final Environment environment;
+
+  ManagerProperties(Environment environment) {
+    this.environment = environment;
+  }
+
+  MeshManager newManager() {
+    warnOfUnknown();
+    Binder binder = Binder.get(environment);
+    String user = System.getProperty("user.name");
+    String file =
+        binder
+            .bind(PREFIX + "defaults-file", String.class)
+            .orElse("/etc/session-mesh-users/" + user + "/session-mesh.properties");
+    Map<String, Object> options = optionsOf(new Binder(read(Path.of(file))));
+    Map<String, Object> given = optionsOf(binder);
+    if (given.containsKey("password")) options.remove("password-file");
+    options.putAll(given);
+
+    if (!options.containsKey("allow") && options.getOrDefault("key-file", "").equals("")) {
+      throw new SetupException(Problem.SM_BOOT_NO_KEY.message(file, user), null);
+    }
+    options.putIfAbsent("allow", "*");
+    binder
+        .bind("spring.application.name", String.class)
+        .ifBound(name -> options.putIfAbsent("application", name));
+    if (!options.containsKey("application")) Problem.SM_BOOT_NO_NAME.warn();
+
+    MeshManager manager = new MeshManager();
+    options.forEach(
+        (name, value) -> ReflectionUtils.invokeMethod(SETTERS.get(name), manager, value));
+    return manager;
+  }
+
+  private static Map<String, Object> optionsOf(Binder binder) {
+    Map<String, Object> options = new HashMap<>();
+    SETTERS.forEach(
+        (name, setter) ->
+            binder
+                .bind(PREFIX + name, setter.getParameterTypes()[0])
+                .ifBound(value -> options.put(name, value)));
+    // In YAML, people write this one as a list.
+    binder
+        .bind(PREFIX + "allow", String[].class)
+        .ifBound(names -> options.put("allow", String.join(" ", names)));
+    return options;
+  }
+
+  private static ConfigurationPropertySource read(Path file) {
+    Properties properties = new Properties();
+    try (Reader reader = Files.newBufferedReader(file)) {
+      properties.load(reader);
+    } catch (NoSuchFileException absent) {
+      return new MapConfigurationPropertySource();
+    } catch (IOException error) {
+      throw new SetupException(Problem.SM_BOOT_DEFAULTS_FILE.message(file), error);
+    }
+    return new MapConfigurationPropertySource(properties);
+  }
+
+  private void warnOfUnknown() {
+    Set<ConfigurationPropertyName> known = new HashSet<>();
+    for (String name : SETTERS.keySet()) known.add(ConfigurationPropertyName.of(PREFIX + name));
+    known.add(ConfigurationPropertyName.of(PREFIX + "enabled"));
+    known.add(ConfigurationPropertyName.of(PREFIX + "defaults-file"));
+    ConfigurationPropertyName root = ConfigurationPropertyName.of("session-mesh");
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      // Variables with this prefix may be the sidecar's.
+      if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource) continue;
+      if (!(source instanceof IterableConfigurationPropertySource names)) continue;
+      names.stream()
+          .filter(name -> root.isAncestorOf(name) && !known.contains(name.chop(2)))
+          .forEach(Problem.SM_BOOT_UNKNOWN_PROPERTY::warn);
+    }
+  }
+
+  /** By the dashed names of their options: ours, and the two filters of Tomcat's own managers. */
+  private static Map<String, Method> findSetters() {
+    Map<String, Method> setters = new HashMap<>();
+    for (Method each : ManagerOptions.class.getMethods()) {
+      String name = each.getName();
+      boolean isOurs = each.getDeclaringClass() == ManagerOptions.class && name.startsWith("set");
+      if (isOurs || name.matches("setSessionAttribute\\w+Filter")) {
+        setters.put(DataObjectPropertyName.toDashedForm(name.substring("set".length())), each);
+      }
+    }
+    return setters;
+  }
+}

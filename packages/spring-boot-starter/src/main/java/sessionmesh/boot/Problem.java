@@ -1,0 +1,42 @@
+package sessionmesh.boot;
+
+import org.apache.commons.logging.LogFactory;
+
+/** Every error message of the starter. A test compares them with docs/reference/ERRORS.md. */
+enum Problem {
+  SM_BOOT_NO_KEY(
+      "The application has no key for its sessions, because {file} does not give one.",
+      "Run `session-mesh grant {user}` as root, set `session-mesh.key-file`, or set `session-mesh.enabled=false` for tests and development."),
+  SM_BOOT_DEFAULTS_FILE(
+      "Cannot read {file}.",
+      "Run `session-mesh grant` for the application's user, or correct `session-mesh.defaults-file`."),
+  SM_BOOT_NO_NAME(
+      "The application has no name, so it shares its sessions with every other one that has the same path.",
+      "Set `spring.application.name` or `session-mesh.application`."),
+  SM_BOOT_UNKNOWN_PROPERTY(
+      "The property {name} is unknown, and has no effect.", "Correct its name, or remove it."),
+  SM_BOOT_OTHER_SERVER(
+      "Sessions are not shared, because {factory} does not run servlets in Tomcat.",
+      "Use Spring MVC on Tomcat, or remove the starter."),
+  SM_BOOT_OTHER_MANAGER(
+      "Sessions are not kept in the mesh, because the application has set up {type}.",
+      "Remove that, or set `session-mesh.enabled=false`."),
+  SM_BOOT_SPRING_SESSION(
+      "Sessions are not kept by the starter, because Spring Session keeps them.",
+      "Remove Spring Session from the dependencies, or set `session-mesh.enabled=false`.");
+
+  private final String template;
+
+  Problem(String problem, String remedy) {
+    template = "[session-mesh] " + problem + " " + remedy + " (" + name() + ")";
+  }
+
+  /** Takes one value for each name in braces, in their order. */
+  String message(Object... values) {
+    return String.format(template.replaceAll("\\{\\w+\\}", "%s"), values);
+  }
+
+  void warn(Object... values) {
+    LogFactory.getLog(SessionMeshAutoConfiguration.class).warn(message(values));
+  }
+}

@@ -1,0 +1,62 @@
+package sessionmesh.boot;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.web.server.WebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Keeps the sessions of an embedded Tomcat in the mesh. One jar serves Spring Boot 3.5 and 4. */
+@AutoConfiguration
+@ConditionalOnWebApplication
+@ConditionalOnProperty(name = "session-mesh.enabled", matchIfMissing = true)
+public class SessionMeshAutoConfiguration {
+  private static final String TOMCAT = "org.apache.catalina.Context";
+  private static final String HEALTH = "management.health.session-mesh.enabled";
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = TOMCAT)
+  static class WithTomcat {
+    @Bean
+    EmbeddedTomcat sessionMeshEmbeddedTomcat(ApplicationContext application) {
+      return new EmbeddedTomcat(application);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingClass(TOMCAT)
+  static class WithoutTomcat {
+    @Bean
+    WebServerFactoryCustomizer<WebServerFactory> sessionMeshOtherServer() {
+      return factory -> Problem.SM_BOOT_OTHER_SERVER.warn(factory.getClass().getSimpleName());
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.actuate.health.Health"})
+  @ConditionalOnProperty(name = HEALTH, matchIfMissing = true)
+  static class HealthOfBoot3 {
+    @Bean
+    org.springframework.boot.actuate.health.HealthIndicator sessionMeshHealthIndicator(
+        EmbeddedTomcat tomcat) {
+      return () -> org.springframework.boot.actuate.health.Health.status(tomcat.health()).build();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.health.contributor.Health"})
+  @ConditionalOnProperty(name = HEALTH, matchIfMissing = true)
+  static class HealthOfBoot4 {
+    @Bean
+    org.springframework.boot.health.contributor.HealthIndicator sessionMeshHealthIndicator(
+        EmbeddedTomcat tomcat) {
+      return () ->
+          org.springframework.boot.health.contributor.Health.status(tomcat.health()).build();
+    }
+  }
+}
