@@ -47,7 +47,7 @@ test.skipIf(isLeftOut || whyNot)(
       }),
     );
     const name = await one.run(`
-      ask() { curl -sS -b cookies -c cookies "$@"; }
+      ask() { curl -sS -H 'Host: shop.example' -b cookies -c cookies "$@"; }
       token=$(ask ${one.address}:8080/login | sed -n 's/.*"_csrf".* value="\\([^"]*\\)".*/\\1/p')
       ask ${two.address}:8080/login -d "username=ada&password=demo&_csrf=$token"
       ask ${one.address}:8080/account`);
