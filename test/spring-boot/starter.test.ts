@@ -7,6 +7,10 @@ import { ROOT } from "../repo/tidy/sources.js";
 import { BOOT_3, BOOT_4, Builder, starter } from "./build.js";
 import { isLeftOut, MINUTES, PASSWORD, READY, Shopper, Site } from "./site.js";
 
+interface Health {
+  readonly components: { readonly sessionMesh: { readonly status: string } };
+}
+
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 
 const PROPERTIES: { name: string; type: string; defaultValue?: string | number | boolean }[] =
@@ -117,7 +121,7 @@ describe.skipIf(isLeftOut)("the starter", { timeout: 10 * MINUTES }, () => {
     });
     const [, port] = program.output.match(/(?<=Tomcat started on port )\d+/g) ?? [];
     const health = async () =>
-      (await new Browser().json<any>(`http://127.0.0.1:${port}/actuator/health`)).components;
+      (await new Browser().json<Health>(`http://127.0.0.1:${port}/actuator/health`)).components;
     expect((await health()).sessionMesh).toEqual({ status: "UP" });
     // Actuator's own Tomcat gets no Manager.
     expect(program.output.match(/are kept by the sidecar/g)).toHaveLength(1);
