@@ -1,11 +1,27 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { managerLine, managersOf, withManager, withoutManager } from "./context-xml.js";
 import { findBase, findVersion } from "./find.js";
+import { installTomcat } from "./install.js";
 import { findOverrides } from "./overrides.js";
+
+// These stand for a machine after `join`, and for the jars. Any file serves as the key.
+vi.mock("../layout.js", async (original) => ({
+  ...(await original<object>()),
+  TOMCAT_KEY_FILE: import.meta.filename,
+}));
+vi.mock("../machine.js", () => ({
+  readMachineConfig: () => ({
+    redis: { listen: [{ host: "127.0.0.1", port: 6_379 }], user: "default" },
+  }),
+}));
+vi.mock("@session-mesh/tomcat", async (original) => ({
+  ...(await original<object>()),
+  placeJars: (folder: string) => writeFileSync(join(folder, "session-mesh-tomcat10.jar"), "jar"),
+}));
 
 const LINE = managerLine({ allow: "*" });
 
@@ -110,4 +126,38 @@ test("a Tomcat is found by its directory or its conf, and nowhere else", () => {
   const base = tomcatWith({ "conf/server.xml": "", "lib/x": "" });
   expect([findBase(`${base}/`), findBase(`${base}/conf`)]).toEqual([base, base]);
   expect(() => findBase(`${base}/lib`)).toThrow("Found no Tomcat");
+});
+
+// Only root may run the command, which gives files to other users.
+describe.skipIf(process.getuid?.() !== 0)("tomcat install", () => {
+  async function install(context: string): Promise<{ sealed: unknown; output: string }> {
+    const base = tomcatWith({
+      "conf/server.xml": "<Server/>",
+      "conf/web.xml": '<web-app version="6.0">',
+      "conf/context.xml": `<Context>${context}</Context>`,
+    });
+    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    await installTomcat(base, {});
+    const [manager] = managersOf(readFileSync(join(base, "conf/context.xml"), "utf8"), "file");
+    return { sealed: manager?.attributes["sealed"], output: write.mock.calls.join("") };
+  }
+
+  test("seals a first installation, and warns that jars of 0.6 cannot read that", async () => {
+    const { sealed, output } = await install("");
+    expect(sealed).toBe("true");
+    expect(output).toContain("jars of 0.6 cannot read sealed sessions");
+  });
+
+  test("leaves an upgraded Manager unsealed, and says when to seal it", async () => {
+    const { sealed, output } = await install(LINE);
+    expect(sealed).toBeUndefined();
+    expect(output).toContain('When all Tomcats run this jar, add sealed="true"');
+  });
+
+  test("gives no advice on a Manager that is sealed already", async () => {
+    const { sealed, output } = await install(managerLine({ sealed: "true" }));
+    expect(sealed).toBe("true");
+    expect(output).not.toContain("sealed");
+  });
 });

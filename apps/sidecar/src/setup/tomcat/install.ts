@@ -169,7 +169,12 @@ function reviewManagers(text: string, file: string, wanted: Record<string, strin
   const managers = managersOf(text, file);
   const own = managers.find(isMeshManager);
   if (!own && managers.length > 0) say(`The earlier <Manager> in ${file} is now a comment.`);
-  if (own && own.attributes["sealed"]?.toLowerCase() !== "true") {
+  if (!own) {
+    say(
+      `The MeshManager in ${file} has sealed="true", and jars of 0.6 cannot read sealed sessions. ` +
+        "If another Tomcat still runs one, remove the option until that Tomcat is upgraded.",
+    );
+  } else if (own.attributes["sealed"]?.toLowerCase() !== "true") {
     say(
       `When all Tomcats run this jar, add sealed="true" to the MeshManager in ${file}. ` +
         "Until then, backups contain cookies, and logins need no signature. " +
