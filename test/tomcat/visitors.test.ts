@@ -9,6 +9,8 @@ import type { Sidecar } from "../kit/sidecars.js";
 import { beforeRetry } from "../kit/shared-setup.js";
 import { Browser } from "./browser.js";
 import { portOf } from "./cluster.js";
+import { text as textOf } from "./differential/scenario.js";
+import { startTomcat } from "./differential/site.js";
 import { missingFor, type Tomcat, TomcatFactory } from "./tomcats.js";
 
 const DAY_MS = 86_400_000;
@@ -32,11 +34,11 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
   vi.setConfig({ testTimeout: 60_000, hookTimeout: START_DEADLINE_MS });
   const factories: TomcatFactory[] = [];
   let [first, second] = [] as unknown as [Tomcat, Tomcat];
-  let sidecar: Sidecar;
+  let [sidecar, other] = [] as unknown as [Sidecar, Sidecar];
 
   beforeAll(async () => {
     sidecar = await machines.start();
-    const other = await machines.start();
+    other = await machines.start();
     factories.push(...TOMCATS.map((release) => new TomcatFactory(release)));
     const [nine, ten] = factories as [TomcatFactory, TomcatFactory];
     [first, second] = await Promise.all([
@@ -109,6 +111,49 @@ describe.skipIf(missing !== undefined)("a user whose session may be elsewhere", 
       }, 15_000);
     }
   });
+
+  test(
+    "P9: what sessionCreated gives a stand-in yields to the original at the merge",
+    async () => {
+      const sealedOn = (each: Sidecar): Promise<Tomcat> =>
+        startTomcat(factories[1] as TomcatFactory, {
+          manager: `<Manager className="sessionmesh.tomcat.MeshManager" port="${portOf(each)}"
+          timeoutMs="10000" drainMs="0" keyFile="conf/key.txt" sealed="true"/>`,
+          signOnValve: "sessionmesh.tomcat.MeshSingleSignOn",
+          files: { "conf/key.txt": "a key that only the Tomcats know" },
+        });
+      const [near, far] = await Promise.all([sealedOn(sidecar), sealedOn(other)]);
+      onTestFinished(async () => void (await Promise.all([near.kill(), far.kill()])));
+      const shown = async (user: Browser, tomcat: Tomcat): Promise<string[]> => [
+        await textOf(user, tomcat, "/greeting/get?name=role"),
+        await textOf(user, tomcat, "/greeting/get?name=list"),
+      ];
+      await machines.cut();
+      const [reader, writer, remover] = [new Browser(), new Browser(), new Browser()];
+      for (const user of [reader, writer, remover]) {
+        await user.get(near, "/greeting/set?name=role&value=admin");
+      }
+      await reader.get(near, "/greeting/add?name=list&value=a");
+      expect(await shown(reader, far)).toEqual(["guest", "[]"]);
+      await writer.get(far, "/greeting/add?name=list&value=b");
+      await writer.get(far, "/greeting/set-again?name=role");
+      await remover.get(near, "/greeting/remove?name=list");
+      expect(await shown(remover, far)).toEqual(["guest", "[]"]);
+      machines.heal();
+      for (const tomcat of [near, far]) {
+        await vi.waitFor(async () => {
+          expect(await shown(reader, tomcat)).toEqual(["admin", "[a]"]);
+          expect(await shown(writer, tomcat)).toEqual(["guest", "[b]"]);
+          expect(await shown(remover, tomcat)).toEqual(["admin", "[]"]);
+        }, 15_000);
+      }
+      await remover.get(near, "/greeting/remove?name=list");
+      await reader.get(far, "/greeting/remove?name=role");
+      expect(await shown(remover, far)).toEqual(["admin", "null"]);
+      expect(await shown(reader, near)).toEqual(["null", "[a]"]);
+    },
+    START_DEADLINE_MS,
+  );
 
   describe("while a machine is dead", () => {
     beforeAll(async () => {

@@ -36,6 +36,26 @@ const LOCKS: readonly Scenario[] = [
     },
   ]),
   {
+    name: "a request flushes under the monitor of a list in a synchronized map",
+    seen: ["[held]", "{inner=[held]}"],
+    isFlushed: true,
+    async run([first, second], user) {
+      await user.get(first, "/set?name=x&value=lists");
+      const held = await text(user, first, "/lock-inner?name=x");
+      return [held, await text(user, second, "/get?name=x")];
+    },
+  },
+  {
+    name: "a request reads a synchronized map while another holds a list in it, and then uses it",
+    seen: ["[held]", "{inner=[held]}"],
+    async run([first, second], user) {
+      await user.get(first, "/set?name=x&value=lists");
+      const during = () => user.get(first, "/size?name=x");
+      const held = await whileHeld(user, first, "x", during, "hold-inner");
+      return [held, await text(user, second, "/get?name=x")];
+    },
+  },
+  {
     name: "a lock in the session stays the same object while both Tomcats use theirs",
     seen: ["ok", true],
     async run([first, second], user) {

@@ -44,6 +44,8 @@ export async function ownManagers(sidecar: Sidecar): Promise<Record<string, stri
   return {
     "conf/short.txt": "secret\n",
     "conf/two-keys.txt": `# The first one signs.\r\na key for the next year\r\n ${KEY} `,
+    "conf/Catalina/main/privileged-keyless.xml": `<Context docBase="@PROBE@" privileged="true">
+      ${managerLine(sidecar, "")}${realmOf("ada")}</Context>`,
     ...Object.fromEntries(descriptors),
   };
 }
@@ -209,6 +211,17 @@ function secrets(started: () => MeshSite): void {
       await redis.call("HSET", keyOf(other), field, Buffer.from(value, "latin1"));
     }
     expect(await text(how === "moved" ? other : ada, site[1], `${app}/user`)).toBe(seen);
+  });
+
+  test("a privileged application without a key accepts only its own Tomcat's logins", async () => {
+    const { site, sidecars } = started();
+    const [ada, other] = [new Browser(), new Browser()];
+    await ada.get(site[0], "/privileged-keyless/login?name=ada");
+    await other.get(site[0], "/privileged-keyless/set?name=x&value=1");
+    const redis = await connectTo(sidecars[0]);
+    await redis.call("HSET", `tomcat:/privileged-keyless:${other.id}`, "p", "BASIC\0ada\0user");
+    expect(await text(other, site[0], "/privileged-keyless/user")).toBe(REFUSED);
+    expect(await text(ada, site[0], "/privileged-keyless/user")).toBe(ACCEPTED);
   });
 
   test("sealed without a key stops the application", () => {

@@ -77,6 +77,10 @@ public final class Probe extends HttpServlet {
         return holdLock(session, name, response);
       case "lock-and-flush":
         return lockAndFlush(session, name, value, response);
+      case "lock-inner":
+        return lockInner(session, name, response);
+      case "hold-inner":
+        return lockInner(session, name, null);
       case "jmx":
         ObjectName manager = new ObjectName("Catalina:type=Manager,host=main,context=" + value);
         return ManagementFactory.getPlatformMBeanServer().getAttribute(manager, name);
@@ -183,6 +187,20 @@ public final class Probe extends HttpServlet {
       meeting.exchange(name);
     }
     return "ok";
+  }
+
+  /** Locks a list in a map, flushes or else waits to be released, and then uses the map. */
+  private Object lockInner(HttpSession session, String name, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    Map<String, List<String>> lists = (Map<String, List<String>>) session.getAttribute(name);
+    List<String> inner = lists.get("inner");
+    synchronized (inner) {
+      inner.add("held");
+      if (response == null) hold(null);
+      session.setAttribute(name, lists);
+      if (response != null) response.flushBuffer();
+      return lists.get("inner");
+    }
   }
 
   /** Uses an attribute without changing it, until it is released. */

@@ -132,6 +132,8 @@ final class Values {
         return new Vector<>();
       case "synchronized":
         return Collections.synchronizedList(new ArrayList<>());
+      case "lists":
+        return Collections.synchronizedMap(new HashMap<>(Map.of("inner", new Vector<>())));
       case "lock":
         return new ReentrantLock();
       case "ticket":

@@ -19,6 +19,9 @@ final class Attribute {
   /** The same after sessionWillPassivate. */
   volatile Digest packed;
 
+  /** How it encoded after a stand-in's sessionCreated. Null once it is set again, or saved. */
+  volatile Digest asCreated;
+
   /** By the content's clock: when it was last set, and when its last saved snapshot began. */
   long setAt;
 

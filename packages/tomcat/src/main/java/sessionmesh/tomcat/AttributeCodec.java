@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -133,11 +134,17 @@ final class AttributeCodec {
    * requests have the value, two passes in a row must also agree.
    */
   byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
+    return snapshot(value, before, isShared, null);
+  }
+
+  /** `guard`, unless it is null, sees each object before that is written. */
+  byte[] snapshot(Object value, Digest before, boolean isShared, Consumer<Object> guard)
+      throws IOException {
     Exception cause = null;
     byte[] previous = null;
     for (int tries = 0; tries < TRIES; tries++) {
       try {
-        byte[] bytes = stream(value);
+        byte[] bytes = stream(value, guard);
         if (isSame(before, bytes)) return bytes;
         boolean isSteady = !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
@@ -236,10 +243,14 @@ final class AttributeCodec {
   }
 
   private byte[] stream(Object value) throws IOException {
+    return stream(value, null);
+  }
+
+  private byte[] stream(Object value, Consumer<Object> guard) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
     ClassLoader outer = Application.useLoader(loader);
-    try (AllowedOutput out = new AllowedOutput(bytes)) {
+    try (AllowedOutput out = new AllowedOutput(bytes, guard)) {
       out.writeObject(value);
     } catch (StackOverflowError error) {
       throw new StreamLimits.ExceededException(StreamLimits.STACK);
@@ -282,8 +293,19 @@ final class AttributeCodec {
     /** The stream then writes the exception itself, whose class must not replace the culprit's. */
     private boolean hasRefused;
 
-    AllowedOutput(OutputStream out) throws IOException {
+    private final Consumer<Object> guard;
+
+    AllowedOutput(OutputStream out, Consumer<Object> guard) throws IOException {
       super(out);
+      this.guard = guard;
+      enableReplaceObject(guard != null);
+    }
+
+    @Override
+    protected Object replaceObject(Object value) {
+      // A writeReplace may have returned null.
+      if (value != null) guard.accept(value);
+      return value;
     }
 
     @Override

@@ -94,14 +94,14 @@ final class AttributeMap extends AbstractMap<String, Object>
     if (aside != null && aside.containsKey(name)) return aside.get(name);
     Visit visit = session.visit();
     while (true) {
-      byte[] bytes = session.content.field(SessionContent.fieldOf(name));
+      byte[] bytes = session.content.bytesOf(name);
       Attribute found = session.content.find(name, visit, isUse);
       if (found != null && isUse) Serializer.awaitShared(found);
       if (found != null) return found.value;
       Attribute own = decoding.get(Arrays.asList(Thread.currentThread(), name));
       if (own != null) return own.value;
       if (bytes != null) decode(name, bytes);
-      else if (session.content.field(SessionContent.fieldOf(name)) == null) return null;
+      else if (session.content.bytesOf(name) == null) return null;
     }
   }
 

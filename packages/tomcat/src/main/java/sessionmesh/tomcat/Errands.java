@@ -2,6 +2,7 @@ package sessionmesh.tomcat;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,7 +81,11 @@ final class Errands {
           long holder = awaitedBy(runner.getId());
           // The thread may have gone on to another errand.
           if (isDone()) break;
-          if (holder == self) return Outcome.OWN_LOCK;
+          if (holder == self) {
+            // The waiting thread would need the runner's monitors to do the errand itself.
+            boolean isBare = LockGuard.monitorsOf(Collections.singletonList(runner)).isEmpty();
+            return isBare ? Outcome.OWN_LOCK : Outcome.LOCKED;
+          }
           lockedMs += pollMs;
           boolean isTooLong = Math.max(lockedMs, heldMs(holder)) > patienceMs;
           if (isTooLong || leadsTo(self, holder)) return Outcome.LOCKED;
@@ -138,11 +143,23 @@ final class Errands {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> {
-              Thread thread = new Thread(task, name);
+              Thread thread = newThread(task, name);
               thread.setDaemon(true);
               thread.setContextClassLoader(Errands.class.getClassLoader());
               return thread;
             });
+  }
+
+  /** It serves all users, so it must not inherit the ThreadLocals of the one that starts it. */
+  private static Thread newThread(Runnable task, String name) {
+    try {
+      return Thread.class
+          .getConstructor(
+              ThreadGroup.class, Runnable.class, String.class, long.class, boolean.class)
+          .newInstance(null, task, name, 0L, false);
+    } catch (ReflectiveOperationException onJava8) {
+      return new Thread(task, name);
+    }
   }
 
   /** Whether the manager has called the code that this thread is running. */

@@ -137,8 +137,8 @@ final class Exchange implements ActionHook {
   /** The request uses this session until its thread leaves the Engine. */
   Visit run(SyncedSession session) {
     Visit visit = visit(session);
-    if (!visit.isRunning) session.running.incrementAndGet();
-    visit.isRunning = true;
+    if (visit.thread == null) session.running.incrementAndGet();
+    visit.thread = Thread.currentThread();
     visit.isDone = false;
     return visit;
   }
@@ -147,8 +147,8 @@ final class Exchange implements ActionHook {
     synchronized (visits) {
       visits.forEach(
           (session, visit) -> {
-            if (visit.isRunning) session.running.decrementAndGet();
-            visit.isRunning = false;
+            if (visit.thread != null) session.running.decrementAndGet();
+            visit.thread = null;
           });
     }
   }

@@ -101,7 +101,7 @@ public final class MeshManager extends ManagerOptions {
     sealer = new Sealer(keys, isSealed);
     loginSigner = new LoginSigner(keys);
     // The roles of a privileged application, such as Tomcat's Manager, may deploy code.
-    acceptsUnsigned = keys.isEmpty() || !(isSealed || getContext().getPrivileged());
+    acceptsUnsigned = !isSealed && !getContext().getPrivileged();
     errands = new Errands("session-mesh serializer " + app.name);
     // A line for all applications also reaches those that were never meant to be clustered.
     isLenient = !getContext().getDistributable() && (allowed.hasStar || !app.namesManager());

@@ -81,6 +81,8 @@ final class MeshSession extends SyncedSession {
     if (!isStandIn || isLookedAt) return;
     isLookedAt = true;
     tellNew();
+    // Jars of 0.6 would not find defaults, and `sealed` says that none of them runs.
+    if (id.equals(cameAs) && owner.client().isSealing()) serializer.noteDefaults();
   }
 
   @Override

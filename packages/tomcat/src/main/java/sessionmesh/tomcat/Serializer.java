@@ -115,6 +115,13 @@ final class Serializer {
     keepLocal(largest, refusal.getCause());
   }
 
+  /** Notes what sessionCreated has just given a session that stands in for an unreachable one. */
+  void noteDefaults() {
+    for (Attribute each : session.content.attributes()) {
+      each.asCreated = Errands.runHere(() -> digestOf(each.value));
+    }
+  }
+
   /** Waits until no save needs the object for itself. */
   static void awaitShared(Attribute attribute) {
     Errand<?> exclusive = attribute.exclusive;
@@ -162,10 +169,8 @@ final class Serializer {
     if (AttributeCodec.isImmutable(attribute.value)) {
       snapshot.bytes = codec.encode(attribute.value);
     } else {
-      boolean isShared = session.content.isUsedByOthers(attribute, visit);
-      Callable<byte[]> call = () -> codec.snapshot(attribute.value, attribute.active, isShared);
       long patienceMs = moment == Moment.END && snapshot.isSet ? SET_LOCK_MS : LOCK_MS;
-      snapshot.bytes = bounded(attribute, visit, call, moment == Moment.RETRY ? 0 : patienceMs);
+      snapshot.bytes = bounded(attribute, visit, moment, moment == Moment.RETRY ? 0 : patienceMs);
     }
     snapshot.active = new Digest(snapshot.bytes);
     snapshot.kind = Snapshot.Kind.VALUE;
@@ -206,23 +211,41 @@ final class Serializer {
     return null;
   }
 
-  /** Calls on another thread, and gives up if the object stays locked. */
-  private byte[] bounded(Attribute attribute, Visit visit, Callable<byte[]> call, long patienceMs)
+  /** Encodes on another thread, and gives up if the object stays locked. */
+  private byte[] bounded(Attribute attribute, Visit visit, Moment moment, long patienceMs)
       throws IOException {
+    AttributeCodec codec = owner.codec();
+    Object value = attribute.value;
+    boolean isShared = session.content.isUsedByOthers(attribute, visit);
     // An object that stays locked takes one thread, not one for each save.
     Errand<?> earlier = attribute.stuck;
-    Outcome outcome = earlier == null ? Outcome.DONE : earlier.await(patienceMs);
+    Outcome outcome = Thread.holdsLock(value) ? Outcome.OWN_LOCK : Outcome.DONE;
+    if (outcome == Outcome.DONE && earlier != null) outcome = earlier.await(patienceMs);
     if (outcome == Outcome.DONE) {
-      Errand<byte[]> errand = new Errand<>(call);
+      LockGuard guard = new LockGuard(threadsInApplication(moment));
+      Callable<byte[]> call = () -> codec.snapshot(value, attribute.active, isShared, guard::check);
+      Errand<byte[]> errand = new Errand<>(() -> guard.run(call));
       if (!owner.errands().start(errand)) throw AttributeCodec.BusyException.locked();
       outcome = errand.await(patienceMs);
+      guard.abandon();
       attribute.stuck = outcome == Outcome.DONE ? null : errand;
       if (outcome == Outcome.DONE) return errand.result();
     }
     // Only this thread can pass its own lock. Another request might hold a second one.
-    Errand<byte[]> here = new Errand<>(call);
+    Errand<byte[]> here = new Errand<>(() -> codec.snapshot(value, attribute.active, isShared));
     if (outcome == Outcome.OWN_LOCK && runExclusively(attribute, visit, here)) return here.result();
     throw AttributeCodec.BusyException.locked();
+  }
+
+  private List<Thread> threadsInApplication(Moment moment) {
+    List<Thread> threads = new ArrayList<>();
+    Thread self = Thread.currentThread();
+    if (moment == Moment.FLUSH || moment == Moment.COMPLETE) threads.add(self);
+    for (Visit each : session.content.visits()) {
+      Thread thread = each.thread;
+      if (thread != null && thread != self && !each.isDone) threads.add(thread);
+    }
+    return threads;
   }
 
   /** Runs on this thread, unless another request has the object. */

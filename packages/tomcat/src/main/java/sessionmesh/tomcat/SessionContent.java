@@ -34,6 +34,12 @@ final class SessionContent {
   /** Stands in the mesh for a value that one server has, which drops it when this field changes. */
   private static final String LOCAL = "l:";
 
+  /**
+   * What sessionCreated gave a stand-in. It counts only while the name has no other field, so it
+   * does not overwrite the original session when the two merge.
+   */
+  private static final String DEFAULT = "d:";
+
   private final Map<String, byte[]> stored = new HashMap<>();
   private final Map<String, Attribute> current = new HashMap<>();
 
@@ -100,23 +106,36 @@ final class SessionContent {
 
   /** Adds what was made of `bytes`, unless that is out of date or another thread was quicker. */
   synchronized boolean addDecoded(Attribute attribute, byte[] bytes) {
-    if (stored.get(fieldOf(attribute.name)) != bytes) return false;
+    if (bytesOf(attribute.name) != bytes) return false;
     attribute.savedAt = ++clock;
     return current.putIfAbsent(attribute.name, attribute) == null;
   }
 
   synchronized boolean has(String name) {
-    return current.containsKey(name) || stored.containsKey(fieldOf(name));
+    return current.containsKey(name) || bytesOf(name) != null;
+  }
+
+  /** The stored value of an attribute; null if it has none. */
+  synchronized byte[] bytesOf(String name) {
+    return stored.get(isTaken(name, stored) ? fieldOf(name) : DEFAULT + name);
+  }
+
+  /** Those that were set, or read so far. */
+  synchronized List<Attribute> attributes() {
+    List<Attribute> found = new ArrayList<>(current.values());
+    found.removeIf(each -> each.value == null);
+    return found;
   }
 
   /** Sets an attribute, or removes it with null. Returns the value that the caller saw before. */
   synchronized Object set(String name, Object value, Visit visit) {
     Attribute seen = find(name, visit, false);
-    boolean isStored = stored.containsKey(fieldOf(name)) || stored.containsKey(LOCAL + name);
+    boolean isStored = isTaken(name, stored) || stored.containsKey(DEFAULT + name);
     if (value == null && seen == null && !isStored) return null;
     Attribute attribute = current.get(name);
     if (attribute == null || attribute.value != value) attribute = new Attribute(name, value);
     attribute.setAt = ++clock;
+    attribute.asCreated = null;
     replace(current.put(name, attribute), attribute);
     if (removeOthers(due, attribute) || !visits.contains(visit)) due.add(attribute);
     for (Visit each : visits) {
@@ -134,6 +153,7 @@ final class SessionContent {
     if (visit != null) names.addAll(visit.pinned.keySet());
     for (String field : stored.keySet()) {
       if (field.startsWith(ATTRIBUTE)) names.add(field.substring(ATTRIBUTE.length()));
+      if (field.startsWith(DEFAULT)) names.add(field.substring(DEFAULT.length()));
     }
     return names;
   }
@@ -199,11 +219,17 @@ final class SessionContent {
       if (each.kind == Snapshot.Kind.LATER) {
         due.add(attribute);
         // What it has replaced must not be served meanwhile.
-        if (attribute.savedAt == 0 && each.isSet) fields.put(fieldOf(attribute.name), null);
+        if (attribute.savedAt == 0 && each.isSet) {
+          fields.put(fieldOf(attribute.name), null);
+          fields.put(DEFAULT + attribute.name, null);
+        }
       } else if (isNews(each)) {
         boolean isValue = each.kind == Snapshot.Kind.VALUE;
         String field = fieldOf(attribute.name);
-        fields.put(field, isValue ? sign.apply(field, each.bytes) : null);
+        byte[] bytes = isValue ? sign.apply(field, each.bytes) : null;
+        boolean isDefault = isValue && each.active.matches(attribute.asCreated);
+        fields.put(field, isDefault ? null : bytes);
+        fields.put(DEFAULT + attribute.name, isDefault ? bytes : null);
         fields.put(LOCAL + attribute.name, each.kind == Snapshot.Kind.LOCAL ? newMark() : null);
         draft.written.add(each);
       } else {
@@ -241,8 +267,10 @@ final class SessionContent {
       if (Arrays.equals(stored.get(field), now)) continue;
       if (now == null) stored.remove(field);
       else stored.put(field, now);
-      if (!field.startsWith(ATTRIBUTE) && !field.startsWith(LOCAL)) continue;
-      Attribute before = current.remove(field.substring(field.indexOf(':') + 1));
+      String name = field.substring(field.indexOf(':') + 1);
+      boolean isDefault = field.startsWith(DEFAULT) && !isTaken(name, fields);
+      if (!field.startsWith(ATTRIBUTE) && !field.startsWith(LOCAL) && !isDefault) continue;
+      Attribute before = current.remove(name);
       if (before != null && before.isLocal) dropped.add(before);
     }
   }
@@ -274,7 +302,7 @@ final class SessionContent {
   synchronized void addLocal(String name, Object value) {
     Attribute attribute = new Attribute(name, value);
     attribute.isLocal = true;
-    if (!stored.containsKey(fieldOf(name))) current.putIfAbsent(name, attribute);
+    if (bytesOf(name) == null) current.putIfAbsent(name, attribute);
   }
 
   /** Every field that the mesh is known to have, for a session that it has lost. */
@@ -289,16 +317,22 @@ final class SessionContent {
     return found;
   }
 
-  private static boolean isNews(Snapshot snapshot) {
+  private static boolean isTaken(String name, Map<String, byte[]> fields) {
+    return fields.containsKey(fieldOf(name)) || fields.containsKey(LOCAL + name);
+  }
+
+  private boolean isNews(Snapshot snapshot) {
     boolean isLocal = snapshot.attribute.isLocal;
-    if (snapshot.kind == Snapshot.Kind.VALUE) return isLocal || snapshot.isChanged();
-    return !isLocal;
+    if (snapshot.kind != Snapshot.Kind.VALUE) return !isLocal;
+    boolean replacesDefault = snapshot.isSet && !isTaken(snapshot.attribute.name, stored);
+    return isLocal || replacesDefault || snapshot.isChanged();
   }
 
   private void settle(Snapshot snapshot) {
     Attribute attribute = snapshot.attribute;
     attribute.savedAt = snapshot.at;
     attribute.active = snapshot.active;
+    attribute.asCreated = null;
     attribute.isLocal = snapshot.kind != Snapshot.Kind.VALUE && attribute.value != null;
     if (!attribute.isSet()) due.remove(attribute);
   }

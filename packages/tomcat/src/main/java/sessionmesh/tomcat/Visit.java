@@ -31,8 +31,8 @@ final class Visit {
   /** How often the session had been saved when this request last looked. */
   long commitsSeen;
 
-  /** Whether it counts among the session's running requests. */
-  boolean isRunning;
+  /** The thread that serves it, while it counts among the session's running requests. */
+  volatile Thread thread;
 
   Visit(BooleanSupplier isOver) {
     this.isOver = isOver;

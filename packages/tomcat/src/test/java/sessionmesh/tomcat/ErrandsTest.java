@@ -2,6 +2,7 @@ package sessionmesh.tomcat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
@@ -67,6 +68,35 @@ class ErrandsTest {
     Future<Outcome> other = others.submit(() -> cross(one, two, both));
     List<Outcome> outcomes = Arrays.asList(cross(two, one, both), other.get());
     assertTrue(outcomes.contains(Outcome.LOCKED));
+  }
+
+  @Test
+  void theWaitingThreadCannotTakeOverFromAHelperThatHoldsAMonitor() {
+    Object outer = new Object();
+    Object inner = new Object();
+    Errand<Object> errand =
+        new Errand<>(
+            () -> {
+              synchronized (outer) {
+                synchronized (inner) {
+                  return inner;
+                }
+              }
+            });
+    synchronized (inner) {
+      errands.start(errand);
+      assertEquals(Outcome.LOCKED, errand.await(FOREVER_MS));
+    }
+  }
+
+  @Test
+  void aHelperDoesNotInheritTheUserOfTheRequestThatStartsIt() {
+    ThreadLocal<String> user = new InheritableThreadLocal<>();
+    user.set("ada");
+    Errand<String> errand = new Errand<>(user::get);
+    errands.start(errand);
+    errand.await(FOREVER_MS);
+    assertNull(errand.result());
   }
 
   @Test
