@@ -1,1 +1,0 @@
-export { readyz as loader } from "../../session.js";
