@@ -11,6 +11,12 @@ const HOOKS = {
   "works for three seconds": () => void work(),
   "works after its server has closed": () => void server.close(work),
   "leaves an older interval running": () => void server.close(),
+  "sets a watchdog"() {
+    server.close();
+    setTimeout(() => process.exit(1), 10_000);
+  },
+  "saves a session later": () => void save(),
+  "waits for the handover": () => void awaitHandover(),
   "never finishes": () => void sleep(600_000),
   throws() {
     throw new Error("the hook's own");
@@ -21,6 +27,20 @@ async function work() {
   await sleep(3_000);
   console.log("work done");
   process.exit(143);
+}
+
+async function save() {
+  await sleep(300);
+  await mesh.sessions.create().commit({ acks: "all" });
+  console.log("work done");
+}
+
+async function awaitHandover() {
+  try {
+    for (;;) await Promise.all([mesh.sessions.create().commit({ acks: 0 }), sleep(100)]);
+  } catch (error) {
+    if (error.message.includes("SM_MESH_CLOSED")) console.log("work done");
+  }
 }
 
 if (process.argv[3].includes("interval")) setInterval(() => {}, 1_000);

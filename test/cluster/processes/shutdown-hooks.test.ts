@@ -10,6 +10,7 @@ test.each([
   ["exits at once", 0],
   ["sends the signal again", 0],
   ["exits with a failure", 3],
+  ["sets a watchdog", 0],
   ["throws", 0],
 ])("a hook that %s", async (hook, code) => {
   const peer = await startNode();
@@ -26,6 +27,8 @@ test.each([
 test.each([
   ["works for three seconds", /work done/, /^$/],
   ["works after its server has closed", /work done/, /^$/],
+  ["saves a session later", /work done/, /^$/],
+  ["waits for the handover", /work done/, /^$/],
   ["leaves an older interval running", /^(?!.*work done)/s, /^$/],
   ["never finishes", /^(?!.*work done)/s, /SM_SHUTDOWN_WORK_CUT_OFF/],
 ])("a hook that %s gets the time that it needs, within the deadline", async (hook, out, error) => {

@@ -63,6 +63,12 @@ const MESH_SHARE = 0.2;
 /** How long other listeners of the signal get after the handover, if no work of theirs is seen. */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
+/**
+ * How long the handover waits for work that other listeners began and did not return. Such a promise
+ * may wait for the handover itself, or never settle, and Docker kills ten seconds after the signal.
+ */
+const SESSION_WORK_MS: Millis = 3_000;
+
 type Settled = Required<DrainOnSignalOptions>;
 
 /**
@@ -167,6 +173,7 @@ async function leave(
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
   );
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
+  await others.awaitWork(Math.min(SESSION_WORK_MS, forRequestsMs()));
   const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }));
   if (line !== undefined) say(line);
   const isFinished = await others.finish(LISTENERS_GRACE_MS, leftMs());

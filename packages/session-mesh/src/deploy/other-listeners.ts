@@ -58,6 +58,20 @@ export class OtherListeners {
     await Promise.race([Promise.all(running), this.#ended]);
   }
 
+  /** Waits until released listeners have no work left or end the process, at most `deadlineMs`. */
+  async awaitWork(deadlineMs: Millis): Promise<void> {
+    if (!this.#ended) return;
+    const endsAtMs = performance.now() + deadlineMs;
+    let timer: NodeJS.Timeout | undefined;
+    const waited = new Promise<void>((resolve) => {
+      timer = setInterval(() => {
+        if (!this.#work.isPending || performance.now() >= endsAtMs) resolve();
+      }, POLL_MS);
+    });
+    await Promise.race([this.#ended, waited]);
+    clearInterval(timer);
+  }
+
   /**
    * Waits until released listeners end the process, or it has nothing left to do. After `graceMs`,
    * it waits only for work that they began. Returns false if some is left after `deadlineMs`.
