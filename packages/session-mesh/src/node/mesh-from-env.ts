@@ -6,7 +6,7 @@ import { optionsFrom } from "../settings/environment.js";
 import type { MeshOptions } from "../settings/options.js";
 import { createMesh } from "./create-mesh.js";
 import type { Mesh } from "./mesh.js";
-import { isWorker } from "./worker-port.js";
+import { appOf, isWorker } from "./worker-port.js";
 
 /** A dev server evaluates a module again when it is saved, and a bundler may copy it. */
 const NODE = Symbol.for("session-mesh.node-of-process");
@@ -34,7 +34,8 @@ export function meshFromEnv(defaults?: MeshOptions): Promise<Mesh> {
 }
 
 async function start(defaults: MeshOptions): Promise<Mesh> {
-  const machine = { variables: process.env, devices: networkInterfaces, isWorker: isWorker() };
+  const app = process.env["pm_id"] === undefined ? undefined : appOf("");
+  const machine = { variables: process.env, devices: networkInterfaces, isWorker: isWorker(), app };
   const { options, unread } = optionsFrom(machine, defaults);
   for (const variable of unread) warn(defaults, logLine("SM_VARIABLE_NOT_READ", { variable }));
   // A deployment that lacks its variables would otherwise split its users without a word.

@@ -10,11 +10,21 @@ const SECRET = "sixteen characters or more";
 /** Nothing is opened: the options are only read and checked. */
 function read(
   given: Record<string, string>,
-  { addresses = ["10.0.0.5"], isWorker = false, defaults = {} as MeshOptions } = {},
+  {
+    addresses = ["10.0.0.5"],
+    isWorker = false,
+    app = undefined as string | undefined,
+    defaults = {} as MeshOptions,
+  } = {},
 ) {
   const named = Object.entries(given).map(([name, value]) => [`SESSION_MESH_${name}`, value]);
   const eth0 = addresses.map((address) => ({ address, internal: false }) as NetworkInterfaceInfo);
-  const machine = { variables: Object.fromEntries(named), devices: () => ({ eth0 }), isWorker };
+  const machine = {
+    variables: Object.fromEntries(named),
+    devices: () => ({ eth0 }),
+    isWorker,
+    app,
+  };
   const { options, unread } = optionsFrom(machine, defaults);
   const checked = checkOptions(options);
   checkPlacement(checked);
@@ -33,9 +43,28 @@ test.each([
     "10.0.0.5",
     7001,
   ],
+  [
+    "a forwarded port",
+    { ADVERTISE: "host:17946", SEEDS: "app:7946", SECRET },
+    {},
+    "10.0.0.5",
+    7946,
+  ],
+  ["an advertised address alone", { ADVERTISE: "host:17946", SECRET }, {}, "10.0.0.5", 17_946],
   ["a given place", { LISTEN_HOST: '"10.0.0.9"', LISTEN_PORT: "81", SECRET }, {}, "10.0.0.9", 81],
 ])("chooses where to listen for %s", (_, variables, machine, host, port) => {
   expect(read(variables, machine).listen).toMatchObject({ host, port });
+});
+
+test.each([
+  [{}, {}, "app-shop"],
+  [{ CLUSTER: "mine" }, {}, "mine"],
+  [{ SECRET }, {}, "default"],
+  [{ SEEDS: "127.0.0.1:8000" }, {}, "default"],
+  [{}, { storage: { open() {} } }, "default"],
+])("with %j and %j, the cluster of an app under PM2 is %s", (variables, defaults, cluster) => {
+  const machine = { isWorker: true, app: "shop", defaults: defaults as MeshOptions };
+  expect(read(variables, machine).cluster).toBe(cluster);
 });
 
 test("refuses to guess among several addresses", () => {

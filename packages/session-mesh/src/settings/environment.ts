@@ -21,6 +21,8 @@ export interface Machine {
   readonly devices: () => ReturnType<typeof networkInterfaces>;
   /** Workers find each other only from a known port. */
   readonly isWorker: boolean;
+  /** Names the app of a worker, where that name outlasts a restart. */
+  readonly app?: string | undefined;
 }
 
 /** A value without blanks and quotes. `docker run --env-file`, unlike a shell, keeps the quotes. */
@@ -56,8 +58,17 @@ export function optionsFrom(
     }),
   });
   const isPlaced = given.transport !== undefined || "server" in (given.listen ?? {});
-  const options = isPlaced ? given : placed(given, read, machine);
+  const options = isPlaced ? given : placed(keptApart(given, machine), read, machine);
   return { options, unread: read.unread() };
+}
+
+/**
+ * Apps without settings share a range of ports, so only a cluster's name keeps them apart. Stored
+ * sessions depend on that name, so it stays where there is storage.
+ */
+function keptApart(given: MeshOptions, { app }: Machine): MeshOptions {
+  const isSet = given.cluster ?? given.secret ?? given.storage ?? given.seeds?.length;
+  return app === undefined || isSet ? given : { ...given, cluster: `app-${app}` };
 }
 
 /** Adds where the node listens. It stays on loopback unless another machine is named. */
@@ -72,7 +83,9 @@ function placed(given: MeshOptions, read: Variables, machine: Machine): MeshOpti
   const isAlone = named.every(isLoopbackAddress);
   const host =
     read.text("listen.host") ?? own.host ?? (isAlone ? undefined : ownHost(named, machine));
-  const ownAddress = named.find((address) => hostOf(address) === host) ?? named[0];
+  // The advertised port may be one that is forwarded to ours.
+  const seeds = addressesOf([given.seeds ?? []].flat());
+  const ownAddress = seeds.find((address) => hostOf(address) === host) ?? seeds[0] ?? named[0];
   const usualPort = ownAddress ? portOf(ownAddress) : (host ?? machine.isWorker) ? PORT : 0;
   const port = read.text("listen.port") ?? own.port ?? usualPort;
   const [key, cert, ca] = ["key", "cert", "ca"].map((name) => read.file(`listen.tls.${name}File`));
