@@ -43,6 +43,7 @@ import {
   MeshStoreError,
   type MeshStoreOptions,
   rawIdOf,
+  refuseKoaStore,
   type StoreSettings,
   storeSettings,
 } from "./store-options.js";
@@ -113,7 +114,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     koa?: KoaCall,
   ): Promise<T | null> | undefined {
     const inMesh = () => this.#get(sid, koa?.ctx);
-    return this.#answer(() => this.#migration?.get(sid, inMesh) ?? inMesh(), callback);
+    return this.#answer(() => {
+      if (koa) refuseKoaStore(this.#settings);
+      return this.#migration?.get(sid, inMesh) ?? inMesh();
+    }, callback);
   }
 
   /**
@@ -141,7 +145,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
       }
     };
     this.#generated.stored(sid);
-    return this.#answer(() => this.#migration?.set(sid, session, inMesh) ?? inMesh(), last);
+    return this.#answer(() => {
+      if (koa) refuseKoaStore(this.#settings);
+      return this.#migration?.set(sid, session, inMesh) ?? inMesh();
+    }, last);
   }
 
   /** Puts a session's expiry off, a write only now and then; keeps a changed cookie, no attributes. */

@@ -158,6 +158,20 @@ function migrationSettings(options: MigrationOptions): MigrationSettings {
   return { store, decides, adoptUntilMs };
 }
 
+/**
+ * Throws if the old store of a Koa app is one of koa-session, which would take our callback for its
+ * `maxAge`. Only the caller gives that away: both kinds of store have the same methods.
+ */
+export function refuseKoaStore({ migration }: StoreSettings): void {
+  if (!migration) return;
+  const { store } = migration;
+  check(
+    "createSession" in store || store.get.length === 2,
+    "migration.store",
+    "must be a store of express-session, with callbacks. Sessions cannot be moved from a store of koa-session, so remove `migration`",
+  );
+}
+
 function reusableTest({ reusableKeys = /\|/ }: MeshStoreOptions): (key: string) => boolean {
   if (typeof reusableKeys === "function") return reusableKeys;
   if (reusableKeys === false) return () => false;
