@@ -11,9 +11,8 @@ const HOOKS = {
   "works for three seconds": () => void work(),
   "works after its server has closed": () => void server.close(work),
   "leaves an older interval running": () => void server.close(),
-  "sets a watchdog"() {
-    server.close();
-    setTimeout(() => process.exit(1), 10_000);
+  "works with a callback"() {
+    setTimeout(() => console.log("work done"), 6_000);
   },
   "saves a session later": () => void save(),
   "waits for the handover": () => void awaitHandover(),

@@ -10,7 +10,6 @@ test.each([
   ["exits at once", 0],
   ["sends the signal again", 0],
   ["exits with a failure", 3],
-  ["sets a watchdog", 0],
   ["throws", 0],
 ])("a hook that %s", async (hook, code) => {
   const peer = await startNode();
@@ -27,6 +26,7 @@ test.each([
 test.each([
   ["works for three seconds", /work done/, /^$/],
   ["works after its server has closed", /work done/, /^$/],
+  ["works with a callback", /work done/, /^$/],
   ["saves a session later", /work done/, /^$/],
   ["waits for the handover", /work done/, /^$/],
   ["leaves an older interval running", /^(?!.*work done)/s, /^$/],

@@ -6,15 +6,19 @@
 import { AsyncLocalStorage, AsyncResource, createHook } from "node:async_hooks";
 import { Server } from "node:net";
 
+interface Resource {
+  hasRef?(): boolean | undefined;
+}
+
 /** Watches from `run` until `stop`. That slows every promise, so use it only for a shutdown. */
 export class StartedWork {
   readonly #context = new AsyncLocalStorage<true>();
-  readonly #pending = new Set<number>();
+  readonly #pending = new Map<number, Resource>();
   #stop: (() => void) | undefined;
 
-  /** Whether a promise is left. A timer alone is no work: it may be a watchdog that ends in failure. */
+  /** Whether a promise, a file operation, or a timer or socket that keeps Node alive is left. */
   get isPending(): boolean {
-    return this.#pending.size > 0;
+    return [...this.#pending.values()].some((resource) => resource.hasRef?.() ?? true);
   }
 
   /** Calls `begin`, and counts all that follows from it. */
@@ -31,8 +35,10 @@ export class StartedWork {
 
   #watch(): () => void {
     const done = (id: number): void => void this.#pending.delete(id);
-    const init = (id: number, type: string): void => {
-      if (type === "PROMISE" && this.#context.getStore()) this.#pending.add(id);
+    const init = (id: number, type: string, _trigger: number, resource: Resource): void => {
+      // Other resources end only when they are collected.
+      const isWork = type === "PROMISE" || type.startsWith("FSREQ") || "hasRef" in resource;
+      if (isWork && this.#context.getStore()) this.#pending.set(id, resource);
     };
     const hook = createHook({ init, destroy: done, promiseResolve: done }).enable();
     // The callback of `server.close` would run in the context of the last connection.
