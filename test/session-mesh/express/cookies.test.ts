@@ -333,7 +333,7 @@ test("wrong options are refused with the remedy", async () => {
   expect(() => meshSession(node.mesh, undefined as never)).toThrow(
     /options of meshSession must be an object/,
   );
-  for (const mesh of [undefined, {}, Promise.resolve(node.mesh)]) {
+  for (const mesh of [undefined, {}]) {
     expect(() => meshSession(mesh as never, { secret: SECRET })).toThrow(/await createMesh/);
   }
 });

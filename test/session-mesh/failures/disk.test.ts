@@ -16,7 +16,7 @@ import {
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
+import { createMesh, type Mesh, meshFromEnv, type MeshOptions } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
@@ -157,6 +157,18 @@ test("a node serves when any one call for its control socket fails", async () =>
     const mesh = await createMesh();
     for (const onExit of process.listeners("exit")) if (!before.includes(onExit)) onExit(0);
     await writeAndStop(mesh);
+  });
+  expect(problems).toEqual([]);
+});
+
+test("a node starts from its variables when any one read fails", async () => {
+  const secretFile = join(newFolder(), "secret");
+  writeFileSync(secretFile, "a secret that all nodes share, and no one else");
+  vi.stubEnv("SESSION_MESH_SECRET_FILE", secretFile);
+  const problems = await failEachCall(/settings\/environment|cgroup-memory/, async () => {
+    // A process has one such node, also after it is closed.
+    Reflect.deleteProperty(globalThis, Symbol.for("session-mesh.node-of-process"));
+    await writeAndStop(await retryRefusal(() => meshFromEnv({ log: () => {} })));
   });
   expect(problems).toEqual([]);
 });
