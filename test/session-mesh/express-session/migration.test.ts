@@ -216,20 +216,3 @@ test("while the mesh decides, a read does not wait for the old store's touch", a
   expect(mesh.problems.list().map(({ id }) => id)).not.toContain("migration-failing");
   expect(touchCount).toBe(1);
 });
-
-test("refuses a store of koa-session as the old store, before it writes to it", async () => {
-  const mesh = (await startCluster({ nodes: 1 })).nodes[0];
-  const held = new Map();
-  const old = {
-    get: async (key: string) => held.get(key),
-    set: async (key: string, value: unknown) => void held.set(key, value),
-    destroy: async (key: string) => void held.delete(key),
-  };
-  const store = storeFor("old decides", mesh, old as never) as unknown as Record<
-    "get" | "set",
-    (...args: unknown[]) => Promise<unknown>
-  >;
-  await expect(store.get("id", HOUR_MS, { ctx: {} })).rejects.toThrow(/koa-session/);
-  await expect(store.set("id", { n: 1 }, HOUR_MS, { ctx: {} })).rejects.toThrow(/koa-session/);
-  expect(held.size).toBe(0);
-});

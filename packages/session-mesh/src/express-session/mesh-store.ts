@@ -28,6 +28,7 @@ import {
 } from "../sessions/sessions.js";
 import { type Generate, GeneratedSessions } from "./generated-sessions.js";
 import { Migration } from "./migration.js";
+import { KOA_GRACE_MS } from "./old-store.js";
 import { ReusableKeys } from "./reusable-keys.js";
 import { type RefusedRequest, refuseResponse } from "./refuse-response.js";
 import {
@@ -43,7 +44,6 @@ import {
   MeshStoreError,
   type MeshStoreOptions,
   rawIdOf,
-  refuseKoaStore,
   type StoreSettings,
   storeSettings,
 } from "./store-options.js";
@@ -115,7 +115,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ): Promise<T | null> | undefined {
     const inMesh = () => this.#get(sid, koa?.ctx);
     return this.#answer(() => {
-      if (koa) refuseKoaStore(this.#settings);
+      if (koa) this.#migration?.noteKoaCaller();
       return this.#migration?.get(sid, inMesh) ?? inMesh();
     }, callback);
   }
@@ -146,7 +146,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     };
     this.#generated.stored(sid);
     return this.#answer(() => {
-      if (koa) refuseKoaStore(this.#settings);
+      if (koa) this.#migration?.noteKoaCaller();
       return this.#migration?.set(sid, session, inMesh) ?? inMesh();
     }, last);
   }
@@ -172,7 +172,10 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   ): Promise<void> | undefined {
     const ctx = (callback as KoaCall | undefined)?.ctx;
     if (ctx && this.#sources.get(ctx)?.sid === sid) this.#sources.delete(ctx);
-    return this.#answer(() => this.#destroy([sid].flat()), callback);
+    return this.#answer(() => {
+      if (ctx) this.#migration?.noteKoaCaller();
+      return this.#destroy([sid].flat());
+    }, callback);
   }
 
   /** All live sessions of this store that this node holds, without ids: the mesh has none. */
@@ -366,8 +369,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const rawId = this.#rawIdOf(sid);
     if (rawId === undefined) throw badIdError(this.#settings);
     this.#seen.add(sid);
-    // koa-session adds ten seconds to the life of its cookie.
-    checkCookieLife(this.#mesh, data.cookie?.maxAge ?? (maxAge && maxAge - 10_000));
+    checkCookieLife(this.#mesh, data.cookie?.maxAge ?? (maxAge && maxAge - KOA_GRACE_MS));
     const owner = ctx && !markOf(data) ? ctx : data;
     const source = this.#sourceOf(sid, owner);
     if (source) return this.#note(owner, this.#writer.save(source, data, maxAge));

@@ -13,13 +13,12 @@ import type { SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
 import { finding } from "../observe/finding.js";
 import type { LoadResult, SessionHandle } from "../sessions/sessions.js";
-import { OldStore } from "./old-store.js";
+import { leftMsOf, OldStore } from "./old-store.js";
 import type { ReusableKeys } from "./reusable-keys.js";
 import { fullError, type MigrationSettings, rawIdOf, type StoreSettings } from "./store-options.js";
 import {
   attributesOf,
   cookieFieldsOf,
-  expiryOf,
   lifetimeMs,
   MIRRORED,
   storedCookie,
@@ -35,9 +34,6 @@ const REREAD_MS: Millis = 1_000;
 
 /** A failed copy is a problem of the node for this long. */
 const FAILURE_SHOWN_MS: Millis = 60_000;
-
-/** In the old store's cookie: the session's absolute end, after which it must not be adopted again. */
-const ENDS_AT = "meshEndsAtMs";
 
 /** What `MeshStore` would do without a migration. */
 type InMesh<T> = () => T | Promise<T>;
@@ -75,16 +71,20 @@ export class Migration {
     });
   }
 
+  /** Call it before each call that koa-session makes. */
+  noteKoaCaller(): void {
+    this.#old.noteKoaCaller();
+  }
+
   async get<T>(sid: string, inMesh: InMesh<T | null>): Promise<T | null> {
     if (this.#isOldDeciding) {
       await this.#announce();
       // A server without `migration`, or an operator, ends sessions only in the mesh.
       await this.#endInOldStoreIfEnded(sid);
-      return withoutEnd(await this.#old.get(sid)) as T | null;
+      return this.#getOld(sid);
     }
     const isAdopting = this.#mesh.nowMs() < this.#adoptUntilMs;
-    if (isAdopting && this.#keys.includes(sid))
-      return (await inMesh()) ?? ((await this.#old.get(sid)) as T | null);
+    if (isAdopting && this.#keys.includes(sid)) return (await inMesh()) ?? this.#getOld(sid);
     if (isAdopting) await this.#adopt(sid);
     const found = await inMesh();
     // Some libraries call neither `set` nor `touch` for a request that only reads.
@@ -122,23 +122,27 @@ export class Migration {
     await Promise.all(sids.map((sid) => this.#old.destroy(sid)));
   }
 
+  async #getOld<T>(sid: string): Promise<T | null> {
+    return ((await this.#old.get(sid))?.data ?? null) as T | null;
+  }
+
   /** Makes the mesh agree with the old store, unless it is known to be current. */
   async #adopt(sid: string): Promise<void> {
     const rawId = rawIdOf(sid, this.#settings);
     if (rawId === undefined) return;
     const oldDecidedAtMs = await this.#oldDecidedAtMs();
     if (isCurrent(await this.#mesh.sessions.load(rawId), oldDecidedAtMs)) return;
-    const data = await this.#old.get(sid);
+    const old = await this.#old.get(sid);
     // Another request may have adopted it meanwhile, or ended it.
     const here = this.#open(sid);
     if (isCurrent(here, oldDecidedAtMs)) return;
     const nowMs = this.#mesh.nowMs();
-    const endsAtMs = (data?.cookie as { [ENDS_AT]?: Millis } | undefined)?.[ENDS_AT] ?? Infinity;
-    if (!data || endsAtMs <= nowMs) {
+    if (!old || old.endsAtMs <= nowMs) {
       if (here.status === "found") await here.session.destroy();
       return;
     }
-    const leftMs = (expiryOf(data.cookie) ?? 0) - Date.now();
+    const { data } = old;
+    const leftMs = leftMsOf(data) ?? 0;
     const mirroredAtMs = Math.max(nowMs, oldDecidedAtMs + 1);
     await this.#write(rawId, here, data, { mirroredAtMs, idleMs: leftMs > 0 ? leftMs : undefined });
   }
@@ -162,12 +166,13 @@ export class Migration {
     const { prefix, ttlMs } = this.#settings;
     const handle =
       opened.status === "found" ? opened.session : this.#mesh.sessions.createUnder(rawId);
-    const cookie = cookieFieldsOf(withoutEnd(data)?.cookie) ?? null;
+    const cookie = cookieFieldsOf(data.cookie) ?? null;
     const attributes = attributesOf(data).map(
       ([name, value]) => [name, withWholeLists(value)] as const,
     );
     handle.value = { ...toStoredValue(attributes, cookie, prefix), [MIRRORED]: mirroredAtMs };
-    const lifeMs = Math.max(1, Math.round(idleMs ?? lifetimeMs(cookie ?? undefined) ?? ttlMs));
+    const ownLifeMs = lifetimeMs(cookie ?? undefined) ?? leftMsOf(data);
+    const lifeMs = Math.max(1, Math.round(idleMs ?? ownLifeMs ?? ttlMs));
     // A copy from the old store is no assignment: it must not hide what a request has added since.
     const written = handle.write({ touch: true, acks: "all", idleMs: lifeMs, rules: "fields" });
     if (written.status === "full") throw fullError(written.limit);
@@ -191,8 +196,7 @@ export class Migration {
     restoreIdleTime(session);
     const nowMs = this.#mesh.nowMs();
     const data = toSessionData(session.value, session.expiresAtMs - nowMs);
-    data["cookie"] = { ...(data["cookie"] as object), [ENDS_AT]: session.absoluteExpiresAtMs };
-    await this.#old.set(sid, data as unknown as SessionData);
+    await this.#old.set(sid, data as unknown as SessionData, session.absoluteExpiresAtMs);
     if (!(MIRRORED in session.value)) {
       session.value[MIRRORED] = Math.max(nowMs, (await this.#oldDecidedAtMs()) + 1);
       session.write({ acks: 0 });
@@ -255,12 +259,6 @@ function restoreIdleTime(session: SessionHandle): void {
   const idleMs = storedCookie(session.value)?.["originalMaxAge"];
   if (typeof idleMs !== "number" || session.idleMs >= Math.round(idleMs)) return;
   session.write({ touch: true, acks: 0, idleMs: Math.round(idleMs) });
-}
-
-function withoutEnd(data: SessionData | null): SessionData | null {
-  if (!data?.cookie || !(ENDS_AT in data.cookie)) return data;
-  const { [ENDS_AT]: _, ...cookie } = data.cookie;
-  return { ...data, cookie };
 }
 
 /** Lists that two servers create at once would merge into one that has each element twice (M5). */

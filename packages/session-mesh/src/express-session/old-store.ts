@@ -2,29 +2,77 @@
 import type { Millis } from "@session-mesh/core";
 import type { SessionData, Store } from "express-session";
 import { errorText } from "../messages/mesh-error.js";
+import { expiryOf } from "./stored-session.js";
 
 /** Redis clients queue commands for as long as their server is away. */
 const ANSWER_MS: Millis = 2_000;
 
+/** koa-session keeps a session this much longer than its cookie. */
+export const KOA_GRACE_MS: Millis = 10_000;
+
+/** A session's absolute end, after which it must not be adopted again. It stands in the cookie. */
+const ENDS_AT = "meshEndsAtMs";
+
+/** A session of Koa has no cookie, and hides names that begin with an underscore. */
+const KOA_ENDS_AT = `_${ENDS_AT}`;
+
 /** The methods of an express-session store that a migration calls. */
 export type OtherStore = Pick<Store, "get" | "set" | "destroy" | "touch">;
+
+/** The methods of a koa-session store. They get no `ctx`, since some copies are made after a request. */
+export interface KoaStore {
+  get(key: string, maxAge: never, options: never): unknown;
+  set(key: string, session: never, maxAge: never, options: never): unknown;
+  destroy(key: string, options: never): unknown;
+}
+
+/** A session of the old store. */
+export interface OldSession {
+  readonly data: SessionData;
+  readonly endsAtMs: Millis;
+}
 
 type Done<T> = (error: unknown, result?: T) => void;
 
 /** Every call rejects if the store fails or does not answer in time. */
 export class OldStore {
   readonly #store: OtherStore;
+  #isOfKoa = false;
 
-  constructor(store: OtherStore) {
-    this.#store = store;
+  constructor(store: OtherStore | KoaStore) {
+    this.#store = store as OtherStore;
   }
 
-  async get(sid: string): Promise<SessionData | null> {
-    return (await call<SessionData | null>((done) => this.#store.get(sid, done))) ?? null;
+  /** Both kinds of store have the same methods, so only the caller tells them apart. */
+  noteKoaCaller(): void {
+    const store = this.#store;
+    const takesCallbacks = store.get.length === 2 && store.destroy.length === 2;
+    this.#isOfKoa = !("createSession" in store) && !takesCallbacks;
   }
 
-  async set(sid: string, data: SessionData): Promise<void> {
-    await call((done) => this.#store.set(sid, data, done));
+  async get(sid: string): Promise<OldSession | undefined> {
+    const found = await (this.#isOfKoa
+      ? this.#askKoa<SessionData | null>("get", sid, undefined, { rolling: false })
+      : call<SessionData | null>((done) => this.#store.get(sid, done)));
+    if (!found) return undefined;
+    if (this.#isOfKoa) {
+      const [data, endsAtMs] = withoutEnd(found, KOA_ENDS_AT);
+      return { data, endsAtMs };
+    }
+    const [cookie, endsAtMs] = withoutEnd(found.cookie, ENDS_AT);
+    return { data: cookie === found.cookie ? found : { ...found, cookie }, endsAtMs };
+  }
+
+  async set(sid: string, data: SessionData, endsAtMs?: Millis): Promise<void> {
+    const hasEnd = endsAtMs !== undefined;
+    if (this.#isOfKoa) {
+      const stored = hasEnd ? { ...data, [KOA_ENDS_AT]: endsAtMs } : data;
+      const leftMs = leftMsOf(data);
+      const maxAge = leftMs === undefined ? "session" : Math.max(1, leftMs);
+      return this.#askKoa("set", sid, stored, maxAge, { changed: true, rolling: false });
+    }
+    const stored = hasEnd ? { ...data, cookie: { ...data.cookie, [ENDS_AT]: endsAtMs } } : data;
+    await call((done) => this.#store.set(sid, stored, done));
   }
 
   async touch(sid: string, data: SessionData): Promise<void> {
@@ -34,8 +82,38 @@ export class OldStore {
   }
 
   async destroy(sid: string): Promise<void> {
-    await call((done) => this.#store.destroy(sid, done));
+    if (this.#isOfKoa) return this.#askKoa("destroy", sid, {});
+    await call((done) => {
+      const result: unknown = this.#store.destroy(sid, done);
+      // A script may end a session of Koa in a process that has served no request.
+      if (result instanceof Promise && !("createSession" in this.#store)) settle(result, done);
+    });
   }
+
+  #askKoa<T>(method: keyof KoaStore, ...args: unknown[]): Promise<T | undefined> {
+    const ask = async (): Promise<T> => Reflect.apply(this.#store[method], this.#store, args) as T;
+    return call<T>((done) => settle(ask(), done));
+  }
+}
+
+/** How long a store keeps a session from now, if the session says so. */
+export function leftMsOf(data: SessionData): Millis | undefined {
+  const koaExpiry: unknown = Reflect.get(data, "_expire");
+  const isOfKoa = typeof koaExpiry === "number";
+  const expiresAtMs = expiryOf(data.cookie) ?? (isOfKoa ? koaExpiry + KOA_GRACE_MS : undefined);
+  return expiresAtMs === undefined ? undefined : expiresAtMs - Date.now();
+}
+
+function withoutEnd<T>(holder: T, name: string): [T, Millis] {
+  const { [name]: endsAtMs, ...rest } = (holder ?? {}) as Record<string, unknown>;
+  return typeof endsAtMs === "number" ? [rest as T, endsAtMs] : [holder, Infinity];
+}
+
+function settle<T>(answer: Promise<T>, done: Done<T>): void {
+  answer.then(
+    (result) => done(null, result),
+    (error: unknown) => done(error ?? "no reason given"),
+  );
 }
 
 function call<T>(work: (done: Done<T>) => void): Promise<T | undefined> {

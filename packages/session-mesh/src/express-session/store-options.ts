@@ -4,7 +4,7 @@ import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import { requireOptions } from "../settings/required.js";
 import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
 import { mergeRulesOf, type Together } from "../sessions/together.js";
-import type { OtherStore } from "./old-store.js";
+import type { KoaStore, OtherStore } from "./old-store.js";
 
 /** The options of a MeshStore; all may be left out. */
 export interface MeshStoreOptions {
@@ -40,13 +40,17 @@ export interface MeshStoreOptions {
 /** One step of a migration. In both, writes and logouts go to both stores. */
 export type MigrationOptions =
   /** The old store answers every read. */
-  | { readonly store: OtherStore; readonly decides: "old" }
+  | { readonly store: OtherStore | KoaStore; readonly decides: "old" }
   /** The mesh answers, and until `adoptUntil` takes the sessions that it lacks from the old store. */
-  | { readonly store: OtherStore; readonly decides: "mesh"; readonly adoptUntil: Date | string };
+  | {
+      readonly store: OtherStore | KoaStore;
+      readonly decides: "mesh";
+      readonly adoptUntil: Date | string;
+    };
 
 /** A checked step. */
 export interface MigrationSettings {
-  readonly store: OtherStore;
+  readonly store: OtherStore | KoaStore;
   readonly decides: "old" | "mesh";
   readonly adoptUntilMs: Millis;
 }
@@ -144,7 +148,7 @@ function migrationSettings(options: MigrationOptions): MigrationSettings {
   const isStore = [store?.get, store?.set, store?.destroy].every(
     (call) => typeof call === "function",
   );
-  check(isStore, "migration.store", "must be the express-session store that the app has used");
+  check(isStore, "migration.store", "must be the session store that the app has used");
   check(decides === "old" || decides === "mesh", "migration.decides", 'must be "old" or "mesh"');
   if (decides === "old") return { store, decides, adoptUntilMs: 0 };
   const { adoptUntil } = options;
@@ -156,20 +160,6 @@ function migrationSettings(options: MigrationOptions): MigrationSettings {
     'must be a date, such as "2030-01-31"',
   );
   return { store, decides, adoptUntilMs };
-}
-
-/**
- * Throws if the old store of a Koa app is one of koa-session, which would take our callback for its
- * `maxAge`. Only the caller gives that away: both kinds of store have the same methods.
- */
-export function refuseKoaStore({ migration }: StoreSettings): void {
-  if (!migration) return;
-  const { store } = migration;
-  check(
-    "createSession" in store || store.get.length === 2,
-    "migration.store",
-    "must be a store of express-session, with callbacks. Sessions cannot be moved from a store of koa-session, so remove `migration`",
-  );
 }
 
 function reusableTest({ reusableKeys = /\|/ }: MeshStoreOptions): (key: string) => boolean {
