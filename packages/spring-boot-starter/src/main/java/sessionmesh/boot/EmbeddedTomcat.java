@@ -83,6 +83,12 @@ final class EmbeddedTomcat
     }
   }
 
+  /** On another thread, the wait would not hold up the close. */
+  @Override
+  public boolean supportsAsyncExecution() {
+    return false;
+  }
+
   /** Other listeners of the close, such as executors, stop what requests still need. */
   @Override
   public int getOrder() {

@@ -2,6 +2,7 @@ package sessionmesh.boot;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -17,7 +18,11 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnProperty(name = "session-mesh.enabled", matchIfMissing = true)
 public class SessionMeshAutoConfiguration {
   private static final String TOMCAT = "org.apache.catalina.Context";
-  private static final String HEALTH = "management.health.session-mesh.enabled";
+
+  /** The rule of Actuator's own annotation, which Boot 3 and 4 have in different packages. */
+  private static final String HEALTH =
+      "'${management.health.session-mesh.enabled:${management.health.defaults.enabled:true}}'"
+          + ".equalsIgnoreCase('true')";
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = TOMCAT)
@@ -39,7 +44,7 @@ public class SessionMeshAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.actuate.health.Health"})
-  @ConditionalOnProperty(name = HEALTH, matchIfMissing = true)
+  @ConditionalOnExpression(HEALTH)
   static class HealthOfBoot3 {
     @Bean
     org.springframework.boot.actuate.health.HealthIndicator sessionMeshHealthIndicator(
@@ -50,7 +55,7 @@ public class SessionMeshAutoConfiguration {
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = {TOMCAT, "org.springframework.boot.health.contributor.Health"})
-  @ConditionalOnProperty(name = HEALTH, matchIfMissing = true)
+  @ConditionalOnExpression(HEALTH)
   static class HealthOfBoot4 {
     @Bean
     org.springframework.boot.health.contributor.HealthIndicator sessionMeshHealthIndicator(
