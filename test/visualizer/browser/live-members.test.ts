@@ -1,4 +1,4 @@
-/** Members, alarms and the search of the live page, on a cluster with a node of the last release. */
+/** Members, alarms and the search of the live page, which also watches a node of 0.1. */
 import type { Mesh } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { expect, test } from "vitest";
@@ -24,7 +24,6 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
   const old = await release!.createMesh({ ...common, node: "old" });
   const mesh = await startNode({
     ...common,
-    seeds: [old.address],
     node: "new",
     userAttribute: "user",
     limits: { sessionsMax: 10 },
