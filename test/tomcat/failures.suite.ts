@@ -203,7 +203,8 @@ export function failures(cluster: () => Cluster): void {
         await expect
           .poll(() => tomcat.log(), { timeout: 10_000 })
           .toContain("above the limit `sessionBytesMax` of 2000; store less");
-        expect((await user.get(tomcat, "info")).text).toContain("{x=1}");
+        // A request that begins before the failed one has ended shares its attributes, and its error.
+        await expect.poll(async () => (await user.get(tomcat, "info")).text).toContain("{x=1}");
         await tomcat.stop();
       }
       await sidecar.stop();
