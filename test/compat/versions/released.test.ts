@@ -13,7 +13,15 @@ import { Rollout } from "./rollout.js";
 
 /** Empty in a clone without history. */
 const RELEASES: [string, Release][] = [];
-for (const commit of ["b2f7650", "277d119", "c1e896e", "6e84db4", "3a8ac36", "f83ab2e0"]) {
+for (const commit of [
+  "b2f7650",
+  "277d119",
+  "c1e896e",
+  "6e84db4",
+  "3a8ac36",
+  "f83ab2e0",
+  "abab06c5",
+]) {
   const release = await buildRelease(commit);
   if (release) RELEASES.push([commit, release]);
 }
