@@ -60,8 +60,10 @@ export interface FreshnessOutcome {
 }
 
 /** What the peers answered when a session was opened. Pass it to `Replica.open`. */
-export interface Answers extends Pick<FreshnessOutcome, "missing" | "lost"> {
+export interface Answers extends Pick<FreshnessOutcome, "lost"> {
   readonly kind: "answers";
+  /** What a wait for the user's revisions did not bring. Undefined if there was no such wait. */
+  readonly missing: VersionVector | undefined;
   /** The answers prove that no member has a live copy. */
   readonly isAbsent: boolean;
   /** Every member that is neither left nor gone has answered. */

@@ -82,6 +82,16 @@ describe("a node that has caught up", () => {
     expect(opened()).toBe("held");
   });
 
+  test("marks a copy that arrived after the answers, and lacks what the user has seen", () => {
+    const node = new TestNode("a").meet("b", FILLED);
+    const opened = open(node, { seen: [B, 2] });
+    answer(node, "b");
+    node.pass(250);
+    while (node.answerAudit("b"));
+    node.hear("b", { type: "sync", request: 1, items: [copyAt(1)] });
+    expect(opened()).toBe("held, stale");
+  });
+
   test("marks the answer for a user who has seen more, unless every member answers", () => {
     const node = settled();
     const certain = open(node, { hasSeenMore: true });

@@ -146,7 +146,7 @@ export class Opener {
         isAbsent: false,
         isCertain: false,
         isCurrent: false,
-        missing: NOTHING,
+        missing: undefined,
         lost: NOTHING,
       },
     };

@@ -7,6 +7,7 @@ import type { LinkId, NodeId, WriterId } from "./ids.js";
 import type { MemberFact, MembersMessage } from "./messages.js";
 import { TestRuntime } from "./model/node.suite.js";
 import {
+  ClockReadings,
   Dissemination,
   type Member,
   Namesakes,
@@ -558,5 +559,26 @@ describe("peer clocks", () => {
       return ownMs + clocks.offsetMs(ownMs);
     });
     expect(times).toEqual([1, 1, 1, 1]);
+  });
+});
+
+describe("the readings of a peer's clock", () => {
+  /** The estimates after heartbeats that were sent and that arrived at these times. */
+  const estimates = (...beats: [sentMs: number, arrivedMs: number][]): number[] => {
+    const readings = new ClockReadings(1_000);
+    return beats.map(([sentMs, arrivedMs]) => readings.add(sentMs, arrivedMs));
+  };
+
+  test("heartbeats that a partition held back do not turn the time back", () => {
+    const backlog = estimates([0, 0], [1_000, 5_000], [2_000, 5_001], [3_000, 5_020]);
+    expect(backlog).toEqual([0, 0, 0, 0]);
+  });
+
+  test("a clock that was set back a little is followed from its second heartbeat on", () => {
+    expect(estimates([0, 0], [400, 1_000], [1_400, 2_000])).toEqual([0, 0, -600]);
+  });
+
+  test("a clock that leaps is followed at once, in both directions", () => {
+    expect(estimates([0, 0], [61_000, 1_000], [2_000, 2_000])).toEqual([0, 60_000, 0]);
   });
 });

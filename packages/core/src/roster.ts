@@ -22,6 +22,7 @@ export interface Member {
   /** How far its wall clock is ahead of this node's monotonic clock. */
   wallLeadMs: Millis | undefined;
   clockHeardAtMs: Millis;
+  readonly clockReadings: ClockReadings;
   adminUrl: string | undefined;
   /** When a peer last answered a probe with yes. */
   reachedByOthersAtMs: Millis;
@@ -289,7 +290,7 @@ export class Roster {
 
   heardClock(member: Member, wallMs: Millis): void {
     member.clockHeardAtMs = this.#context.elapsedMs();
-    member.wallLeadMs = wallMs - member.clockHeardAtMs;
+    member.wallLeadMs = member.clockReadings.add(wallMs, member.clockHeardAtMs);
     this.#updateClock(member);
   }
 
@@ -346,6 +347,7 @@ export class Roster {
       link: undefined,
       wallLeadMs: undefined,
       clockHeardAtMs: never,
+      clockReadings: new ClockReadings(this.#context.limits.heartbeatIntervalMs),
       adminUrl: undefined,
       reachedByOthersAtMs: never,
       probedAtMs: never,
@@ -735,6 +737,38 @@ export class Namesakes {
 
   forget(node: NodeId): void {
     this.#greeted.delete(node);
+  }
+}
+
+/**
+ * Estimates how far a peer's clock leads this node's monotonic clock.
+ *
+ * A heartbeat that a partition held back makes the clock seem slow by its delay, and expired sessions
+ * would return. So the estimate is the higher of the latest reading and that of the beat before.
+ */
+export class ClockReadings {
+  /** Readings that arrive within this time are a backlog, and count as one beat. */
+  readonly #beatMs: Millis;
+  #beatAtMs: Millis = Number.NEGATIVE_INFINITY;
+  #wallMs: Millis = Number.NEGATIVE_INFINITY;
+  #leadMs: Millis = Number.NEGATIVE_INFINITY;
+  #formerLeadMs: Millis = Number.NEGATIVE_INFINITY;
+
+  constructor(heartbeatIntervalMs: Millis) {
+    this.#beatMs = heartbeatIntervalMs / 2;
+  }
+
+  /** The peer has told its time. Returns the new estimate. */
+  add(wallMs: Millis, nowMs: Millis): Millis {
+    if (nowMs - this.#beatAtMs >= this.#beatMs) {
+      this.#beatAtMs = nowMs;
+      this.#formerLeadMs = this.#leadMs;
+    }
+    this.#leadMs = wallMs - nowMs;
+    // A link keeps its order, so no delay explains a time before the last one.
+    if (wallMs < this.#wallMs) this.#formerLeadMs = this.#leadMs;
+    this.#wallMs = wallMs;
+    return Math.max(this.#leadMs, this.#formerLeadMs);
   }
 }
 
