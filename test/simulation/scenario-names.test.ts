@@ -9,7 +9,8 @@ const names = Object.values(SCENARIOS)
 
 test("each scenario begins with promises or merge rules of PROMISES.md", () => {
   const page = readFileSync(new URL("../../docs/reference/PROMISES.md", import.meta.url), "utf8");
-  const isKnown = (number: string): boolean => page.includes(`\n| ${number} |`);
+  const isKnown = (number: string): boolean =>
+    page.includes(`\n### ${number}. `) || page.includes(`\n| ${number} |`);
   expect(names.filter((name) => !name.split(": ")[0]!.split(", ").every(isKnown))).toEqual([]);
 });
 
