@@ -13,21 +13,21 @@ test("a quarter of a year levels off, refuses no login, and follows the formula"
 test.each([
   {
     name: "a session from before the horizon is believed",
-    file: "inference.ts",
+    file: "budgets/inference.ts",
     find: "generations && !newest",
     replace: "true",
     failure: /the logout of "regular \d+" is final/,
   },
   {
     name: "an expired copy is not kept for a vanished member",
-    file: "history.ts",
+    file: "members/history.ts",
     find: "if (mayHold &&",
     replace: "if (false &&",
     failure: /traveller \d+ on n\d is/,
   },
   {
     name: "stamps from the future stay",
-    file: "future-stamps.ts",
+    file: "local/future-stamps.ts",
     find: "this.#local.restamp(session, limit);",
     replace: "",
     failure: /early \d+ on n\d is|is ready once its clock is right/,

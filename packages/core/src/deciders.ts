@@ -22,10 +22,10 @@
  */
 import type { Context, DecisionOutcome, Ticket } from "./context.js";
 import type { Millis, NodeId, SessionId } from "./ids.js";
-import type { Filling } from "./lifecycle.js";
-import type { Membership } from "./membership.js";
+import type { Filling } from "./replication/lifecycle.js";
+import type { Membership } from "./members/membership.js";
 import type { DecideMessage, DecidedMessage, StandingMessage } from "./messages.js";
-import type { Follower, Pusher } from "./replication.js";
+import type { Follower, Pusher } from "./replication/replication.js";
 
 /** A node that only passes commands on still decides if no better one is in reach. */
 const STANDING = { none: 0, leaving: 1, filling: 2, filled: 3 } as const;

@@ -5,7 +5,7 @@
  * local calls go in; sends, timers, settled tickets and events come out through a {@link Runtime}.
  * `session-mesh` runs it on real sockets, `@session-mesh/sim` under virtual time.
  */
-export type { RestoreVerdict } from "./backup.js";
+export type { RestoreVerdict } from "./disk/backup.js";
 export {
   CALLERS_MS,
   DEADLINE_NAMES,
@@ -74,8 +74,8 @@ export {
   type SessionLookup,
   type SessionState,
   toReadResult,
-} from "./local-sessions.js";
-export type { DialFailure, Refusal } from "./membership.js";
+} from "./local/local-sessions.js";
+export type { DialFailure, Refusal } from "./members/membership.js";
 export {
   type Item,
   type Message,
@@ -86,11 +86,11 @@ export {
   type VersionVector,
 } from "./messages.js";
 export { DECISION_DEADLINE_MS } from "./deciders.js";
-export type { Opened, Reader, Staleness } from "./open.js";
-export type { Restored } from "./persister.js";
-export type { Unshared, WantedRevisions } from "./reads.js";
+export type { Opened, Reader, Staleness } from "./reads/open.js";
+export type { Restored } from "./disk/persister.js";
+export type { Unshared, WantedRevisions } from "./reads/reads.js";
 export { type MemberStatus, Replica, type ReplicaHealth, type ReplicaStatus } from "./replica.js";
-export type { WantedAcks } from "./replication.js";
+export type { WantedAcks } from "./replication/replication.js";
 export {
   fieldsOfLogin,
   isMarked,
@@ -148,7 +148,7 @@ export {
   type TokenCookie,
   VersionCookies,
   type VersionToken,
-} from "./version-cookies.js";
-export { sealRecord } from "./stored-records.js";
+} from "./reads/version-cookies.js";
+export { sealRecord } from "./disk/stored-records.js";
 export { decodeFrame, encodeMessage } from "./wire.js";
-export { GROWN_DEADLINE_MS_MAX } from "./deadlines.js";
+export { GROWN_DEADLINE_MS_MAX } from "./members/deadlines.js";

@@ -8,9 +8,9 @@
  * A machine calls only machines that the constructor creates before it. It returns what later ones
  * must do, and this file passes that on.
  */
-import { Absences } from "./absences.js";
-import { CatchUp } from "./catch-up.js";
-import { Backups, type RestoreVerdict } from "./backup.js";
+import { Absences } from "./budgets/absences.js";
+import { CatchUp } from "./reads/missed-changes.js";
+import { Backups, type RestoreVerdict } from "./disk/backup.js";
 import type { ReplicaConfig } from "./config.js";
 import {
   type AckOutcome,
@@ -25,10 +25,10 @@ import {
 import { Deciders } from "./deciders.js";
 import { assert } from "./errors.js";
 import type { MemberState } from "./events.js";
-import { FutureStamps } from "./future-stamps.js";
-import { type HistoryStatus, Horizon } from "./horizon.js";
+import { FutureStamps } from "./local/future-stamps.js";
+import { type HistoryStatus, Horizon } from "./budgets/horizon.js";
 import type { Bytes, LinkId, Millis, NodeId, SessionId, WriterId } from "./ids.js";
-import { Drain, Filling, type FillingStatus } from "./lifecycle.js";
+import { Drain, Filling, type FillingStatus } from "./replication/lifecycle.js";
 import {
   type CommitResult,
   type LocalCommit,
@@ -41,7 +41,7 @@ import {
   type SessionLookup,
   toDescription,
   toReadResult,
-} from "./local-sessions.js";
+} from "./local/local-sessions.js";
 import {
   CookieSecrets,
   type DialFailure,
@@ -51,7 +51,7 @@ import {
   type SeedStatus,
   Signals,
   TICK_MS,
-} from "./membership.js";
+} from "./members/membership.js";
 import type {
   HelloMessage,
   Item,
@@ -63,9 +63,9 @@ import type {
   VersionVector,
   WholeItem,
 } from "./messages.js";
-import { type Opened, Opener, type Reader } from "./open.js";
-import { Persister, type Restored } from "./persister.js";
-import { PullBatches } from "./pull-batches.js";
+import { type Opened, Opener, type Reader } from "./reads/open.js";
+import { Persister, type Restored } from "./disk/persister.js";
+import { PullBatches } from "./reads/pull-batches.js";
 import {
   Freshness,
   type PullOptions,
@@ -73,19 +73,23 @@ import {
   Sharing,
   type Unshared,
   type WantedRevisions,
-} from "./reads.js";
-import { Responder } from "./repair/responder.js";
-import { type AuditResult, Audits } from "./repair/audits.js";
-import { Outboxes } from "./repair/outbox.js";
-import { Retention } from "./repair/retention.js";
-import { type MergePath, type MergeVerdict, ReplicatedSessions } from "./replicated-sessions.js";
-import { Acks, Follower, Pusher, type WantedAcks } from "./replication.js";
-import type { RoomLimit } from "./room.js";
-import { isExpected, type Member } from "./roster.js";
+} from "./reads/reads.js";
+import { Responder } from "./replication/repair/responder.js";
+import { type AuditResult, Audits } from "./replication/repair/audits.js";
+import { Outboxes } from "./replication/repair/outbox.js";
+import { Retention } from "./replication/repair/retention.js";
+import {
+  type MergePath,
+  type MergeVerdict,
+  ReplicatedSessions,
+} from "./replication/replicated-sessions.js";
+import { Acks, Follower, Pusher, type WantedAcks } from "./replication/replication.js";
+import type { RoomLimit } from "./budgets/capacity.js";
+import { isExpected, type Member } from "./members/roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
-import { DiskQueue, type StorageStatus } from "./disk-queue.js";
-import { NEUTRAL, Upgrade } from "./upgrade.js";
+import { DiskQueue, type StorageStatus } from "./disk/disk-queue.js";
+import { NEUTRAL, Upgrade } from "./members/upgrade.js";
 import { decodeFrame } from "./wire.js";
 
 /** A lost peer may have pushed a change to only some nodes, so this many others are audited. */

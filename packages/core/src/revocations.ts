@@ -20,7 +20,7 @@ import type { Limits } from "./config.js";
 import { assert } from "./errors.js";
 import type { EventBody } from "./events.js";
 import { isSessionId, type Millis, type SessionId } from "./ids.js";
-import type { CommitResult, LocalCommit, SessionDescription } from "./local-sessions.js";
+import type { CommitResult, LocalCommit, SessionDescription } from "./local/local-sessions.js";
 import type { ShellFields } from "./messages.js";
 
 /** A user's cutoffs of one day are one session, so that many revokes leave few sessions behind. */

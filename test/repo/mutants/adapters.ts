@@ -130,7 +130,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "an unsigned version cookie is signed and passed on",
-    file: "packages/core/src/version-cookies.ts",
+    file: "packages/core/src/reads/version-cookies.ts",
     find: "rest.length > 0 && this.#codec.isSignedFor(token, id)",
     replace: "rest.length > 0",
     tests: ["packages/session-mesh/src/adapters/version-tokens.test.ts"],

@@ -88,7 +88,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a key that is deleted here is not asked for, although a peer has set it again",
-    file: "packages/core/src/open.ts",
+    file: "packages/core/src/reads/open.ts",
     find: "isKey === true &&",
     replace: "false &&",
     tests: ["test/sidecar/stalls.test.ts"],

@@ -32,60 +32,40 @@ export function pureCore(files: readonly Source[]): Findings {
     ]);
 }
 
-/** The modules of core, from the bottom up. */
-const CORE_LAYERS = [
-  "errors",
-  "ids",
-  "config",
-  "events",
-  "messages",
-  "message-pack",
-  "wire",
-  "stored-records",
-  "context",
-  "disk-queue",
-  "session",
-  "wall-clock",
-  "roster",
-  "membership",
-  "deadlines",
-  "upgrade",
-  "history",
-  "replicated-sessions",
-  "disk-scan",
-  "persister",
-  "repair",
-  "replication",
-  "inference",
-  "absences",
-  "horizon",
-  "room",
-  "local-sessions",
-  "future-stamps",
-  "pull-batches",
-  "backup",
-  "reads",
-  "lifecycle",
-  "deciders",
-  "catch-up",
-  "open",
-  "replica",
-  "version-cookies",
-  "revocations",
-  "index",
-];
+/**
+ * The files and folders of core, from the bottom up. `disk` stands twice: every machine queues
+ * records for the disk, and what is loaded from the disk is merged like data from a peer.
+ */
+const CORE_LAYERS = `
+  errors ids config events messages message-pack wire context
+  disk/stored-records disk/disk-queue
+  session
+  members/wall-clock members/roster members/dialer members/membership members
+  replication/replicated-sessions replication/repair replication/replication replication
+  disk/disk-scan disk
+  budgets/inference budgets/absences budgets
+  local/local-sessions local
+  reads/pull-batches reads/reads reads/missed-changes reads/open reads
+  deciders replica revocations index`;
+
+/** Reports each import of a higher layer. A file belongs to the first layer that contains it. */
+function layers(files: readonly Source[], root: string, order: string): Findings {
+  const names = order.trim().split(/\s+/);
+  const layerOf = (path: string): number =>
+    names.findIndex((name) => path === `${root}${name}.ts` || path.startsWith(`${root}${name}/`));
+  return files.flatMap((file) => {
+    if (!file.path.startsWith(root) || isTest(file.path)) return [];
+    const layer = layerOf(file.path);
+    if (layer < 0) return [`${file.path}: has no layer; add it to test/repo/tidy/rules.ts`];
+    return importsOf(file)
+      .filter((target) => layerOf(target) > layer)
+      .map((target) => `${file.path}: imports ${target}, which lies above it`);
+  });
+}
 
 /** Invariant 2: a module of core imports only the modules below it. */
 export function coreLayers(files: readonly Source[]): Findings {
-  const moduleOf = (path: string) => /^packages\/core\/src\/([\w-]+)/.exec(path)?.[1] ?? "";
-  return files.flatMap((file) => {
-    if (moduleOf(file.path) === "" || isTest(file.path)) return [];
-    const layer = CORE_LAYERS.indexOf(moduleOf(file.path));
-    if (layer < 0) return [`${file.path}: has no place in CORE_LAYERS`];
-    return importsOf(file)
-      .filter((target) => CORE_LAYERS.indexOf(moduleOf(target)) > layer)
-      .map((target) => `${file.path}: imports ${target}, which lies above it`);
-  });
+  return layers(files, "packages/core/src/", CORE_LAYERS);
 }
 
 const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [

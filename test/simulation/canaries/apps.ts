@@ -69,13 +69,13 @@ export const APP_CANARIES: readonly Canary[] = [
     OLDER,
     "adapter",
     {
-      file: `${CORE}/open.ts`,
+      file: `${CORE}/reads/open.ts`,
       find: "copy.isStandIn && this.#membership.isAnyoneMissing;",
       replace: "false;",
     },
   ),
   canary("ignored-full-jar", "the cookie of a full jar is ignored", OLDER, "adapter", {
-    file: `${CORE}/open.ts`,
+    file: `${CORE}/reads/open.ts`,
     find: "reader.hasSeenMore === true && answers?.isCertain !== true;",
     replace: "false;",
   }),
@@ -85,7 +85,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     "adapter",
     {
-      file: `${CORE}/catch-up.ts`,
+      file: `${CORE}/reads/missed-changes.ts`,
       find: "return this.isBehind && !this.#current.has(session);",
       replace: "return false;",
     },
@@ -232,7 +232,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     "tomcat",
     {
-      file: `${CORE}/catch-up.ts`,
+      file: `${CORE}/reads/missed-changes.ts`,
       find: " && sinceMs >= this.#stalledAtMs",
       replace: "",
     },
@@ -243,7 +243,7 @@ export const APP_CANARIES: readonly Canary[] = [
     LOGGED_OUT,
     "strings",
     {
-      file: `${CORE}/membership.ts`,
+      file: `${CORE}/members/membership.ts`,
       find: "if (relinkMs > 0 && ",
       replace: "if (false && ",
     },

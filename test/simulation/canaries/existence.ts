@@ -37,7 +37,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     seedsMax: 20,
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: `if (missing.length === 0) return "absent";`,
         replace: "",
       },
@@ -51,7 +51,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: CUTS,
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: `  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";\n`,
         replace: `  if (copy === "idle-expired") return "absent";\n  if (bornAtMs === undefined) return "unknown";\n`,
       },
@@ -71,7 +71,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: `  if (!missing) return "unknown";\n`,
         replace: `  if (!missing) return "absent";\n`,
       },
@@ -109,7 +109,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: `  if (isNewer && copy === undefined) return "unknown";\n`,
         replace: "",
       },
@@ -140,7 +140,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     override: { ...CUTS, workload: { ...CUTS.workload, logoutRate: 0.3 } },
     edits: [
       {
-        file: `${CORE}/local-sessions.ts`,
+        file: `${CORE}/local/local-sessions.ts`,
         find: `    if (table.tombstone(session)) return { status: "gone" };\n`,
         replace: `    if (toReadResult(this.get(session, "live")).status !== "found") return { status: "gone" };\n`,
       },
@@ -159,7 +159,7 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/lifecycle.ts`,
+        file: `${CORE}/replication/lifecycle.ts`,
         find: "if (this.#graceLeftMs > 0 && !this.#auditAll()) return;",
         replace: "",
       },

@@ -11,7 +11,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/repair/round.ts`,
+        file: `${CORE}/replication/repair/round.ts`,
         find: "return this.#ask(CELLS_FIRST);",
         replace: "return;",
       },
@@ -24,7 +24,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 80,
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: "    const seq = mergedSeqOf(following);\n",
         replace: "    const seq = following.receivedSeq;\n",
       },
@@ -47,7 +47,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: " && this.#diskQueue.isDurable(unacked[0].point)",
         replace: "",
       },
@@ -75,7 +75,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/persister.ts`,
+        file: `${CORE}/disk/persister.ts`,
         find: "this.#membership.roster.remember(this.#restoredMembers);",
         replace: "",
       },
@@ -101,12 +101,12 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 120,
     edits: [
       {
-        file: `${CORE}/lifecycle.ts`,
+        file: `${CORE}/replication/lifecycle.ts`,
         find: "if (!staying.every((member) => this.#hasEverything(member))) return;",
         replace: "if (staying.length === 0) return;",
       },
       {
-        file: `${CORE}/lifecycle.ts`,
+        file: `${CORE}/replication/lifecycle.ts`,
         find: "peers > 0 && complete === peers",
         replace: "peers > 0",
       },
@@ -123,7 +123,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: "this.#leaveToAudit(peer, sentSeq, floorSeq);",
         replace: "",
       },
@@ -136,7 +136,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: "const running = ",
         replace:
           'if (!options.thorough) {\nthis.#context.emit({ type: "pull-finished", session, outcome: "absent", asked: 0, tookMs: 0 });\nreturn this.#context.settle(ticket, { kind: "pull", status: "absent", isCertain: true });\n}\nconst running = ',
@@ -150,17 +150,17 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/membership.ts`,
+        file: `${CORE}/members/membership.ts`,
         find: 'if (isRevived) this.roster.setState(member, "alive", "heard again");',
         replace: "",
       },
       {
-        file: `${CORE}/roster.ts`,
+        file: `${CORE}/members/roster.ts`,
         find: "fact.incarnation < this.self.incarnation ||",
         replace: "accuser ||",
       },
       {
-        file: `${CORE}/membership.ts`,
+        file: `${CORE}/members/membership.ts`,
         find: 'roster.setState(member, "alive", "said hello");',
         replace: "",
       },
@@ -191,7 +191,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 200,
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: "member !== undefined && this.#membership.isLeaving(member)",
         replace: "false",
       },
@@ -205,7 +205,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     override: { nodes: 4, workers: 2, workload: { acks: 1 } },
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: "isApart: this.#membership.isApart(stream.peer)",
         replace: "isApart: true",
       },
@@ -223,7 +223,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: "      wholes.set(session, this.log.headSeq);\n",
         replace: `      wholes.set(session, this.log.headSeq);
       if (bytes + itemBytes(item) >= this.#context.limits.syncChunkBytesMax) continue;
@@ -258,7 +258,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: "if (lacking.length === 0) continue;",
         replace: "if (lacking.length === 0 || author !== own) continue;",
       },
@@ -271,7 +271,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 20,
     edits: [
       {
-        file: `${CORE}/repair/audits.ts`,
+        file: `${CORE}/replication/repair/audits.ts`,
         find: "const peer = this.#cycle.shift();",
         replace: `const peer = this.#cycle.shift();
     if (peer) this.#parts.outboxes.offer(peer, [...this.#parts.sessions.table.ids()].slice(0, 1));`,
@@ -285,7 +285,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/repair/responder.ts`,
+        file: `${CORE}/replication/repair/responder.ts`,
         find: "entry && entry.a === digest.a && entry.b === digest.b",
         replace: "entry && entry.a === digest.a && entry.b === digest.b && !isThorough",
       },
@@ -304,7 +304,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: "ticket }, delayMs)",
         replace: "ticket }, delayMs * 4)",
       },
@@ -324,7 +324,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/deadlines.ts`,
+        file: `${CORE}/members/deadlines.ts`,
         find: "Math.min(neededMs, GROWN_DEADLINE_MS_MAX)",
         replace: "neededMs + GROWN_DEADLINE_MS_MAX + 100",
       },
@@ -345,7 +345,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/reads.ts`,
+        file: `${CORE}/reads/reads.ts`,
         find: "if (leftMs >= 1 && this.#isWorthWaiting(pull, peersAhead)) {",
         replace:
           'if (!isFixed(this.#context, "pullDeadlineMs") && !pull.isSearch) {\n' +
@@ -362,7 +362,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     seedsMax: 100,
     edits: [
       {
-        file: `${CORE}/replication.ts`,
+        file: `${CORE}/replication/replication.ts`,
         find: "stream.inFlightBytes < pushWindowBytesMax",
         replace: "pushWindowBytesMax > 0",
       },

@@ -23,22 +23,22 @@ function canary(
 
 export const RETURN_CANARIES: readonly Canary[] = [
   canary("believed-old-disk", "a node believes a session whose logout it has forgotten", REVIVED, [
-    `${CORE}/inference.ts`,
+    `${CORE}/budgets/inference.ts`,
     "generations && !newest",
     "true",
   ]),
   canary("guessed-logout", "absence proves the end of a session that a node never had", LOST, [
-    `${CORE}/inference.ts`,
+    `${CORE}/budgets/inference.ts`,
     '"ended" : "unproven"',
     '"ended" : "ended"',
   ]),
   canary("unowed-proofs", "a budget takes the proofs that an absent member needs", REVIVED, [
-    `${CORE}/absences.ts`,
+    `${CORE}/budgets/absences.ts`,
     "createdAtMs <= holdsUntilMs",
     "false",
   ]),
   canary("unowed-leaver", "nothing is kept for a member that has left with a disk", REVIVED, [
-    `${CORE}/history.ts`,
+    `${CORE}/members/history.ts`,
     '=== "left" && hasDisk',
     '=== "left" && false',
   ]),
@@ -48,17 +48,17 @@ export const RETURN_CANARIES: readonly Canary[] = [
     "isHere",
   ]),
   canary("believed-leap", "a node acts on a clock that has leapt", LOST, [
-    `${CORE}/wall-clock.ts`,
+    `${CORE}/members/wall-clock.ts`,
     "isBack ? undefined :",
     "true ? undefined :",
   ]),
   canary("unnoticed-suspend", "a suspended machine misses no logout", UNMARKED, [
-    `${CORE}/catch-up.ts`,
+    `${CORE}/reads/missed-changes.ts`,
     " || clock.hasJumped",
     "",
   ]),
   canary("empty-voucher", "a node vouches before it has caught up", UNMARKED, [
-    `${CORE}/catch-up.ts`,
+    `${CORE}/reads/missed-changes.ts`,
     "(member.doubts & DOUBTS.missed) === 0",
     "true",
   ]),

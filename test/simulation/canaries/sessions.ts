@@ -25,7 +25,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     override: { limits: { sessionsMax: 2 }, workload: { users: 4 } },
     edits: [
       {
-        file: `${CORE}/room.ts`,
+        file: `${CORE}/budgets/capacity.ts`,
         find: "table.expiredIn(partition, nowMs)",
         replace: "table.expiredIn(partition, Infinity)",
       },
@@ -38,7 +38,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     seedsMax: 60,
     edits: [
       {
-        file: `${CORE}/local-sessions.ts`,
+        file: `${CORE}/local/local-sessions.ts`,
         find: 'const seq = this.#push({ kind: "tombstone", session, ...tombstone });',
         replace:
           'const seq = this.#push({ kind: "delta", session, fields: {}, commit: undefined });',
@@ -124,7 +124,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/local-sessions.ts`,
+        file: `${CORE}/local/local-sessions.ts`,
         find: "nextHlc(session.hlcMax, isNewLife);",
         replace: "nextHlc();",
       },
@@ -217,7 +217,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/repair/retention.ts`,
+        file: `${CORE}/replication/repair/retention.ts`,
         find: "members?.every((member) => ",
         replace: "members?.every((member) => true || ",
       },

@@ -33,7 +33,7 @@ import type {
   Tombstone,
   TombstoneItem,
 } from "../messages.js";
-import type { DiskQueue } from "../disk-queue.js";
+import type { DiskQueue } from "../disk/disk-queue.js";
 import { changedAtIn, digestIn, lifetimesIn } from "./record-codec.js";
 import type { Operation } from "./diff.js";
 import {

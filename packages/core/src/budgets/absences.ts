@@ -1,0 +1,92 @@
+/**
+ * Which proofs of an end are owed to a member that has not seen them (P3).
+ *
+ * A tombstone or a deleted key is owed if the member may hold the session and may lack its end.
+ * For at most `goneAfterMs`, no budget takes such a proof away. The sessions that existed when the
+ * member was lost bound their number.
+ */
+import type { Context } from "../context.js";
+import type { History } from "../members/history.js";
+import type { Millis } from "../ids.js";
+import { type Membership, silentForMsMax, TICK_MS } from "../members/membership.js";
+import type { Audits } from "../replication/repair/audits.js";
+import type { Pusher } from "../replication/replication.js";
+import type { Member } from "../members/roster.js";
+
+/** What one member may have missed, in the cluster's time. */
+export interface Absence {
+  /** It may hold the sessions that were created up to then. */
+  readonly holdsUntilMs: Millis;
+  /** It may lack the changes from then on. */
+  readonly lacksFromMs: Millis;
+  /** It is waited for until then. */
+  readonly untilMs: Millis;
+}
+
+interface AbsencesParts {
+  readonly membership: Membership;
+  readonly history: History;
+  readonly audits: Audits;
+  readonly pusher: Pusher;
+}
+
+/** Until when the proof of an end is owed to any of these members; 0 if it is not. */
+export function owedUntilMs(
+  absences: readonly Absence[],
+  { createdAtMs, endedAtMs }: { createdAtMs: Millis; endedAtMs: Millis },
+): Millis {
+  let latestMs = 0;
+  for (const { holdsUntilMs, lacksFromMs, untilMs } of absences) {
+    if (createdAtMs <= holdsUntilMs && endedAtMs >= lacksFromMs)
+      latestMs = Math.max(latestMs, untilMs);
+  }
+  return latestMs;
+}
+
+export class Absences {
+  readonly #context: Context;
+  readonly #parts: AbsencesParts;
+
+  constructor(context: Context, parts: AbsencesParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  list(): Absence[] {
+    const { membership, history, audits, pusher } = this.#parts;
+    const { goneAfterMs } = this.#context.limits;
+    const nowMs = membership.nowMs();
+    // The roster of a node that started later knows nothing of the members that have left.
+    const absences = history.vanished
+      .list()
+      .filter(({ hasLeft }) => hasLeft)
+      .map(({ sinceMs, goneAtMs }) => ({
+        holdsUntilMs: goneAtMs + TICK_MS,
+        lacksFromMs: sinceMs,
+        untilMs: Math.floor(goneAtMs + goneAfterMs),
+      }));
+    for (const member of membership.roster.members()) {
+      const { node, state } = member.fact;
+      if (state === "gone" || state === "left") continue;
+      if (!audits.hasCompared(node)) absences.push(this.#absenceOf(member, nowMs));
+      if (member.link === undefined) continue;
+      // A link can be dead for a while before that shows.
+      const behindMs = membership.silenceMs(node) + pusher.lagMs(node) + TICK_MS;
+      const lacksFromMs = nowMs - Math.min(behindMs, goneAfterMs);
+      absences.push({ holdsUntilMs: nowMs, lacksFromMs, untilMs: nowMs });
+    }
+    return absences.filter(({ untilMs }) => untilMs >= nowMs);
+  }
+
+  /** A member that is away, or back and not compared yet. */
+  #absenceOf({ fact, sinceMs }: Member, nowMs: Millis): Absence {
+    const { membership, history, pusher } = this.#parts;
+    const { elapsedMs, limits } = this.#context;
+    const atMs = membership.linkedAtMs(fact.node) ?? pusher.lostAtMs(fact.node) ?? sinceMs;
+    const sinceThenMs = nowMs - (elapsedMs() - atMs);
+    const lacksFromMs = history.contacts.of(fact.writer);
+    // The cluster's time may have fallen back when the member's clock was lost.
+    const holdsUntilMs = Math.max(sinceThenMs, lacksFromMs + silentForMsMax(limits)) + TICK_MS;
+    return { holdsUntilMs, lacksFromMs, untilMs: Math.floor(sinceThenMs + limits.goneAfterMs) };
+  }
+}

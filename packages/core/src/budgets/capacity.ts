@@ -1,0 +1,196 @@
+/**
+ * What a node does at `sessionsMax` and `sessionsBytesMax` (P14).
+ *
+ *   below the limit   everything is accepted
+ *   at the limit      expired sessions are dropped early; if none is left, new sessions are refused
+ *   in the reserve    existing sessions still grow and change their ids
+ *   beyond it         only changes that add nothing are accepted
+ *
+ * Changes from peers are never refused. Deleted sessions count against neither limit: they have a
+ * budget of their own, beyond which the oldest expire, unless they are owed to a member.
+ */
+import { type Absences, owedUntilMs } from "./absences.js";
+import type { Context } from "../context.js";
+import { hlcToMillis, type Millis, PARTITION_COUNT, type SessionId } from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+import type { Pusher } from "../replication/replication.js";
+import { expiresAtMs, lifetimeAt } from "../session/expiry.js";
+import { isDeleted } from "../session/generations.js";
+import type { Session } from "../session/session.js";
+
+/** How far beyond a limit the users that are logged in can go on, as a share of the limit. */
+const RESERVE = 1 / 8;
+
+/** The budget of deleted sessions, as a share of `sessionsBytesMax`. */
+const DELETED_SHARE = 1 / 8;
+
+/** Each tick lets so many deleted sessions expire, and one more for each 4 KiB above the budget. */
+const RELEASES_PER_TICK = 250;
+const EXCESS_BYTES_PER_RELEASE = 4_096;
+
+/** While all deleted sessions are owed, a second passes between two searches of 20,000. */
+const OWED_CHECKS_PER_MS = 20;
+
+/** A few milliseconds of searching for expired sessions. */
+const CHECKS_PER_CALL = 20_000;
+/** A full node spends about a twentieth of its time on that search, and pauses at least this long. */
+const CHECKS_PER_MS = 200;
+const PAUSE_MS_MIN: Millis = 50;
+
+/** What a change needs room for. A `replacement` takes the place of a session that ends for it. */
+export type Demand = "session" | "replacement" | "growth";
+
+/** A limit that refuses sessions. */
+export type RoomLimit = "sessionsMax" | "sessionsBytesMax";
+
+export class Room {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #pusher: Pusher;
+  readonly #absences: Absences;
+  /** When each partition may be searched again, on the monotonic clock. */
+  readonly #dueAtMs: Millis[] = new Array<Millis>(PARTITION_COUNT).fill(Number.NEGATIVE_INFINITY);
+  #nextPartition = 0;
+  #nextDeletedPartition = 0;
+  #thinAtMs: Millis = Number.NEGATIVE_INFINITY;
+  /** Until when peers may take a new session for one that was dropped early under the same id. */
+  #ambiguousUntilMs: Millis = 0;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    pusher: Pusher,
+    absences: Absences,
+  ) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#pusher = pusher;
+    this.#absences = absences;
+  }
+
+  /** How full each limit is. 1 is the limit, and merging can exceed it. */
+  get fill(): Readonly<Record<RoomLimit, number>> {
+    const { sessionsMax, sessionsBytesMax } = this.#context.limits;
+    const used = this.#used;
+    return {
+      sessionsMax: used.sessionsMax / sessionsMax,
+      sessionsBytesMax: used.sessionsBytesMax / sessionsBytesMax,
+    };
+  }
+
+  get #used(): Record<RoomLimit, number> {
+    const { counts, deleted } = this.#sessions.table;
+    return {
+      sessionsMax: counts.hot + counts.cold - deleted.count,
+      sessionsBytesMax: counts.bytes - deleted.bytes,
+    };
+  }
+
+  /** Makes room if it can. Otherwise reports the limit that refuses, and returns it. */
+  refusal(demand: Demand, kept?: SessionId): RoomLimit | undefined {
+    if (this.#reached(demand) === undefined) return undefined;
+    this.#dropExpired(kept);
+    const limit = this.#reached(demand);
+    if (limit === undefined) return undefined;
+    this.#context.emit({ type: "limit-refused", limit, value: this.#used[limit] });
+    return limit;
+  }
+
+  /** A node that only merges has to make room too. Returns the deleted sessions to let expire. */
+  tick(): SessionId[] {
+    const { sessionsMax, sessionsBytesMax } = this.fill;
+    if (sessionsMax > 1 || sessionsBytesMax > 1) this.#dropExpired(undefined);
+    const isDue = this.#deletedExcess > 0 && this.#context.elapsedMs() >= this.#thinAtMs;
+    return isDue ? this.#thinDeleted() : [];
+  }
+
+  get #deletedExcess(): number {
+    const budget = this.#context.limits.sessionsBytesMax * DELETED_SHARE;
+    return this.#sessions.table.deleted.bytes - budget;
+  }
+
+  /**
+   * Drops those that have expired, and picks the older half of the others. They expire by a commit,
+   * because audits would bring back what only this node has dropped.
+   */
+  #thinDeleted(): SessionId[] {
+    const { table } = this.#sessions;
+    const nowMs = this.#sessions.nowMs();
+    const absences = this.#absences.list();
+    const picked: SessionId[] = [];
+    let owedCount = 0;
+    const pickedMax = RELEASES_PER_TICK + this.#deletedExcess / EXCESS_BYTES_PER_RELEASE;
+    for (let i = 0, checks = 0; i < PARTITION_COUNT && checks < CHECKS_PER_CALL; i++) {
+      if (this.#deletedExcess <= 0 || picked.length >= pickedMax) break;
+      const partition = this.#nextDeletedPartition;
+      this.#nextDeletedPartition = (partition + 1) % PARTITION_COUNT;
+      const kept: Session[] = [];
+      for (const id of table.ids(partition)) {
+        checks += 1;
+        const session = table.get(id);
+        if (!session || !isDeleted(session.named)) continue;
+        const proof = { createdAtMs: session.createdAtMs, endedAtMs: hlcToMillis(session.hlcMax) };
+        const isLive = lifetimeAt(session, this.#membership.clock.earliest(nowMs)) === "live";
+        if (owedUntilMs(absences, proof) > 0) owedCount += 1;
+        else if (isLive) kept.push(session);
+        else this.#dropIfDelivered(id);
+      }
+      kept.sort((a, b) => a.hlcMax - b.hlcMax);
+      for (const { id } of kept.slice(0, Math.ceil(kept.length / 2))) picked.push(id);
+    }
+    // The search would find the same owed ones again.
+    if (picked.length === 0)
+      this.#thinAtMs = this.#context.elapsedMs() + owedCount / OWED_CHECKS_PER_MS;
+    return picked;
+  }
+
+  /** Whether peers may still hold commits of this node to a session that it dropped early. */
+  mayHaveDropped(session: SessionId): boolean {
+    if (this.#ambiguousUntilMs === 0) return false;
+    const isRecent = this.#sessions.nowMs() < this.#ambiguousUntilMs;
+    return isRecent && this.#sessions.table.mayHaveDropped(session);
+  }
+
+  #reached(demand: Demand): RoomLimit | undefined {
+    const { sessionsMax, sessionsBytesMax } = this.fill;
+    if (sessionsBytesMax >= (demand === "session" ? 1 : 1 + RESERVE)) return "sessionsBytesMax";
+    if (demand === "growth") return undefined;
+    const isReached = demand === "session" ? sessionsMax >= 1 : sessionsMax > 1 + RESERVE;
+    return isReached ? "sessionsMax" : undefined;
+  }
+
+  /** Unlike the usual collection, this waits neither for the clock margin nor for audits. */
+  #dropExpired(kept: SessionId | undefined): void {
+    const { table } = this.#sessions;
+    const elapsedMs = this.#context.elapsedMs();
+    const nowMs = this.#context.wallMs() - this.#membership.clockAheadMs();
+    const { hot, cold } = table.counts;
+    const pauseMs = Math.max(PAUSE_MS_MIN, (hot + cold) / CHECKS_PER_MS);
+    const searchedMax = Math.min(1, CHECKS_PER_CALL / (hot + cold)) * PARTITION_COUNT;
+    for (let i = 0; i < searchedMax && this.#reached("session") !== undefined; i++) {
+      const partition = this.#nextPartition;
+      if (elapsedMs < (this.#dueAtMs[partition] as Millis)) return;
+      this.#dueAtMs[partition] = elapsedMs + pauseMs;
+      this.#nextPartition = (partition + 1) % PARTITION_COUNT;
+      for (const { session } of table.expiredIn(partition, nowMs)) {
+        if (session !== kept) this.#dropIfDelivered(session);
+      }
+    }
+  }
+
+  /** The change that ended a session must reach the peers, or their copies would come back. */
+  #dropIfDelivered(id: SessionId): void {
+    const { table } = this.#sessions;
+    const session = table.get(id);
+    if (!session || !this.#pusher.isDelivered(session.pushedSeq)) return;
+    const untilMs = expiresAtMs(session) + 2 * this.#context.limits.clockMarginMs;
+    this.#ambiguousUntilMs = Math.max(this.#ambiguousUntilMs, untilMs);
+    const isUnasked = !isDeleted(session.named) && this.#membership.isAnyoneMissing;
+    if (isUnasked) this.#membership.droppedAtMs = this.#context.elapsedMs();
+    table.drop(id, "room");
+  }
+}

@@ -1,0 +1,401 @@
+/**
+ * Keeps tombstones within their budget, and logouts final all the same (P3).
+ *
+ * Over the budget, a node raises the *horizon* and forgets the tombstones from before it. Peers
+ * follow, and no node stores such a tombstone again.
+ *
+ * The proofs of deleted generations have a budget too (room.ts), and a horizon of their own, which
+ * concerns only sessions with generations.
+ *
+ * A node that was last in step before the horizon, such as an old disk, may hold a session whose
+ * logout is forgotten. So two such nodes first offer each other all that they hold. If the receiver
+ * has had a session and lacks it now, it ends the session again (inference.ts).
+ *
+ *   A ──history(horizon, contacts)──▶ B    both ways on a new link, before any session
+ *   A ──history(ask)────────────────▶ B    if they were last in step before either horizon
+ *   A ◀─a thorough audit────────────▶ B    by each of them
+ *   A ◀─history(offered)───────────── B    now A believes B, and follows its horizon
+ *
+ * Invariant: a node follows a horizon only once it is in step with its holder, and no tombstone of an
+ * unfinished transfer raises its own. Otherwise it would take the rest of that transfer for logouts.
+ */
+import type { Context } from "../context.js";
+import { type History, NO_HORIZONS } from "../members/history.js";
+import type { Bytes, Millis, NodeId, SessionId, WriterId } from "../ids.js";
+import { infer, type Inference, type Party } from "./inference.js";
+import type { Membership } from "../members/membership.js";
+import {
+  type Contact,
+  type Envelope,
+  type HistoryFacts,
+  type HistoryMessage,
+  type Horizons,
+  type Item,
+} from "../messages.js";
+import type { Audits } from "../replication/repair/audits.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+import type { Pusher } from "../replication/replication.js";
+import { envelopeOfBirth } from "../session/envelope.js";
+import { isPinned, TOMBSTONE_BYTES } from "../session/tombstones.js";
+import type { DiskQueue } from "../disk/disk-queue.js";
+import { MEMBERS_RECORD } from "../disk/stored-records.js";
+
+/** A step frees this much beyond the excess. An audit's cells can still name so many differences. */
+const STEP_COUNT_MAX = 1_000;
+const STEP_SHARE = 1 / 16;
+
+/** Pinned tombstones leave at least this share of the budget to the others. */
+const UNPINNED_SHARE_MIN = 1 / 4;
+
+/** How much of the past a node remembers. */
+export interface HistoryStatus {
+  /** How far back logouts are remembered. `absoluteMs` while the budget suffices. */
+  readonly logoutsRememberedMs: Millis;
+  /** The same for the sidecar's deleted keys. */
+  readonly deletionsRememberedMs: Millis;
+  readonly tombstoneBytes: Bytes;
+  /** Members that were given up or have left with a disk, and for which expired sessions are kept. */
+  readonly vanishedCount: number;
+}
+
+/** A linked peer. */
+interface Peer {
+  readonly writer: WriterId;
+  horizons: Horizons;
+  /** Since when it has had the sessions of its cluster. */
+  beganAtMs: Millis;
+  /** Its contacts, until this node takes them over. */
+  contacts: readonly Contact[];
+  /** When the two were last in step, by those contacts. */
+  sharedMs: Millis;
+  /** They were compared, and nothing has come between them since. */
+  isInStep: boolean;
+  /** This node's question whether the peer has offered everything, and the answer. */
+  theirOffer: "unasked" | "asked" | "made";
+  /** This node's thorough audit of the peer. */
+  ownOffer: "none" | "due" | "running" | "made";
+  isOfferOwed: boolean;
+}
+
+/** The machines that a {@link Horizon} calls. */
+interface HorizonParts {
+  readonly membership: Membership;
+  readonly diskQueue: DiskQueue;
+  readonly sessions: ReplicatedSessions;
+  readonly audits: Audits;
+  readonly pusher: Pusher;
+}
+
+export class Horizon {
+  #told: Horizons = NO_HORIZONS;
+  readonly #context: Context;
+  readonly #parts: HorizonParts;
+  readonly #history: History;
+  readonly #peers = new Map<NodeId, Peer>();
+  /** Peers that have sent a part of what they hold: when they were last in step, and last sent. */
+  readonly #unfinished = new Map<
+    NodeId,
+    { readonly sharedMs: Millis; readonly heardAtMs: Millis }
+  >();
+
+  constructor(context: Context, parts: HorizonParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.#history = parts.sessions.history;
+  }
+
+  get status(): HistoryStatus {
+    const { sessions } = this.#parts;
+    const { vanished, horizons } = this.#history;
+    const ageOf = (horizonMs: Millis): Millis =>
+      Math.min(Math.max(0, sessions.nowMs() - horizonMs), this.#context.limits.absoluteMs);
+    return {
+      logoutsRememberedMs: ageOf(horizons.horizonMs),
+      deletionsRememberedMs: ageOf(horizons.deletionHorizonMs),
+      tombstoneBytes: sessions.table.tombstones.bytes,
+      vanishedCount: vanished.count,
+    };
+  }
+
+  // Items from peers
+
+  /** The item's envelope, if it brings back a session whose logout may have been forgotten. */
+  forgottenLogoutIn(from: NodeId, item: Item): Envelope | undefined {
+    const { horizons } = this.#history;
+    if (latestOf(horizons) === 0 || (item.kind !== "state" && item.kind !== "delta"))
+      return undefined;
+    const peer = this.#peers.get(from);
+    if (!peer || peer.isInStep) return undefined;
+    const envelope = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
+    if (!envelope || this.#parts.sessions.table.has(item.session)) return undefined;
+    const inference = this.#infer(envelope, from, peer, "here");
+    return this.#report(item.session, inference) ? envelope : undefined;
+  }
+
+  /** Whether the peer's lack of a session that this node holds shows a forgotten logout. */
+  isForgottenBy(from: NodeId, session: SessionId, envelope: Envelope): boolean {
+    const peer = this.#peers.get(from);
+    if (!peer || peer.isInStep) return false;
+    // The peer reports what lives on, when the session arrives there.
+    return this.#infer(envelope, from, peer, "there") === "ended" && this.#report(session, "ended");
+  }
+
+  #infer(envelope: Envelope, node: NodeId, peer: Peer, missing: "here" | "there"): Inference {
+    const { membership } = this.#parts;
+    const own: Party = {
+      writer: this.#context.config.writer,
+      horizons: this.#history.horizons,
+      beganAtMs: this.#history.beganAtMs,
+      doubts: membership.doubts,
+      contactWith: (writer) => this.#history.contacts.of(writer),
+    };
+    const other: Party = {
+      writer: peer.writer,
+      horizons: peer.horizons,
+      beganAtMs: peer.beganAtMs,
+      doubts: membership.roster.get(node)?.doubts ?? 0,
+      contactWith: (writer) => peer.contacts.find((each) => each.writer === writer)?.atMs ?? 0,
+    };
+    const [witness, holder] = missing === "here" ? [own, other] : [other, own];
+    const meeting = { witness, holder, sharedMs: this.#sharedMs(peer), nowMs: membership.nowMs() };
+    return infer(envelope, meeting, this.#context.limits);
+  }
+
+  /** Returns whether the session has ended. */
+  #report(session: SessionId, outcome: Inference): boolean {
+    if (outcome !== "lives") this.#context.emit({ type: "end-inferred", session, outcome });
+    return outcome === "ended";
+  }
+
+  /**
+   * The item to merge, if any. A tombstone from before the horizon counts only if it destroys a
+   * session. It is then news to others too, and is dated anew.
+   */
+  admit(from: NodeId, item: Item): Item | undefined {
+    const peer = this.#peers.get(from);
+    if (peer && !peer.isInStep) {
+      const heardAtMs = this.#context.elapsedMs();
+      this.#unfinished.set(from, { sharedMs: this.#sharedMs(peer), heardAtMs });
+    }
+    if (item.kind !== "tombstone" || isPinned(item.absoluteExpiresAtMs)) return item;
+    const { sessions } = this.#parts;
+    const destroyedAtMs = sessions.table.dateOf(item);
+    if (destroyedAtMs >= this.#history.horizons.horizonMs) return item;
+    const local = sessions.table.get(item.session);
+    if (!local) return undefined;
+    const isIdReused = local.createdAtMs > destroyedAtMs + this.#context.limits.clockMarginMs;
+    if (isIdReused && item.destroyedAtMs !== undefined) return undefined;
+    return { ...item, destroyedAtMs: sessions.nowMs() };
+  }
+
+  #isBefore(peer: Peer, horizonMs: Millis): boolean {
+    return !peer.isInStep && this.#sharedMs(peer) < horizonMs;
+  }
+
+  #sharedMs({ sharedMs, writer }: Peer): Millis {
+    return Math.max(sharedMs, this.#history.contacts.of(writer));
+  }
+
+  // Getting in step
+
+  peerUp(node: NodeId, writer: WriterId): void {
+    const unheard = {
+      horizons: NO_HORIZONS,
+      beganAtMs: Infinity,
+      contacts: [],
+      sharedMs: 0,
+      isInStep: false,
+    };
+    this.#peers.set(node, { writer, ...unheard, ...NO_OFFERS, isOfferOwed: false });
+    const { sessions, audits } = this.#parts;
+    const { vanished } = this.#history;
+    const hasHistory =
+      latestOf(this.#history.horizons) > 0 ||
+      vanished.count > 0 ||
+      sessions.table.size > 0 ||
+      audits.isLoading;
+    if (hasHistory) this.#send(node, "none", this.#history.facts);
+  }
+
+  peerDown(node: NodeId): void {
+    this.#peers.delete(node);
+  }
+
+  /** A peer that has drained has sent all of its changes. */
+  onLeave(node: NodeId): void {
+    const peer = this.#peers.get(node);
+    const { contacts, vanished } = this.#history;
+    // This comes first: the peer may lack the latest changes of this node.
+    vanished.review();
+    const hasDrained = this.#parts.membership.roster.get(node)?.fact.draining;
+    if (peer?.isInStep && hasDrained) contacts.noteLeft(peer.writer);
+  }
+
+  onHistory(from: NodeId, { history, step }: HistoryMessage): void {
+    const peer = this.#peers.get(from);
+    if (!peer) return;
+    peer.horizons = { horizonMs: history.horizonMs, deletionHorizonMs: history.deletionHorizonMs };
+    peer.beganAtMs = history.beganAtMs;
+    if (history.contacts.length > 0) {
+      peer.contacts = history.contacts.slice(0, this.#context.limits.membersMax + 1);
+      peer.sharedMs = this.#history.contacts.sharedWith(peer.contacts);
+    }
+    const { vanished } = this.#history;
+    const hadNone = vanished.count === 0;
+    vanished.learn(history.vanished);
+    // The audits so far have left out the expired copies that are kept for these members.
+    if (hadNone && vanished.count > 0) this.#parts.audits.request(from, { thorough: true });
+    if (step === "offered" && peer.theirOffer === "asked") peer.theirOffer = "made";
+    if (step !== "ask") return;
+    peer.isOfferOwed = true;
+    if (peer.ownOffer !== "running") peer.ownOffer = "due";
+  }
+
+  /** An audit with a peer has ended. It is complete if the peer was offered everything. */
+  audited(node: NodeId, isComplete: boolean): void {
+    const peer = this.#peers.get(node);
+    if (!peer || peer.ownOffer === "none" || peer.ownOffer === "made") return;
+    peer.ownOffer = isComplete ? "made" : "due";
+    if (!isComplete || !peer.isOfferOwed) return;
+    peer.isOfferOwed = false;
+    this.#send(node, "offered");
+  }
+
+  tick(): void {
+    const { sessions, membership } = this.#parts;
+    const { contacts, vanished } = this.#history;
+    vanished.review();
+    for (const [node, peer] of this.#peers) {
+      this.#review(node, peer);
+      if (peer.isInStep) this.#raise(peer.horizons);
+    }
+    const givenUpMs = this.#context.elapsedMs() - this.#context.limits.goneAfterMs;
+    for (const [node, { heardAtMs }] of this.#unfinished) {
+      if (heardAtMs < givenUpMs) this.#unfinished.delete(node);
+    }
+    this.#raiseOwn({ horizonMs: 0, deletionHorizonMs: this.#history.releasedMs });
+    // What a clock said while it was ahead must not outlast its correction.
+    const latestMs = membership.clock.latest(sessions.nowMs()) + this.#context.limits.clockMarginMs;
+    contacts.forgetAfter(latestMs);
+    this.#history.began(latestMs);
+    const { horizons } = this.#history;
+    if (latestOf(horizons) > latestMs) this.#set(capped(horizons, this.#latestHorizonMs()));
+    if (horizons.horizonMs > 0)
+      sessions.table.forgetTombstonesBefore(this.#history.horizons.horizonMs);
+  }
+
+  #review(node: NodeId, peer: Peer): void {
+    const { audits, membership, pusher } = this.#parts;
+    const { contacts, vanished } = this.#history;
+    const member = membership.roster.get(node);
+    if (!member || !membership.roster.isTrusted(node)) {
+      // An audit is dropped if its peer is suspected when its turn comes.
+      Object.assign(peer, NO_OFFERS, { isInStep: false });
+      if (peer.isOfferOwed) peer.ownOffer = "due";
+      return;
+    }
+    if (this.#isBefore(peer, Math.max(latestOf(this.#history.horizons), latestOf(peer.horizons))))
+      this.#exchange(node, peer);
+    else peer.isInStep ||= audits.hasCompared(node);
+    if (peer.ownOffer === "due") {
+      peer.ownOffer = "running";
+      audits.request(node, { thorough: true });
+    }
+    if (!peer.isInStep) return;
+    this.#unfinished.delete(node);
+    this.#history.began(peer.beganAtMs);
+    contacts.learn(peer.contacts);
+    peer.contacts = [];
+    contacts.note(peer.writer, pusher.lagMs(node));
+    vanished.returned(member.fact);
+  }
+
+  #exchange(node: NodeId, peer: Peer): void {
+    if (peer.theirOffer === "unasked") {
+      peer.theirOffer = "asked";
+      if (peer.ownOffer !== "running") peer.ownOffer = "due";
+      this.#send(node, "ask");
+    }
+    peer.isInStep = peer.theirOffer === "made" && peer.ownOffer === "made";
+  }
+
+  // The budget
+
+  /** Raises the horizon if the tombstones exceed their budget, and tells the peers. */
+  collect(): void {
+    const { tombstones } = this.#parts.sessions.table;
+    const budget = this.#budget();
+    const allowed = Math.max(budget - tombstones.pinnedCount, budget * UNPINNED_SHARE_MIN);
+    const excess = tombstones.count - tombstones.pinnedCount - allowed;
+    if (excess > 0) {
+      const count = excess + Math.min(STEP_COUNT_MAX, allowed * STEP_SHARE);
+      this.#raiseOwn({ horizonMs: tombstones.horizonFor(count), deletionHorizonMs: 0 });
+    }
+    if (this.#told === this.#history.horizons) return;
+    this.#told = this.#history.horizons;
+    for (const node of this.#peers.keys()) this.#send(node, "none");
+  }
+
+  /** How many tombstones may stay. */
+  #budget(): number {
+    const { tombstonesMax, tombstonesBytesMax } = this.#context.limits;
+    return Math.min(tombstonesMax, Math.floor(tombstonesBytesMax / TOMBSTONE_BYTES));
+  }
+
+  #raiseOwn(wanted: Horizons): void {
+    let maxMs = Infinity;
+    for (const { sharedMs } of this.#unfinished.values()) maxMs = Math.min(maxMs, sharedMs);
+    this.#raise(capped(wanted, maxMs));
+  }
+
+  #raise(wanted: Horizons): void {
+    const own = this.#history.horizons;
+    if (!exceeds(wanted, own)) return;
+    const allowed = capped(wanted, this.#latestHorizonMs());
+    if (!exceeds(allowed, own)) return;
+    this.#set({
+      horizonMs: Math.max(own.horizonMs, allowed.horizonMs),
+      deletionHorizonMs: Math.max(own.deletionHorizonMs, allowed.deletionHorizonMs),
+    });
+  }
+
+  /** Requests that began before a logout still need its tombstone, and so do peers that lag. */
+  #latestHorizonMs(): Millis {
+    const { regenerateGraceMs, goneAfterMs } = this.#context.limits;
+    const { membership, pusher } = this.#parts;
+    const nowMs = membership.clock.earliest(membership.nowMs());
+    let lagMs = 0;
+    for (const node of this.#peers.keys()) lagMs = Math.max(lagMs, pusher.lagMs(node));
+    return Math.max(0, nowMs - regenerateGraceMs - Math.min(lagMs, goneAfterMs));
+  }
+
+  #set(horizons: Horizons): void {
+    this.#history.horizons = horizons;
+    this.#parts.diskQueue.changed(MEMBERS_RECORD);
+    this.#parts.diskQueue.urge(MEMBERS_RECORD);
+  }
+
+  #send(node: NodeId, step: HistoryMessage["step"], all?: HistoryFacts): void {
+    const { membership } = this.#parts;
+    const { horizons, beganAtMs } = this.#history;
+    const history = all ?? { ...horizons, beganAtMs, contacts: [], vanished: [] };
+    membership.send(node, { type: "history", history, step });
+  }
+}
+
+const NO_OFFERS = { theirOffer: "unasked", ownOffer: "none" } as const;
+
+function latestOf({ horizonMs, deletionHorizonMs }: Horizons): Millis {
+  return Math.max(horizonMs, deletionHorizonMs);
+}
+
+function exceeds(a: Horizons, b: Horizons): boolean {
+  return a.horizonMs > b.horizonMs || a.deletionHorizonMs > b.deletionHorizonMs;
+}
+
+function capped({ horizonMs, deletionHorizonMs }: Horizons, maxMs: Millis): Horizons {
+  return {
+    horizonMs: Math.min(horizonMs, maxMs),
+    deletionHorizonMs: Math.min(deletionHorizonMs, maxMs),
+  };
+}

@@ -1,0 +1,67 @@
+/**
+ * When the absence of a session proves that it has ended (P3).
+ *
+ * One node, the *holder*, has a session that another, the *witness*, lacks. That proves its end only
+ * if the witness has had the session, and may have forgotten an end that the holder missed. The
+ * witness has had it if it was in step with a process after that process wrote to the session.
+ */
+import type { Limits } from "../config.js";
+import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
+import { DOUBTS, type Envelope, type Horizons } from "../messages.js";
+import { GENERATION, generationsIn } from "../session/generations.js";
+import { processOf } from "../session/lives.js";
+import { isPinned } from "../session/tombstones.js";
+
+/** The field of a session that holds a cutoff of "log out everywhere" (P13). */
+const CUTOFF_FIELD = "cutoff";
+
+/** `unproven`: the session may have ended, and lives on because that is not certain. */
+export type Inference = "ended" | "unproven" | "lives";
+
+/** One of the two nodes. */
+export interface Party {
+  readonly writer: WriterId;
+  readonly horizons: Horizons;
+  /** When it, or the oldest node that it was ever in step with, first started. */
+  readonly beganAtMs: Millis;
+  readonly doubts: number;
+  /** When it was last in step with a process; 0 for never. */
+  contactWith(writer: WriterId): Millis;
+}
+
+export interface Meeting {
+  readonly witness: Party;
+  readonly holder: Party;
+  /** When the two were last in step, themselves or through others; 0 for never. */
+  readonly sharedMs: Millis;
+  readonly nowMs: Millis;
+}
+
+export function infer(
+  { createdAtMs, absoluteExpiresAtMs, idleStamp, named }: Envelope,
+  { witness, holder, sharedMs, nowMs }: Meeting,
+  { goneAfterMs }: Limits,
+): Inference {
+  const generations = generationsIn(named);
+  const [newest] = generations?.all ?? [];
+  if ((generations && !newest) || named.has(CUTOFF_FIELD)) return "lives";
+  const { horizonMs, deletionHorizonMs } = witness.horizons;
+  const isKey = generations !== undefined || isPinned(absoluteExpiresAtMs);
+  const forgottenMs = Math.max(horizonMs, isKey ? deletionHorizonMs : 0);
+  const beganMs = Math.max(createdAtMs, newest?.startMs ?? 0);
+  if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
+  // The witness has kept all proofs for this holder (absences.ts).
+  if (witness.contactWith(holder.writer) > nowMs - goneAfterMs) return "lives";
+  // It may have dropped the session as expired: for room, or by a clock that was wrong for long.
+  if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
+
+  const stamp = (newest && named.get(GENERATION + newest.born)?.stamp) ?? idleStamp;
+  const isKnown = (writer: WriterId): boolean =>
+    writer === witness.writer || witness.contactWith(writer) > 0;
+  const writer = processOf({ named }, stamp.writer, isKnown);
+  if (writer === witness.writer) return "ended";
+  // A session that is older than the cluster came from a backup or from an earlier version.
+  const inheritedMs = sharedMs > 0 ? Math.min(witness.beganAtMs, holder.beganAtMs) : 0;
+  const hadUntilMs = Math.max(witness.contactWith(writer), inheritedMs);
+  return Math.max(beganMs, hlcToMillis(stamp.hlc)) < hadUntilMs ? "ended" : "unproven";
+}

@@ -1,0 +1,204 @@
+/**
+ * Decides what goes to the disk next, and knows what is durable (P10).
+ *
+ *   changed ──▶ urgent, or background ──persistDelayMs──▶ a batch ──▶ the disk
+ *
+ * Only names are queued, so a slow disk costs no memory. One batch is written at a time while the
+ * next one gathers. Records that an acknowledgement waits for are urgent and go first.
+ *
+ * A *point* numbers "everything that was urgent by then". A sweep takes all urgent records and
+ * closes a point, so at most two points are open, and waiting for one is comparing numbers.
+ *
+ * Invariant: a changed record is urgent, in the background, in the sweep or in flight until the
+ * disk has it.
+ */
+import type { Durability } from "../config.js";
+import type { Context, StorageBatch } from "../context.js";
+import { assert } from "../errors.js";
+import type { Bytes, Millis, SessionId } from "../ids.js";
+
+export interface StorageStatus {
+  /** Sessions that changed since they were stored. */
+  readonly waiting: number;
+  /** Bytes handed to the disk and not yet durable. */
+  readonly inFlightBytes: Bytes;
+  /** The last write failed. */
+  readonly isFailing: boolean;
+}
+
+/** Without a disk, everything counts as durable. */
+export class DiskQueue {
+  /** The number of this node's latest change. */
+  committedSeq = 0;
+  readonly #context: Context;
+  #isRestoring = false;
+  readonly #durability: Durability;
+  #urgent = new Set<SessionId>();
+  readonly #background = new Set<SessionId>();
+  /** What was urgent when `#sweepPoint` was closed. */
+  #sweep = new Set<SessionId>();
+  #sweepPoint = 0;
+  #durablePoint = 0;
+  #inFlight: { names: readonly SessionId[]; bytes: Bytes; startedAtMs: Millis } | undefined;
+  #isScheduled = false;
+  #isFailing = false;
+  /** Local changes that are not durable: the last one of each point. */
+  readonly #unstored: { seq: number; readonly point: number }[] = [];
+  #storedSeq = 0;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#durability = context.config.durability ?? "none";
+  }
+
+  /** Runs `load`, whose changes come from the disk and are not written back. */
+  whileRestoring(load: () => void): void {
+    this.#isRestoring = true;
+    load();
+    this.#isRestoring = false;
+  }
+
+  /** A record changed or was removed. */
+  changed(name: SessionId): void {
+    if (this.#durability === "none" || this.#isRestoring) return;
+    if (!this.#urgent.has(name)) this.#background.add(name);
+    this.#schedule();
+  }
+
+  /** Moves a changed record to the front. */
+  urge(name: SessionId): void {
+    if (this.#background.delete(name)) this.#urgent.add(name);
+  }
+
+  /** Makes the next acknowledgement wait until a peer's change to this session is durable. */
+  requireBeforeAck(session: SessionId): void {
+    if (this.#durability === "disk") this.urge(session);
+  }
+
+  /** This node made the change numbered `seq`. */
+  committed(session: SessionId, seq: number): void {
+    this.committedSeq = seq;
+    if (this.#durability !== "disk") return;
+    this.urge(session);
+    const point = this.point;
+    const last = this.#unstored.at(-1);
+    if (last?.point === point) last.seq = seq;
+    else this.#unstored.push({ seq, point });
+    this.#advanceStoredSeq();
+  }
+
+  /** Whether the local changes up to `seq` are on disk, or need not be. */
+  isStored(seq: number): boolean {
+    return this.#unstored.length === 0 || seq <= this.#storedSeq;
+  }
+
+  /** The point that an acknowledgement of everything merged so far must wait for. */
+  get ackPoint(): number {
+    return this.#durability === "disk" ? this.point : 0;
+  }
+
+  isDurable(point: number): boolean {
+    return point <= this.#durablePoint;
+  }
+
+  /** The disk fails, or has taken longer than `persistRetryMs` for one batch. */
+  get isStuck(): boolean {
+    if (this.#isFailing || !this.#inFlight) return this.#isFailing;
+    const waitedMs = this.#context.elapsedMs() - this.#inFlight.startedAtMs;
+    return waitedMs > this.#context.limits.persistRetryMs;
+  }
+
+  get status(): StorageStatus {
+    const queued = this.#urgent.size + this.#background.size + this.#sweep.size;
+    return {
+      waiting: queued + (this.#inFlight?.names.length ?? 0),
+      inFlightBytes: this.#inFlight?.bytes ?? 0,
+      isFailing: this.#isFailing,
+    };
+  }
+
+  /** Moves all changed records to the front. */
+  urgeAll(): void {
+    for (const name of this.#background) this.#urgent.add(name);
+    this.#background.clear();
+  }
+
+  timerFired(): void {
+    this.#isScheduled = false;
+  }
+
+  get isWriting(): boolean {
+    return this.#inFlight !== undefined;
+  }
+
+  /** The names for the next batch, urgent ones first. A name leaves its queue when it is read. */
+  *takeNames(): Iterable<SessionId> {
+    if (this.#sweep.size === 0) {
+      this.#sweep = this.#urgent;
+      this.#urgent = new Set();
+      this.#sweepPoint += 1;
+    }
+    for (const queue of [this.#sweep, this.#background]) {
+      for (const name of queue) {
+        queue.delete(name);
+        yield name;
+      }
+    }
+  }
+
+  /** Hands the records of the names that were taken to the disk. */
+  write(batch: StorageBatch, bytes: Bytes): void {
+    const names = [...batch.puts.map(({ session }) => session), ...batch.removals];
+    if (names.length === 0) return this.#endSweep();
+    this.#inFlight = { names, bytes, startedAtMs: this.#context.elapsedMs() };
+    this.#context.persist(batch);
+  }
+
+  /** Returns whether the next batch must follow at once. */
+  persisted(): boolean {
+    assert(this.#inFlight !== undefined, "nothing was being written");
+    const { names, bytes, startedAtMs } = this.#inFlight;
+    this.#inFlight = undefined;
+    this.#isFailing = false;
+    const tookMs = this.#context.elapsedMs() - startedAtMs;
+    this.#context.emit({ type: "persisted", records: names.length, bytes, tookMs });
+    if (this.#sweep.size === 0) this.#endSweep();
+    const isAwaited = this.#durability === "disk" || this.#sweep.size > 0;
+    if (!isAwaited) this.#schedule();
+    return isAwaited;
+  }
+
+  failed(reason: string): void {
+    assert(this.#inFlight !== undefined, "nothing was being written");
+    this.#sweep = new Set([...this.#inFlight.names, ...this.#sweep]);
+    this.#inFlight = undefined;
+    this.#isFailing = true;
+    this.#context.emit({ type: "persist-failed", reason, waiting: this.status.waiting });
+    this.#isScheduled = true;
+    this.#context.schedule({ kind: "persist" }, this.#context.limits.persistRetryMs);
+  }
+
+  /** The point by which everything urgent so far will be durable. */
+  get point(): number {
+    if (this.#urgent.size > 0) return this.#sweepPoint + 1;
+    return this.#inFlight || this.#sweep.size > 0 ? this.#sweepPoint : this.#durablePoint;
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#inFlight || this.status.waiting === 0) return;
+    this.#isScheduled = true;
+    this.#context.schedule({ kind: "persist" }, this.#context.limits.persistDelayMs);
+  }
+
+  #endSweep(): void {
+    this.#durablePoint = this.#sweepPoint;
+    this.#advanceStoredSeq();
+  }
+
+  #advanceStoredSeq(): void {
+    while (this.#unstored[0] && this.isDurable(this.#unstored[0].point)) {
+      this.#storedSeq = this.#unstored[0].seq;
+      this.#unstored.shift();
+    }
+  }
+}

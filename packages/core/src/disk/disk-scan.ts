@@ -1,0 +1,54 @@
+/**
+ * How far a node has read its disk. Names are read in order, apart for each first character, so that
+ * the records of one partition can be had without all the others.
+ */
+import type { Context, StoredRecord } from "../context.js";
+import { BASE64URL, type SessionId } from "../ids.js";
+
+export class DiskScan {
+  /** A read failed, so some records stay unread. */
+  hasFailed = false;
+  readonly #context: Context;
+  /** For each first character that has unread names, the name to go on from. */
+  readonly #next: Map<string, string>;
+
+  /** `marks` are the first characters of the names that are no session's. */
+  constructor(context: Context, marks: readonly string[]) {
+    this.#context = context;
+    this.#next = new Map([...marks, ...BASE64URL].map((first) => [first, first]));
+  }
+
+  /** The first characters that have unread names. */
+  get unread(): string[] {
+    return [...this.#next.keys()];
+  }
+
+  /** One record, unless the scan has passed its name. */
+  readOne(name: SessionId): StoredRecord[] {
+    const next = this.#next.get(name.charAt(0));
+    if (next === undefined || name < next) return [];
+    return this.#read(name, 1).filter(({ session }) => session === name);
+  }
+
+  /** The next records whose names have this first character. */
+  readNext(first: string, countMax: number): StoredRecord[] {
+    const next = this.#next.get(first);
+    if (next === undefined) return [];
+    const records = this.#read(next, countMax).filter(({ session }) => session.startsWith(first));
+    const last = records.length < countMax ? undefined : records.at(-1);
+    // A blank sorts before every character of a name.
+    if (last) this.#next.set(first, `${last.session} `);
+    else this.#next.delete(first);
+    return records;
+  }
+
+  *readRest(first: string, sliceCount: number): Iterable<StoredRecord> {
+    while (this.#next.has(first)) yield* this.readNext(first, sliceCount);
+  }
+
+  #read(from: string, countMax: number): readonly StoredRecord[] {
+    const records = this.#context.readStored?.(from, countMax);
+    if (!records) this.hasFailed = true;
+    return records ?? [];
+  }
+}

@@ -1,0 +1,233 @@
+/**
+ * Stored records: `version[1] checksum[8] body`. The body is an item as on the wire, the members, or
+ * a session's unreadable copies. The checksum is keyed, so records of another cluster fail it.
+ */
+import { assert } from "../errors.js";
+import type { SessionId } from "../ids.js";
+import { isWellFormed, packr, unpackr } from "../message-pack.js";
+import type {
+  HistoryFacts,
+  Item,
+  MemberFact,
+  StateItem,
+  TombstoneItem,
+  UnreadableItem,
+  UpgradeFacts,
+} from "../messages.js";
+import {
+  historyToWire,
+  isPresent,
+  ITEM_CODES,
+  itemToWire,
+  Malformed,
+  memberToWire,
+  readArray,
+  readHistory,
+  readItem,
+  readItems,
+  readMemberFact,
+  readUpgrade,
+  upgradeToWire,
+  withoutTail,
+} from "../wire.js";
+
+/** The version that this build writes. Fields appended to items need no new one. */
+const RECORD_VERSION = 1;
+
+/** What keys the checksum: the cluster's digest key. */
+export type RecordKey = readonly [number, number];
+
+/**
+ * Why a record is not taken. `damaged`: torn, altered, or of another cluster. `newer`: a version or
+ * a kind of item that this build does not know.
+ */
+export type RecordProblem = "damaged" | "newer";
+
+const HEADER_BYTES = 9;
+
+/** The record of a whole copy or of a tombstone. */
+export function encodeRecord(item: StateItem | TombstoneItem, key: RecordKey): Uint8Array {
+  return packRecord(itemToWire(item), key);
+}
+
+export function packRecord(body: readonly unknown[], key: RecordKey): Uint8Array {
+  const packed = packr.pack(body);
+  assert(packed.length > 0, "a record encoded to nothing", String(body[0]));
+  return sealRecord(packed, { version: RECORD_VERSION, key });
+}
+
+/** Puts version and checksum before a body: this header is the same in every version. */
+export function sealRecord(
+  body: Uint8Array,
+  { version, key }: { version: number; key: RecordKey },
+): Uint8Array {
+  const record = new Uint8Array(HEADER_BYTES + body.length);
+  record.set(body, HEADER_BYTES);
+  record[0] = version;
+  const view = new DataView(record.buffer);
+  const [a, b] = checksum(record, key);
+  view.setUint32(1, a);
+  view.setUint32(5, b);
+  return record;
+}
+
+/** The item in a record that was stored under `session`; never throws. */
+export function decodeRecord(
+  record: Uint8Array,
+  { session, key }: { session: SessionId; key: RecordKey },
+): StateItem | TombstoneItem | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const item = readItem(body);
+    if (!item) return "newer";
+    const isOwn = item.session === session;
+    return isOwn && item.kind !== "delta" && item.kind !== "unreadable" ? item : "damaged";
+  });
+}
+
+/** Checks a record and passes its body to `read`. If that throws, the record is damaged. */
+function openRecord<T>(
+  record: Uint8Array,
+  key: RecordKey,
+  read: (body: unknown) => T | RecordProblem,
+): T | RecordProblem {
+  // A plain view: a Buffer would make its copies Buffers too.
+  const bytes = new Uint8Array(record.buffer, record.byteOffset, record.byteLength);
+  if (bytes.length <= HEADER_BYTES) return "damaged";
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const [a, b] = checksum(bytes, key);
+  if (view.getUint32(1) !== a || view.getUint32(5) !== b) return "damaged";
+  const version = bytes[0] as number;
+  if (version > RECORD_VERSION) return "newer";
+  const body = bytes.subarray(HEADER_BYTES);
+  if (version !== RECORD_VERSION || !isWellFormed(body)) return "damaged";
+  try {
+    return read(unpackr.unpack(body));
+  } catch {
+    return "damaged";
+  }
+}
+
+/** A keyed 64-bit hash. It detects accidents, not forgery. */
+function checksum(record: Uint8Array, key: RecordKey): readonly [number, number] {
+  const size = record.length;
+  let a = (key[0] ^ size) | 0;
+  let b = (key[1] + (record[0] ?? 0)) | 0;
+  for (let i = HEADER_BYTES; i < size; i += 4) {
+    const low = (record[i] ?? 0) | ((record[i + 1] ?? 0) << 8);
+    const word = low | ((record[i + 2] ?? 0) << 16) | ((record[i + 3] ?? 0) << 24);
+    a = Math.imul(a ^ word, 0xcc9e2d51);
+    a = (a << 15) | (a >>> 17);
+    b = Math.imul((b + word) ^ (a >>> 16), 0x85ebca6b);
+    b ^= b >>> 13;
+  }
+  return [scramble(a) >>> 0, scramble(b ^ a) >>> 0];
+}
+
+function scramble(x: number): number {
+  let z = x | 0;
+  z = Math.imul(z ^ (z >>> 16), 0x85ebca6b);
+  z = Math.imul(z ^ (z >>> 13), 0xc2b2ae35);
+  return z ^ (z >>> 16);
+}
+
+/** The name of the record of members. Session ids are hashes, so none equals it. */
+export const MEMBERS_RECORD = "members_______________" as SessionId;
+
+/** No item has this code, so older versions leave the record alone. */
+const MEMBERS_CODE = 3;
+
+/** What a node remembers of its cluster. Version 0.5 reads the members, and stores nothing else. */
+export interface ClusterRecord {
+  readonly members: readonly MemberFact[];
+  readonly upgrade?: UpgradeFacts | undefined;
+  readonly history?: HistoryFacts | undefined;
+}
+
+export function encodeMembers(cluster: ClusterRecord, key: RecordKey): Uint8Array {
+  const { members, upgrade, history } = cluster;
+  const body = [
+    members.map(memberToWire),
+    upgrade ? upgradeToWire(upgrade) : null,
+    history ? historyToWire(history) : null,
+  ];
+  return packRecord(withoutTail([MEMBERS_RECORD, MEMBERS_CODE, ...body]), key);
+}
+
+/** Never throws. */
+export function decodeMembers(record: Uint8Array, key: RecordKey): ClusterRecord | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const [name, code, members, upgrade, history] = readArray(body, "members");
+    if (name !== MEMBERS_RECORD) throw new Malformed("another record");
+    if (code !== MEMBERS_CODE) return "newer";
+    return {
+      members: readArray(members, "members").map(readMemberFact),
+      upgrade: isPresent(upgrade) ? readUpgrade(upgrade) : undefined,
+      history: isPresent(history) ? readHistory(history) : undefined,
+    };
+  });
+}
+
+/** Occurs in no session id. */
+const MARK = "!";
+
+/** The name of the record with a session's unreadable copies. */
+export function nameOfUnreadable(session: SessionId): SessionId {
+  return `${MARK}${session}` as SessionId;
+}
+
+/** The reverse; undefined for other records. */
+export function sessionOfUnreadable(name: SessionId): SessionId | undefined {
+  return name.startsWith(MARK) ? (name.slice(MARK.length) as SessionId) : undefined;
+}
+
+export function encodeUnreadable(copies: readonly UnreadableItem[], key: RecordKey): Uint8Array {
+  return packRecord([copies[0]?.session, ITEM_CODES.unreadable, copies.map(itemToWire)], key);
+}
+
+/** Copies that this version can read come back as ordinary items. Never throws. */
+export function decodeUnreadable(
+  record: Uint8Array,
+  { session, key }: { session: SessionId; key: RecordKey },
+): readonly Item[] | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const [name, code, copies] = readArray(body, "unreadable");
+    if (name !== session) throw new Malformed("another record");
+    return code === ITEM_CODES.unreadable ? readItems(copies) : "newer";
+  });
+}
+
+/** Occurs in no session id. */
+const REPLACED_MARK = "?";
+
+/** The first characters of the records that accompany a session's own. */
+export const RECORD_MARKS: readonly string[] = [MARK, REPLACED_MARK];
+
+/** No item has this code, so older versions leave the record alone. */
+const REPLACED_CODE = 5;
+
+/** The name of the record with the expired copy that a stand-in replaced. */
+export function nameOfReplaced(session: SessionId): SessionId {
+  return `${REPLACED_MARK}${session}` as SessionId;
+}
+
+/** The reverse; undefined for other records. */
+export function sessionOfReplaced(name: SessionId): SessionId | undefined {
+  return name.startsWith(REPLACED_MARK) ? (name.slice(1) as SessionId) : undefined;
+}
+
+export function encodeReplaced(copy: StateItem, key: RecordKey): Uint8Array {
+  return packRecord([copy.session, REPLACED_CODE, itemToWire(copy)], key);
+}
+
+/** Never throws. */
+export function decodeReplaced(
+  record: Uint8Array,
+  { session, key }: { session: SessionId; key: RecordKey },
+): StateItem | RecordProblem {
+  return openRecord(record, key, (body) => {
+    const [, code, copy] = readArray(body, "replaced");
+    if (code !== REPLACED_CODE) return "newer";
+    const item = readItem(copy);
+    return item?.kind === "state" && item.session === session ? item : "damaged";
+  });
+}

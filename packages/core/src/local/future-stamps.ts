@@ -1,0 +1,73 @@
+/**
+ * Repairs the writes that a clock stamped while it was far ahead. Peers refuse such stamps, and
+ * close the link that brings one.
+ *
+ * A node cannot tell alone whether its stamps or its clock are wrong. Once its clock is beyond doubt
+ * and a peer's agrees with it, it stamps those writes anew. No other session changes.
+ */
+import type { Context } from "../context.js";
+import { type Hlc, hlcFromMillis, hlcToMillis, type Millis } from "../ids.js";
+import type { LocalSessions } from "./local-sessions.js";
+import type { Membership } from "../members/membership.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+
+export class FutureStamps {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #local: LocalSessions;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    local: LocalSessions,
+  ) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#local = local;
+  }
+
+  /** How far the latest stamp here is ahead, if peers would refuse it. Otherwise 0. */
+  get aheadMs(): Millis {
+    if (!this.#hasAny || !this.#membership.mayHavePeers) return 0;
+    return hlcToMillis(this.#sessions.highestHlc) - this.#sessions.nowMs();
+  }
+
+  /** Call this before anything is sent to a new peer. */
+  repair(): void {
+    if (!this.#hasAny || !this.#isClockConfirmed) return;
+    const sessions = this.#sessions;
+    const limit = this.#limit;
+    let count = 0;
+    for (const session of sessions.table.sessions()) {
+      if (session.hlcMax <= limit) continue;
+      this.#local.restamp(session, limit);
+      count += 1;
+    }
+    sessions.highestHlc = sessions.hlc;
+    if (count > 0) this.#context.emit({ type: "stamps-repaired", sessions: count });
+  }
+
+  get #hasAny(): boolean {
+    return this.#sessions.highestHlc > this.#limit;
+  }
+
+  get #limit(): Hlc {
+    const nowMs = this.#membership.clock.latest(this.#sessions.nowMs());
+    return hlcFromMillis(nowMs + this.#context.limits.clockAheadMsMax);
+  }
+
+  get #isClockConfirmed(): boolean {
+    if (this.#membership.clock.isInDoubt) return false;
+    const { elapsedMs, limits } = this.#context;
+    const leadMs = this.#sessions.nowMs() - elapsedMs();
+    const agrees = (otherMs = Infinity): boolean =>
+      Math.abs(otherMs - leadMs) <= limits.clockMarginMs;
+    const peers = this.#membership.roster.trusted();
+    return (
+      agrees(this.#context.wallMs() - elapsedMs()) && peers.some((peer) => agrees(peer.wallLeadMs))
+    );
+  }
+}

@@ -1,0 +1,528 @@
+/**
+ * What an application does to sessions on its own node: read, commit, touch and destroy.
+ *
+ * A commit's clock is above the node's clock and every clock in the session. So a write always
+ * supersedes the values that it has read, regardless of clock skew.
+ */
+import { type Absences, owedUntilMs } from "../budgets/absences.js";
+import { LIFE_MS_MAX } from "../config.js";
+import type { Context } from "../context.js";
+import type { SessionDigest } from "../events.js";
+import {
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  hlcToMillis,
+  type Millis,
+  type NodeId,
+  type SessionId,
+} from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import type { Envelope, Item, ShellFields, VersionVector } from "../messages.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+import type { Pusher } from "../replication/replication.js";
+import { Room, type RoomLimit } from "../budgets/capacity.js";
+import { fieldsToForget } from "../session/deleted-names.js";
+import type { Operation } from "../session/diff.js";
+import { withLazyDigest } from "../session/digests.js";
+import { createEnvelope } from "../session/envelope.js";
+import { expiresAtMs, type Lifetime, lifetimeAt } from "../session/expiry.js";
+import { EXACT_END } from "../session/field-names.js";
+import { type GenerationChange, intoGeneration } from "../session/generation-commit.js";
+import {
+  endedIn,
+  generationsIn,
+  hasGenerationAfter,
+  hasGenerations,
+  isDeleted,
+} from "../session/generations.js";
+import {
+  authorIn,
+  beginningOf,
+  continuationOf,
+  counterWriterIn,
+  hasLifeAfter,
+  hasLives,
+  shownSince,
+  writerIn,
+} from "../session/lives.js";
+import { NO_FIELDS, NO_STAMP, replaced } from "../session/named-fields.js";
+import { type Session, SessionDocument } from "../session/session.js";
+import { versionOf } from "../session/version-vector.js";
+import { readSnapshot, type Snapshot, type View } from "../session/view.js";
+import type { DiskQueue } from "../disk/disk-queue.js";
+
+/** A copy of a live session, or the reason why there is none. */
+export type ReadResult =
+  | (Snapshot & {
+      readonly status: "found";
+      readonly createdAtMs: Millis;
+      readonly expiresAtMs: Millis;
+      readonly absoluteExpiresAtMs: Millis;
+      readonly idleMs: Millis;
+      /** How many commits of each writer are in it. */
+      readonly revisions: VersionVector;
+      /** It stands in for one that may live on an unreachable member (P9). */
+      readonly isStandIn: boolean;
+    })
+  | { readonly status: "absent" | "expired" }
+  | {
+      readonly status: "destroyed";
+      /** When it was regenerated under another id, else 0. */
+      readonly regeneratedAtMs: Millis;
+    };
+
+/** What is known of a session without opening its document. */
+export interface SessionDescription {
+  readonly lifetime: Lifetime;
+  /** Nodes with the same digest have the same session. */
+  readonly digest: SessionDigest;
+  readonly createdAtMs: Millis;
+  readonly expiresAtMs: Millis;
+  readonly absoluteExpiresAtMs: Millis;
+  readonly idleMs: Millis;
+  /** How many commits of each writer are in it. */
+  readonly revisions: VersionVector;
+  /** The named fields of the shell and of newer versions. They can come from peers: validate them. */
+  readonly fields: Envelope["named"];
+}
+
+/** A session by reference, expired or not. */
+export type LookResult =
+  | (SessionDescription & {
+      readonly status: "held";
+      /** The visible content, if any. Do not change it or its bytes. */
+      readonly root: View | undefined;
+    })
+  | { readonly status: "absent" }
+  | { readonly status: "destroyed"; readonly regeneratedAtMs: Millis };
+
+/**
+ * How much of a session to read. Content has to be unpacked, so `live` leaves it out for a session
+ * that has expired, and `envelope` always does.
+ */
+export type ReadDepth = "envelope" | "live" | "content";
+
+/** A session at one moment, or the reason why there is none. */
+export type SessionLookup = SessionState | Exclude<LookResult, { status: "held" }>;
+
+/** A session at one moment, by reference. Later changes leave it as it is. */
+export class SessionState {
+  readonly status = "held" as const;
+  readonly lifetime: Lifetime;
+  readonly revisions: VersionVector;
+  readonly fields: Envelope["named"];
+  readonly createdAtMs: Millis;
+  readonly absoluteExpiresAtMs: Millis;
+  /** The visible content, if it was read and there is any. Do not change it or its bytes. */
+  readonly root: View | undefined;
+  readonly #session: Session;
+  readonly #idleMs: Millis;
+  readonly #idleStamp: Envelope["idleStamp"];
+  readonly #touchedAtMs: Millis;
+  readonly #stateVector: VersionVector;
+  #digest: SessionDigest | undefined;
+
+  /** @internal */
+  constructor(session: Session, lifetime: Lifetime, root: View | undefined) {
+    this.lifetime = lifetime;
+    this.revisions = session.revisions;
+    this.fields = session.named;
+    this.createdAtMs = session.createdAtMs;
+    this.absoluteExpiresAtMs = session.absoluteExpiresAtMs;
+    this.root = root;
+    this.#session = session;
+    this.#idleMs = session.idleMs;
+    this.#idleStamp = session.idleStamp;
+    this.#touchedAtMs = session.touchedAtMs;
+    this.#stateVector = session.digestedUnder(session);
+    this.#digest = session.knownDigest;
+  }
+
+  /** Built on demand, since most reads do not need it (the read row of the benchmarks). */
+  get #envelope(): Envelope {
+    return {
+      createdAtMs: this.createdAtMs,
+      absoluteExpiresAtMs: this.absoluteExpiresAtMs,
+      idleMs: this.#idleMs,
+      idleStamp: this.#idleStamp,
+      touchedAtMs: this.#touchedAtMs,
+      revisions: this.revisions,
+      named: this.fields,
+    };
+  }
+
+  get expiresAtMs(): Millis {
+    return expiresAtMs(this.#envelope);
+  }
+
+  get idleMs(): Millis {
+    return generationsIn(this.fields)?.ttlMs || this.#idleMs;
+  }
+
+  /** The end that a shell gave as `EXACT_END`. Undefined for never, and past if it is deleted. */
+  get exactEndMs(): Millis | undefined {
+    const endMs = generationsIn(this.fields)?.endMs ?? (this.fields.get(EXACT_END)?.value || null);
+    const isEnd = typeof endMs === "number" && Number.isFinite(endMs);
+    return isEnd ? Math.min(endMs, this.absoluteExpiresAtMs) : undefined;
+  }
+
+  /** Whether it is a single generation that still has the expiry which it was created with. */
+  get hasFirstExpiry(): boolean {
+    const [only, another] = generationsIn(this.fields)?.all ?? [];
+    return only !== undefined && !another && only.stamp?.hlc === only.born;
+  }
+
+  /** Whether it can be deleted and created again. */
+  get hasGenerations(): boolean {
+    return hasGenerations(this.fields);
+  }
+
+  /** All its generations have ended. It stays live only as the proof of that. */
+  get isDeleted(): boolean {
+    return isDeleted(this.fields);
+  }
+
+  /** About what it takes when it is packed. */
+  get bytes(): Bytes {
+    return this.#session.takenBytes;
+  }
+
+  /** The clock of the latest commit to it on any node, as of now. */
+  get clock(): Hlc {
+    return this.#session.hlcMax;
+  }
+
+  /** It stands in for one that may live on an unreachable member (P9). */
+  get isStandIn(): boolean {
+    return hasLives(this.fields) && shownSince(this.#envelope) !== undefined;
+  }
+
+  get digest(): SessionDigest {
+    return (this.#digest ??= this.#session.digestOf(this.#stateVector, this.#envelope));
+  }
+}
+
+/** A live session as plain data. */
+export function toReadResult(state: SessionLookup): ReadResult {
+  if (state.status !== "held") return state;
+  if (state.lifetime !== "live") return { status: "expired" };
+  const { createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, isStandIn } = state;
+  const { value, base } = readSnapshot(state.root);
+  return {
+    status: "found",
+    value,
+    base,
+    createdAtMs,
+    expiresAtMs,
+    absoluteExpiresAtMs,
+    idleMs,
+    revisions,
+    isStandIn,
+  };
+}
+
+/** A state as a plain object, which can be spread and serialized. */
+export function toDescription(state: SessionState): SessionDescription {
+  const { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields } =
+    state;
+  return withLazyDigest(
+    { lifetime, createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, fields },
+    () => state.digest,
+  );
+}
+
+/** How to create a session that does not exist here. */
+export interface Birth {
+  readonly idleMs?: Millis;
+  readonly absoluteMs?: Millis;
+  /** Its end in the cluster's time. Overrides `absoluteMs`. */
+  readonly absoluteExpiresAtMs?: Millis;
+  /**
+   * An unreachable member may have a session with this id. The two merge when they meet, and until
+   * then nothing of an expired local copy is visible (P9).
+   */
+  readonly isStandIn?: boolean;
+  /** The shell knows that the local copy has ended, although its rounded touch says otherwise. */
+  readonly hasEnded?: boolean;
+  /** It replaces a session, and `refusalOfReplacement` found room before that one was destroyed. */
+  readonly isAdmitted?: boolean;
+}
+
+/** Options of `destroy`. */
+export interface LocalDestroy {
+  /** It lives on under another id (M13). */
+  readonly regenerated?: boolean;
+  /** Until when other copies can live, if there is none here. Default: `absoluteMs` from now. */
+  readonly absoluteExpiresAtMs?: Millis;
+}
+
+/** A local change. */
+export interface LocalCommit {
+  readonly operations: readonly Operation[];
+  readonly idleMs?: Millis | undefined;
+  /** Named fields of the envelope, which only the shell interprets. */
+  readonly fields?: ShellFields | undefined;
+  /** Begins or deletes a generation. */
+  readonly generation?: GenerationChange | undefined;
+  /** Creates the session unless it exists or has a tombstone. Lifetimes default to the limits. */
+  readonly birth?: Birth | undefined;
+  /** The change adds no data, so it is accepted at `sessionsBytesMax` (P14). */
+  readonly isShrinking?: boolean;
+  /** The change is accepted at every limit. */
+  readonly isVital?: boolean;
+}
+
+/** `gone`: the session is absent, destroyed or over, and the change is discarded (M9). */
+export type CommitResult =
+  | { readonly status: "committed"; readonly seq: number; readonly rev: number }
+  | { readonly status: "unchanged" | "gone" }
+  | { readonly status: "full"; readonly limit: string };
+
+export class LocalSessions {
+  readonly room: Room;
+  readonly #context: Context;
+  readonly #sessions: ReplicatedSessions;
+  readonly #pusher: Pusher;
+  readonly #diskQueue: DiskQueue;
+  readonly #membership: Membership;
+  readonly #absences: Absences;
+
+  constructor(
+    context: Context,
+    membership: Membership,
+    sessions: ReplicatedSessions,
+    pusher: Pusher,
+    diskQueue: DiskQueue,
+    absences: Absences,
+  ) {
+    this.#context = context;
+    this.room = new Room(context, membership, sessions, pusher, absences);
+    this.#membership = membership;
+    this.#absences = absences;
+    this.#sessions = sessions;
+    this.#pusher = pusher;
+    this.#diskQueue = diskQueue;
+  }
+
+  blank(): Snapshot {
+    return SessionDocument.create().read();
+  }
+
+  /** Every read of a session goes through here. */
+  get(id: SessionId, depth: ReadDepth): SessionLookup {
+    const { table } = this.#sessions;
+    const session = table.get(id);
+    if (!session) return this.#missing(id);
+    const lifetime = lifetimeAt(session, this.#sessions.nowMs());
+    const hasContent = depth === "content" || (depth === "live" && lifetime === "live");
+    return new SessionState(session, lifetime, hasContent ? table.use(session).shown : undefined);
+  }
+
+  /**
+   * Stamps the operations, applies them to the table, and pushes the delta. The branches for
+   * stand-ins and new authors concern only sessions that had expired here.
+   */
+  commit(id: SessionId, change: LocalCommit): CommitResult {
+    const { table } = this.#sessions;
+    const { limits, writer: own } = this.#context.config;
+    const { operations, birth, generation } = change;
+    const nowMs = this.#sessions.nowMs();
+    const known = table.get(id);
+    const lifetime = known && lifetimeAt(known, nowMs);
+    if (known ? lifetime === "over" : !birth || table.tombstone(id)) return { status: "gone" };
+
+    const idleMs = change.idleMs === undefined ? undefined : lifeMs(change.idleMs, limits.idleMs);
+    const isIdleChange = idleMs !== undefined && idleMs !== known?.idleMs;
+    const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
+    const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
+    if (known && !isChange && !isStandIn && !generation) return this.touch(id);
+    const limit = this.#refuseAtLimit(id, known, change);
+    if (limit) return { status: "full", limit };
+
+    const session = known ?? this.#create(id, birth ?? {});
+    // A generation hides an expired one by itself.
+    const isNewLife = isStandIn && !generation;
+    const hlc = this.#sessions.nextHlc(session.hlcMax, isNewLife);
+    const seen = known ? known.hlcMax : HLC_ZERO;
+    const wanted = { operations, idleMs, fields: change.fields, generation };
+    const writes = intoGeneration(wanted, session.named, { hlc, seen, nowMs });
+    const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
+    const isNewAuthor = known
+      ? this.#hasForgottenCommits(known)
+      : isStandIn || this.room.mayHaveDropped(id);
+    const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
+    let { fields } = writes;
+    if (isNewLife || isNewAuthor) {
+      const newAuthor = isNewAuthor ? author : undefined;
+      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs, newAuthor };
+      const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
+      fields = new Map([...begun, ...(fields ?? [])]);
+    }
+    const sureMs = this.#membership.clock.earliest(nowMs);
+    const forgot = fieldsToForget(table.use(session).deletedNames, sureMs, limits);
+    if (forgot) fields = new Map([...forgot, ...(fields ?? [])]);
+    const item = table.commit(session, {
+      operations: writes.operations,
+      removalsMax: limits.listRemovalsMax,
+      counterWriter: counterWriterIn(life, { author, own }),
+      idleMs: writes.idleMs,
+      fields,
+      nowMs,
+      stamp: { hlc, writer: author },
+    });
+    // Set before the push, which can send at once and checks the change against this number.
+    if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
+    session.pushedSeq = this.#push(item);
+    return { status: "committed", seq: session.pushedSeq, rev: item.commit?.rev ?? 0 };
+  }
+
+  tick(): void {
+    const { table, history } = this.#sessions;
+    for (const id of this.room.tick()) {
+      const ended = endedIn(table.get(id)?.named ?? NO_FIELDS) ?? HLC_ZERO;
+      history.releasedMs = Math.max(history.releasedMs, hlcToMillis(ended) + 1);
+      this.commit(id, { operations: [], generation: { kind: "release" } });
+    }
+  }
+
+  touch(id: SessionId): CommitResult {
+    const { table } = this.#sessions;
+    const nowMs = this.#sessions.nowMs();
+    const session = table.get(id);
+    if (!session || lifetimeAt(session, nowMs) === "over") return { status: "gone" };
+    const item = table.touch(session, nowMs);
+    if (!item) return { status: "unchanged" };
+    return { status: "committed", seq: this.#push(item), rev: 0 };
+  }
+
+  destroy(session: SessionId, options: LocalDestroy): CommitResult {
+    const { table } = this.#sessions;
+    const { config } = this.#context;
+    const isRegenerated = options.regenerated === true;
+    if (table.tombstone(session)) return { status: "gone" };
+    const nowMs = this.#sessions.nowMs();
+    const copy = table.get(session);
+    const absoluteExpiresAtMs =
+      copy?.absoluteExpiresAtMs ?? options.absoluteExpiresAtMs ?? nowMs + config.limits.absoluteMs;
+    const regeneratedAtMs = isRegenerated ? nowMs : 0;
+    // Without a copy of its own, this node does not know since when a member may have one.
+    const createdAtMs = copy && !hasLives(copy.named) ? copy.createdAtMs : 0;
+    const destroyedAtMs = this.#dateOfTombstone(createdAtMs);
+    const tombstone = { absoluteExpiresAtMs, regeneratedAtMs, destroyedAtMs };
+    table.destroy(session, tombstone);
+    const law = isRegenerated ? "M13" : "M9";
+    this.#context.emit({ type: "session-destroyed", session, origin: config.node, law });
+    const seq = this.#push({ kind: "tombstone", session, ...tombstone });
+    return { status: "committed", seq, rev: 0 };
+  }
+
+  /** A link can be dead for a while before that shows, so the latest logouts are owed too. */
+  peerDown(peer: NodeId): void {
+    const { table } = this.#sessions;
+    const destroyedAtMs = this.#dateOfTombstone(0);
+    if (destroyedAtMs <= this.#sessions.nowMs()) return;
+    for (const session of this.#pusher.unmerged(peer)) {
+      const tombstone = table.tombstone(session);
+      if (tombstone) table.destroy(session, { ...tombstone, destroyedAtMs });
+    }
+  }
+
+  /** No node forgets a tombstone before its date, so one that is owed is dated ahead. */
+  #dateOfTombstone(createdAtMs: Millis): Millis {
+    const { sessionsMax, tombstonesMax } = this.#context.limits;
+    const nowMs = this.#sessions.nowMs();
+    if (this.#sessions.table.tombstones.count >= tombstonesMax + sessionsMax) return nowMs;
+    return Math.max(
+      nowMs,
+      owedUntilMs(this.#absences.list(), { createdAtMs, endedAtMs: Infinity }),
+    );
+  }
+
+  /**
+   * Ends a session whose earlier end is lost. One with generations is deleted and not destroyed,
+   * because its key must keep the id.
+   */
+  endAgain(id: SessionId, envelope: Envelope): void {
+    const { absoluteExpiresAtMs } = envelope;
+    if (hasGenerations(envelope.named)) {
+      const generation = { kind: "delete", keptUntilMs: expiresAtMs(envelope) } as const;
+      const birth = { absoluteExpiresAtMs, isStandIn: true };
+      this.commit(id, { operations: [], generation, birth });
+    } else {
+      this.destroy(id, { absoluteExpiresAtMs });
+    }
+  }
+
+  /** Writes again what a clock stamped after `limit`, while it was wrong. */
+  restamp(session: Session, limit: Hlc): void {
+    const { table } = this.#sessions;
+    // Stand-ins and generations are named after their clocks. They give way to the peers' copies.
+    if (hasLifeAfter(session, limit) || hasGenerationAfter(session.named, limit)) {
+      table.drop(session.id, "idle");
+      if (isDeleted(session.named)) this.endAgain(session.id, session);
+      return;
+    }
+    const operations = table.restamp(session, limit, this.#sessions.nextHlc());
+    // The changes in the log have the former stamps, and are not sent any more.
+    if (session.firstSeq > 0) session.firstSeq = this.#pusher.log.headSeq + 1;
+    this.commit(session.id, { operations, fields: new Map(), isVital: true });
+  }
+
+  #push(item: Item): number {
+    const seq = this.#pusher.push(item);
+    this.#diskQueue.committed(item.session, seq);
+    return seq;
+  }
+
+  /**
+   * Whether this node wrote to the session, dropped it, and got it back from a peer. Another peer may
+   * have later commits of this node than that copy, so their numbers must not be used again (P1).
+   */
+  #hasForgottenCommits(session: Session): boolean {
+    if (session.firstSeq > 0) return false;
+    if (this.#sessions.replaced.of(session.id)) return true;
+    const author = authorIn(session, this.#context.config.writer);
+    return versionOf(session.revisions, author) > 0 || this.#sessions.table.wasDropped(session);
+  }
+
+  #missing(session: SessionId): SessionLookup {
+    const tombstone = this.#sessions.table.tombstone(session);
+    if (!tombstone) return { status: "absent" };
+    return { status: "destroyed", regeneratedAtMs: tombstone.regeneratedAtMs };
+  }
+
+  #refuseAtLimit(
+    id: SessionId,
+    known: Session | undefined,
+    change: LocalCommit,
+  ): RoomLimit | undefined {
+    const kind = change.generation?.kind;
+    if (change.isVital === true || kind === "delete") return undefined;
+    if (!known) return change.birth?.isAdmitted ? undefined : this.room.refusal("session", id);
+    // Users who are logged in take and release their locks.
+    if (kind === "begin" && isDeleted(known.named)) return this.room.refusal("replacement", id);
+    const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
+    return isGrowth ? this.room.refusal("growth", id) : undefined;
+  }
+
+  #create(session: SessionId, birth: Birth): Session {
+    const { limits, writer } = this.#context.config;
+    const hlc = this.#sessions.nextHlc();
+    const envelope = createEnvelope({
+      nowMs: this.#sessions.nowMs(),
+      idleMs: lifeMs(birth.idleMs, limits.idleMs),
+      absoluteMs: lifeMs(birth.absoluteMs, limits.absoluteMs),
+      // When a stand-in meets the original, the original's idle time wins.
+      stamp: birth.isStandIn === true ? NO_STAMP : { hlc, writer },
+    });
+    const { absoluteExpiresAtMs = envelope.absoluteExpiresAtMs } = birth;
+    return this.#sessions.table.create(session, replaced(envelope, { absoluteExpiresAtMs }));
+  }
+}
+
+/** Clamps a lifetime to what every peer accepts. NaN means the default. */
+function lifeMs(wantedMs: Millis | undefined, defaultMs: Millis): Millis {
+  const isNumber = wantedMs !== undefined && !Number.isNaN(wantedMs);
+  return Math.min(Math.max(isNumber ? wantedMs : defaultMs, 1), LIFE_MS_MAX);
+}

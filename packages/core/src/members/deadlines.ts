@@ -1,0 +1,22 @@
+/** The deadlines of requests, which grow with the distance to the peers unless the user set them. */
+import { DEFAULT_LIMITS, type DeadlineName } from "../config.js";
+import type { Context } from "../context.js";
+import type { Millis } from "../ids.js";
+import type { Membership } from "./membership.js";
+
+/** An acknowledgement takes two if the peer must first fetch the session. A third is the margin. */
+const ROUND_TRIPS = 3;
+
+/** No deadline grows beyond this. */
+export const GROWN_DEADLINE_MS_MAX: Millis = 2_000;
+
+export function isFixed({ config, limits }: Context, name: DeadlineName): boolean {
+  return limits[name] !== DEFAULT_LIMITS[name] || config.fixedDeadlines?.includes(name) === true;
+}
+
+export function deadlineMs(context: Context, membership: Membership, name: DeadlineName): Millis {
+  const limitMs = context.limits[name];
+  if (isFixed(context, name)) return limitMs;
+  const neededMs = Math.ceil(ROUND_TRIPS * membership.roundTripMsMax);
+  return Math.max(limitMs, Math.min(neededMs, GROWN_DEADLINE_MS_MAX));
+}

@@ -1,0 +1,216 @@
+/**
+ * What a node knows of its cluster's past, however long ago: the horizon of forgotten logouts, and
+ * since when it has been apart from others. The roster forgets a member after `goneAfterMs`. These
+ * facts are stored, and pass to the nodes that follow in a deploy.
+ */
+import { setNewest } from "../config.js";
+import type { Context } from "../context.js";
+import { hlcToMillis, type Millis, type WriterId } from "../ids.js";
+import { type Membership, silentForMsMax } from "./membership.js";
+import type { Contact, HistoryFacts, Horizons, MemberFact, VanishedMember } from "../messages.js";
+import { hasGenerations } from "../session/generations.js";
+import type { Session } from "../session/session.js";
+import type { DiskQueue } from "../disk/disk-queue.js";
+import { MEMBERS_RECORD } from "../disk/stored-records.js";
+
+export const NO_HORIZONS: Horizons = { horizonMs: 0, deletionHorizonMs: 0 };
+
+export class History {
+  horizons: Horizons = NO_HORIZONS;
+  /** When the latest deletion was made whose proof this node has let expire early. */
+  releasedMs: Millis = 0;
+  /** Since when this node, its disk and the nodes that filled it have had their sessions. */
+  beganAtMs: Millis;
+  readonly contacts: Contacts;
+  readonly vanished: VanishedMembers;
+  readonly #diskQueue: DiskQueue;
+
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
+    this.#diskQueue = diskQueue;
+    this.beganAtMs = Math.max(0, context.wallMs());
+    this.contacts = new Contacts(context, membership);
+    this.vanished = new VanishedMembers(context, membership, diskQueue, this.contacts);
+  }
+
+  get facts(): HistoryFacts {
+    const { horizons, beganAtMs, contacts, vanished } = this;
+    return { ...horizons, beganAtMs, contacts: contacts.list(), vanished: vanished.list() };
+  }
+
+  /** This node has the sessions of one that began at this time. */
+  began(atMs: Millis): void {
+    if (atMs >= this.beganAtMs) return;
+    this.beganAtMs = atMs;
+    this.#diskQueue.changed(MEMBERS_RECORD);
+  }
+
+  /** This node has lost sessions, as to a damaged disk, so what it lacks proves nothing. */
+  distrust(): void {
+    this.horizons = NO_HORIZONS;
+    this.contacts.forgetAfter(0);
+  }
+
+  restore({ horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished }: HistoryFacts): void {
+    if (horizonMs + deletionHorizonMs > 0) this.horizons = { horizonMs, deletionHorizonMs };
+    this.began(beganAtMs);
+    this.contacts.learn(contacts);
+    this.vanished.learn(vanished);
+  }
+}
+
+/** When this node was last in step with each of the latest processes, itself or through others. */
+class Contacts {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  #atMs = new Map<WriterId, Millis>();
+
+  constructor(context: Context, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  /** 0 for never. */
+  of(writer: WriterId): Millis {
+    return writer === this.#context.config.writer ? this.#sureMs : (this.#atMs.get(writer) ?? 0);
+  }
+
+  list(): Contact[] {
+    const own = { writer: this.#context.config.writer, atMs: this.#sureMs };
+    return [own, ...Array.from(this.#atMs, ([writer, atMs]) => ({ writer, atMs }))];
+  }
+
+  /** The last time at which this node and the one with these contacts were on one side. */
+  sharedWith(theirs: readonly Contact[]): Millis {
+    return theirs.reduce(
+      (ms, { writer, atMs }) => Math.max(ms, Math.min(atMs, this.of(writer))),
+      0,
+    );
+  }
+
+  /** A process is in step with this one, except for the changes of the last `lagMs`. */
+  note(writer: WriterId, lagMs: Millis): void {
+    this.learn([{ writer, atMs: this.#sureMs - lagMs }]);
+  }
+
+  /** A process has ended, and this one has all that it wrote. */
+  noteLeft(writer: WriterId): void {
+    this.learn([{ writer, atMs: this.#sureMs + silentForMsMax(this.#context.limits) }]);
+  }
+
+  /** Takes over the contacts of a node that is in step with this one, or those on its own disk. */
+  learn(contacts: readonly Contact[]): void {
+    const { config, limits } = this.#context;
+    for (const { writer, atMs } of contacts) {
+      if (writer !== config.writer && atMs > this.of(writer)) this.#atMs.set(writer, atMs);
+    }
+    if (this.#atMs.size <= limits.membersMax) return;
+    const latestFirst = [...this.#atMs].sort(([, a], [, b]) => b - a);
+    this.#atMs = new Map(latestFirst.slice(0, limits.membersMax));
+  }
+
+  /** A contact from a clock that was ahead says nothing. */
+  forgetAfter(latestMs: Millis): void {
+    for (const [writer, atMs] of this.#atMs) if (atMs > latestMs) this.#atMs.delete(writer);
+  }
+
+  /** A link can be dead for a while before that shows. */
+  get #sureMs(): Millis {
+    const nowMs = this.#membership.clock.earliest(this.#membership.nowMs());
+    return Math.max(0, nowMs - silentForMsMax(this.#context.limits));
+  }
+}
+
+/**
+ * Members that may return with live copies of sessions that have expired here.
+ *
+ * One that was given up may be running beyond a cut, where it keeps a session alive. The writes that
+ * it never got must then still exist (P1). One that has left with a disk may have a session whose
+ * lifetime was shortened since. The expired copy is then the proof of its end (P3).
+ */
+class VanishedMembers {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #diskQueue: DiskQueue;
+  readonly #contacts: Contacts;
+  /** By address, or by name if it has none. */
+  readonly #members = new Map<string, VanishedMember>();
+  readonly #noted = new WeakSet<MemberFact>();
+
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue, contacts: Contacts) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#diskQueue = diskQueue;
+    this.#contacts = contacts;
+  }
+
+  get count(): number {
+    return this.#members.size;
+  }
+
+  list(): VanishedMember[] {
+    return [...this.#members.values()];
+  }
+
+  /** Whether one of them may hold the session, and lack a change that matters. */
+  mayLack({ createdAtMs, hlcMax, idleStamp, named }: Session): boolean {
+    const { clockMarginMs } = this.#context.limits;
+    // Any write to a key can shorten its lifetime.
+    const shortenedHlc = hasGenerations(named) ? hlcMax : idleStamp.hlc;
+    for (const { sinceMs, goneAtMs, hasLeft } of this.#members.values()) {
+      const mayHold = createdAtMs <= goneAtMs + clockMarginMs;
+      const changedMs = hlcToMillis(hasLeft ? shortenedHlc : hlcMax);
+      // The idle time that a session was created with has shortened nothing.
+      const isBirth = hasLeft && changedMs <= createdAtMs;
+      if (mayHold && !isBirth && changedMs >= sinceMs - clockMarginMs) return true;
+    }
+    return false;
+  }
+
+  /** Notes the members that have vanished, and forgets those whose sessions have all ended. */
+  review(): void {
+    const { clock, roster } = this.#membership;
+    const nowMs = this.#membership.nowMs();
+    for (const { fact, hasDisk } of roster.members()) {
+      const hasLeft = fact.state === "left" && hasDisk;
+      if (!(hasLeft || fact.state === "gone") || this.#noted.has(fact)) continue;
+      this.#noted.add(fact);
+      const { node, address, writer } = fact;
+      const sinceMs = this.#contacts.of(writer);
+      this.learn([{ node, address, sinceMs, goneAtMs: clock.latest(nowMs), hasLeft }]);
+    }
+    if (clock.isInDoubt) return;
+    const { absoluteMs, clockMarginMs } = this.#context.limits;
+    this.#forget(({ goneAtMs }) => goneAtMs + absoluteMs + 2 * clockMarginMs < nowMs);
+  }
+
+  learn(members: readonly VanishedMember[]): void {
+    for (const member of members) {
+      if (isAt(member, this.#membership.roster.self)) continue;
+      const place = member.address || member.node;
+      const known = this.#members.get(place) ?? member;
+      const sinceMs = Math.min(known.sinceMs, member.sinceMs);
+      const goneAtMs = Math.max(known.goneAtMs, member.goneAtMs);
+      const hasLeft = known.hasLeft === true && member.hasLeft === true;
+      const { membersMax } = this.#context.limits;
+      setNewest(this.#members, place, { ...member, sinceMs, goneAtMs, hasLeft }, membersMax);
+      this.#diskQueue.changed(MEMBERS_RECORD);
+    }
+  }
+
+  /** This member is in step. If it has the name or address of a vanished one, it has its place. */
+  returned(fact: MemberFact): void {
+    this.#forget((member) => isAt(member, fact));
+  }
+
+  #forget(isOver: (member: VanishedMember) => boolean): void {
+    for (const [place, member] of this.#members) {
+      if (!isOver(member)) continue;
+      this.#members.delete(place);
+      this.#diskQueue.changed(MEMBERS_RECORD);
+    }
+  }
+}
+
+function isAt(member: VanishedMember, { node, address }: MemberFact): boolean {
+  return member.node === node || (address !== "" && member.address === address);
+}

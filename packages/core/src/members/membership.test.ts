@@ -1,0 +1,340 @@
+/** Dialling, links, refusals, suspicion and signals. */
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import type { LinkId, NodeId } from "../ids.js";
+import { type Membership, SilenceMeter, TICK_MS } from "./membership.js";
+import { type Message, SIGNAL_LENGTH_MAX } from "../messages.js";
+import { factOf, START_MS, TestNode, TestRuntime } from "../model/node.suite.js";
+import type { Replica } from "../replica.js";
+import { sessionId, TableNode } from "../session/model/table.suite.js";
+
+const UNREACHABLE = { code: "unreachable", detail: "connection refused" } as const;
+
+describe("the dialer", () => {
+  /** Lets time pass while every dial fails, and returns the addresses. */
+  function dialled(node: TestNode, forMs: number): string[] {
+    const addresses = new Set<string>();
+    for (let ms = 0; ms < forMs; ms += 250) {
+      node.pass(250);
+      for (const address of node.dials.splice(0)) {
+        addresses.add(address);
+        node.replica.dialFailed(address, UNREACHABLE);
+      }
+    }
+    return [...addresses].sort();
+  }
+
+  test("P8: keeps dialling the current seeds, and dials a new one at once", () => {
+    const node = new TestNode("a", { seeds: ["b", "c"] });
+    for (const ms of [1_000, 30_000]) expect(dialled(node, ms)).toEqual(["b", "c"]);
+    node.replica.setSeeds(["c", "d"]);
+    expect(dialled(node, 250)).toContain("d");
+    expect(dialled(node, 30_000)).toEqual(["c", "d"]);
+  });
+
+  test("keeps its back-off when the same seeds are set again", () => {
+    const node = new TestNode("a", { seeds: ["b"] });
+    dialled(node, 60_000);
+    while (dialled(node, 250).length === 0);
+    node.replica.setSeeds(["b"]);
+    expect(dialled(node, 4_000)).toEqual([]);
+  });
+
+  test("dials a lost member every second although it is no seed", () => {
+    const node = new TestNode().meet("b");
+    node.lose("b");
+    for (let i = 0; i < 30; i++) expect(dialled(node, 1_000)).toEqual(["b:1"]);
+  });
+
+  test("dials a seed whose port is closed every second while the node is alone", () => {
+    const node = new TestNode("a", { seeds: ["b"] });
+    for (let i = 0; i < 30; i++) {
+      node.pass(1_000);
+      expect(node.dials.splice(0)).toEqual(["b"]);
+      node.replica.dialFailed("b", { code: "unreachable", detail: "", isNobodyThere: true });
+    }
+  });
+
+  test("dials once a minute where the node met itself", () => {
+    const node = new TestNode("a", { seeds: ["own"] });
+    node.open("a", node.dials.pop());
+    node.hello("a");
+    node.lose("a");
+    expect([dialled(node, 59_000), dialled(node, 2_000)]).toEqual([[], ["own"]]);
+  });
+});
+
+test.each([
+  ["a", "b", "older"],
+  ["b", "a", "newer"],
+  ["a", "a", "newer"],
+  ["b", "b", "newer"],
+])("both ends of links dialled by %s and then %s keep the %s", (first, second, kept) => {
+  for (const [self, peer] of [
+    ["a", "b"],
+    ["b", "a"],
+  ] as const) {
+    const node = new TestNode(self);
+    const [older, newer] = [first, second].map((dialler) => {
+      const link = node.open(peer, dialler === self ? `${peer}:1` : undefined);
+      node.hello(peer);
+      return link;
+    });
+    expect(node.closed).toEqual([kept === "older" ? newer : older]);
+  }
+});
+
+describe("a refusal", () => {
+  const REFUSAL = { code: "proof", detail: "it does not know the secret", byPeer: true } as const;
+
+  test.each<[string, number, (replica: Replica) => void]>([
+    [
+      "stays when another address is unreachable",
+      1,
+      (replica) => replica.dialFailed("c", UNREACHABLE),
+    ],
+    ["ends when its address is unreachable", 0, (replica) => replica.dialFailed("b", UNREACHABLE)],
+    ["stays while its address is a seed", 1, (replica) => replica.setSeeds(["b", "c"])],
+    ["ends when its address is no longer a seed", 0, (replica) => replica.setSeeds(["c"])],
+  ])("%s", (_name, count, happen) => {
+    const { replica } = new TestNode("a", { seeds: ["b"] });
+    replica.dialFailed("b", { ...REFUSAL, byPeer: false });
+    replica.dialFailed("b", REFUSAL);
+    expect(replica.status().refusals).toEqual([{ address: "b", ...REFUSAL }]);
+    happen(replica);
+    expect(replica.status().refusals).toHaveLength(count);
+  });
+
+  test("names the remedy when a peer sends a change from more than a day ahead", () => {
+    const node = new TestNode().meet("b");
+    const author = new TableNode(1);
+    author.nowMs += 86_405_000;
+    const items = [author.write(sessionId(1), () => {})];
+    node.hear("b", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
+    expect(node.take("b", "refuse")[0]?.detail).toMatch(/86405 s ahead of ours; synchronize/);
+    expect(node.take("b", "ack")).toEqual([]);
+  });
+});
+
+describe("suspicion", () => {
+  /** Node a is linked to b, and has only heard of c. */
+  function withHearsay(): TestNode {
+    const node = new TestNode("a", { limits: { goneAfterMs: 20_000 } }).meet("b");
+    node.hear("b", { type: "members", members: [factOf("c")] });
+    return node;
+  }
+
+  test("P9: gives up a member that no peer reaches, step by step", () => {
+    const node = withHearsay();
+    const states = [11_000, 3_000, 3_500, 20_000, 20_000].map((ms) => {
+      node.pass(ms);
+      return node.stateOf("c");
+    });
+    expect(states).toEqual(["alive", "suspect", "down", "gone", undefined]);
+  });
+
+  test("P8: keeps a member alive as long as a peer reaches it", () => {
+    const node = withHearsay();
+    for (let i = 0; i < 200; i++) {
+      node.pass(500);
+      for (const probe of node.take("b", "probe"))
+        node.hear("b", { ...probe, type: "probe-result", isReached: true });
+      expect(node.stateOf("c")).toBe("alive");
+    }
+  });
+
+  test("forwards a doubt about a reachable member to that member, and believes other doubts", () => {
+    const node = withHearsay().meet("d");
+    const doubts = [factOf("d", { state: "down" }), factOf("c", { state: "down" })];
+    node.hear("b", { type: "members", members: doubts });
+    expect([node.stateOf("d"), node.stateOf("c")]).toEqual(["alive", "down"]);
+    expect(node.take("d", "members").at(-1)?.members).toEqual([doubts[0]]);
+  });
+});
+
+describe("the silence meter", () => {
+  const BOUNDS = { intervalMs: 1_000, floorMs: 2_000 };
+
+  function meterAfter(gapsMs: readonly number[]): { meter: SilenceMeter; nowMs: number } {
+    const meter = new SilenceMeter(0, BOUNDS);
+    let nowMs = 0;
+    for (const gapMs of gapsMs) meter.hear((nowMs += gapMs));
+    return { meter, nowMs };
+  }
+
+  test("a regular peer is suspected after an interval and the floor", () => {
+    const { meter, nowMs } = meterAfter(Array.from({ length: 50 }, () => 1_000));
+    expect(meter.isSilent(nowMs + 3_000)).toBe(false);
+    expect(meter.isSilent(nowMs + 3_200)).toBe(true);
+  });
+
+  test("silence below the floor never counts, and beyond four floors always does", () => {
+    const gap = fc.integer({ min: 0, max: 10_000 });
+    fc.assert(
+      fc.property(fc.array(gap, { maxLength: 50 }), (gapsMs) => {
+        const { meter, nowMs } = meterAfter(gapsMs);
+        expect(meter.isSilent(nowMs + 2_000)).toBe(false);
+        expect(meter.isSilent(nowMs + 8_001)).toBe(true);
+      }),
+    );
+  });
+
+  test("an irregular peer is given more time than a regular one", () => {
+    const irregular = Array.from({ length: 40 }, (_, i) => (i % 2 ? 600 : 2_500));
+    const { meter, nowMs } = meterAfter(irregular);
+    expect(meter.isSilent(nowMs + 4_500)).toBe(false);
+  });
+
+  test("a burst of frames does not shorten the timeout", () => {
+    const burst = Array.from({ length: 1_000 }, () => 1);
+    const { meter, nowMs } = meterAfter([...Array.from({ length: 20 }, () => 1_000), ...burst]);
+    expect(meter.isSilent(nowMs + 2_900)).toBe(false);
+  });
+
+  test("a local stall neither counts as the peer's silence nor extends later timeouts", () => {
+    const { meter, nowMs } = meterAfter(Array.from({ length: 50 }, () => 1_000));
+    const afterMs = nowMs + 60_000;
+    meter.forgive(59_000, afterMs);
+    expect(meter.isSilent(afterMs)).toBe(false);
+    expect(meter.isSilent(afterMs + 3_200)).toBe(true);
+    // What was heard just before the tick that noticed the stall does not count from later than now.
+    meter.hear(afterMs);
+    meter.forgive(59_000, afterMs);
+    expect(meter.isSilent(afterMs + 3_200)).toBe(true);
+  });
+});
+
+describe("a signal", () => {
+  const offer = (from: string, to: string) =>
+    ({ type: "signal", from, to, signal: "an offer" }) as Message;
+  const relay = () => new TestNode("b").meet("a").meet("c");
+
+  test("is relayed unchanged, but only for its author and to a peer", () => {
+    const node = relay();
+    for (const each of [offer("a", "c"), offer("x", "c"), offer("a", "x")]) node.hear("a", each);
+    expect([node.take("c", "signal"), node.signals]).toEqual([[offer("a", "c")], []]);
+  });
+
+  test("is delivered to its addressee through any relay", () => {
+    const node = relay();
+    node.hear("c", offer("a", "b"));
+    expect(node.signals).toEqual(["a: an offer"]);
+  });
+
+  test("is dropped beyond 64 a second from one peer", () => {
+    const node = relay();
+    for (let i = 0; i < 100; i++) node.hear("a", offer("a", "c"));
+    node.pass(1_000);
+    node.hear("a", offer("a", "c"));
+    expect(node.take("c", "signal")).toHaveLength(65);
+  });
+
+  test("goes to the peers when its addressee has no link, unless it is too long", () => {
+    const node = relay();
+    expect(node.replica.signal("far" as NodeId, "an offer")).toBe(true);
+    expect(node.replica.signal("far" as NodeId, "x".repeat(SIGNAL_LENGTH_MAX + 1))).toBe(false);
+    for (const peer of "ac") expect(node.take(peer, "signal")).toEqual([offer("b", "far")]);
+  });
+});
+
+describe("P4: the cluster's time", () => {
+  /** A node whose two peers have clocks that are 30 s ahead of its own. */
+  function behindPeers() {
+    const runtime = new TestRuntime();
+    const wall = { nowMs: START_MS };
+    runtime.wallMs = () => wall.nowMs;
+    const { roster, sessions } = runtime.machines();
+    for (const [i, name] of ["b", "c"].entries()) {
+      const member = roster.meet(factOf(name))!;
+      roster.link(member, i as LinkId);
+      roster.heardClock(member, START_MS + 30_000);
+    }
+    return { runtime, wall, roster, sessions };
+  }
+
+  test("leaves out peers within the millisecond in which they are lost", () => {
+    const { roster, sessions } = behindPeers();
+    expect(sessions.nowMs()).toBe(START_MS + 30_000);
+    for (const member of roster.members()) roster.link(member, undefined);
+    expect(sessions.nowMs()).toBe(START_MS);
+  });
+
+  test("advances when the wall clock is set back to its previous reading", () => {
+    const { runtime, wall, sessions } = behindPeers();
+    expect(sessions.nowMs()).toBe(START_MS + 30_000);
+    runtime.nowMs += 5_000;
+    wall.nowMs = START_MS;
+    expect(sessions.nowMs()).toBe(START_MS + 35_000);
+  });
+});
+
+describe("what a node knows of the other members", () => {
+  type Options = ConstructorParameters<typeof TestRuntime>[1];
+
+  function started(options: Options, forMs: number, act = (_: Membership): void => {}) {
+    const runtime = new TestRuntime("a", { isAddressNew: false, ...options });
+    const { membership } = runtime.machines();
+    membership.setSeeds(runtime.config.seeds, false);
+    act(membership);
+    for (let ms = 0; ms < forMs; ms += TICK_MS) {
+      runtime.nowMs += TICK_MS;
+      membership.tick();
+      membership.ticked();
+      for (const address of runtime.dials.splice(0)) membership.dialFailed(address, UNREACHABLE);
+    }
+    return {
+      expected: membership.expected(),
+      hasSilentLeaver: membership.silentLeaverAgeMs !== undefined,
+      mayHavePeers: membership.mayHavePeers,
+      mayMeetMore: membership.mayMeetMore,
+      awaitsCallers: membership.callersLeftMs > 0,
+    };
+  }
+
+  const hears = (state: "down" | "left") => (membership: Membership) => {
+    membership.roster.hear(factOf("b"));
+    membership.roster.hear(factOf("b", { state }));
+    membership.roster.listed(true);
+  };
+
+  const NO = {
+    hasSilentLeaver: false,
+    mayHavePeers: false,
+    mayMeetMore: false,
+    awaitsCallers: false,
+  };
+
+  test("a node on a newly chosen port is alone at once", () => {
+    expect(started({ isAddressNew: true }, 0)).toEqual({ ...NO, expected: [] });
+  });
+
+  test("a node on a fixed port first waits for callers, though it has no sign of a peer", () => {
+    const waiting = { mayMeetMore: true, awaitsCallers: true };
+    expect(started({}, 0)).toEqual({ ...NO, ...waiting, expected: undefined });
+  });
+
+  test("without callers it stops waiting, but members may be behind a cut", () => {
+    expect(started({}, 2_000)).toEqual({ ...NO, expected: undefined });
+  });
+
+  test("a silent seed may still answer after the wait for callers", () => {
+    const seeking = { mayHavePeers: true, mayMeetMore: true };
+    expect(started({ seeds: ["b"] }, 2_000)).toEqual({ ...NO, ...seeking, expected: undefined });
+  });
+
+  test("a member that is down may hold sessions, and is not about to link", () => {
+    expect(started({}, 2_000, hears("down"))).toEqual({
+      ...NO,
+      mayHavePeers: true,
+      expected: ["b"],
+    });
+  });
+
+  test("a member that left is not expected, but its silent address may hide its return", () => {
+    expect(started({}, 2_000, hears("left"))).toEqual({
+      ...NO,
+      hasSilentLeaver: true,
+      expected: [],
+    });
+  });
+});

@@ -1,0 +1,262 @@
+/**
+ * Decides whether this node may have missed changes, such as a logout, that a peer could tell it
+ * about. A read then asks the peers first, once for each session (P3).
+ *
+ * The node is behind:
+ * - after a start with a disk, a stall of its process or a jump of its clock, until it has caught up;
+ * - while it starts and a live member is not linked yet;
+ * - after a link comes up to a peer that has been serving, until it has compared with that peer.
+ *
+ * A node has *caught up* once it has compared with a peer that has, or with all members. Until then
+ * it vouches for nothing: two such nodes may have missed the same logout. After a stall, the members
+ * that were out of reach before it do not count.
+ *
+ * Losing a peer is not among these: the peer cannot be asked, and this node missed nothing of the
+ * others. Nor is the start of another node, which has nothing new.
+ */
+import type { Context } from "../context.js";
+import type { Millis, NodeId, SessionId } from "../ids.js";
+import type { Filling } from "../replication/lifecycle.js";
+import type { Membership } from "../members/membership.js";
+import { DOUBTS } from "../messages.js";
+import type { Audits } from "../replication/repair/audits.js";
+
+/** How many sessions are remembered as current. A forgotten one costs one more question. */
+const CURRENT_MAX = 200_000;
+
+export class CatchUp {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #audits: Audits;
+  readonly #filling: Filling;
+  /** Linked peers that may have changes which this node missed, and whether an audit is requested. */
+  readonly #ahead = new Map<NodeId, boolean>();
+  /** Sessions that were fetched or created since this node last fell behind. */
+  readonly #current = new Set<SessionId>();
+  /** Grows with each stall, which outdates the answers that are under way. */
+  #epoch = 0;
+  /** When the last stall was noticed. */
+  #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
+  /** The cluster went on without this node, and it has not caught up since. */
+  #wasAway: boolean;
+  /** The members that were out of reach when this node, caught up till then, stalled. */
+  #lostEarlier: readonly NodeId[] = [];
+  /** At the last tick no reason applied, and none has come up since. */
+  #isSettled = false;
+  /** A stall was noticed, and no tick has come since. */
+  #isInStall = false;
+  /** A read had to ask since the last tick. */
+  #wasAsked = false;
+  /** Missed sessions arrived since the last tick. */
+  #hasProgressed = false;
+
+  constructor(context: Context, membership: Membership, audits: Audits, filling: Filling) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#audits = audits;
+    this.#filling = filling;
+    this.#wasAway = this.#hasDisk;
+  }
+
+  /** Whether any session here may lack changes for one of the reasons above. */
+  get isBehind(): boolean {
+    // Every read asks this (the read row of the benchmarks).
+    return (!this.#isSettled || this.#hasStalled) && this.#hasReason();
+  }
+
+  #hasReason(): boolean {
+    this.#noteStall();
+    if (this.#isInStall) return true;
+    const { roster } = this.#membership;
+    if (this.#ahead.size > 0 && this.#trustedAhead().length > 0) return true;
+    if (this.#isReturning) return this.#membership.mayHavePeers;
+    return this.#isStarting && roster.unlinked().length > 0;
+  }
+
+  /** The linked peers that may have changes which this node missed, suspected or not. */
+  get peersAhead(): NodeId[] {
+    return [...this.#ahead.keys()];
+  }
+
+  mayLack(session: SessionId): boolean {
+    return this.isBehind && !this.#current.has(session);
+  }
+
+  /** Whether a question has a chance of an answer. */
+  get canAsk(): boolean {
+    const membership = this.#membership;
+    if (this.#isInStall || membership.callersLeftMs > 0) return true;
+    return membership.roster.linked().some((peer) => membership.isAnswering(peer));
+  }
+
+  /** Returns the number to pass to `answered`. */
+  startAsking(): number {
+    this.#wasAsked = true;
+    return this.#epoch;
+  }
+
+  /** These peers have sent their copies of a session. Returns whether that makes it current. */
+  answered(session: SessionId, peers: ReadonlySet<NodeId>, epoch: number): boolean {
+    if (epoch !== this.#epoch || peers.size === 0) return false;
+    if (!this.#trustedAhead().every((peer) => peers.has(peer))) return false;
+    const isVouchedFor =
+      [...peers].some((peer) => this.#vouches(peer)) ||
+      this.#witnesses.every((member) => peers.has(member));
+    if (this.#isReturning && !isVouchedFor) return false;
+    this.#markCurrent(session);
+    return true;
+  }
+
+  /** This node created a session, so no peer knows more of it. */
+  created(session: SessionId): void {
+    if (this.isBehind) this.#markCurrent(session);
+  }
+
+  #markCurrent(session: SessionId): void {
+    if (this.#current.size === CURRENT_MAX) this.#current.clear();
+    this.#current.add(session);
+  }
+
+  peerUp(peer: NodeId): void {
+    const hasServed = this.#membership.roster.get(peer)?.isFilled === true;
+    // Its disk may bring sessions whose logout neither node has seen.
+    const mayBeOutdated = this.#membership.roster.get(peer)?.hasDisk && !this.#vouches(peer);
+    if (mayBeOutdated && !this.#membership.canVouch) this.#wasAway = true;
+    if (hasServed || this.#isStarting || this.#wasAway) this.#fallBehind([peer]);
+    else this.#ahead.delete(peer);
+  }
+
+  peerDown(peer: NodeId): void {
+    // The peer may have closed the link because this node stalled.
+    if (this.#hasStalled) this.#goAway(peer);
+    this.#ahead.delete(peer);
+  }
+
+  /** Missed sessions arrived. */
+  progressed(): void {
+    this.#hasProgressed = true;
+  }
+
+  /**
+   * An audit ended. After a complete one, this node has everything that the peer had when it began.
+   * That proves nothing if its frames waited here during a stall. Of an audit that the peer began,
+   * only the opening of its link is known to be earlier.
+   */
+  audited(peer: NodeId, isComplete: boolean, startedAtMs?: Millis): void {
+    const sinceMs = startedAtMs ?? this.#membership.linkedAtMs(peer) ?? Number.NEGATIVE_INFINITY;
+    if (isComplete && sinceMs >= this.#stalledAtMs) {
+      this.#ahead.delete(peer);
+      if (this.#vouches(peer) || this.#hasComparedWithAll) this.#caughtUp();
+    } else if (this.#ahead.has(peer)) {
+      this.#ahead.set(peer, false);
+    }
+  }
+
+  tick(): void {
+    this.#noteStall();
+    for (const peer of this.#ahead.keys()) {
+      // A request for an audit is dropped while its peer is suspected.
+      if (!this.#membership.roster.isTrusted(peer)) this.#ahead.set(peer, false);
+    }
+    if (!this.#membership.canVouch) this.#seekVoucher();
+    // An audit that the peer started proves nothing here, so this node starts one when that is over.
+    if (this.#wasAsked && !this.#hasProgressed) this.#requestAudits();
+    this.#hasProgressed = false;
+    if (!this.isBehind) this.#current.clear();
+    this.#isInStall = false;
+    this.#isSettled = this.#ahead.size === 0 && !this.#wasAway && !this.#isStarting;
+  }
+
+  /** Members may have been given up, or have caught up, since this node compared with its peers. */
+  #seekVoucher(): void {
+    const membership = this.#membership;
+    if (membership.isAlone || this.#hasComparedWithAll) return this.#caughtUp();
+    if (!membership.mayHavePeers && !this.#isStarting) this.#wasAway = false;
+    if (!this.#wasAway) return;
+    const peers = membership.roster.linked();
+    const vouchers = peers.filter((peer) => this.#vouches(peer) && !this.#ahead.has(peer));
+    if (vouchers.length > 0) this.#fallBehind(vouchers);
+  }
+
+  #caughtUp(): void {
+    this.#wasAway = false;
+    this.#membership.canVouch = true;
+  }
+
+  #vouches(peer: NodeId): boolean {
+    const member = this.#membership.roster.get(peer);
+    return member?.isFilled === true && (member.doubts & DOUBTS.missed) === 0;
+  }
+
+  /** The members that may know what this node has missed. */
+  get #witnesses(): NodeId[] {
+    const { roster } = this.#membership;
+    const isLost = (node: NodeId): boolean =>
+      !roster.isLinked(node) && this.#lostEarlier.includes(node);
+    return roster.expectedNodes().filter((node) => !isLost(node));
+  }
+
+  get #hasComparedWithAll(): boolean {
+    const { roster } = this.#membership;
+    const members = this.#witnesses;
+    const isCompared = (node: NodeId): boolean => roster.isLinked(node) && !this.#ahead.has(node);
+    return members.length > 0 && roster.listing !== "none" && members.every(isCompared);
+  }
+
+  #requestAudits(): void {
+    this.#wasAsked = false;
+    for (const peer of this.#trustedAhead()) {
+      if (this.#ahead.get(peer) === true) continue;
+      this.#ahead.set(peer, true);
+      this.#audits.request(peer, { thorough: true });
+    }
+  }
+
+  #trustedAhead(): NodeId[] {
+    return this.peersAhead.filter((peer) => this.#membership.roster.isTrusted(peer));
+  }
+
+  get #isStarting(): boolean {
+    return this.#filling.filledForMs === 0;
+  }
+
+  get #hasDisk(): boolean {
+    return (this.#context.config.durability ?? "none") !== "none";
+  }
+
+  /** Whether the copies here may be older than the time for which peers have waited for this node. */
+  get #isReturning(): boolean {
+    return this.#wasAway || (this.#isStarting && this.#hasDisk);
+  }
+
+  /** Peers stop waiting for a node that is silent for `suspectFloorMs`. Half of it is a margin. */
+  get #hasStalled(): boolean {
+    const { stallMs, clock } = this.#membership;
+    // The monotonic clock stands still while a machine is suspended.
+    return stallMs > this.#context.limits.suspectFloorMs / 2 || clock.hasJumped;
+  }
+
+  #noteStall(): void {
+    if (this.#isInStall || !this.#hasStalled) return;
+    this.#isInStall = this.#membership.roster.linked().length > 0;
+    if (this.#isInStall) this.#goAway();
+  }
+
+  #goAway(justLost?: NodeId): void {
+    const { roster, canVouch } = this.#membership;
+    const isLost = (node: NodeId): boolean => node !== justLost && !roster.isLinked(node);
+    this.#lostEarlier = (canVouch ? roster.expectedNodes() : this.#lostEarlier).filter(isLost);
+    this.#wasAway = true;
+    this.#membership.canVouch = false;
+    this.#epoch += 1;
+    this.#stalledAtMs = this.#context.elapsedMs();
+    this.#fallBehind(this.#membership.roster.linked());
+  }
+
+  #fallBehind(peers: readonly NodeId[]): void {
+    this.#isSettled = false;
+    this.#current.clear();
+    // No audit with a peer that has other digests is ever complete.
+    for (const peer of peers) if (this.#membership.isComparable(peer)) this.#ahead.set(peer, false);
+  }
+}

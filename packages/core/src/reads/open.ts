@@ -1,0 +1,221 @@
+/**
+ * Opening a session: the one place that decides whether a read must ask the peers, and whether its
+ * answer is stale. The library, the sidecar and the simulator all do this:
+ *
+ *   opened = replica.open(session, reader)               a local hit ends here
+ *   if (opened.mustAsk)
+ *     answers = replica.ask(ticket, session, reader)     pull, then wait for what the user has seen
+ *     opened = replica.open(session, reader, answers)    reads again, so nothing later is missed
+ */
+import type { CatchUp } from "./missed-changes.js";
+import type { Answers, Context, Ticket } from "../context.js";
+import { deadlineMs } from "../members/deadlines.js";
+import type { Millis, SessionId } from "../ids.js";
+import type {
+  LocalSessions,
+  ReadDepth,
+  SessionLookup,
+  SessionState,
+} from "../local/local-sessions.js";
+import type { Membership } from "../members/membership.js";
+import type { VersionVector } from "../messages.js";
+import type { Freshness, PullEnd, Pulls } from "./reads.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+import { beyond } from "../session/version-vector.js";
+
+/** What a request says about the session that it opens. */
+export interface Reader {
+  /** The revisions that its user has seen, on any node (P5). */
+  readonly seen?: VersionVector | undefined;
+  /** The user has seen further, unknown revisions, so every member must be asked. */
+  readonly hasSeenMore?: boolean | undefined;
+  /** When the session's id was made. Only `ask` uses it, to prove that a session is absent. */
+  readonly bornAtMs?: Millis | undefined;
+  /** The session holds a key of the sidecar, and is a miss from its `exactEndMs` on. */
+  readonly isKey?: boolean | undefined;
+  /** How much to read. Default: `live`. */
+  readonly depth?: ReadDepth | undefined;
+}
+
+/** What a user may have seen and this answer lacks. Both vectors are empty if that is not known. */
+export interface Staleness {
+  /** Revisions that cannot be fetched now. May be incomplete with `hasSeenMore`. */
+  readonly missing: VersionVector;
+  /** Missing revisions that no member has. They are not requested again. */
+  readonly lost: VersionVector;
+}
+
+/** The result of opening a session. */
+export interface Opened {
+  /** This node's copy. */
+  readonly copy: SessionLookup;
+  /** There is no live copy here, but a member that has not answered may have one (P9). */
+  readonly isUnknown: boolean;
+  /** Set if the response must be marked as stale. */
+  readonly staleness: Staleness | undefined;
+  /** The peers can improve this result. A caller that cannot wait may use it as it is. */
+  readonly mustAsk: boolean;
+}
+
+const NOTHING: VersionVector = [];
+const MAY_BE_STALE: Staleness = { missing: NOTHING, lost: NOTHING };
+
+/** A request that waits for the peers. */
+interface Question {
+  readonly ticket: Ticket;
+  readonly session: SessionId;
+  readonly reader: Reader;
+  readonly startedAtMs: Millis;
+  readonly answers: { -readonly [Name in keyof Answers]: Answers[Name] };
+}
+
+interface OpenerParts {
+  readonly membership: Membership;
+  readonly sessions: ReplicatedSessions;
+  readonly local: LocalSessions;
+  readonly pulls: Pulls;
+  readonly freshness: Freshness;
+  readonly catchUp: CatchUp;
+}
+
+export class Opener {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #local: LocalSessions;
+  readonly #pulls: Pulls;
+  readonly #freshness: Freshness;
+  readonly #catchUp: CatchUp;
+
+  constructor(context: Context, parts: OpenerParts) {
+    this.#context = context;
+    this.#membership = parts.membership;
+    this.#sessions = parts.sessions;
+    this.#local = parts.local;
+    this.#pulls = parts.pulls;
+    this.#freshness = parts.freshness;
+    this.#catchUp = parts.catchUp;
+  }
+
+  open(session: SessionId, reader: Reader, answers: Answers | undefined): Opened {
+    const copy = this.#local.get(session, reader.depth ?? "live");
+    if (copy.status === "destroyed") {
+      return { copy, isUnknown: false, staleness: undefined, mustAsk: false };
+    }
+    return isLive(copy) && !this.#isEndedKey(copy, reader)
+      ? this.#openHit(session, copy, reader, answers)
+      : this.#openMiss(session, copy, reader, answers);
+  }
+
+  #openHit(session: SessionId, copy: SessionState, reader: Reader, answers?: Answers): Opened {
+    const missing = answers?.missing ?? unseen(reader, copy);
+    const mayLackMore = reader.hasSeenMore === true && answers?.isCertain !== true;
+    const isBehind = answers?.isCurrent !== true && this.#catchUp.mayLack(session);
+    // A stand-in may lack what the user has seen of the original on an unreachable member.
+    const mayHaveOriginal = copy.isStandIn && this.#membership.isAnyoneMissing;
+    const isStale = missing.length > 0 || mayLackMore || isBehind || mayHaveOriginal;
+    const canImprove = missing.length > 0 || mayLackMore || (isBehind && this.#catchUp.canAsk);
+    return {
+      copy,
+      isUnknown: false,
+      staleness: isStale ? { missing, lost: answers?.lost ?? NOTHING } : undefined,
+      mustAsk: canImprove && !answers,
+    };
+  }
+
+  #openMiss(session: SessionId, copy: SessionLookup, reader: Reader, answers?: Answers): Opened {
+    const isUnknown = answers ? !answers.isAbsent : this.#mayExist(session, copy);
+    const mustAsk = !answers && !this.#membership.isAlone;
+    const { seen = NOTHING } = reader;
+    if (copy.status === "absent" && seen.length > 0) {
+      return { copy, isUnknown, staleness: { missing: seen, lost: NOTHING }, mustAsk };
+    }
+    return { copy, isUnknown, staleness: isUnknown ? MAY_BE_STALE : undefined, mustAsk };
+  }
+
+  #mayExist(session: SessionId, copy: SessionLookup): boolean {
+    // A live copy is a miss only if its key has ended, which any member may have renewed.
+    if (isLive(copy)) return this.#membership.isAnyoneMissing;
+    return this.#pulls.existence(session) === "unknown";
+  }
+
+  /** Fetches what `open` lacked, and settles `ticket` with the {@link Answers}. */
+  ask(ticket: Ticket, session: SessionId, reader: Reader): void {
+    const question: Question = {
+      ticket,
+      session,
+      reader,
+      startedAtMs: this.#context.elapsedMs(),
+      answers: {
+        kind: "answers",
+        isAbsent: false,
+        isCertain: false,
+        isCurrent: false,
+        missing: undefined,
+        lost: NOTHING,
+      },
+    };
+    const needsPull =
+      reader.hasSeenMore === true || this.#isMiss(question) || this.#catchUp.mayLack(session);
+    if (needsPull) this.#pull(question, () => this.#awaitSeen(question));
+    else this.#awaitSeen(question);
+  }
+
+  #pull(question: Question, next: () => void): void {
+    const { session, reader, answers } = question;
+    const epoch = this.#catchUp.mayLack(session) ? this.#catchUp.startAsking() : undefined;
+    const thorough = reader.hasSeenMore === true || this.#holdsEndedKey(question);
+    const options = { thorough, isCatchUp: epoch !== undefined, bornAtMs: reader.bornAtMs };
+    this.#pulls.pull(session, options, ({ outcome, answered }: PullEnd) => {
+      // The first live copy ends a pull, but another member may have the key in it alive.
+      const hasEnded = this.#holdsEndedKey(question);
+      if (hasEnded && !thorough) return this.#pull(question, next);
+      answers.isAbsent = hasEnded ? outcome.isCertain : outcome.status === "absent";
+      answers.isCertain = outcome.isCertain;
+      answers.isCurrent = epoch !== undefined && this.#catchUp.answered(session, answered, epoch);
+      next();
+    });
+  }
+
+  #awaitSeen(question: Question): void {
+    const { ticket, session, reader, answers } = question;
+    const settle = (): void => this.#context.settle(ticket, answers);
+    const copy = this.#local.get(session, "envelope");
+    const revisions = isLive(copy) ? unseen(reader, copy) : NOTHING;
+    if (revisions.length === 0) return settle();
+    const waitedMs = this.#context.elapsedMs() - question.startedAtMs;
+    const leftMs = deadlineMs(this.#context, this.#membership, "tokenDeadlineMs") - waitedMs;
+    const wanted = { revisions, deadlineMs: Math.max(1, leftMs) };
+    this.#freshness.wait(ticket, session, wanted, ({ missing, lost }) => {
+      answers.missing = missing;
+      answers.lost = lost;
+      // The session may have expired here during the wait, and still live elsewhere.
+      if (this.#isMiss(question)) this.#pull(question, settle);
+      else settle();
+    });
+  }
+
+  #isMiss({ session, reader }: Question): boolean {
+    const copy = this.#local.get(session, "envelope");
+    return isLive(copy) ? this.#isEndedKey(copy, reader) : copy.status !== "destroyed";
+  }
+
+  #holdsEndedKey({ session, reader }: Question): boolean {
+    if (!reader.isKey) return false;
+    const copy = this.#local.get(session, "envelope");
+    return isLive(copy) && this.#isEndedKey(copy, reader);
+  }
+
+  #isEndedKey(copy: SessionState, { isKey }: Reader): boolean {
+    return isKey === true && (copy.exactEndMs ?? Infinity) <= this.#sessions.nowMs();
+  }
+}
+
+function isLive(copy: SessionLookup): copy is SessionState & { lifetime: "live" } {
+  return copy.status === "held" && copy.lifetime === "live";
+}
+
+/** What the user has seen and the copy lacks. */
+function unseen({ seen }: Reader, copy: SessionState): VersionVector {
+  return seen === undefined || seen.length === 0 ? NOTHING : beyond(seen, copy.revisions);
+}

@@ -1,0 +1,65 @@
+/**
+ * Carries pulls and their answers. When many are under way, as on a node that has just started,
+ * those of one turn travel in one frame.
+ */
+import type { Context } from "../context.js";
+import type { NodeId } from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import {
+  itemBytes,
+  type PulledMessage,
+  type PullMessage,
+  PULLS_PER_BATCH_MAX,
+} from "../messages.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+
+export class PullBatches {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #gathered = new Map<NodeId, PullMessage[]>();
+
+  constructor(context: Context, membership: Membership, sessions: ReplicatedSessions) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+  }
+
+  ask(peer: NodeId, pull: PullMessage, { mayGather }: { mayGather: boolean }): void {
+    if (!mayGather) return this.#membership.send(peer, pull);
+    const pulls = this.#gathered.get(peer) ?? [];
+    if (pulls.length === 0) this.#context.schedule({ kind: "pull-flush", peer }, 0);
+    this.#gathered.set(peer, pulls);
+    if (pulls.push(pull) === PULLS_PER_BATCH_MAX) this.flush(peer);
+  }
+
+  flush(peer: NodeId): void {
+    const pulls = this.#gathered.get(peer);
+    this.#gathered.delete(peer);
+    if (pulls) this.#membership.send(peer, { type: "pulls", pulls });
+  }
+
+  /** The link that these were gathered for is gone. */
+  drop(peer: NodeId): void {
+    this.#gathered.delete(peer);
+  }
+
+  /** Answers in one frame, except for the copies that do not fit into a chunk. */
+  answer(peer: NodeId, pulls: readonly PullMessage[]): void {
+    const { rangeChunkBytesMax } = this.#context.limits;
+    const answers: PulledMessage[] = [];
+    let bytes = 0;
+    for (const { request, session } of pulls) {
+      const item = this.#sessions.wholeItem(session);
+      const answer: PulledMessage = { type: "pulled", request, item };
+      const addedBytes = item ? itemBytes(item) : 0;
+      if (pulls.length === 1 || bytes + addedBytes > rangeChunkBytesMax) {
+        this.#sessions.send(peer, answer);
+      } else {
+        answers.push(answer);
+        bytes += addedBytes;
+      }
+    }
+    if (answers.length > 0) this.#membership.send(peer, { type: "pulls-answered", answers });
+  }
+}

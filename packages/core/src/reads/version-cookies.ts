@@ -1,0 +1,331 @@
+/**
+ * Version cookies (P5). A response that shows revisions which another node may lack gives the user
+ * a token in a cookie. The next node waits until it has those revisions.
+ *
+ * This file decides which tokens a response sets, and under which names. Their bytes and signatures
+ * come from a {@link TokenCodec}.
+ */
+import type { Millis } from "../ids.js";
+import type { VersionVector } from "../messages.js";
+import type { Unshared } from "./reads.js";
+import { beyond, joinVectors } from "../session/version-vector.js";
+
+/** A token that a request brought. It is not verified yet. */
+export interface VersionToken {
+  readonly value: string;
+  readonly revisions: VersionVector;
+}
+
+/** Turns revisions into signed texts and back. */
+export interface TokenCodec {
+  /** Returns undefined for more revisions than fit into a cookie. */
+  encode(revisions: VersionVector, id: string): string | undefined;
+  decode(value: string): VersionToken | undefined;
+  isSignedFor(token: VersionToken, id: string): boolean;
+}
+
+/** How long a client keeps a token: by then its revisions are on every reachable node. */
+export const TOKEN_LIFE_MS: Millis = 60_000;
+
+const NOTHING: VersionVector = [];
+
+/** What a response shows of its session. */
+export interface Shown {
+  /** The revisions that some member may lack. */
+  readonly unshared: Unshared;
+  /** All revisions of the session. */
+  readonly revisions: VersionVector;
+  /** Revisions that the user has seen and no member has. */
+  readonly lost: VersionVector;
+}
+
+/** What went out for a response. */
+export interface IssuedTokens {
+  readonly cookies: readonly TokenCookie[];
+  /**
+   * False if a revision of this node found no cookie. The response then waits until all peers have
+   * it, or sets {@link VersionCookies.more}.
+   */
+  readonly isWhole: boolean;
+}
+
+/** Whether a response sets tokens, would rather wait for the peers, or can set no cookie at all. */
+export type CookieUse = "tokens" | "avoided" | "none";
+
+/** What a response does so that its user sees the same on the next node. */
+export interface Handover {
+  readonly cookies: readonly TokenCookie[];
+  /**
+   * If this is set, the response first waits until all peers have the change `unshared.seq`. Call it
+   * with the outcome and with what is unshared then. It returns further cookies.
+   */
+  readonly afterWait?: (outcome: { degraded: boolean }, unshared: Unshared) => TokenCookie[];
+}
+
+/** A request's further tokens count as the `more` cookie. Browsers keep far fewer. */
+const TOKENS_READ_MAX = 32;
+
+/** The tokens that one request brought, and those that its response sets. */
+export class VersionCookies {
+  readonly #codec: TokenCodec;
+  readonly #slots: CookieSlots;
+  readonly #came: ReadonlyMap<string, string>;
+  readonly #tokens: VersionToken[] = [];
+  #verified: { readonly id: string; readonly revisions: VersionVector } | undefined;
+
+  /** `came`: the tokens that the request brought, by name. */
+  constructor(came: ReadonlyMap<string, string>, codec: TokenCodec, slots: CookieSlots) {
+    this.#codec = codec;
+    this.#slots = slots;
+    this.#came = came;
+    for (const value of came.values()) {
+      if (this.#tokens.length === TOKENS_READ_MAX) break;
+      const token = codec.decode(value);
+      if (token) this.#tokens.push(token);
+    }
+  }
+
+  /** The client has seen more than its tokens tell. */
+  get hasSeenMore(): boolean {
+    return this.#came.has(this.more.name) || this.#came.size > TOKENS_READ_MAX;
+  }
+
+  /** The cookie that says so. */
+  get more(): TokenCookie {
+    return this.#slots.more;
+  }
+
+  /** What the user has seen of session `id` beyond what is `held`. */
+  seenBeyond(id: string, held: VersionVector): VersionVector {
+    // A token that claims nothing new needs no verification.
+    const isMore = this.#tokens.some((token) => beyond(token.revisions, held).length > 0);
+    return isMore ? beyond(this.#seen(id), held) : NOTHING;
+  }
+
+  /** The one rule for every door: set tokens, else wait for all peers, else set `more`. */
+  handOver(id: string, shown: Shown, use: CookieUse): Handover {
+    const { cookies = [], isWhole = false } = use === "tokens" ? this.issue(id, shown) : {};
+    if (isWhole) return { cookies };
+    // A peer that is lost before or during the wait is not waited for, and may lack the write.
+    const afterWait: Handover["afterWait"] = ({ degraded }, { isCut }) =>
+      use !== "none" && (degraded || isCut || shown.unshared.isCut) ? [this.more] : [];
+    return { cookies, afterWait };
+  }
+
+  /** The cookies for the revisions that other nodes may lack. */
+  issue(id: string, shown: Shown): IssuedTokens {
+    const { unshared } = shown;
+    const news = unshared.revisions.length === 0 ? NOTHING : this.#newsOf(id, unshared);
+    const cookies: TokenCookie[] = [];
+    const untold: number[] = [];
+    for (const part of parts(news, unshared.writer)) {
+      const cookie = this.#slots.issue(id, this.#came, (replaced) => {
+        const kept =
+          replaced === undefined ? NOTHING : this.#keptOf(replaced, { id, news: part, shown });
+        return this.#codec.encode(joinVectors(kept, part), id);
+      });
+      if (cookie) cookies.push(cookie);
+      else untold.push(...part);
+    }
+    if (untold.length === 0) return { cookies, isWhole: true };
+    // Waiting helps only for this node's own writes, and only if all peers are reachable.
+    const canWait = untold.length === 2 && untold[0] === unshared.writer && !unshared.isCut;
+    return canWait
+      ? { cookies, isWhole: false }
+      : { cookies: [...cookies, this.more], isWhole: true };
+  }
+
+  #newsOf(id: string, { revisions }: Unshared): VersionVector {
+    // Where no token claims to tell any of it, none need be genuine.
+    const isClaimed = this.#tokens.some(
+      (token) => beyond(revisions, token.revisions).length < revisions.length,
+    );
+    return isClaimed ? beyond(revisions, this.#seen(id)) : revisions;
+  }
+
+  /** The revisions of a replaced token that are still needed. */
+  #keptOf(
+    value: string,
+    { id, news, shown }: { id: string; news: VersionVector; shown: Shown },
+  ): VersionVector {
+    const token = this.#tokens.find((each) => each.value === value);
+    if (!token || beyond(token.revisions, news).length === 0) return NOTHING;
+    const far = beyond(beyond(token.revisions, shown.revisions), shown.lost);
+    const kept: number[] = [];
+    for (let i = 0; i < token.revisions.length; i += 2) {
+      const [writer, count] = [token.revisions[i] as number, token.revisions[i + 1] as number];
+      const isNeeded = far.includes(writer) || shown.unshared.revisions.includes(writer);
+      if (isNeeded) kept.push(writer, count);
+    }
+    const rest = beyond(kept, news);
+    return rest.length > 0 && this.#codec.isSignedFor(token, id) ? rest : NOTHING;
+  }
+
+  #seen(id: string): VersionVector {
+    if (this.#verified?.id !== id) {
+      const genuine = this.#tokens.filter((token) => this.#codec.isSignedFor(token, id));
+      const revisions = genuine.reduce(
+        (seen, token) => joinVectors(seen, token.revisions),
+        NOTHING,
+      );
+      this.#verified = { id, revisions };
+    }
+    return this.#verified.revisions;
+  }
+}
+
+/** Revisions in parts that fit into a token each, the writer's own first. */
+function parts(revisions: VersionVector, own: number): VersionVector[] {
+  if (revisions.length === 2) return [revisions];
+  const pairs: (readonly [number, number])[] = [];
+  for (let i = 0; i < revisions.length; i += 2) {
+    const pair = [revisions[i] as number, revisions[i + 1] as number] as const;
+    if (pair[0] === own) pairs.unshift(pair);
+    else pairs.push(pair);
+  }
+  const result: VersionVector[] = [];
+  for (let i = 0; i < pairs.length; i += 2) {
+    result.push(pairs.slice(i, i + 2).reduce<VersionVector>((a, b) => joinVectors(a, b), NOTHING));
+  }
+  return result;
+}
+
+/** How many tokens one process may have with one client. */
+const SLOTS = 4;
+
+/** A request that brings as many cookies as this gets no further name. */
+export const TOKEN_COOKIES_MAX = 8;
+
+/** A response that went out longer ago than this is not expected to arrive any more. */
+const UNDER_WAY_MS_MAX: Millis = 60_000;
+
+/** How many sessions are remembered at once; a further one gets no token until one is forgotten. */
+const SESSIONS_MAX = 65_536;
+
+/**
+ * After the session cookie's name: the client has seen more than its tokens tell. Every process sets
+ * the same value under it, so no response can undo another's.
+ */
+const MORE_TAG = "-more";
+
+const TAG = /^-(?:[0-3][0-9a-z]{6}|more)$/;
+
+/** What went out lately under one name. */
+interface Issued extends TokenCookie {
+  readonly untilMs: Millis;
+}
+
+/** A cookie to set. */
+export interface TokenCookie {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** Whether a cookie's name is one for the tokens of the session cookie `sessionCookie`. */
+export function isTokenName(name: string, sessionCookie: string): boolean {
+  return name.startsWith(sessionCookie) && TAG.test(name.slice(sessionCookie.length));
+}
+
+export interface SlotOptions {
+  /** 32 random bits, so that each process has names of its own. */
+  readonly seed: number;
+  /** A monotonic clock. */
+  readonly nowMs: () => Millis;
+  readonly sessionsMax?: number | undefined;
+}
+
+/**
+ * Chooses the cookie name of each token, so that no response undoes another.
+ *
+ * Responses can overtake each other, and the last cookie of a name wins. A name therefore belongs
+ * to one process and one session, and is reused only if the request brought its latest value.
+ * Overlapping responses get other names, up to `SLOTS`.
+ */
+export class CookieSlots {
+  /** The cookie of a client that has seen more than its tokens tell. */
+  readonly more: TokenCookie;
+  readonly #sessionCookie: string;
+  readonly #seed: number;
+  /** By session, then by slot; in the order in which the sessions can be forgotten. */
+  readonly #sessions = new Map<string, (Issued | undefined)[]>();
+  readonly #sessionsMax: number;
+  readonly #nowMs: () => Millis;
+  /** No session can be forgotten before this time. */
+  #sweepAtMs: Millis = 0;
+
+  constructor(sessionCookie: string, options: SlotOptions) {
+    this.more = { name: sessionCookie + MORE_TAG, value: "1" };
+    this.#sessionCookie = sessionCookie;
+    this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
+    this.#nowMs = options.nowMs;
+    this.#seed = options.seed;
+  }
+
+  /**
+   * A cookie for a token of session `id`, for the response to a request that brought the cookies
+   * `came`; undefined when there is no safe name. `make` makes the value, and is told the one that it
+   * will replace, which it has to include; undefined where it cannot.
+   */
+  issue(
+    id: string,
+    came: ReadonlyMap<string, string>,
+    make: (replaced: string | undefined) => string | undefined,
+  ): TokenCookie | undefined {
+    const nowMs = this.#nowMs();
+    if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
+    const known = this.#sessions.get(id);
+    if (!known && this.#sessions.size >= this.#sessionsMax) return undefined;
+    const slots = known ?? [];
+    const chosen = this.#choose({ id, slots, nowMs }, came, make);
+    if (!chosen) return undefined;
+    const { index, value } = chosen;
+    const name = slots[index]?.name ?? this.#nameOf(id, index);
+    slots[index] = { name, value, untilMs: nowMs + UNDER_WAY_MS_MAX };
+    this.#sessions.delete(id);
+    this.#sessions.set(id, slots);
+    return { name, value };
+  }
+
+  /** Prefers a cookie that the request brought, then one with the same value, then a new name. */
+  #choose(
+    { id, slots, nowMs }: { id: string; slots: readonly (Issued | undefined)[]; nowMs: Millis },
+    came: ReadonlyMap<string, string>,
+    make: (replaced: string | undefined) => string | undefined,
+  ): { index: number; value: string } | undefined {
+    const underWay: (string | undefined)[] = [];
+    let free: number | undefined;
+    for (let index = 0; index < SLOTS; index += 1) {
+      const slot = slots[index];
+      const last = slot && slot.untilMs > nowMs ? slot.value : undefined;
+      const replaced = came.size > 0 ? came.get(slot?.name ?? this.#nameOf(id, index)) : undefined;
+      const isSafe = replaced !== undefined && (last === undefined || last === replaced);
+      const value = isSafe ? make(replaced) : undefined;
+      if (value !== undefined) return { index, value };
+      if (last === undefined && replaced === undefined) free ??= index;
+      underWay.push(last);
+    }
+    const value = make(undefined);
+    if (value === undefined) return undefined;
+    if (underWay.includes(value)) return { index: underWay.indexOf(value), value };
+    return free === undefined || came.size >= TOKEN_COOKIES_MAX
+      ? undefined
+      : { index: free, value };
+  }
+
+  /** Forgets the sessions that have no response under way. */
+  #sweep(nowMs: Millis): void {
+    for (const [id, slots] of this.#sessions) {
+      this.#sweepAtMs = slots.reduce((latest, slot) => Math.max(latest, slot?.untilMs ?? 0), 0);
+      if (this.#sweepAtMs > nowMs) return;
+      this.#sessions.delete(id);
+    }
+  }
+
+  /** Differs between processes and between sessions. */
+  #nameOf(id: string, slot: number): string {
+    let hash = this.#seed;
+    for (let i = 0; i < id.length; i += 1) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
+    const tag = (hash >>> 2).toString(36).padStart(6, "0");
+    return `${this.#sessionCookie}-${slot}${tag}`;
+  }
+}

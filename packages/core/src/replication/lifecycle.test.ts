@@ -1,0 +1,192 @@
+/** Becoming ready and draining. */
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import type { WriterId } from "../ids.js";
+import { connect, deliver, factOf, settle, TestNode, writerOf } from "../model/node.suite.js";
+import { sessionId, TableNode } from "../session/model/table.suite.js";
+
+describe("a starting node", () => {
+  const isFilled = (node: TestNode): boolean => node.replica.status().filling.isFilled;
+
+  /** A node that has just linked to these peers. */
+  function joined(peers: string): TestNode {
+    const node = new TestNode("z", { seeds: ["a:1"] });
+    for (const peer of peers) {
+      node.open(peer, `${peer}:1`);
+      node.hello(peer);
+    }
+    node.pass(250);
+    return node;
+  }
+
+  test("is filled at once when it has no seeds, and says for how long in its hello", () => {
+    const node = new TestNode();
+    node.open("b");
+    node.pass(500);
+    node.open("c");
+    expect([..."bc"].map((peer) => node.take(peer, "hello")[0]?.filledForMs)).toEqual([1, 500]);
+  });
+
+  test("is filled after an audit with every filled peer, and tells them", () => {
+    const node = joined("ab");
+    while (node.answerAudit("a"));
+    expect(node.replica.status().filling).toMatchObject({ isFilled: false, share: 0.95 });
+    node.answerAudit("b");
+    expect(node.replica.status().filling).toEqual({ isFilled: true, share: 1, graceLeftMs: 0 });
+    expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true }]);
+  });
+
+  test("waits for a peer whose link was reset, until a dial shows that it died", () => {
+    const node = joined("a");
+    node.lose("a");
+    node.pass(250);
+    expect(isFilled(node)).toBe(false);
+    node.replica.dialFailed("a:1", { code: "unreachable", detail: "", isNobodyThere: true });
+    node.pass(250);
+    expect(isFilled(node)).toBe(true);
+  });
+
+  test("waits for a member that a peer suspects, until its own dial shows that it died", () => {
+    const node = joined("a");
+    node.hear("a", { type: "members", members: [factOf("a"), factOf("b", { state: "suspect" })] });
+    node.pass(250);
+    node.answerAudit("a");
+    node.pass(250);
+    expect(isFilled(node)).toBe(false);
+    node.replica.dialFailed("b:1", { code: "unreachable", detail: "", isNobodyThere: true });
+    node.pass(250);
+    node.answerAudit("a");
+    expect(isFilled(node)).toBe(true);
+  });
+
+  test("P1: acknowledges no change of a former process when its successor's hello makes it filled", () => {
+    const node = joined("a");
+    const items = [new TableNode(writerOf("a")).destroy(sessionId(1))];
+    node.hear("a", { type: "push", fromSeqExclusive: 0, toSeqInclusive: 1, items });
+    expect(node.take("a", "ack")).toMatchObject([{ seq: 1 }]);
+    node.open("a");
+    node.hello("a", { member: factOf("a", { writer: writerOf("A") }), filledForMs: 0 });
+    expect(node.take("a", "heartbeat")).toMatchObject([{ isFilled: true, haveSeq: 0 }]);
+  });
+
+  test("repeats abandoned audits, and is filled when nothing arrives for joinGraceMs", () => {
+    const node = joined("a");
+    node.pass(8_750);
+    node.hear("a", { type: "sync", request: 1, items: [new TableNode(1).destroy(sessionId(1))] });
+    node.pass(9_999);
+    expect([isFilled(node), node.take("a", "audit").length]).toEqual([false, 4]);
+    node.pass(1);
+    expect(isFilled(node)).toBe(true);
+  });
+});
+
+describe("P7: a drain", () => {
+  const drain = (node: TestNode, deadlineMs = 25_000) =>
+    node.wait((ticket) => node.replica.drain(ticket, deadlineMs));
+  const CONFIRMED = { kind: "drain", confirmed: true, peers: 2, soleHeldCount: 0 };
+
+  test("is confirmed after an audit with each peer, and settles every ticket once", () => {
+    const node = new TestNode().meet("b").meet("c");
+    const [first, second] = [drain(node), drain(node, 10)];
+    node.answerAudit("b");
+    expect(first()).toBeUndefined();
+    node.answerAudit("c");
+    node.pass(30_000);
+    expect([first(), second()]).toEqual([CONFIRMED, CONFIRMED]);
+    expect(node.eventsOf("drain-started")).toHaveLength(1);
+  });
+
+  test("repeats an audit that began before it or was abandoned", () => {
+    const node = new TestNode().meet("b");
+    node.replica.fire({ kind: "audit" });
+    node.pass(1);
+    const outcome = drain(node);
+    node.answerAudit("b");
+    node.pass(5_500);
+    expect(outcome()).toBeUndefined();
+    node.answerAudit("b");
+    expect(outcome()).toMatchObject({ confirmed: true });
+  });
+
+  test("waits for the acknowledgement of a change that is made meanwhile", () => {
+    const node = new TestNode().meet("b");
+    const outcome = drain(node);
+    const seq = node.write(1);
+    node.answerAudit("b");
+    node.pass(500);
+    expect(outcome()).toBeUndefined();
+    node.hear("b", { type: "ack", seq });
+    node.pass(250);
+    expect(outcome()).toMatchObject({ confirmed: true });
+  });
+
+  test("audits a peer again that restarted", () => {
+    const node = new TestNode().meet("b").meet("c");
+    const outcome = drain(node);
+    node.answerAudit("b");
+    node.meet("b", { member: factOf("b", { writer: writerOf("B") }) });
+    node.answerAudit("c");
+    expect(outcome()).toBeUndefined();
+    node.answerAudit("b");
+    expect(outcome()).toEqual(CONFIRMED);
+  });
+
+  test("does not wait for a peer that drains too", () => {
+    const node = new TestNode().meet("b").meet("c");
+    const outcome = drain(node);
+    node.hearDraining("c");
+    node.answerAudit("b");
+    expect(outcome()).toEqual({ ...CONFIRMED, peers: 1 });
+  });
+
+  test("reports at its deadline how many sessions no peer has confirmed", () => {
+    const node = new TestNode().meet("b").meet("c");
+    const seq = node.write(1);
+    const [first, second] = [drain(node, 100), drain(node, 200)];
+    node.pass(100);
+    node.hear("b", { type: "ack", seq });
+    node.answerAudit("b");
+    node.pass(100);
+    expect([first(), second()]).toMatchObject([
+      { confirmed: false, soleHeldCount: 1 },
+      { confirmed: false, soleHeldCount: 0 },
+    ]);
+  });
+
+  test("ends unconfirmed without peers, once no suspect may return", () => {
+    expect(drain(new TestNode())()).toMatchObject({ confirmed: false, peers: 0 });
+    const node = new TestNode().meet("b");
+    node.lose("b");
+    const outcome = drain(node);
+    expect(outcome()).toBeUndefined();
+    node.pass(3_250);
+    expect(outcome()).toMatchObject({ confirmed: false, peers: 0 });
+  });
+
+  test("is confirmed only when the peer has everything, whatever restarts and writes interfere", () => {
+    const steps = fc.array(fc.constantFrom(..."aaaaaaaabbbbbbbbwrt"), {
+      maxLength: 80,
+      size: "max",
+    });
+    const property = fc.property(steps, (script) => {
+      const a = new TestNode("a");
+      let b = new TestNode("b");
+      connect(a, b);
+      settle([a, b]);
+      a.write(100);
+      const outcome = drain(a);
+      for (const [i, step] of [...script, ...`${"ab".repeat(50)}t`.repeat(4)].entries()) {
+        if (outcome()) break;
+        if (step === "a") deliver(b, a);
+        else if (step === "b") deliver(a, b);
+        else if (step === "w") a.write(i);
+        else if (step === "t") a.replica.fire({ kind: "tick" });
+        else connect(a, (b = new TestNode("b", { writer: (1_000 + i) as WriterId })));
+        for (const node of [a, b]) node.pass(0);
+      }
+      expect(outcome()).toMatchObject({ confirmed: true });
+      expect(b.fingerprint).toBe(a.fingerprint);
+    });
+    fc.assert(property);
+  });
+});

@@ -1,0 +1,342 @@
+/**
+ * Which peer is audited when. Audits are the one way of repair: after a reconnection, now and then,
+ * and for a node that starts empty or with an old disk.
+ *
+ * A node runs one {@link Round} at a time, and answers the rounds of others at any time. A node that
+ * *joins* differs in two ways, so that it gets each session once (P9):
+ *
+ * - It runs rounds with several filled peers, its *donors*, at once. A partition goes to the first
+ *   round that has room for it. The others compare again at the end.
+ * - It answers no audit meanwhile. Filled nodes always answer, so no two nodes wait for each other.
+ */
+import type { Context } from "../../context.js";
+import { assert } from "../../errors.js";
+import { type Millis, type NodeId, PARTITION_COUNT } from "../../ids.js";
+import type { Membership } from "../../members/membership.js";
+import type {
+  AuditMessage,
+  CellsMessage,
+  ComparedMessage,
+  ListedMessage,
+  PartitionsMessage,
+  SyncMessage,
+} from "../../messages.js";
+import { UNASKED } from "../replicated-sessions.js";
+import type { Responder } from "./responder.js";
+import { JoinReport } from "./join-report.js";
+import { type AuditEvent, Round, type RepairParts } from "./round.js";
+
+/** More would only queue up at the joining node. */
+const DONORS_MAX = 4;
+
+/** What an audit has shown. Readiness and draining wait for these. */
+export type AuditResult =
+  /** Both nodes have the same data, by a round of either. */
+  | { readonly kind: "equal"; readonly peer: NodeId }
+  /** A round of this node ended. It is complete if it left no difference. */
+  | {
+      readonly kind: "finished";
+      readonly peer: NodeId;
+      readonly isComplete: boolean;
+      /** Complete but for copies that have expired or are missing on both sides. */
+      readonly hasSkippedExpired: boolean;
+      readonly startedAtMs: Millis;
+    };
+
+export class Audits {
+  /** The node still reads its disk, so it has nothing to compare yet. */
+  isLoading = false;
+  readonly #parts: RepairParts;
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #responder: Responder;
+  readonly #results: AuditResult[] = [];
+  /** Peers that wait for a round, and whether it must be thorough. */
+  readonly #due = new Map<NodeId, boolean>();
+  /** Peers that have not had their periodic round in this cycle. */
+  #cycle: NodeId[] = [];
+  readonly #rounds = new Map<NodeId, Round>();
+  #roundCount = 0;
+  /** The rounds that share their partitions, and whether each has left some to another. */
+  readonly #sharing = new Map<Round, boolean>();
+  /** The last audit of each peer that is not answered yet. */
+  readonly #deferred = new Map<NodeId, { readonly message: AuditMessage; readonly atMs: Millis }>();
+  /** Peers that were compared with this node since they were last lost or suspected. */
+  readonly #compared = new Set<NodeId>();
+  #isFilled = false;
+  #join: JoinReport | undefined;
+  /** Nodes that start together become donors for each other later, which is not worth a report. */
+  #joinState: "none" | "due" | "complete" = "none";
+
+  constructor(parts: RepairParts, responder: Responder) {
+    this.#parts = parts;
+    this.#context = parts.context;
+    this.#membership = parts.membership;
+    this.#responder = responder;
+  }
+
+  /** Whether this node has all that every member has, except for pushes that are on their way. */
+  get isCaughtUp(): boolean {
+    return this.#membership.everyExpected((member) => this.hasCompared(member));
+  }
+
+  /** Whether this node has all that one peer has, except for pushes that are on their way. */
+  hasCompared(peer: NodeId): boolean {
+    return !this.#wasPaused && this.#compared.has(peer) && this.#membership.roster.isTrusted(peer);
+  }
+
+  /** Peers stop waiting for a paused node, so their changes may have piled up. */
+  get #wasPaused(): boolean {
+    return this.#membership.stallMs > 0 || this.#membership.clock.hasJumped;
+  }
+
+  /** Whether this node is fetching sessions, from its disk or from filled peers. */
+  get isIncomplete(): boolean {
+    return this.isLoading || this.#donorCount > 0;
+  }
+
+  /** How much of a join has arrived, from 0 to 1; undefined unless one is running. */
+  get joinShare(): number | undefined {
+    return this.#join && this.#join.doneCount / PARTITION_COUNT;
+  }
+
+  get #donorCount(): number {
+    if (this.#isFilled) return 0;
+    const peers = new Set([...this.#rounds.keys(), ...this.#due.keys()]);
+    return [...peers].filter((peer) => this.#isDonor(peer)).length;
+  }
+
+  #isDonor(peer: NodeId): boolean {
+    const { roster } = this.#membership;
+    const isFilled = roster.isTrusted(peer) && roster.get(peer)?.isFilled === true;
+    return !this.#isFilled && isFilled && this.#membership.isComparable(peer);
+  }
+
+  /** This node has what its peers had when it started. */
+  filled(): void {
+    this.#isFilled = true;
+    this.startNext();
+  }
+
+  // Which peer is next
+
+  /** One round repairs both sides, so only one node starts it. With other digests, each must send. */
+  peerUp(peer: NodeId): void {
+    const isFirst = this.#context.config.node < peer || !this.#membership.isComparable(peer);
+    if (this.#isDonor(peer) && this.#joinState === "none") this.#joinState = "due";
+    if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
+  }
+
+  /** Audits `peer` as soon as there is room for another round. */
+  request(peer: NodeId, { thorough }: { thorough: boolean }): void {
+    this.#due.set(peer, thorough || this.#due.get(peer) === true);
+    this.startNext();
+  }
+
+  /** Requests a thorough round unless one is under way. */
+  requestUnlessRunning(peer: NodeId): void {
+    const isEnding = this.#results.some((each) => each.kind === "finished" && each.peer === peer);
+    if (!isEnding && !this.#rounds.get(peer)?.isThorough) this.request(peer, { thorough: true });
+  }
+
+  requestSome(count: number): void {
+    for (const peer of this.#shuffledPeers().slice(0, count))
+      this.request(peer, { thorough: false });
+  }
+
+  /** Audits every peer once before any peer twice. */
+  requestNextInTurn(): void {
+    this.#cycle = this.#cycle.filter((peer) => this.#membership.roster.isTrusted(peer));
+    if (this.#cycle.length === 0) this.#cycle = this.#shuffledPeers();
+    const peer = this.#cycle.shift();
+    if (peer !== undefined) this.request(peer, { thorough: false });
+  }
+
+  /** No round starts until the result of the last one has been taken. */
+  startNext(): void {
+    const isResultDue = (): boolean => this.#results.some(({ kind }) => kind === "finished");
+    if (this.isLoading || isResultDue()) return;
+    this.#reviewJoin();
+    const isJoining = this.#donorCount > 0;
+    for (const [peer, thorough] of this.#due) {
+      if (this.#rounds.size >= (isJoining ? DONORS_MAX : 1) || isResultDue()) return;
+      if (this.#rounds.has(peer) || (isJoining && !this.#isDonor(peer))) continue;
+      this.#due.delete(peer);
+      if (this.#membership.roster.isTrusted(peer)) this.#start(peer, thorough || isJoining);
+    }
+  }
+
+  #shuffledPeers(): NodeId[] {
+    return this.#context.random.auditOrder.shuffle(
+      this.#membership.roster.trusted().map(({ fact }) => fact.node),
+    );
+  }
+
+  #start(peer: NodeId, thorough: boolean): void {
+    const round = new Round(this.#parts, peer, { thorough });
+    if (!thorough && !this.#membership.isComparable(peer)) return this.#end(round, "incomparable");
+    assert(!this.#rounds.has(peer), "a peer gets two rounds at once", peer);
+    this.#rounds.set(peer, round);
+    assert(this.#rounds.size <= DONORS_MAX, "too many rounds run at once", this.#rounds.size);
+    if (this.#isDonor(peer)) this.#sharing.set(round, false);
+    round.begin(++this.#roundCount);
+    this.#advance(round);
+  }
+
+  // Messages
+
+  onAudit(peer: NodeId, message: AuditMessage): void {
+    if (this.isIncomplete) this.#deferred.set(peer, { message, atMs: this.#context.elapsedMs() });
+    else if (this.#responder.onAudit(peer, message)) this.#foundEqual(peer);
+  }
+
+  onAnswer(
+    peer: NodeId,
+    message: CellsMessage | PartitionsMessage | ComparedMessage | ListedMessage,
+  ): void {
+    const round = this.#rounds.get(peer);
+    if (!round) return;
+    const hadCompared = round.hasCompared;
+    if (message.type === "cells") round.onCells(message);
+    else if (message.type === "partitions") round.onPartitions(message);
+    else if (message.type === "compared") round.onCompared(message);
+    else round.onListed(message);
+    if (round.isEqual) this.#foundEqual(peer);
+    if (!hadCompared) this.#leaveOut(round, this.#takenByOthers(round));
+    this.#advance(round);
+  }
+
+  /** Confirms a chunk that has been merged. */
+  onSync(peer: NodeId, { request, items }: SyncMessage): void {
+    this.#join?.received(items);
+    this.#rounds.get(peer)?.onSync(items);
+    this.#membership.send(peer, { type: "synced", request });
+  }
+
+  onSynced(peer: NodeId, request: number): void {
+    this.#parts.outboxes.onSynced(peer, request);
+    this.#rounds.get(peer)?.onSync([]);
+    this.sent(peer);
+  }
+
+  /** The outbox for a peer has moved. */
+  sent(peer: NodeId): void {
+    const round = this.#rounds.get(peer);
+    if (round) this.#advance(round);
+  }
+
+  // A round's progress
+
+  #advance(round: Round): void {
+    for (let taken = round.openSlice(); taken.length > 0; taken = round.openSlice()) {
+      if (!this.#sharing.has(round)) continue;
+      for (const other of this.#sharing.keys()) this.#leaveOut(other, taken);
+    }
+    this.#reportProgress();
+    if (!round.isDone) return;
+    if (this.#sharing.get(round) !== true) return this.#finish(round);
+    // A slow donor keeps its slices for `rangeDeadlineMs`. Then this one is asked for them too.
+    round.progressAtMs = this.#context.elapsedMs();
+    if (this.#takenByOthers(round).length > 0) return;
+    this.#sharing.delete(round);
+    round.begin(++this.#roundCount);
+  }
+
+  #takenByOthers(round: Round): number[] {
+    const sinceMs = this.#context.elapsedMs() - this.#context.limits.rangeDeadlineMs;
+    const others = [...this.#sharing.keys()].filter((other) => other !== round);
+    return others.flatMap((other) => other.openPartitions(sinceMs));
+  }
+
+  #leaveOut(round: Round, partitions: readonly number[]): void {
+    if (!this.#sharing.has(round)) return;
+    for (const partition of partitions) {
+      if (round.waiting.delete(partition)) this.#sharing.set(round, true);
+    }
+  }
+
+  tick(): void {
+    for (const peer of this.#compared) if (!this.hasCompared(peer)) this.#compared.delete(peer);
+    const nowMs = this.#context.elapsedMs();
+    for (const round of this.#rounds.values()) {
+      const isSilent = nowMs - round.progressAtMs > this.#context.limits.auditDeadlineMs;
+      if (isSilent) this.#end(round, "abandoned");
+      else this.#advance(round);
+    }
+    this.startNext();
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#compared.delete(peer);
+    this.#deferred.delete(peer);
+    this.#parts.outboxes.peerDown(peer);
+    const round = this.#rounds.get(peer);
+    if (round) this.#end(round, "abandoned");
+  }
+
+  // The end of a round
+
+  /** The oldest result that has not been acted on. */
+  takeResult(): AuditResult | undefined {
+    return this.#results.shift();
+  }
+
+  #foundEqual(peer: NodeId): void {
+    this.#parts.retention.compared(peer, []);
+    this.#compared.add(peer);
+    this.#results.push({ kind: "equal", peer });
+    if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
+  }
+
+  #finish(round: Round): void {
+    const { rung: method } = round.report();
+    if (method === "everything") {
+      this.#membership.send(round.peer, { type: "sync", request: UNASKED, items: [] });
+    } else {
+      this.#compared.add(round.peer);
+    }
+    this.#end(round, method === "none" ? "equal" : "repaired");
+    // A round that waited for this one's slices need not wait for the next tick.
+    for (const other of this.#sharing.keys()) this.#advance(other);
+  }
+
+  #end(round: Round, outcome: AuditEvent["outcome"]): void {
+    const { peer, startedAtMs } = round;
+    this.#rounds.delete(peer);
+    this.#sharing.delete(round);
+    this.#context.emit({ ...round.report(), outcome });
+    const isComplete = outcome === "equal" || (outcome === "repaired" && round.isThorough);
+    const hasSkippedExpired = round.hasSkippedExpired && !round.isEqual;
+    if (this.#join && isComplete && this.#isDonor(peer)) this.#join.isComplete = true;
+    this.#results.push({ kind: "finished", peer, isComplete, hasSkippedExpired, startedAtMs });
+  }
+
+  // Joining
+
+  #reviewJoin(): void {
+    const donors = this.#donorCount;
+    if (donors > 0) {
+      if (this.#joinState === "due") this.#join ??= new JoinReport(this.#context, donors);
+      return;
+    }
+    if (this.#join?.isComplete) {
+      this.#join.advance(PARTITION_COUNT, 0);
+      this.#joinState = "complete";
+    }
+    this.#join?.finish();
+    this.#join = undefined;
+    const sinceMs = this.#context.elapsedMs() - this.#context.limits.auditDeadlineMs;
+    for (const [peer, { message, atMs }] of this.#deferred) {
+      // The peer has given up an older round, so this node starts one in its place.
+      if (atMs > sinceMs) this.onAudit(peer, message);
+      else this.#due.set(peer, true);
+    }
+    this.#deferred.clear();
+  }
+
+  #reportProgress(): void {
+    const rounds = this.#join ? [...this.#rounds.values()].filter((each) => each.hasCompared) : [];
+    const missing = new Set(rounds.flatMap((each) => [...each.waiting, ...each.openPartitions()]));
+    if (missing.size > 0) this.#join?.advance(PARTITION_COUNT - missing.size, rounds.length);
+  }
+}

@@ -1,0 +1,61 @@
+/** What both sides of an audit compute in the same way. */
+import type { Context } from "../../context.js";
+import { type Bytes, type Millis, PARTITION_COUNT, type SessionId } from "../../ids.js";
+import { CELL_BYTES, CELLS_MAX, type DigestEntry } from "../../messages.js";
+import { type AuditElement, CodedCells } from "../../session/digests.js";
+import type { SessionTable } from "../../session/table.js";
+
+/** Enough to name two changed sessions nine times in ten. */
+export const CELLS_FIRST = 8;
+
+/** A changed session is two pairs of 1.4 cells each. The rest is a margin for the estimate. */
+const CELLS_PER_SESSION = 3.2;
+
+const LIST_ENTRY_BYTES: Bytes = 34;
+
+/** How many cells will name so many differing sessions. */
+export function cellsForSessions(count: number): number {
+  return Math.ceil(count * CELLS_PER_SESSION) + CELLS_FIRST;
+}
+
+/** How many cells will name the differences in so many partitions. */
+export function cellsForPartitions(count: number): number {
+  // How many random sessions it takes to hit that many partitions: the coupon collector's sum.
+  let differences = 0;
+  for (let hit = 0; hit < count; hit++) differences += PARTITION_COUNT / (PARTITION_COUNT - hit);
+  return Math.min(CELLS_MAX, cellsForSessions(differences));
+}
+
+/** Whether so many cells can be sent, and are shorter than a list of so many sessions. */
+export function areCellsShorter(cells: number, sessionCount: number): boolean {
+  return cells <= CELLS_MAX && cells * CELL_BYTES < sessionCount * LIST_ENTRY_BYTES;
+}
+
+/** The first cells of some partitions, without the sessions that had expired by a time. */
+export function liveCells(
+  table: SessionTable,
+  partitions: readonly number[],
+  { count, expiredByMs }: { count: number; expiredByMs: Millis },
+): CodedCells {
+  const cells = new CodedCells(count);
+  for (const partition of partitions) {
+    for (const { session, digest, expiresAtMs } of table.elementsOf(partition)) {
+      if (expiresAtMs > expiredByMs) cells.change(session, undefined, digest);
+    }
+  }
+  return cells;
+}
+
+/** Whether the push of a session's last change may still be on its way. */
+export function isInFlight(context: Context, { changedAtMs }: AuditElement): boolean {
+  return context.elapsedMs() - changedAtMs < context.limits.auditGraceMs;
+}
+
+/** Tells the peer to leave a session out of this round. */
+export function skipEntry(session: SessionId): DigestEntry {
+  return { session, a: 0, b: 0 };
+}
+
+export function isSkipEntry({ a, b }: DigestEntry): boolean {
+  return a === 0 && b === 0;
+}

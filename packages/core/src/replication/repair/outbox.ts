@@ -1,0 +1,166 @@
+/**
+ * Whole sessions on their way to peers, one chunk in a turn and a few chunks unconfirmed. So a
+ * request, an acknowledgement or the answer to a miss never waits behind more than those.
+ */
+import type { Context } from "../../context.js";
+import { type Bytes, type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
+import type { Membership } from "../../members/membership.js";
+import { itemBytes, type Message, type WholeItem } from "../../messages.js";
+import type { ReplicatedSessions } from "../replicated-sessions.js";
+
+/** Unconfirmed `sync` messages to one peer. */
+const CHUNKS_IN_FLIGHT_MAX = 4;
+
+/** The bytes of a chunk for each session of a slice: 4,096 sessions with the default limits. */
+const CHUNK_BYTES_PER_SLICE_SESSION: Bytes = 16;
+
+/** How many sessions a slice of repair covers, unless a single partition has more. */
+export function sliceSizeOf({ limits }: Context): number {
+  return Math.ceil(limits.rangeChunkBytesMax / CHUNK_BYTES_PER_SLICE_SESSION);
+}
+
+/** Yields the sessions to send, a slice at a time, and returns the message that follows them. */
+export type Search = Iterator<readonly SessionId[], Message, undefined>;
+
+/** Only ids wait, so each session is sent in its latest state. */
+interface Outbox {
+  readonly queue: Set<SessionId>;
+  /** How many sessions have left the queue. */
+  takenCount: number;
+  readonly inFlight: Set<number>;
+  /** The searches for one round of the peer. */
+  round: number;
+  readonly searches: Search[];
+  /** Messages that wait until so many sessions have left the queue. */
+  readonly answers: { readonly afterCount: number; readonly message: Message }[];
+  isScheduled: boolean;
+}
+
+export class Outboxes {
+  /** All that was sent so far. */
+  sentBytes: Bytes = 0;
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #outboxes = new Map<NodeId, Outbox>();
+  #syncCount = 0;
+
+  constructor(context: Context, membership: Membership, sessions: ReplicatedSessions) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+  }
+
+  /** Whether the peer has confirmed every session that it was offered. */
+  isEmpty(peer: NodeId): boolean {
+    const outbox = this.#outboxes.get(peer);
+    return !outbox || (outbox.queue.size === 0 && outbox.inFlight.size === 0);
+  }
+
+  /** Whether less than a slice waits, so that the next one should be looked for. */
+  hasRoom(peer: NodeId): boolean {
+    return (this.#outboxes.get(peer)?.queue.size ?? 0) < sliceSizeOf(this.#context);
+  }
+
+  /** Sends sessions that the peer lacks, within a round or outside of one. */
+  offer(peer: NodeId, sessions: readonly SessionId[]): void {
+    if (sessions.length === 0) return;
+    const outbox = this.#outboxOf(peer);
+    for (const session of sessions) outbox.queue.add(session);
+    this.#continue(peer, outbox);
+  }
+
+  /** Runs a search for a round of the peer. Those for its earlier rounds are of no use any more. */
+  search(peer: NodeId, round: number, search: Search): void {
+    const outbox = this.#outboxOf(peer);
+    if (outbox.round !== round) outbox.searches.length = 0;
+    outbox.round = round;
+    // An honest round has at most one list for each partition, and one for single sessions.
+    if (outbox.searches.length <= PARTITION_COUNT) outbox.searches.push(search);
+    this.#continue(peer, outbox);
+  }
+
+  onSynced(peer: NodeId, request: number): void {
+    const outbox = this.#outboxes.get(peer);
+    if (outbox?.inFlight.delete(request)) this.#continue(peer, outbox);
+  }
+
+  fire(peer: NodeId): void {
+    const outbox = this.#outboxes.get(peer);
+    if (!outbox) return;
+    outbox.isScheduled = false;
+    this.#continue(peer, outbox);
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#outboxes.delete(peer);
+  }
+
+  #outboxOf(peer: NodeId): Outbox {
+    const outbox = this.#outboxes.get(peer) ?? {
+      queue: new Set(),
+      takenCount: 0,
+      inFlight: new Set(),
+      round: 0,
+      searches: [],
+      answers: [],
+      isScheduled: false,
+    };
+    this.#outboxes.set(peer, outbox);
+    return outbox;
+  }
+
+  /** Does one step, and leaves the next to a later turn. */
+  #continue(peer: NodeId, outbox: Outbox): void {
+    if (outbox.isScheduled) return;
+    if (this.#maySearch(peer, outbox)) this.#searchSlice(outbox);
+    if (this.#maySend(outbox)) this.#sendChunk(peer, outbox);
+    const { answers } = outbox;
+    while (answers[0] && answers[0].afterCount <= outbox.takenCount) {
+      this.#membership.send(peer, answers[0].message);
+      answers.shift();
+    }
+    if (!this.#maySearch(peer, outbox) && !this.#maySend(outbox)) return;
+    outbox.isScheduled = true;
+    this.#context.schedule({ kind: "repair", peer }, 0);
+  }
+
+  #maySearch(peer: NodeId, { searches, answers }: Outbox): boolean {
+    return searches.length > 0 && answers.length <= PARTITION_COUNT && this.hasRoom(peer);
+  }
+
+  #searchSlice({ queue, takenCount, searches, answers }: Outbox): void {
+    const step = (searches[0] as Search).next();
+    if (step.done === true) {
+      searches.shift();
+      answers.push({ afterCount: takenCount + queue.size, message: step.value });
+    } else {
+      for (const session of step.value) queue.add(session);
+    }
+  }
+
+  #maySend({ queue, inFlight }: Outbox): boolean {
+    return queue.size > 0 && inFlight.size < CHUNKS_IN_FLIGHT_MAX;
+  }
+
+  #sendChunk(peer: NodeId, outbox: Outbox): void {
+    const { syncChunkBytesMax, rangeChunkBytesMax } = this.#context.limits;
+    const bytesMax = Math.min(syncChunkBytesMax, rangeChunkBytesMax);
+    const items: WholeItem[] = [];
+    let bytes = 0;
+    for (const session of outbox.queue) {
+      if (bytes >= bytesMax) break;
+      outbox.queue.delete(session);
+      outbox.takenCount += 1;
+      const item = this.#sessions.wholeItem(session);
+      if (!item) continue;
+      items.push(item);
+      bytes += itemBytes(item);
+    }
+    if (items.length === 0) return;
+    this.sentBytes += bytes;
+    this.#syncCount += 1;
+    outbox.inFlight.add(this.#syncCount);
+    this.#sessions.send(peer, { type: "sync", request: this.#syncCount, items });
+  }
+}

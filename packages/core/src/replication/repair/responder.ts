@@ -1,0 +1,128 @@
+/** This node's side of the audits that its peers start. It keeps nothing between two messages. */
+import type { Context } from "../../context.js";
+import { type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
+import type { Membership } from "../../members/membership.js";
+import type { AuditMessage, CompareMessage, DigestEntry, ListMessage } from "../../messages.js";
+import type { ReplicatedSessions } from "../replicated-sessions.js";
+import type { AuditElement } from "../../session/digests.js";
+import {
+  areCellsShorter,
+  cellsForSessions,
+  isInFlight,
+  isSkipEntry,
+  liveCells,
+} from "./differences.js";
+import { type Outboxes, type Search, sliceSizeOf } from "./outbox.js";
+import type { Moment, Retention } from "./retention.js";
+import type { RepairParts } from "./round.js";
+
+const NO_CELLS = new Uint8Array(0);
+
+export class Responder {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  readonly #retention: Retention;
+  readonly #outboxes: Outboxes;
+
+  constructor({ context, membership, sessions, retention, outboxes }: RepairParts) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+    this.#retention = retention;
+    this.#outboxes = outboxes;
+  }
+
+  /** Returns whether both nodes have the same data. */
+  onAudit(peer: NodeId, { round, a, b, count, cells }: AuditMessage): boolean {
+    const { table } = this.#sessions;
+    const sums = table.currentSums();
+    const root = sums.root();
+    const isEqual = root.a === a && root.b === b && count === sums.count;
+    if (isEqual) {
+      this.#membership.send(peer, { type: "partitions", round, sums: [] });
+    } else if (cells === 0) {
+      const sizes = sums.partitions().map((partition) => table.sizeOf(partition));
+      this.#membership.send(peer, { type: "partitions", round, sums: sums.toArray(), sizes });
+    } else {
+      this.#membership.send(peer, { type: "cells", round, cells: sums.cells.first(cells) });
+    }
+    return isEqual;
+  }
+
+  onCompare(peer: NodeId, message: CompareMessage): void {
+    const { table } = this.#sessions;
+    const { round, slice, partitions, expiredByMs } = message;
+    const { a, b, count: ownCount } = table.liveSum(partitions, expiredByMs);
+    const isEqual = a === message.a && b === message.b && ownCount === message.count;
+    if (isEqual) this.#retention.cleared(peer, partitions, this.#retention.momentOf(expiredByMs));
+    // A session that only one side has takes half the cells of a changed one.
+    const count = Math.max(message.cells, cellsForSessions(Math.abs(ownCount - message.count) / 2));
+    const cells =
+      !isEqual && areCellsShorter(count, message.count)
+        ? liveCells(table, partitions, { count, expiredByMs }).first(count)
+        : NO_CELLS;
+    this.#membership.send(peer, { type: "compared", round, slice, isEqual, cells });
+  }
+
+  onList(peer: NodeId, list: ListMessage): void {
+    this.#retention.compared(peer, list.differing);
+    this.#outboxes.search(peer, list.round, this.#search(peer, list, this.#retention.now()));
+  }
+
+  /** The answer follows the sessions, so a round that has ended has brought them all (P9). */
+  *#search(peer: NodeId, list: ListMessage, listedAt: Moment): Search {
+    const { table, unreadable } = this.#sessions;
+    const theirs = new Map(list.entries.map((entry) => [entry.session, entry]));
+    const wanted: SessionId[] = [];
+    let toSend: SessionId[] = [];
+    const compare = (local: AuditElement): void => {
+      const entry = theirs.get(local.session);
+      theirs.delete(local.session);
+      if (!this.#mustSend(peer, local, entry, list, listedAt)) return;
+      toSend.push(local.session);
+      if (entry) wanted.push(local.session);
+    };
+    let comparedCount = 0;
+    for (const partition of new Set(list.partitions)) {
+      if (partition >= PARTITION_COUNT) continue;
+      if (comparedCount >= sliceSizeOf(this.#context)) {
+        yield toSend.sort();
+        [toSend, comparedCount] = [[], 0];
+      }
+      comparedCount += table.sizeOf(partition);
+      for (const local of table.elementsOf(partition)) compare(local);
+    }
+    for (const session of new Set([...theirs.keys(), ...list.lacking])) {
+      const local = table.elementOf(session);
+      if (local) compare(local);
+    }
+    const lacking = [...theirs.values()]
+      .filter((entry) => !isSkipEntry(entry) && (list.isThorough || !unreadable.has(entry.session)))
+      .map(({ session }) => session);
+    // In the order of their ids, the sessions fill the pages of the peer's disk one after another.
+    yield toSend.sort();
+    return { type: "listed", round: list.round, wanted, lacking };
+  }
+
+  #mustSend(
+    peer: NodeId,
+    local: AuditElement,
+    entry: DigestEntry | undefined,
+    { isThorough, expiredByMs = 0 }: ListMessage,
+    listedAt: Moment,
+  ): boolean {
+    const { digest } = local;
+    if (entry && entry.a === digest.a && entry.b === digest.b) {
+      this.#retention.settleIfExpired(peer, local, listedAt);
+      return false;
+    }
+    if (!entry && local.expiresAtMs <= expiredByMs) {
+      this.#retention.settleIfExpired(peer, local, listedAt);
+      return false;
+    }
+    if (isThorough) return true;
+    if ((entry && isSkipEntry(entry)) || isInFlight(this.#context, local)) return false;
+    return entry !== undefined || !this.#retention.settleIfExpired(peer, local, listedAt);
+  }
+}

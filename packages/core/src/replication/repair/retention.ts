@@ -1,0 +1,186 @@
+/** What audits have proved about each member, and so when an expired session may be dropped. */
+import type { Context } from "../../context.js";
+import {
+  type Millis,
+  type NodeId,
+  PARTITION_COUNT,
+  partitionOf,
+  type SessionId,
+} from "../../ids.js";
+import type { Membership } from "../../members/membership.js";
+import type { ReplicatedSessions } from "../replicated-sessions.js";
+import type { AuditElement } from "../../session/digests.js";
+import { lifetimeAt } from "../../session/expiry.js";
+import type { SessionSummary } from "../../session/table.js";
+
+/** How many settled sessions one collection checks for having been dropped. */
+const SWEPT_MAX = 10_000;
+
+export interface Moment {
+  /** By the slowest clock of a live member. The median could be wrong, and a drop is final. */
+  readonly earliestMs: Millis;
+  /** By the monotonic clock, on which changes of sessions are noted. */
+  readonly elapsedMs: Millis;
+}
+
+const NEVER: Moment = { earliestMs: 0, elapsedMs: Number.NEGATIVE_INFINITY };
+
+/**
+ * Decides when an idle session may be dropped before its absolute end (P4): every member was seen
+ * with the same copy or none after it had expired, so no member has a touch that would revive it.
+ */
+export class Retention {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sessions: ReplicatedSessions;
+  /** The last comparison with each member, and when the partitions that differed were last equal. */
+  readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
+  /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
+  readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
+  /** For each member and partition: it had no live copy of a session that had expired here by then. */
+  readonly #cleared = new Map<NodeId, Moment[]>();
+  /** Expired sessions, and when each member was seen with the same copy or none. */
+  readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
+  #sweep = this.#settled.keys();
+
+  constructor(context: Context, membership: Membership, sessions: ReplicatedSessions) {
+    this.#context = context;
+    this.#membership = membership;
+    this.#sessions = sessions;
+  }
+
+  /** All partitions except `differing` are equal on `peer` now. */
+  compared(peer: NodeId, differing: readonly number[]): void {
+    const earlier = new Map<number, Moment>();
+    for (const partition of differing) {
+      // The numbers may come from the peer.
+      if (partition < PARTITION_COUNT) earlier.set(partition, this.#equalAt(peer, partition));
+    }
+    this.#comparisons.set(peer, { moment: this.#whenSent(), earlier });
+  }
+
+  /**
+   * All sessions except `differing` are equal on `peer` now. Without this, two expired sessions in
+   * one partition could keep each other from being dropped.
+   */
+  comparedSessions(peer: NodeId, differing: readonly SessionId[]): void {
+    this.#exact.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
+  }
+
+  /** A frame tells what its peer had when it was sent, which is before a stall of this process. */
+  #whenSent(): Moment {
+    const { earliestMs, elapsedMs } = this.now();
+    const { frameAgeMs } = this.#membership;
+    return { earliestMs: earliestMs - frameAgeMs, elapsedMs: elapsedMs - frameAgeMs };
+  }
+
+  /** When the session's partition was last equal on `peer`; 0 for never. */
+  comparedAtMs(peer: NodeId, session: SessionId): Millis {
+    return this.#equalAt(peer, partitionOf(session)).earliestMs;
+  }
+
+  /** At `moment`, `peer` had no live copy of any session of these partitions that had expired here. */
+  cleared(peer: NodeId, partitions: readonly number[], moment: Moment): void {
+    const moments = this.#cleared.get(peer) ?? Array.from({ length: PARTITION_COUNT }, () => NEVER);
+    for (const partition of partitions) moments[partition] = moment;
+    this.#cleared.set(peer, moments);
+  }
+
+  /** At `moment`, `peer` had the same copy of a session or none. Returns whether it had expired. */
+  settleIfExpired(peer: NodeId, { session, expiresAtMs }: AuditElement, moment: Moment): boolean {
+    if (expiresAtMs > this.expiredByMs(moment)) return false;
+    const moments = this.#settled.get(session) ?? new Map<NodeId, Moment>();
+    this.#settled.set(session, moments.set(peer, moment));
+    return true;
+  }
+
+  /** A session that ends before the result has expired on every clock within the margin. */
+  expiredByMs({ earliestMs }: Moment): Millis {
+    return Math.max(0, earliestMs - this.#context.limits.clockMarginMs);
+  }
+
+  /** Now, but by a peer's clock if its {@link expiredByMs} is the earlier one. */
+  momentOf(expiredByMs: Millis): Moment {
+    const { earliestMs, elapsedMs } = this.now();
+    const theirsMs = expiredByMs + this.#context.limits.clockMarginMs;
+    return { earliestMs: Math.min(earliestMs, theirsMs), elapsedMs };
+  }
+
+  /** Whether a node that cannot be asked may have a touch that revives an expired copy. */
+  get mayBeRevived(): boolean {
+    if (this.#sessions.history.vanished.count > 0) return true;
+    const { roster } = this.#membership;
+    return !this.#membership.everyExpected((member) => roster.isTrusted(member));
+  }
+
+  /** The peer's process ended, and its data with it. */
+  forget(peer: NodeId): void {
+    this.#comparisons.delete(peer);
+    this.#exact.delete(peer);
+    this.#cleared.delete(peer);
+    for (const moments of this.#settled.values()) moments.delete(peer);
+  }
+
+  /** Drops the dead sessions of one slice of the table. Returns whether more slices are due. */
+  collect(): boolean {
+    const { table, unreadable, replaced } = this.#sessions;
+    const members = this.#membership.expected();
+    const isSettled = (summary: SessionSummary): boolean =>
+      (members?.every((member) => this.#cannotRevive(member, summary)) ?? false) &&
+      !this.#isOwedToVanished(summary.session);
+    const { keptBeforeMs } = this.#membership.clock;
+    const hasMore = table.collect(this.now().earliestMs, isSettled, keptBeforeMs);
+    if (hasMore) return true;
+    unreadable.collect();
+    replaced.collect();
+    this.#forgetDropped();
+    return false;
+  }
+
+  #forgetDropped(): void {
+    const { table } = this.#sessions;
+    for (let i = 0; i < SWEPT_MAX; i++) {
+      const { value: session, done } = this.#sweep.next();
+      if (done === true) {
+        this.#sweep = this.#settled.keys();
+        return;
+      }
+      if (!table.has(session)) this.#settled.delete(session);
+    }
+  }
+
+  #isOwedToVanished(id: SessionId): boolean {
+    const { table, history } = this.#sessions;
+    const session = history.vanished.count > 0 ? table.get(id) : undefined;
+    return session !== undefined && history.vanished.mayLack(session);
+  }
+
+  #cannotRevive(member: NodeId, summary: SessionSummary): boolean {
+    const { session, changedAtMs } = summary;
+    const exact = this.#exact.get(member);
+    const moments = [
+      exact && !exact.differing.has(session) ? exact.moment : NEVER,
+      this.#equalAt(member, partitionOf(session)),
+      this.#cleared.get(member)?.[partitionOf(session)] ?? NEVER,
+      this.#settled.get(session)?.get(member) ?? NEVER,
+    ];
+    return moments.some(({ earliestMs, elapsedMs }) => {
+      // A comparison from before the last change says nothing about this copy.
+      if (elapsedMs <= changedAtMs) return false;
+      return lifetimeAt(summary, earliestMs - this.#context.limits.clockMarginMs) !== "live";
+    });
+  }
+
+  #equalAt(member: NodeId, partition: number): Moment {
+    const comparison = this.#comparisons.get(member);
+    return comparison?.earlier.get(partition) ?? comparison?.moment ?? NEVER;
+  }
+
+  now(): Moment {
+    const membership = this.#membership;
+    const earliestMs = membership.clock.earliest(
+      this.#context.wallMs() - membership.clockAheadMs(),
+    );
+    return { earliestMs, elapsedMs: this.#context.elapsedMs() };
+  }
+}

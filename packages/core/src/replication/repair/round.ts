@@ -1,0 +1,429 @@
+/**
+ * One audit that this node has started: it finds and mends every difference with one peer (P8).
+ *
+ *   A ──audit(root)──────────▶ B
+ *   A ◀─cells(…)────────────── B    a few cells name a few differences among any number of sessions
+ *   A ──audit(root)──────────▶ B    if they do not: which partitions differ?
+ *   A ◀─partitions(sums)────── B    empty if the roots are equal, which ends the round
+ *
+ * Then for each *slice*, which is one differing partition or a few small ones:
+ *
+ *   A ──compare(sum)─────────▶ B    without expired sessions, which each node drops in its own time
+ *   A ◀─compared(cells)─────── B    no cells if it is equal, or if most of it differs
+ *   A ──list(…)──────────────▶ B    A's digests of the sessions that the cells name, or of the slice
+ *   A ◀─sync(…), listed(want)─ B    the sessions that A lacks, and the ids of those that B lacks
+ *   A ──sync(…)──────────────▶ B    each `sync` is answered with `synced`
+ *
+ * An empty node sends empty lists, so a join is such a round too.
+ *
+ * A periodic round skips sessions whose push is still in flight. A *thorough* one does not.
+ */
+import type { Context } from "../../context.js";
+import type { EventBody } from "../../events.js";
+import {
+  type Bytes,
+  type Millis,
+  type NodeId,
+  PARTITION_COUNT,
+  partitionOf,
+  type SessionId,
+} from "../../ids.js";
+import type { Membership } from "../../members/membership.js";
+import {
+  CELL_BYTES,
+  CELLS_MAX,
+  type CellsMessage,
+  type ComparedMessage,
+  type DigestEntry,
+  type ListedMessage,
+  type ListMessage,
+  type PartitionsMessage,
+  type WholeItem,
+} from "../../messages.js";
+import type { ReplicatedSessions } from "../replicated-sessions.js";
+import type { AuditElement } from "../../session/digests.js";
+import {
+  areCellsShorter,
+  CELLS_FIRST,
+  cellsForPartitions,
+  cellsForSessions,
+  isInFlight,
+  liveCells,
+  skipEntry,
+} from "./differences.js";
+import { type Outboxes, sliceSizeOf } from "./outbox.js";
+import type { Moment, Retention } from "./retention.js";
+
+/** Slices in work at once. They hide the round trips, and their answers may arrive in one turn. */
+const OPEN_SLICES_MAX = 6;
+
+const ALL_PARTITIONS = Array.from({ length: PARTITION_COUNT }, (_, partition) => partition);
+
+export type AuditEvent = Extract<EventBody, { type: "audit-finished" }>;
+
+/** The machines that both sides of an audit work with. */
+export interface RepairParts {
+  readonly context: Context;
+  readonly membership: Membership;
+  readonly sessions: ReplicatedSessions;
+  readonly retention: Retention;
+  readonly outboxes: Outboxes;
+}
+
+interface Slice {
+  readonly partitions: readonly number[];
+  readonly openedAt: Moment;
+  /** A copy that had expired by then counts as missing. */
+  readonly expiredByMs: Millis;
+  /** Such copies that its list left out. */
+  readonly unlisted: Set<SessionId>;
+}
+
+export class Round {
+  readonly peer: NodeId;
+  readonly isThorough: boolean;
+  readonly startedAtMs: Millis;
+  progressAtMs: Millis;
+  /** The partitions that differ and are in no slice yet. */
+  readonly waiting: Set<number> = new Set();
+  /** The roots were equal. */
+  isEqual = false;
+  /** Expired copies may still differ after it. */
+  hasSkippedExpired = false;
+  readonly #parts: RepairParts;
+  #number = 0;
+  /** How many cells were requested last; 0 for the sums by partition. */
+  #cells = 0;
+  /** The partitions that differ and the peer's sizes of all, once its sums have come. */
+  #sums: { differing: readonly number[]; sizes: readonly number[] | undefined } | undefined;
+  /** When the `audit` was sent that waits for its answer. */
+  #askedAtMs: Millis | undefined;
+  /** Slices that wait for `compared`, by their first partition. */
+  readonly #compared = new Map<number, Slice>();
+  /** Slices that wait for `listed`, which come in order. */
+  readonly #listed: Slice[] = [];
+  /** Slices differ alike, so each asks for as many cells as the last one needed. */
+  #sliceCells = CELLS_FIRST;
+  /** How the differences were found. Events call it `rung`. */
+  #method: AuditEvent["rung"] = "none";
+  #sent = 0;
+  #received = 0;
+  readonly #sentBytesBefore: Bytes;
+
+  constructor(parts: RepairParts, peer: NodeId, { thorough }: { thorough: boolean }) {
+    this.#parts = parts;
+    this.peer = peer;
+    this.isThorough = thorough;
+    this.startedAtMs = this.progressAtMs = parts.context.elapsedMs();
+    this.#sentBytesBefore = parts.outboxes.sentBytes;
+  }
+
+  /** Whether the partitions that differ are known. */
+  get hasCompared(): boolean {
+    return this.#askedAtMs === undefined;
+  }
+
+  /** Whether everything that it found is repaired. */
+  get isDone(): boolean {
+    if (!this.hasCompared || this.waiting.size > 0 || this.#slices.length > 0) return false;
+    return this.#method === "none" || this.#parts.outboxes.isEmpty(this.peer);
+  }
+
+  get #slices(): Slice[] {
+    return [...this.#compared.values(), ...this.#listed];
+  }
+
+  /** The partitions in the slices that are in work and were opened at `sinceMs` or later. */
+  openPartitions(sinceMs: Millis = Number.NEGATIVE_INFINITY): number[] {
+    const slices = this.#slices.filter(({ openedAt }) => openedAt.elapsedMs >= sinceMs);
+    return slices.flatMap(({ partitions }) => partitions);
+  }
+
+  report(): Omit<AuditEvent, "outcome"> {
+    return {
+      type: "audit-finished",
+      peer: this.peer,
+      rung: this.#method,
+      sent: this.#sent,
+      received: this.#received,
+      bytes: this.#parts.outboxes.sentBytes - this.#sentBytesBefore,
+      tookMs: this.#parts.context.elapsedMs() - this.startedAtMs,
+    };
+  }
+
+  // Which partitions differ
+
+  /** Compares everything, for the first time or again. */
+  begin(number: number): void {
+    this.#number = number;
+    this.#sums = undefined;
+    if (this.#parts.membership.isComparable(this.peer)) return this.#ask(CELLS_FIRST);
+    // Digests of another version all look different, so nothing is compared.
+    this.#method = "everything";
+    for (const partition of ALL_PARTITIONS) this.waiting.add(partition);
+  }
+
+  #ask(cells: number): void {
+    const sums = this.#parts.sessions.table.currentSums();
+    const { a, b } = sums.root();
+    this.#cells = cells;
+    this.#askedAtMs = this.#parts.context.elapsedMs();
+    const round = this.#number;
+    this.#parts.membership.send(this.peer, {
+      type: "audit",
+      round,
+      a,
+      b,
+      count: sums.count,
+      cells,
+    });
+  }
+
+  #takeAnswer(message: CellsMessage | PartitionsMessage): boolean {
+    if (this.#askedAtMs === undefined || !this.#isAnswer(message)) return false;
+    const { context, membership } = this.#parts;
+    membership.noteRoundTrip(this.peer, context.elapsedMs() - this.#askedAtMs);
+    return true;
+  }
+
+  onCells(message: CellsMessage): void {
+    if (!this.#takeAnswer(message)) return;
+    const sessions = this.#parts.sessions.table.currentSums().cells.differing(message.cells);
+    if (sessions && sessions.size > 0) this.#repairSessions([...sessions]);
+    else if (sessions || !this.#sums) this.#ask(0);
+    else if (this.#cells < CELLS_MAX) this.#ask(Math.min(CELLS_MAX, this.#cells * 2));
+    else this.#repairPartitions(this.#sums.differing);
+  }
+
+  onPartitions(message: PartitionsMessage): void {
+    if (!this.#takeAnswer(message)) return;
+    if (message.sums.length === 0) {
+      this.isEqual = true;
+      return this.#repairPartitions([]);
+    }
+    const sums = this.#parts.sessions.table.currentSums();
+    const differing = sums.differing(message.sums);
+    this.#parts.retention.compared(this.peer, differing);
+    // A peer that answers a request for cells with sums again is too old to have cells.
+    const hasCells = this.#sums === undefined;
+    this.#sums = { differing, sizes: message.sizes };
+    const cells = cellsForPartitions(differing.length);
+    const listedCount = (sums.count * differing.length) / PARTITION_COUNT;
+    const mayBeNamed = this.#missingCount(differing) < CELLS_MAX;
+    if (hasCells && mayBeNamed && areCellsShorter(cells, listedCount)) this.#ask(cells);
+    else this.#repairPartitions(differing);
+  }
+
+  /** How many sessions one of the two nodes lacks at least. */
+  #missingCount(partitions: readonly number[]): number {
+    const { table } = this.#parts.sessions;
+    const sizes = this.#sums?.sizes;
+    if (!sizes) return 0;
+    return partitions.reduce((sum, at) => sum + Math.abs((sizes[at] ?? 0) - table.sizeOf(at)), 0);
+  }
+
+  #repairPartitions(partitions: readonly number[]): void {
+    this.#askedAtMs = undefined;
+    for (const partition of partitions) this.waiting.add(partition);
+  }
+
+  /** The cells of everything have named these. An expired one is left to a slice. */
+  #repairSessions(sessions: readonly SessionId[]): void {
+    const { retention } = this.#parts;
+    const differing = partitionsOf(sessions);
+    retention.compared(this.peer, differing);
+    retention.comparedSessions(this.peer, sessions);
+    const slice = this.#sliceOf([]);
+    const expired = sessions.filter((session) => this.#isExpired(session, slice));
+    this.#repairPartitions(partitionsOf(expired));
+    const others = sessions.filter((session) => !this.waiting.has(partitionOf(session)));
+    if (others.length > 0) this.#listSessions(slice, others, differing);
+  }
+
+  #isExpired(session: SessionId, { expiredByMs }: Slice): boolean {
+    const expiresAtMs = this.#parts.sessions.table.elementOf(session)?.expiresAtMs;
+    return expiresAtMs !== undefined && expiresAtMs <= expiredByMs;
+  }
+
+  // Slices
+
+  /** Opens one more slice if there is room for it, and returns its partitions. */
+  openSlice(): readonly number[] {
+    const { outboxes, sessions } = this.#parts;
+    const hasRoom = this.#slices.length < OPEN_SLICES_MAX && outboxes.hasRoom(this.peer);
+    if (this.waiting.size === 0 || !hasRoom) return [];
+    const slice = this.#sliceOf(this.#takePartitions());
+    const { partitions } = slice;
+    const isEmpty = partitions.every((partition) => sessions.table.sizeOf(partition) === 0);
+    if (this.#method === "everything") this.#offer(this.#elementsOf(slice).map(idOf));
+    else if (isEmpty) this.#listPartitions(slice);
+    else this.#compare(slice, this.#sliceCells);
+    return partitions;
+  }
+
+  #takePartitions(): number[] {
+    const { context, sessions } = this.#parts;
+    const sizeMax = sliceSizeOf(context);
+    const partitions: number[] = [];
+    let size = 0;
+    for (const partition of this.waiting) {
+      const theirs = this.#sums?.sizes?.[partition] ?? 0;
+      size += Math.max(theirs, sessions.table.sizeOf(partition));
+      if (size > sizeMax && partitions.length > 0) break;
+      this.waiting.delete(partition);
+      partitions.push(partition);
+    }
+    return partitions;
+  }
+
+  #sliceOf(partitions: readonly number[]): Slice {
+    const { membership, retention, sessions } = this.#parts;
+    const openedAt = retention.now();
+    // This node may take the only copy with it that a missing member's touch would revive (P7).
+    const isLast = membership.roster.self.draining && retention.mayBeRevived;
+    // What is kept for a vanished member must stay on several nodes through deploys (P1).
+    const isHandedOver = isLast || (this.isThorough && sessions.history.vanished.count > 0);
+    if (!isHandedOver) this.hasSkippedExpired = true;
+    const expiredByMs = isHandedOver ? 0 : retention.expiredByMs(openedAt);
+    return { partitions, openedAt, expiredByMs, unlisted: new Set() };
+  }
+
+  #compare(slice: Slice, cells: number): void {
+    const { partitions, expiredByMs } = slice;
+    const number = partitions[0] as number;
+    this.#compared.set(number, slice);
+    this.#parts.membership.send(this.peer, {
+      type: "compare",
+      round: this.#number,
+      slice: number,
+      partitions,
+      expiredByMs,
+      ...this.#parts.sessions.table.liveSum(partitions, expiredByMs),
+      cells,
+    });
+  }
+
+  onCompared(message: ComparedMessage): void {
+    const slice = this.#compared.get(message.slice);
+    if (!slice || !this.#isAnswer(message)) return;
+    this.#compared.delete(message.slice);
+    if (message.isEqual) return this.#clear(slice, []);
+    const count = message.cells.length / CELL_BYTES;
+    if (count === 0) return this.#listPartitions(slice);
+    const { partitions, expiredByMs } = slice;
+    const cells = liveCells(this.#parts.sessions.table, partitions, { count, expiredByMs });
+    const sessions = cells.differing(message.cells);
+    if (!sessions) return this.#compare(slice, count * 4);
+    this.#sliceCells = cellsForSessions(sessions.size * 1.25);
+    this.#clear(slice, [...sessions]);
+    if (sessions.size > 0) this.#listSessions(slice, [...sessions], ALL_PARTITIONS);
+  }
+
+  /** Except for the `differing` ones, the peer has no live copy of a session that expired here. */
+  #clear(slice: Slice, differing: readonly SessionId[]): void {
+    const revived = partitionsOf(differing.filter((session) => this.#isExpired(session, slice)));
+    const partitions = slice.partitions.filter((partition) => !revived.includes(partition));
+    if (slice.expiredByMs > 0) this.#parts.retention.cleared(this.peer, partitions, slice.openedAt);
+  }
+
+  // Lists
+
+  #listSessions(slice: Slice, sessions: readonly SessionId[], differing: readonly number[]): void {
+    const { table, unreadable } = this.#parts.sessions;
+    const entries: DigestEntry[] = [];
+    const lacking: SessionId[] = [];
+    for (const session of sessions) {
+      const element = table.elementOf(session);
+      if (element) entries.push(this.#entryOf(element));
+      else if (!this.isThorough && unreadable.has(session)) entries.push(skipEntry(session));
+      else lacking.push(session);
+    }
+    if (this.#method === "none") this.#method = "cells";
+    this.#sendList(slice, { partitions: [], entries, differing, lacking });
+  }
+
+  #listPartitions(slice: Slice): void {
+    const { table, unreadable } = this.#parts.sessions;
+    const { partitions, expiredByMs, unlisted } = slice;
+    const entries: DigestEntry[] = [];
+    for (const element of this.#elementsOf(slice)) {
+      if (element.expiresAtMs <= expiredByMs) unlisted.add(element.session);
+      else entries.push(this.#entryOf(element));
+    }
+    // Unless they are marked, every periodic round would bring unreadable sessions again.
+    for (const id of this.isThorough ? [] : unreadable.sessions()) {
+      if (partitions.includes(partitionOf(id)) && !table.elementOf(id)) entries.push(skipEntry(id));
+    }
+    this.#method = "lists";
+    // The sums may be old by now, so the list claims no partition to be equal.
+    this.#sendList(slice, { partitions, entries, differing: ALL_PARTITIONS, lacking: [] });
+  }
+
+  #elementsOf({ partitions }: Slice): AuditElement[] {
+    return partitions.flatMap((partition) => this.#parts.sessions.table.elementsOf(partition));
+  }
+
+  #entryOf(element: AuditElement): DigestEntry {
+    const { session, digest } = element;
+    if (!this.isThorough && isInFlight(this.#parts.context, element)) return skipEntry(session);
+    return { session, a: digest.a, b: digest.b };
+  }
+
+  #sendList(
+    slice: Slice,
+    content: Pick<ListMessage, "partitions" | "entries" | "differing" | "lacking">,
+  ): void {
+    this.#listed.push(slice);
+    this.#parts.membership.send(this.peer, {
+      type: "list",
+      round: this.#number,
+      isThorough: this.isThorough,
+      expiredByMs: slice.expiredByMs,
+      ...content,
+    });
+  }
+
+  onListed(message: ListedMessage): void {
+    const slice = this.#isAnswer(message) ? this.#listed.shift() : undefined;
+    if (!slice) return;
+    const { retention, sessions } = this.#parts;
+    const isNeeded = (session: SessionId): boolean => {
+      const element = sessions.table.elementOf(session);
+      if (!element || element.expiresAtMs > slice.expiredByMs) return true;
+      return !retention.settleIfExpired(this.peer, element, slice.openedAt);
+    };
+    this.#offer([...message.wanted, ...message.lacking.filter(isNeeded)]);
+  }
+
+  // Whole sessions
+
+  #offer(sessions: readonly SessionId[]): void {
+    this.#sent += sessions.length;
+    this.#parts.outboxes.offer(this.peer, sessions);
+  }
+
+  /** Sessions were merged, or confirmed. Before the differences are known they are not the round's. */
+  onSync(items: readonly WholeItem[]): void {
+    if (!this.hasCompared) return;
+    this.#received += items.length;
+    this.progressAtMs = this.#parts.context.elapsedMs();
+    // The copy that had expired here may have writes that the live one lacks.
+    for (const { unlisted } of this.#listed) {
+      if (unlisted.size > 0) this.#offer(items.map(idOf).filter((id) => unlisted.delete(id)));
+    }
+  }
+
+  /** Whether a message belongs to this round, which has then made progress. */
+  #isAnswer({ round }: { round: number }): boolean {
+    if (round === this.#number) this.progressAtMs = this.#parts.context.elapsedMs();
+    return round === this.#number;
+  }
+}
+
+function idOf({ session }: { readonly session: SessionId }): SessionId {
+  return session;
+}
+
+function partitionsOf(sessions: readonly SessionId[]): number[] {
+  return [...new Set(sessions.map(partitionOf))].sort((a, b) => a - b);
+}

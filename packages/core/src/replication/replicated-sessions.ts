@@ -1,0 +1,502 @@
+/** The sessions of a node as its peers see them: what is merged, and what is sent. */
+import type { Context } from "../context.js";
+import { History } from "../members/history.js";
+import {
+  type Bytes,
+  type Hlc,
+  HLC_ZERO,
+  hlcAfter,
+  hlcFromMillis,
+  hlcToMillis,
+  type Millis,
+  type NodeId,
+  type SessionId,
+} from "../ids.js";
+import type { Membership } from "../members/membership.js";
+import type {
+  DeltaItem,
+  Item,
+  Message,
+  PulledMessage,
+  PushMessage,
+  StateItem,
+  SyncMessage,
+  UnreadableItem,
+  WholeItem,
+} from "../messages.js";
+import { envelopeHlcMax, envelopeOfBirth, joinEnvelopes } from "../session/envelope.js";
+import { expiresAtMs } from "../session/expiry.js";
+import { hasLives, outlived } from "../session/lives.js";
+import { SessionTable } from "../session/table.js";
+import type { DiskQueue } from "../disk/disk-queue.js";
+import { nameOfReplaced, nameOfUnreadable } from "../disk/stored-records.js";
+import { packItem } from "../wire.js";
+
+/** How an item arrived. */
+export type MergePath = "push" | "catch-up" | "audit" | "pull" | "join";
+
+/** What happened to an item. */
+export type MergeVerdict =
+  /** Merged, known already, or expired. */
+  | "ok"
+  /** It builds on a change that is missing here. */
+  | "gap"
+  /** The session has a tombstone, which the peer must be sent. */
+  | "tombstoned"
+  /** It is unreadable, and there is no room to keep it. */
+  | "no-room"
+  /** The peer's clock is too far ahead. Its link is being closed. */
+  | "clock-ahead";
+
+/** The request number of a `sync` whose answer is not awaited. */
+export const UNASKED = 0;
+
+export class ReplicatedSessions {
+  readonly table: SessionTable;
+  readonly history: History;
+  readonly unreadable: UnreadableCopies;
+  readonly parts: EarlyParts = new EarlyParts();
+  readonly replaced: ReplacedCopies;
+  /** The highest clock that this node has made or followed. */
+  hlc: Hlc = HLC_ZERO;
+  /** The highest clock in any session here, however far ahead. */
+  highestHlc: Hlc = HLC_ZERO;
+  readonly #context: Context;
+  readonly #membership: Membership;
+
+  constructor(context: Context, membership: Membership, diskQueue: DiskQueue) {
+    this.#context = context;
+    this.#membership = membership;
+    this.table = new SessionTable(context, diskQueue);
+    this.history = new History(context, membership, diskQueue);
+    this.unreadable = new UnreadableCopies(context, diskQueue);
+    this.replaced = new ReplacedCopies(context, diskQueue, this.table);
+  }
+
+  /** The cluster's time, by which sessions expire (P4). */
+  nowMs(): Millis {
+    return this.#membership.nowMs();
+  }
+
+  /** Follows a clock within the margin. One further ahead only raises the sessions it wrote to. */
+  sawClock(hlc: Hlc): void {
+    if (hlc > this.highestHlc) this.highestHlc = hlc;
+    if (hlc <= this.hlc) return;
+    if (hlc <= hlcFromMillis(this.#stampMs() + this.#context.limits.clockMarginMs)) this.hlc = hlc;
+  }
+
+  /**
+   * The clock of a local write to a session whose highest clock is `seen`. A stand-in is stamped with
+   * the time that made it, even a disputed one, so that it gives way if that time proves wrong.
+   */
+  nextHlc(seen?: Hlc, isStandIn = false): Hlc {
+    const nowMs = isStandIn ? this.nowMs() : this.#stampMs();
+    // What this node followed while its time was ahead must not outlast the correction.
+    const isAhead = hlcToMillis(this.hlc) > nowMs + 2 * this.#context.limits.clockMarginMs;
+    if (isAhead) this.hlc = HLC_ZERO;
+    const hlc = hlcAfter(nowMs, this.hlc, seen);
+    this.sawClock(hlc);
+    return hlc;
+  }
+
+  /**
+   * The cluster's time, unless nodes would refuse such stamps and the time is in dispute. Then a
+   * clock that has leapt gives way to one that has not, and the later of two to the earlier.
+   */
+  #stampMs(): Millis {
+    const membership = this.#membership;
+    const { clockAheadMsMax } = this.#context.limits;
+    const [nowMs, wallMs] = [this.nowMs(), this.#context.wallMs()];
+    const steadyMs = membership.clock.formerMs ?? wallMs;
+    if (nowMs - steadyMs > clockAheadMsMax && membership.roster.clocks.hasAnyLeapt) return steadyMs;
+    const slowestMs = wallMs - membership.clockAheadMs();
+    const isDisputed = nowMs - slowestMs > clockAheadMsMax && !membership.roster.clocks.hasAnyLeapt;
+    return isDisputed && membership.roster.trusted().length === 1 ? slowestMs : nowMs;
+  }
+
+  // From peers
+
+  /**
+   * Sorts out an item that is unreadable, from a clock too far ahead, or of a session that has ended.
+   * Any other is applied to the table. The rules for concurrent writes are in session/entries.ts.
+   */
+  merge(peer: NodeId, item: Item, path: MergePath): MergeVerdict {
+    const { table } = this;
+    const { session } = item;
+    if (item.kind === "unreadable") return this.#keepUnreadable(peer, item);
+    if (item.kind === "tombstone") {
+      this.unreadable.drop(session);
+      const isNew = table.destroy(session, item);
+      const law = item.regeneratedAtMs > 0 ? "M13" : "M9";
+      if (isNew) this.#context.emit({ type: "session-destroyed", session, origin: peer, law });
+      return "ok";
+    }
+    if (!this.#acceptClock(peer, item)) return "clock-ahead";
+    if (table.tombstone(session)) return "tombstoned";
+    // What had expired by then has expired by every clock within the margin.
+    const deadMs = this.nowMs() - this.#context.limits.clockMarginMs;
+    const overMs = this.#membership.clock.earliest(deadMs);
+    if (this.#isOver(item, overMs) || this.#isOfFormerSession(item, deadMs)) return "ok";
+    const isRepair = path === "audit" || path === "join";
+    if (item.kind === "state" && !isRepair && this.#hasAllRevisions(item)) return "ok";
+
+    const isChange = item.kind === "delta";
+    const { verdict, merges, changed } = isChange
+      ? table.mergeDelta(item, deadMs)
+      : table.mergeState(item, deadMs);
+    if (verdict === "gap") return "gap";
+    if (verdict === "rejected") {
+      return this.#keepUnreadable(peer, {
+        kind: "unreadable",
+        session,
+        isChange,
+        isPassedOn: false,
+        reason: `a malformed ${item.kind}`,
+        bytes: packItem(item),
+      });
+    }
+    this.unreadable.dropFrom(peer, session);
+    for (const { law, key, winner, loser } of merges) {
+      const pathHash = table.digester.ofPath(session, key);
+      this.#context.emit({ type: "merged", session, law, pathHash, winner, loser });
+    }
+    if (changed) {
+      const commit = isChange ? item.commit : undefined;
+      const lagMs = commit ? Math.max(0, this.#context.wallMs() - hlcToMillis(commit.hlc)) : 0;
+      const event = { type: "session-integrated", session, origin: peer, path, lagMs } as const;
+      this.#context.emit(changed.withDigest(event, this.#context));
+      const continued = this.replaced.takeIfLiveAt(session, changed.createdAtMs);
+      if (continued) this.merge(peer, continued, "audit");
+    }
+    return "ok";
+  }
+
+  /** Follows the item's clock, or refuses the peer if that clock is too far ahead. */
+  #acceptClock(peer: NodeId, item: DeltaItem | StateItem): boolean {
+    const inDocument = item.kind === "state" ? item.hlcMax : (item.commit?.hlc ?? HLC_ZERO);
+    const inEnvelope = envelopeHlcMax(item.kind === "state" ? item.envelope : item.fields);
+    const hlc = inDocument > inEnvelope ? inDocument : inEnvelope;
+    const aheadMs = hlcToMillis(hlc) - this.#membership.clock.latest(this.#context.wallMs());
+    if (hlc === HLC_ZERO || aheadMs <= this.#context.limits.clockAheadMsMax) {
+      this.sawClock(hlc);
+      return true;
+    }
+    const reason = `its clock is ${Math.round(aheadMs / 1000)} s ahead of ours`;
+    this.#context.emit({ type: "update-refused", peer, session: item.session, reason });
+    const link = this.#membership.roster.get(peer)?.link;
+    const detail = `${reason}; synchronize the clocks of both machines`;
+    if (link !== undefined) this.#membership.refuse(link, { code: "clock", detail });
+    return false;
+  }
+
+  /** Once a tombstone is collected, only this keeps a late item from creating its session again. */
+  #isOver(item: DeltaItem | StateItem, deadMs: Millis): boolean {
+    const isCopy = item.kind === "state";
+    const { absoluteExpiresAtMs } = isCopy ? item.envelope : item.fields;
+    if (absoluteExpiresAtMs === undefined || (!isCopy && this.table.has(item.session)))
+      return false;
+    return absoluteExpiresAtMs <= deadMs;
+  }
+
+  /** Clients may reuse an id after expiry. If the local copy is the former session, it is dropped. */
+  #isOfFormerSession(item: DeltaItem | StateItem, deadMs: Millis): boolean {
+    const other = item.kind === "state" ? item.envelope : envelopeOfBirth(item.fields);
+    const local = other && this.table.get(item.session);
+    const former = local && outlived(local, other, deadMs);
+    if (former === "own") {
+      const copy = other && hasLives(other.named) ? this.table.toItem(item.session) : undefined;
+      if (copy?.kind === "state") this.replaced.keep(copy);
+      this.table.drop(item.session, "idle");
+    }
+    return former === "other";
+  }
+
+  /** A joining node gets most sessions twice. Audits repair what differs despite equal revisions. */
+  #hasAllRevisions({ session, envelope }: StateItem): boolean {
+    const local = this.table.get(session);
+    return local !== undefined && joinEnvelopes(local, envelope) === local;
+  }
+
+  /** An unreadable change is a gap, since the whole session may be readable. */
+  #keepUnreadable(peer: NodeId, item: UnreadableItem): MergeVerdict {
+    const { session, reason, isChange } = item;
+    if (this.table.tombstone(session)) return "tombstoned";
+    const outcome = isChange ? undefined : this.unreadable.keep(peer, item);
+    if (outcome !== "known") this.#context.emit({ type: "update-refused", peer, session, reason });
+    if (isChange) return "gap";
+    return outcome === "full" ? "no-room" : "ok";
+  }
+
+  // To peers
+
+  wholeItem(session: SessionId): WholeItem | undefined {
+    return this.table.toItem(session) ?? this.unreadable.of(session)[0];
+  }
+
+  /**
+   * Sends a message that carries sessions. Merging can make a session larger than a frame (P14).
+   * Such a session goes ahead in parts, and the message carries the last part. A part claims a
+   * writer's revisions only with that writer's last entry, so a lost link leaves a visible gap.
+   */
+  send(peer: NodeId, message: PushMessage | SyncMessage | PulledMessage): void {
+    const membership = this.#membership;
+    if (!membership.roster.isLinked(peer)) return;
+    if (message.type === "pulled") {
+      const item = message.item && this.#sendPartsAhead(peer, message.item);
+      membership.send(peer, { type: "pulled", request: message.request, item });
+    } else if (message.items.some((item) => this.#isLarge(item))) {
+      const items = message.items.flatMap((item) => this.#sendPartsAhead(peer, item) ?? []);
+      membership.send(peer, { ...message, items } as Message);
+    } else {
+      membership.send(peer, message);
+    }
+  }
+
+  /** Returns what is left to send: the item, its last part, or nothing if the session is gone. */
+  #sendPartsAhead<T extends Item>(peer: NodeId, item: T): T | StateItem | undefined {
+    if (!this.#isLarge(item)) return item;
+    const parts = this.table.toParts(item.session, this.#partBytesMax);
+    for (const part of parts.slice(0, -1)) {
+      this.#membership.send(peer, { type: "sync", request: UNASKED, items: [part] });
+    }
+    return parts.at(-1);
+  }
+
+  #isLarge(item: Item): boolean {
+    if (item.kind === "tombstone" || item.kind === "unreadable") return false;
+    const update = item.kind === "state" ? item.update : item.commit?.update;
+    return update !== undefined && update.length > this.#partBytesMax;
+  }
+
+  get #partBytesMax(): Bytes {
+    return Math.floor(this.#context.limits.frameBytesMax / 2);
+  }
+
+  /** A new peer may be able to read them. */
+  offerUnreadable(peer: NodeId): void {
+    for (const items of this.unreadable.chunks()) {
+      this.#membership.send(peer, { type: "sync", request: UNASKED, items });
+    }
+  }
+}
+
+/** For each peer. Beyond it, parts are merged as they come. */
+const EARLY_PARTS_BYTES_MAX: Bytes = 256 * 1024 * 1024;
+
+/**
+ * The parts of large sessions that wait for their last one. A node that had dropped the session
+ * would otherwise see only some of its own commits, and use their numbers again (P1).
+ */
+class EarlyParts {
+  readonly #byPeer = new Map<NodeId, { readonly items: StateItem[]; bytes: Bytes }>();
+
+  /** Keeps the content of a message if it can be an early part. Returns whether it did. */
+  keep(peer: NodeId, message: SyncMessage): boolean {
+    if (message.request !== UNASKED) return false;
+    const [item] = message.items;
+    if (item?.kind !== "state" || message.items.length > 1) return false;
+    const kept = this.#byPeer.get(peer) ?? { items: [], bytes: 0 };
+    kept.bytes += item.update.length + COPY_OVERHEAD_BYTES;
+    if (kept.bytes > EARLY_PARTS_BYTES_MAX) return false;
+    kept.items.push(item);
+    this.#byPeer.set(peer, kept);
+    return true;
+  }
+
+  /** The kept parts, and the last ones from the `next` message, even if that is no longer awaited. */
+  take(peer: NodeId, next: Message): StateItem[] | undefined {
+    const items = this.#byPeer.get(peer)?.items;
+    if (!items) return undefined;
+    this.#byPeer.delete(peer);
+    const sessions = new Set(items.map(({ session }) => session));
+    const carried = next.type === "pulled" ? [next.item] : "items" in next ? next.items : [];
+    for (const item of carried) {
+      if (item?.kind === "state" && sessions.has(item.session)) items.push(item);
+    }
+    return items;
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#byPeer.delete(peer);
+  }
+}
+
+/** Enough for thousands of sessions. Beyond it, the sender gets no acknowledgements. */
+const UNREADABLE_BYTES_MAX: Bytes = 16 * 1024 * 1024;
+
+/** The approximate memory of a copy beside its bytes. */
+const COPY_OVERHEAD_BYTES: Bytes = 300;
+
+interface UnreadableCopy {
+  readonly item: UnreadableItem;
+  /** The node that can read it; undefined if that is not known. */
+  readonly from: NodeId | undefined;
+  readonly sinceMs: Millis;
+}
+
+/**
+ * Copies of sessions that this version cannot read, kept as they came. A bad record then costs that
+ * record and not the link, and a node that can read it gets it back (P1, P8).
+ */
+class UnreadableCopies {
+  readonly #context: Context;
+  readonly #diskQueue: DiskQueue;
+  readonly #copies = new Map<SessionId, readonly UnreadableCopy[]>();
+  #bytes: Bytes = 0;
+
+  constructor(context: Context, diskQueue: DiskQueue) {
+    this.#context = context;
+    this.#diskQueue = diskQueue;
+  }
+
+  get count(): number {
+    return this.#copies.size;
+  }
+
+  sessions(): SessionId[] {
+    return [...this.#copies.keys()];
+  }
+
+  has(session: SessionId): boolean {
+    return this.#copies.has(session);
+  }
+
+  of(session: SessionId): readonly UnreadableItem[] {
+    return (this.#copies.get(session) ?? []).map(({ item }) => item);
+  }
+
+  /** Keeps a copy in place of the last one from the same node. */
+  keep(sender: NodeId | undefined, item: UnreadableItem): "kept" | "known" | "full" {
+    const from = item.isPassedOn ? undefined : sender;
+    const before = this.#copies.get(item.session) ?? [];
+    if (before.some((copy) => hasSameBytes(copy.item, item))) return "known";
+    const after = before.filter((copy) => from === undefined || copy.from !== from);
+    after.push({ item, from, sinceMs: this.#context.elapsedMs() });
+    if (this.#bytes + bytesOf(after) - bytesOf(before) > UNREADABLE_BYTES_MAX) return "full";
+    this.#set(item.session, after);
+    return "kept";
+  }
+
+  drop(session: SessionId): void {
+    if (this.has(session)) this.#set(session, []);
+  }
+
+  /** The peer sent a readable copy, which supersedes its earlier one. */
+  dropFrom(peer: NodeId, session: SessionId): void {
+    if (this.count > 0) this.#retain(session, ({ from }) => from !== peer);
+  }
+
+  /** Drops copies whose sessions have ended by any clock. */
+  collect(): void {
+    const { absoluteMs, clockMarginMs } = this.#context.limits;
+    const untilMs = this.#context.elapsedMs() - absoluteMs - clockMarginMs;
+    for (const session of this.#copies.keys())
+      this.#retain(session, ({ sinceMs }) => sinceMs >= untilMs);
+  }
+
+  *chunks(): Iterable<UnreadableItem[]> {
+    let chunk: UnreadableItem[] = [];
+    let bytes = 0;
+    for (const copy of [...this.#copies.values()].flat()) {
+      const size = bytesOf([copy]);
+      if (chunk.length > 0 && bytes + size > this.#context.limits.syncChunkBytesMax) {
+        yield chunk;
+        [chunk, bytes] = [[], 0];
+      }
+      chunk.push(copy.item);
+      bytes += size;
+    }
+    if (chunk.length > 0) yield chunk;
+  }
+
+  #retain(session: SessionId, isNeeded: (copy: UnreadableCopy) => boolean): void {
+    const copies = this.#copies.get(session) ?? [];
+    if (!copies.every(isNeeded)) this.#set(session, copies.filter(isNeeded));
+  }
+
+  #set(session: SessionId, copies: readonly UnreadableCopy[]): void {
+    this.#bytes += bytesOf(copies) - bytesOf(this.#copies.get(session) ?? []);
+    if (copies.length > 0) this.#copies.set(session, copies);
+    else this.#copies.delete(session);
+    const name = nameOfUnreadable(session);
+    this.#diskQueue.changed(name);
+    // The sender may be waiting for its acknowledgement.
+    this.#diskQueue.urge(name);
+  }
+}
+
+function bytesOf(copies: readonly UnreadableCopy[]): Bytes {
+  return copies.reduce((sum, { item }) => sum + item.bytes.length + COPY_OVERHEAD_BYTES, 0);
+}
+
+function hasSameBytes({ bytes: one }: UnreadableItem, { bytes: other }: UnreadableItem): boolean {
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
+}
+
+/** Beyond this, the oldest replaced copies are forgotten. */
+const REPLACED_BYTES_MAX: Bytes = 16 * 1_024 * 1_024;
+
+/** What a copy takes beside its document. */
+const COPY_BYTES: Bytes = 512;
+
+/**
+ * Expired copies that gave way to a later stand-in. A stand-in from a third side of a cut can still
+ * show that the user was active in between. The copy is then merged like a late message (P4). It
+ * may hold writes that no other node has, so it is stored too (P10).
+ */
+class ReplacedCopies {
+  readonly #context: Context;
+  readonly #diskQueue: DiskQueue;
+  readonly #table: SessionTable;
+  readonly #copies = new Map<SessionId, { readonly item: StateItem; readonly sinceMs: Millis }>();
+  #bytes: Bytes = 0;
+
+  constructor(context: Context, diskQueue: DiskQueue, table: SessionTable) {
+    this.#context = context;
+    this.#diskQueue = diskQueue;
+    this.#table = table;
+  }
+
+  of(session: SessionId): StateItem | undefined {
+    return this.#copies.get(session)?.item;
+  }
+
+  keep(copy: StateItem): void {
+    const { session } = copy;
+    this.#remove(session);
+    const item = { ...copy, update: copy.update.slice() };
+    this.#copies.set(session, { item, sinceMs: this.#context.elapsedMs() });
+    this.#bytes += COPY_BYTES + copy.update.length;
+    // The stand-in is about to overwrite the session's own record.
+    this.#diskQueue.changed(nameOfReplaced(session));
+    this.#diskQueue.urge(nameOfReplaced(session));
+    for (const oldest of this.#copies.keys()) {
+      if (this.#bytes <= REPLACED_BYTES_MAX) break;
+      this.#remove(oldest);
+    }
+  }
+
+  takeIfLiveAt(session: SessionId, atMs: Millis): StateItem | undefined {
+    const copy = this.of(session);
+    if (!copy || expiresAtMs(copy.envelope) <= atMs) return undefined;
+    this.#remove(session);
+    return copy;
+  }
+
+  /** Drops the copies whose stand-ins were destroyed, or are gone and unlikely to return. */
+  collect(): void {
+    const untilMs = this.#context.elapsedMs() - this.#context.limits.goneAfterMs;
+    for (const [session, { sinceMs }] of this.#copies) {
+      if (this.#table.has(session)) continue;
+      if (sinceMs < untilMs || this.#table.tombstone(session)) this.#remove(session);
+    }
+  }
+
+  #remove(session: SessionId): void {
+    const copy = this.of(session);
+    if (!copy) return;
+    this.#bytes -= COPY_BYTES + copy.update.length;
+    this.#copies.delete(session);
+    this.#diskQueue.changed(nameOfReplaced(session));
+  }
+}
