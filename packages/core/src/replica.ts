@@ -42,16 +42,16 @@ import {
   toDescription,
   toReadResult,
 } from "./local/local-sessions.js";
+import { CookieSecrets } from "./members/cookie-secrets.js";
+import type { SeedStatus } from "./members/dialer.js";
 import {
-  CookieSecrets,
   type DialFailure,
   type Greeted,
   Membership,
   type Refusal,
-  type SeedStatus,
-  Signals,
   TICK_MS,
 } from "./members/membership.js";
+import { Signals } from "./members/signals.js";
 import type {
   HelloMessage,
   Item,

@@ -1,0 +1,190 @@
+/** Dials seeds until a member answers there, and members without a link. Attempts back off. */
+import type { Context } from "../context.js";
+import type { Millis, NodeId } from "../ids.js";
+import type { Roster } from "./roster.js";
+
+const FIRST_DELAY_MS = 100;
+
+/** An absent member is dialled at least this often, since it may return without any seeds. */
+const MEMBER_PERIOD_MS = 1_000;
+
+/** How long an address is left alone at which this node met itself: others may be behind it too. */
+const OWN_DELAY_MS = 60_000;
+
+/** What this node knows of a seed other than itself. */
+export interface SeedStatus {
+  readonly address: string;
+  /** The member that was last known there. */
+  readonly node: NodeId | undefined;
+  /** At the last attempt, the machine or DNS answered that no node is there. */
+  readonly isEmpty: boolean;
+}
+
+interface Attempt {
+  /** A seed is dialled as long as it is one, an address of a member as long as the member is. */
+  isSeed: boolean;
+  /** The member at this address. */
+  node: NodeId | undefined;
+  /** This node itself answered there. */
+  isOwn: boolean;
+  /** The last attempt showed that no node listens there. */
+  isEmpty: boolean;
+  /** The last attempt got no answer at all, or none before the next one was due. */
+  isSilent: boolean;
+  isDialing: boolean;
+  delayMs: Millis;
+  nextAtMs: Millis;
+}
+
+export class Dialer {
+  readonly #context: Context;
+  readonly #attempts = new Map<string, Attempt>();
+
+  constructor(context: Context) {
+    this.#context = context;
+    for (const seed of context.config.seeds) this.#attempts.set(seed, newAttempt(true));
+  }
+
+  /** Whether a seed has never answered. It may be a member that is down. */
+  hasSilentSeed(roster: Roster): boolean {
+    for (const [address, { isSeed, isOwn, node }] of this.#attempts) {
+      if (isSeed && !isOwn && node === undefined && !roster.hasAddress(address)) return true;
+    }
+    return false;
+  }
+
+  /** Whether a seed has neither answered nor turned out to be empty. */
+  get maySeedAnswer(): boolean {
+    return [...this.#attempts.values()].some(
+      ({ isSeed, isOwn, isEmpty, node }) => isSeed && !isOwn && !isEmpty && node === undefined,
+    );
+  }
+
+  seeds(): SeedStatus[] {
+    return [...this.#attempts]
+      .filter(([, { isSeed, isOwn }]) => isSeed && !isOwn)
+      .map(([address, { node, isEmpty }]) => ({ address, node, isEmpty }));
+  }
+
+  isEmpty(address: string): boolean {
+    return this.#attempts.get(address)?.isEmpty === true;
+  }
+
+  isSilent(address: string): boolean {
+    return this.#attempts.get(address)?.isSilent === true;
+  }
+
+  /** Replaces the seeds; returns those that are seeds no more. Members there are dialled as ever. */
+  setSeeds(seeds: readonly string[]): string[] {
+    const removed: string[] = [];
+    for (const [address, attempt] of this.#attempts) {
+      if (!attempt.isSeed || seeds.includes(address)) continue;
+      attempt.isSeed = false;
+      removed.push(address);
+    }
+    for (const seed of seeds) {
+      const attempt = this.#attempts.get(seed);
+      if (attempt) attempt.isSeed = true;
+      else this.#attempts.set(seed, newAttempt(true));
+    }
+    return removed;
+  }
+
+  tick(roster: Roster): void {
+    const wanted = roster.wantedAddresses();
+    for (const [address, node] of wanted) {
+      const attempt = this.#attempts.get(address) ?? newAttempt(false);
+      attempt.node = node;
+      this.#attempts.set(address, attempt);
+    }
+    for (const [address, attempt] of this.#attempts) {
+      if (!attempt.isSeed && !wanted.has(address)) {
+        this.#attempts.delete(address);
+        continue;
+      }
+      const isReached = attempt.node !== undefined && roster.isLinked(attempt.node);
+      if (!isReached) this.#dialWhenDue(address, attempt, roster);
+    }
+  }
+
+  /** The link that was dialled is open. */
+  opened(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (attempt) attempt.isDialing = attempt.isSilent = false;
+  }
+
+  /** A member answered at this address. */
+  answered(address: string, node: NodeId): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.node = node;
+    attempt.delayMs = FIRST_DELAY_MS;
+  }
+
+  /** The attempt failed, or its link was refused. */
+  failed(address: string, reason?: "empty" | "silent"): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isDialing = false;
+    attempt.isEmpty = reason === "empty";
+    attempt.isSilent = reason === "silent";
+  }
+
+  /** After a refusal, the address is tried rarely. */
+  refused(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isDialing = false;
+    attempt.delayMs = this.#context.limits.redialDelayMsMax;
+    attempt.nextAtMs = this.#context.elapsedMs() + attempt.delayMs;
+  }
+
+  /** A link was lost: try at once, then back off anew. */
+  lost(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isEmpty = false;
+    attempt.delayMs = FIRST_DELAY_MS;
+    attempt.nextAtMs = this.#context.elapsedMs();
+  }
+
+  /** This node itself answered there. */
+  answeredBySelf(address: string): void {
+    const attempt = this.#attempts.get(address);
+    if (!attempt) return;
+    attempt.isOwn = true;
+    attempt.nextAtMs = this.#context.elapsedMs() + OWN_DELAY_MS;
+  }
+
+  #dialWhenDue(address: string, attempt: Attempt, roster: Roster): void {
+    const nowMs = this.#context.elapsedMs();
+    const isMember = attempt.node !== undefined;
+    // Where a machine is silent, an attempt may hang for longer than it takes the member to be back.
+    if ((attempt.isDialing && !isMember) || attempt.nextAtMs > nowMs) return;
+    attempt.isSilent ||= attempt.isDialing;
+    attempt.isDialing = true;
+    const { redialDelayMsMax } = this.#context.limits;
+    // The seed may start without knowing this node, and waits only a moment before it is ready.
+    const isAwaited = attempt.isEmpty && roster.linked().length === 0;
+    const delayMsMax =
+      isMember || isAwaited ? Math.min(MEMBER_PERIOD_MS / 2, redialDelayMsMax) : redialDelayMsMax;
+    const delayMs = Math.min(attempt.delayMs, delayMsMax);
+    const jitterMs = this.#context.random.dials.range(0, delayMs + 1);
+    attempt.nextAtMs = nowMs + delayMs + jitterMs;
+    attempt.delayMs = Math.min(delayMs * 2, delayMsMax);
+    this.#context.dial(address);
+  }
+}
+
+function newAttempt(isSeed: boolean): Attempt {
+  return {
+    isSeed,
+    node: undefined,
+    isOwn: false,
+    isEmpty: false,
+    isSilent: false,
+    isDialing: false,
+    delayMs: FIRST_DELAY_MS,
+    nextAtMs: Number.NEGATIVE_INFINITY,
+  };
+}
