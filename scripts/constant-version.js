@@ -1,4 +1,4 @@
-/** For bundles: the version as a constant, since the manifest that `observe/version.ts` reads is not there. */
+/** For bundles: the version as a constant, since the manifest that `runtime/version.ts` reads is not there. */
 import { readFileSync } from "node:fs";
 
 /** @returns {import("esbuild").Plugin} */
@@ -7,6 +7,6 @@ export function constantVersion() {
   const contents = `export const VERSION = ${JSON.stringify(JSON.parse(manifest).version)};`;
   return {
     name: "version",
-    setup: (build) => build.onLoad({ filter: /observe[\\/]version\.ts$/ }, () => ({ contents })),
+    setup: (build) => build.onLoad({ filter: /runtime[\\/]version\.ts$/ }, () => ({ contents })),
   };
 }

@@ -42,6 +42,12 @@ describe("architecture", () => {
   test("invariant 2: a module of core imports only those below it", () => {
     expect(rules.coreLayers(code)).toEqual([]);
   });
+  test("invariant 2: a folder of the library imports only those below it", () => {
+    expect(rules.libraryLayers(code)).toEqual([]);
+    const path = "packages/session-mesh/src/runtime/bad.ts";
+    const text = 'import type { Mesh } from "../node/mesh.js";';
+    expect(rules.libraryLayers([{ path, text }])).toHaveLength(1);
+  });
   test("invariants 3, 6, 7: yjs, msgpackr, decoding and apps have one owner", () => {
     expect(rules.ownedModules(code)).toEqual([]);
   });
@@ -58,6 +64,8 @@ describe("architecture", () => {
     const path = "apps/sidecar/src/keyspace/bad.ts";
     const text = 'import { x } from "../resp/reply.js";\nawait records.pull(session);';
     expect(rules.sidecarLayers([{ path, text }])).toHaveLength(2);
+    const memcached = "apps/sidecar/src/memcached/bad.ts";
+    expect(rules.sidecarLayers([{ path: memcached, text }])).toHaveLength(2);
   });
   test("invariant 8: no file is unimported, no export unused", () => {
     expect(rules.noDeadFiles(code, ENTRIES)).toEqual([]);

@@ -1,7 +1,7 @@
 /** P12: what captured traffic reveals while sessions are written, read, repaired and destroyed. */
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Mesh } from "session-mesh";
-import { deriveNamingKeys } from "../../packages/session-mesh/src/node/naming-keys.js";
+import { deriveNamingKeys } from "../../packages/session-mesh/src/transports/naming-keys.js";
 import { rawIdHasher } from "../../packages/session-mesh/src/sessions/session-ids.js";
 import { nodeCrypto } from "../../packages/session-mesh/src/transports/node-crypto.js";
 import { SECRET, startBehindLink, untilLinked } from "../kit/index.js";

@@ -2,7 +2,7 @@
 import { createServer } from "node:https";
 import { connect } from "node:net";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import type { DialTls } from "../../packages/session-mesh/src/settings/tls-options.js";
+import type { DialTls } from "../../packages/session-mesh/src/transports/tls-options.js";
 import { createWebSocketTransport } from "../../packages/session-mesh/src/transports/ws.js";
 import { listen as serve, peersOf, portOf, SECRET, startNode, untilLinked } from "../kit/index.js";
 import { createAuthority } from "./certificates.js";

@@ -29,15 +29,15 @@ export {
 export type { CounterHandle } from "./sessions/counter-handle.js";
 export { createMesh } from "./node/create-mesh.js";
 export { meshFromEnv } from "./node/mesh-from-env.js";
-export type { MeshOrPromise } from "./settings/require-mesh.js";
+export type { MeshOrPromise } from "./node/require-mesh.js";
 export type { DiscoveryOptions } from "./transports/discovery.js";
 export { type Door, type DrainOnSignalOptions, drainOnSignal } from "./deploy/drain-on-signal.js";
 export { liveness, type ProbeHandler, readiness } from "./deploy/http-probes.js";
 export type { CloseOptions, Mesh } from "./node/mesh.js";
 export { MeshError, type MeshErrorCode } from "./messages/mesh-error.js";
-export type { Problem, ProblemId } from "./observe/finding.js";
+export type { Problem, ProblemId } from "./messages/finding.js";
 export type { ListenOptions, MeshOptions } from "./settings/options.js";
-export type { Readiness } from "./deploy/readiness.js";
+export type { Readiness } from "./health/readiness.js";
 export type {
   AckResult,
   CommitOptions,
@@ -53,7 +53,7 @@ export type {
   Staleness,
   UserSession,
 } from "./sessions/sessions.js";
-export type { DialTls, ListenTls } from "./settings/tls-options.js";
+export type { DialTls, ListenTls } from "./transports/tls-options.js";
 export { createMemoryStorage } from "./storage/memory.js";
 export type { OpenStorage, SessionStorage } from "./storage/session-storage.js";
 export { createMemoryNetwork, type MemoryNetwork } from "./transports/memory.js";

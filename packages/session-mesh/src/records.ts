@@ -30,20 +30,20 @@ export {
   type View,
   type WantedAcks,
 } from "@session-mesh/core";
-export { hostPort, parseAddress } from "./settings/addresses.js";
+export { hostPort, parseAddress } from "./values/addresses.js";
 export { KeyedHash } from "./sessions/keyed-hash.js";
 export { logLine } from "./messages/log-lines.js";
 export { packagedPage } from "./observe/page-files.js";
-export { VERSION } from "./observe/version.js";
-export { beginLine, type Finding, finding } from "./observe/finding.js";
+export { VERSION } from "./runtime/version.js";
+export { beginLine, type Finding, finding } from "./messages/finding.js";
 export { RecentMap } from "./sessions/recent-map.js";
 export { type SessionRecords, shownSince } from "./sessions/session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";
 export { bare } from "./settings/environment.js";
 export { optionProblem } from "./settings/options.js";
-export { candidatesOf } from "./settings/own-address.js";
-export { quantityOf, withoutUnit } from "./settings/units.js";
-export { checkPaths, type PathCheck } from "./transports/path-check.js";
+export { candidatesOf } from "./values/own-address.js";
+export { quantityOf, withoutUnit } from "./values/units.js";
+export { checkPaths, type PathCheck } from "./command/path-check.js";
 export { SECRETS_MAX } from "./transports/handshake.js";
 export {
   type IssuedTokens,
@@ -52,4 +52,4 @@ export {
   type TokenCookie,
   TokenSlots,
   VersionTokens,
-} from "./adapters/version-tokens.js";
+} from "./adapters/version-cookies.js";

@@ -11,7 +11,7 @@ import { deserialize, serialize } from "node:v8";
 import { decodeFrame, Replica } from "@session-mesh/core";
 import { createMesh } from "session-mesh";
 // Behind createMesh's back: nothing that is public leads to the replica, on purpose.
-import { SystemRuntime } from "../../../packages/session-mesh/dist/node/system-runtime.js";
+import { SystemRuntime } from "../../../packages/session-mesh/dist/runtime/system-runtime.js";
 
 process.on("disconnect", () => process.exit(1));
 

@@ -133,7 +133,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
     file: "packages/core/src/reads/version-cookies.ts",
     find: "rest.length > 0 && this.#codec.isSignedFor(token, id)",
     replace: "rest.length > 0",
-    tests: ["packages/session-mesh/src/adapters/version-tokens.test.ts"],
+    tests: ["packages/session-mesh/src/adapters/version-cookies.test.ts"],
   },
   {
     name: "MeshStore calls back before a write is acknowledged",

@@ -48,6 +48,11 @@ const CORE_LAYERS = `
   reads/pull-batches reads/reads reads/missed-changes reads/open reads
   deciders replica revocations index`;
 
+/** The folders and files of the library, from the bottom up. */
+const LIBRARY_LAYERS = `
+  messages values runtime servers transports webrtc exclusive sessions storage health settings
+  node deploy adapters express-session observe command browser testing records index`;
+
 /** Reports each import of a higher layer. A file belongs to the first layer that contains it. */
 function layers(files: readonly Source[], root: string, order: string): Findings {
   const names = order.trim().split(/\s+/);
@@ -66,6 +71,11 @@ function layers(files: readonly Source[], root: string, order: string): Findings
 /** Invariant 2: a module of core imports only the modules below it. */
 export function coreLayers(files: readonly Source[]): Findings {
   return layers(files, "packages/core/src/", CORE_LAYERS);
+}
+
+/** Invariant 2: a folder of the library imports only the folders below it. */
+export function libraryLayers(files: readonly Source[]): Findings {
+  return layers(files, "packages/session-mesh/src/", LIBRARY_LAYERS);
 }
 
 const OWNERS: readonly { module: RegExp; owner: RegExp; said: string }[] = [
@@ -96,14 +106,25 @@ export function ownedModules(files: readonly Source[]): Findings {
   });
 }
 
-/** The sidecar's keys know neither of its protocols, and ask the peers only through `open`. */
+function isOtherPort(path: string, target: string): boolean {
+  const portOf = (name: string) => /\/src\/(resp|memcached)\//.exec(name)?.[1];
+  return portOf(path) !== undefined && portOf(path) !== portOf(target);
+}
+
+/**
+ * The sidecar's keys know neither of its protocols, and ask the peers only through `open`. The two
+ * protocols do not know each other.
+ */
 export function sidecarLayers(files: readonly Source[]): Findings {
   return files
     .filter(({ path }) => path.startsWith("apps/sidecar/src/") && !isTest(path))
     .flatMap((file) => [
       ...importsOf(file)
         .filter((target) => /^apps\/sidecar\/src\/(resp|memcached)\//.test(target))
-        .filter(() => /\/src\/(keyspace|exclusive)\//.test(file.path))
+        .filter(
+          (target) =>
+            /\/src\/(keyspace|exclusive)\//.test(file.path) || isOtherPort(file.path, target),
+        )
         .map((target) => `${file.path}: imports ${target}, which belongs to a protocol`),
       ...lines(withoutComments(file.text), /\.(pull|pullAll|awaitRevisions)\(/).map(
         ({ line }) => `${file.path}:${line}: asks the peers itself; use open and ask`,

@@ -12,7 +12,7 @@ import { requestCookies } from "../../../packages/session-mesh/src/adapters/cook
 import {
   decodeToken,
   encodeToken,
-} from "../../../packages/session-mesh/src/adapters/version-tokens.js";
+} from "../../../packages/session-mesh/src/adapters/version-cookies.js";
 import { changeBytes, noise } from "./hostile-frames.js";
 import { fuzzSeeds } from "./seeds.js";
 

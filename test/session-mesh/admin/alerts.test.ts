@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { PROBLEM_IDS } from "../../../packages/session-mesh/src/observe/finding.js";
+import { PROBLEM_IDS } from "../../../packages/session-mesh/src/messages/finding.js";
 import { missing } from "../../sidecar/interop/debian.js";
 import { startNode, tempFolder } from "../../kit/index.js";
 import { alertOf, alertsFiredBy, NAMED_ALERTS, RULES } from "./alert-rules.js";

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { checkOptions } from "../../../packages/session-mesh/src/settings/options.js";
-import { openDevelopmentStorage } from "../../../packages/session-mesh/src/storage/development-storage.js";
+import { openDevelopmentStorage } from "../../../packages/session-mesh/src/node/development-storage.js";
 import {
   Browser,
   type Program,

@@ -7,14 +7,14 @@ import {
   RawIds,
   rawIdKeys,
 } from "../../../packages/session-mesh/src/sessions/session-ids.js";
-import { PeerFrames } from "../../../packages/session-mesh/src/node/peer-frames.js";
+import { PeerFrames } from "../../../packages/session-mesh/src/runtime/peer-frames.js";
 import { SessionRecords } from "../../../packages/session-mesh/src/sessions/session-records.js";
 import { Sessions } from "../../../packages/session-mesh/src/sessions/sessions.js";
 import {
   type RuntimeOutputs,
   SystemRuntime,
   type Waiting,
-} from "../../../packages/session-mesh/src/node/system-runtime.js";
+} from "../../../packages/session-mesh/src/runtime/system-runtime.js";
 import { Users } from "../../../packages/session-mesh/src/sessions/users.js";
 import type { VirtualProcesses } from "./virtual-process.js";
 

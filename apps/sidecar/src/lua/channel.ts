@@ -6,7 +6,7 @@
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 import type { Millis } from "session-mesh";
-import type { Reply } from "../resp/reply.js";
+import type { Reply } from "../reply.js";
 
 /** A script to run. Without `input`, it is only compiled, and the reply is its `sha`. */
 export interface Job {

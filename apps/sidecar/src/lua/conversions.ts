@@ -1,6 +1,6 @@
 /** Converts between replies and the values that lua-redis-wasm passes to and from Lua. */
 import type { ReplyValue } from "lua-redis-wasm";
-import { array, bulkName, error, NULL, ONE, type Protocol, type Reply } from "../resp/reply.js";
+import { array, bulkName, error, NULL, ONE, type Protocol, type Reply } from "../reply.js";
 
 export function bytesOf(text: string): Buffer {
   return Buffer.from(text, "latin1");

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Millis } from "session-mesh";
 import { errorMessage } from "session-mesh/records";
-import { error, refusal, type Reply } from "../resp/reply.js";
+import { error, refusal, type Reply } from "../reply.js";
 import type { Steps } from "../slices.js";
 import { Channel, createEnds, type Job, type Report } from "./channel.js";
 

@@ -4,7 +4,7 @@
  */
 import { workerData } from "node:worker_threads";
 import { load, type LuaEngine, type ReplyValue } from "lua-redis-wasm";
-import { bulk, type Protocol, type Reply } from "../resp/reply.js";
+import { bulk, type Protocol, type Reply } from "../reply.js";
 import { Channel, type ChannelEnd, type Job, type Report } from "./channel.js";
 import { bytesOf, replyOfResult, textOf, valueOfReply } from "./conversions.js";
 import { COMPILE, PRELUDE } from "./prelude.js";

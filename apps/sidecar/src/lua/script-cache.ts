@@ -1,6 +1,6 @@
 /** The scripts that clients have sent, by their SHA-1. */
 import { createHash } from "node:crypto";
-import { error, type Reply } from "../resp/reply.js";
+import { error, type Reply } from "../reply.js";
 
 /** Beyond this the least recently used script goes. Clients send it again after `-NOSCRIPT`. */
 const BYTES_MAX = 32 * 1024 * 1024;

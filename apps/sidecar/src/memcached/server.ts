@@ -7,7 +7,7 @@ import { RecentMap } from "session-mesh/records";
 import { type Decided, settled } from "../exclusive/exclusive-commands.js";
 import { clientOn, type DoorOptions, type DoorBounds, SocketDoor } from "../door.js";
 import { keyIdOf, MEMCACHED_DB } from "../keyspace/key.js";
-import { type Deferred, error, OK, type Outcome, type Reply } from "../resp/reply.js";
+import { type Deferred, error, OK, type Outcome, type Reply } from "../reply.js";
 import { inSlices, nextTurn, sliceEndMs } from "../slices.js";
 import { binaryRequests, REQUEST_MAGIC } from "./binary.js";
 import type { Client } from "../keyspace/keyspace.js";

@@ -2,7 +2,7 @@
 import type { Client, Keyspace } from "../keyspace/keyspace.js";
 import { type FrameLimits, signatureOf } from "./command-decoder.js";
 import type { RedisSettings } from "./redis-settings.js";
-import { error, type Outcome, type Protocol, refusal, type Reply } from "./reply.js";
+import { error, type Outcome, type Protocol, refusal, type Reply } from "../reply.js";
 
 /** What a command sees of the connection that sent it. */
 export interface CommandContext extends Client {

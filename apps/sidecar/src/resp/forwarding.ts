@@ -5,7 +5,7 @@ import type { Keyspace } from "../keyspace/keyspace.js";
 import { isSyntaxError, parseScript, type Script, type ScriptCache } from "../lua/script-cache.js";
 import { type CommandContext, refusalOfName } from "./command.js";
 import { ReplyEncoder } from "./reply-encoder.js";
-import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
+import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
 
 type Args = readonly Buffer[];
 

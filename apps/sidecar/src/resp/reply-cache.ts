@@ -7,7 +7,7 @@ import { RecentMap } from "session-mesh/records";
 import type { Keyspace } from "../keyspace/keyspace.js";
 import type { CommandContext } from "./command.js";
 import { ReplyEncoder } from "./reply-encoder.js";
-import type { Outcome, Protocol } from "./reply.js";
+import type { Outcome, Protocol } from "../reply.js";
 
 const REPLIES_MAX = 32_768;
 const REPLY_BYTES_MAX = 1_024;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import * as reply from "./reply.js";
-import type { Protocol, Reply } from "./reply.js";
+import * as reply from "../reply.js";
+import type { Protocol, Reply } from "../reply.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 
 function encode(written: Reply, protocol: Protocol): string {

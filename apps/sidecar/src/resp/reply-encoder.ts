@@ -2,7 +2,7 @@
  * Replies to bytes, RESP2 or RESP3, gathered so that all replies of one turn leave in one write.
  */
 import type { Writable } from "node:stream";
-import type { Protocol, Reply } from "./reply.js";
+import type { Protocol, Reply } from "../reply.js";
 
 const SLAB_BYTES = 64 * 1024;
 /** Values longer than this are handed to the socket as they are, not copied. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
-import { type Deferred, error, integer, type Reply } from "./reply.js";
+import { type Deferred, error, integer, type Reply } from "../reply.js";
 
 interface Promised {
   readonly promise: Promise<Reply>;

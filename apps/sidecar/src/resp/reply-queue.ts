@@ -1,7 +1,7 @@
 /** The replies of one connection, in the order of its commands, whichever is ready first. */
 import { nextTurn } from "../slices.js";
 import type { ReplyEncoder } from "./reply-encoder.js";
-import type { Deferred, Outcome, Protocol, Reply } from "./reply.js";
+import type { Deferred, Outcome, Protocol, Reply } from "../reply.js";
 
 /** A longer list is encoded over several turns. */
 const PART_BYTES = 64 * 1024;

@@ -7,7 +7,7 @@ import { isSyntaxError, type Script } from "../lua/script-cache.js";
 import { inSlices, type Steps, takeOver } from "../slices.js";
 import { type Command, type CommandContext, refusalOf } from "./command.js";
 import { keyIdsOf } from "./command-keys.js";
-import { type Deferred, error, type Outcome, type Reply } from "./reply.js";
+import { type Deferred, error, type Outcome, type Reply } from "../reply.js";
 import type { Connection } from "./server.js";
 
 const NO_COMMAND = error("ERR Please specify at least one argument for this redis lib call");

@@ -32,7 +32,7 @@ import type { RedisSettings } from "./redis-settings.js";
 import { ReplyCache } from "./reply-cache.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
-import { error, type Outcome, type Protocol, type Reply } from "./reply.js";
+import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
 import type { Transaction } from "./transaction.js";
 
 /** How much is encoded before it is written to the socket. */

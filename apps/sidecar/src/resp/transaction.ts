@@ -19,7 +19,7 @@ import {
   refusal,
   type Reply,
   simple,
-} from "./reply.js";
+} from "../reply.js";
 
 /** The estimated memory of an argument, a watched key or a reply, beside its bytes. */
 const ITEM_BYTES = 128;

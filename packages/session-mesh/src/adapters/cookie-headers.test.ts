@@ -3,7 +3,7 @@ import { parseCookie } from "cookie";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { requestCookies } from "./cookie-headers.js";
-import { isTokenName } from "./version-tokens.js";
+import { isTokenName } from "./version-cookies.js";
 
 const NAME = "sid";
 

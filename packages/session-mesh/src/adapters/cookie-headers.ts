@@ -7,7 +7,7 @@
  */
 import { sign, unsign } from "cookie-signature";
 import { RecentMap } from "../sessions/recent-map.js";
-import { isTokenName } from "./version-tokens.js";
+import { isTokenName } from "./version-cookies.js";
 
 /** A browser has one for each domain and path under which the cookie was ever set. */
 const SESSIONS_MAX = 4;

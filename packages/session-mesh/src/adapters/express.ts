@@ -8,7 +8,7 @@
  * `req.session` typed, `import "session-mesh/express/types"`.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { MeshOrPromise } from "../settings/require-mesh.js";
+import type { MeshOrPromise } from "../node/require-mesh.js";
 import { serveSession } from "./hold-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";

@@ -4,7 +4,7 @@
  *   await app.register(meshSession, { mesh, secret: process.env.SESSION_SECRET });
  */
 import type { FastifyPluginCallback, FastifyRequest } from "fastify";
-import type { MeshOrPromise } from "../settings/require-mesh.js";
+import type { MeshOrPromise } from "../node/require-mesh.js";
 import { serveSession } from "./hold-response.js";
 import { FastifySession } from "./fastify-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";

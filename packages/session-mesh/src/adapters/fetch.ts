@@ -6,7 +6,7 @@
  *   const GET = (request) => withSession(request, (session) => Response.json(session.cart ?? []));
  */
 import { errorText } from "../messages/mesh-error.js";
-import type { MeshOrPromise } from "../settings/require-mesh.js";
+import type { MeshOrPromise } from "../node/require-mesh.js";
 import type { ResponseFields } from "./cookie-headers.js";
 import { type CookieJar, JarSessions, setIn } from "./cookie-jar.js";
 import { answered, isResponse, responseFor } from "./fetch-response.js";

@@ -4,7 +4,7 @@
  *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
  */
 import type { Context, MiddlewareHandler } from "hono";
-import type { MeshOrPromise } from "../settings/require-mesh.js";
+import type { MeshOrPromise } from "../node/require-mesh.js";
 import { answered } from "./fetch-response.js";
 import type { Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";

@@ -4,7 +4,7 @@
  *   app.use(meshSession(mesh, { secret: process.env.SESSION_SECRET }));
  */
 import type { DefaultState, Middleware, ParameterizedContext } from "koa";
-import type { MeshOrPromise } from "../settings/require-mesh.js";
+import type { MeshOrPromise } from "../node/require-mesh.js";
 import { serveSession } from "./hold-response.js";
 import { replaceAttributes, type Session } from "./request-session.js";
 import { SessionAdapter, type SessionOptions } from "./session-adapter.js";

@@ -7,7 +7,7 @@ import { type DrainOnSignalOptions, drainOnSignal } from "../deploy/drain-on-sig
 import { meshFromEnv } from "../node/mesh-from-env.js";
 import type { Mesh } from "../node/mesh.js";
 import type { MeshOptions } from "../settings/options.js";
-import { whenStarted } from "../settings/require-mesh.js";
+import { whenStarted } from "../node/require-mesh.js";
 import { meshSession, type MeshSessionOptions, type WithSession } from "./fetch.js";
 
 /** The options of `meshSession`, and those of the node. */

@@ -11,7 +11,7 @@
  */
 import type { Difference, Unshared, VersionVector } from "@session-mesh/core";
 import { counterAt, type CounterHandle, setOwn } from "../sessions/counter-handle.js";
-import { checkCookieLife } from "../sessions/long-cookies.js";
+import { checkCookieLife } from "./long-cookies.js";
 import { errorText } from "../messages/mesh-error.js";
 import {
   type AckResult,
@@ -57,7 +57,7 @@ import {
   type SessionCookie,
   storedFromCookie,
 } from "./session-cookie.js";
-import { TOKEN_LIFE_MS, type TokenCookie, VersionTokens } from "./version-tokens.js";
+import { TOKEN_LIFE_MS, type TokenCookie, VersionTokens } from "./version-cookies.js";
 
 /** A request and its response, as Node's servers or the fetch API provide them. */
 export interface SessionHost {

@@ -7,9 +7,9 @@ import { type MergeRules, UnsupportedValueError } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
-import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
-import { requireOptions } from "../settings/required.js";
-import { checkCookieLife } from "../sessions/long-cookies.js";
+import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
+import { requireOptions } from "../values/required.js";
+import { checkCookieLife } from "./long-cookies.js";
 import { STORE_PREFIX } from "../sessions/session-ids.js";
 import { mergeRulesOf, type Together } from "../sessions/together.js";
 import {
@@ -20,7 +20,7 @@ import {
   whyRejected,
 } from "./session-cookie.js";
 import { SignedIds, type VerifiedId } from "./cookie-headers.js";
-import { TokenSlots } from "./version-tokens.js";
+import { TokenSlots } from "./version-cookies.js";
 
 /** A response that replaces the handler's. */
 export interface SubstituteAnswer {

@@ -18,10 +18,10 @@ import {
   type WriterId,
 } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
-import { deriveNamingKeys, type NamingKeys } from "../node/naming-keys.js";
-import { SystemRuntime } from "../node/system-runtime.js";
+import { deriveNamingKeys, type NamingKeys } from "../transports/naming-keys.js";
+import { SystemRuntime } from "../runtime/system-runtime.js";
 import { ASSIGNMENTS_ONLY } from "../sessions/together.js";
-import { requireOptions } from "../settings/required.js";
+import { requireOptions } from "../values/required.js";
 import { browserCrypto } from "../transports/browser-crypto.js";
 import { toBytes, toHex } from "../transports/bytes.js";
 import { createCredentials } from "../transports/handshake.js";

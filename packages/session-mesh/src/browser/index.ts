@@ -10,11 +10,11 @@ export { BrowserNode, type BrowserNodeOptions, createBrowserNode } from "./brows
 export { borrowTransport } from "./borrowed-transport.js";
 export { lendTransport } from "./lent-transport.js";
 export type { Port } from "./port-messages.js";
-export { deriveNamingKeys, type NamingKeys } from "../node/naming-keys.js";
+export { deriveNamingKeys, type NamingKeys } from "../transports/naming-keys.js";
 export { browserCrypto } from "../transports/browser-crypto.js";
 export { createCredentials, type Credentials } from "../transports/handshake.js";
 export { Links, type LinksObserver, type Refusal } from "../transports/links.js";
-export { type RuntimeOutputs, SystemRuntime } from "../node/system-runtime.js";
+export { type RuntimeOutputs, SystemRuntime } from "../runtime/system-runtime.js";
 export type {
   Closing,
   Connection,

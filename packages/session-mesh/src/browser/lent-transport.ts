@@ -3,7 +3,7 @@
  * is better off in a worker, where it neither waits for the page nor makes it wait.
  */
 import type { Bytes, Millis } from "@session-mesh/core";
-import { after } from "../node/timers.js";
+import { after } from "../runtime/timers.js";
 import type { Connection, ConnectionListener, Transport } from "../transports/transport.js";
 import { type Order, type Port, say } from "./port-messages.js";
 

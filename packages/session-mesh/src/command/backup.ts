@@ -4,7 +4,7 @@ import { PassThrough, pipeline as pipe, type Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import type { Millis } from "@session-mesh/core";
-import { duration } from "../observe/finding.js";
+import { duration } from "../messages/finding.js";
 import { BackupReader } from "../storage/backup-file.js";
 import type { RestoreReport } from "../storage/backups.js";
 import { type BackupTarget, openTarget } from "./backup-target.js";

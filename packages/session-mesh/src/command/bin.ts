@@ -14,7 +14,7 @@ if (!refusesOldNode()) void main(process.argv.slice(2));
 async function main(args: readonly string[]): Promise<void> {
   const [verb = ""] = args;
   const { runCommand, VERBS } = await import("./run.js");
-  const { VERSION } = await import("../observe/version.js");
+  const { VERSION } = await import("../runtime/version.js");
   const sidecar = verb === "doctor" || !VERBS.has(verb) ? findSidecar() : undefined;
   if (sidecar) await import(pathToFileURL(sidecar).href);
   else if (verb === "--version" || verb === "-v") process.stdout.write(`${VERSION}\n`);

@@ -1,11 +1,11 @@
 /** `session-mesh doctor`: checks a node's options and its paths to the seeds, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFrame, type Millis } from "@session-mesh/core";
-import { isLoopbackAddress } from "../settings/addresses.js";
+import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
-import { deriveNamingKeys } from "../node/naming-keys.js";
-import { beginLine, duration } from "../observe/finding.js";
-import type { ClusterReport } from "../observe/inspector.js";
+import { deriveNamingKeys } from "../transports/naming-keys.js";
+import { beginLine, duration } from "../messages/finding.js";
+import type { ClusterReport } from "../health/inspector.js";
 import {
   type CheckedOptions,
   checkOptions,

@@ -1,7 +1,7 @@
 /** `session-mesh drain`: takes a node out, and says when it may stop. */
 import type { DrainOutcome, Millis } from "@session-mesh/core";
-import { duration } from "../observe/finding.js";
-import type { NodeReport } from "../observe/node-report.js";
+import { duration } from "../messages/finding.js";
+import type { NodeReport } from "../health/node-report.js";
 import { ask, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, printable } from "./output.js";
 

@@ -4,8 +4,8 @@ import http, { type IncomingMessage, type RequestOptions } from "node:http";
 import https from "node:https";
 import { pipeline, type Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { NodeReport } from "../observe/node-report.js";
-import { controlFolder, reachableSockets, processOf } from "./control-socket.js";
+import type { NodeReport } from "../health/node-report.js";
+import { controlFolder, reachableSockets, processOf } from "../node/control-socket.js";
 import { CommandError, EXIT, unreachableError, usageError } from "./output.js";
 
 const ANSWER_MS = 15_000;

@@ -1,9 +1,9 @@
 /** `session-mesh sessions` and `session-mesh logout`. */
 import type { OutgoingHttpHeaders } from "node:http";
-import type { Census } from "../observe/census.js";
-import type { Lookup } from "../observe/inspector.js";
-import { duration } from "../observe/finding.js";
-import type { Logout } from "./control-handler.js";
+import type { Census } from "../health/census.js";
+import type { Lookup } from "../health/inspector.js";
+import { duration } from "../messages/finding.js";
+import type { Logout } from "../node/control-handler.js";
 import { ask, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, size, table, usageError } from "./output.js";
 

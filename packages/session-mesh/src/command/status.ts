@@ -1,7 +1,7 @@
 /** `session-mesh status`: a verdict, the members, and the other problems. */
 import { errorMessage } from "@session-mesh/core";
-import type { ClusterReport } from "../observe/inspector.js";
-import { duration, type Problem } from "../observe/finding.js";
+import type { ClusterReport } from "../health/inspector.js";
+import { duration, type Problem } from "../messages/finding.js";
 import { ask, localNodes, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, size, table } from "./output.js";
 

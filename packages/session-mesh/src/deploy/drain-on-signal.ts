@@ -16,12 +16,12 @@
 import type { Millis } from "@session-mesh/core";
 import type { CloseOutcome, Mesh } from "../node/mesh.js";
 import { meshError } from "../messages/mesh-error.js";
-import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
-import { requireOptions } from "../settings/required.js";
-import { type AnyServer, ServerCloser } from "./server-closer.js";
-import { FrameworkServers } from "./framework-servers.js";
-import { OtherListeners, ours } from "./other-listeners.js";
-import { awaitSuccessor } from "./worker-handover.js";
+import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
+import { requireOptions } from "../values/required.js";
+import { type AnyServer, ServerCloser } from "../servers/server-closer.js";
+import { FrameworkServers } from "../servers/framework-servers.js";
+import { OtherListeners, ours } from "../servers/other-listeners.js";
+import { awaitSuccessor } from "../node/worker-handover.js";
 import { logLine } from "../messages/log-lines.js";
 
 /** A server to drain that is not a single HTTP server, such as a Redis port. */

@@ -6,8 +6,8 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Mesh } from "../node/mesh.js";
-import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
-import type { Readiness } from "./readiness.js";
+import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
+import type { Readiness } from "../health/readiness.js";
 
 /** Answers a request; fits http.createServer, Express, and whatever passes Node's own objects. */
 export type ProbeHandler = (request: IncomingMessage, response: ServerResponse) => void;

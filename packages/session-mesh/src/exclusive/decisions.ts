@@ -1,6 +1,6 @@
 /** Exclusive commands for a front door: each key's are run by one node, its decider. */
 import type { DecisionOutcome, SessionId } from "@session-mesh/core";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 
 const NO_ANSWER = new Uint8Array(0);
 

@@ -16,8 +16,8 @@
 import type { Millis, SessionId } from "@session-mesh/core";
 import session, { type Session, type SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
-import { type MeshOrPromise, whenStarted } from "../settings/require-mesh.js";
-import { checkCookieLife } from "../sessions/long-cookies.js";
+import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
+import { checkCookieLife } from "../adapters/long-cookies.js";
 import { ID_LENGTH, STORE_PREFIX } from "../sessions/session-ids.js";
 import {
   open,

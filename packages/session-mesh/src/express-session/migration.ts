@@ -11,7 +11,7 @@
 import { atomic, type Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
 import type { Mesh } from "../node/mesh.js";
-import { finding } from "../observe/finding.js";
+import { finding } from "../messages/finding.js";
 import type { LoadResult, SessionHandle } from "../sessions/sessions.js";
 import { leftMsOf, OldStore } from "./old-store.js";
 import type { ReusableKeys } from "./reusable-keys.js";

@@ -1,7 +1,7 @@
 /** The options of a MeshStore, checked once when it is made; and its one error. */
 import type { MergeRules, Millis } from "@session-mesh/core";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
-import { requireOptions } from "../settings/required.js";
+import { requireOptions } from "../values/required.js";
 import { RAW_ID_LENGTH_MAX, STORE_PREFIX } from "../sessions/session-ids.js";
 import { mergeRulesOf, type Together } from "../sessions/together.js";
 import type { KoaStore, OtherStore } from "./old-store.js";

@@ -3,8 +3,8 @@ import crypto, { randomBytes } from "node:crypto";
 import type { Server } from "node:http";
 import { hostname } from "node:os";
 import type { NodeId, WriterId } from "@session-mesh/core";
-import { controlHandler } from "../command/control-handler.js";
-import { ControlSocket } from "../command/control-socket.js";
+import { controlHandler } from "./control-handler.js";
+import { ControlSocket } from "./control-socket.js";
 import { Discovery } from "../transports/discovery.js";
 import { createNameLookup } from "../transports/discovery-lookup.js";
 import { Mesh } from "./mesh.js";
@@ -15,15 +15,15 @@ import {
   checkPlacement,
   type MeshOptions,
 } from "../settings/options.js";
-import { deriveNamingKeys } from "./naming-keys.js";
+import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { falseSecrets } from "../settings/false-secrets.js";
-import { seedsNamingSelf } from "../settings/own-name.js";
-import { awaitSiblings } from "../deploy/worker-handover.js";
-import { openDevelopmentStorage } from "../storage/development-storage.js";
-import { type Clock, systemClock } from "./timers.js";
+import { seedsNamingSelf } from "../values/own-name.js";
+import { awaitSiblings } from "./worker-handover.js";
+import { openDevelopmentStorage } from "./development-storage.js";
+import { type Clock, systemClock } from "../runtime/timers.js";
 import { createCredentials } from "../transports/handshake.js";
 import { SEAL_BYTES } from "../transports/link-crypto.js";
-import { MeshSignalling } from "../transports/mesh-signalling.js";
+import { MeshSignalling } from "../webrtc/mesh-signalling.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import type { Transport } from "../transports/transport.js";
 import { composeTransports } from "../transports/two-transports.js";

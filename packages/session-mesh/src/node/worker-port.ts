@@ -13,7 +13,7 @@ import { get, type Server } from "node:http";
 import { get as getByTls } from "node:https";
 import { cpus } from "node:os";
 import type { Millis } from "@session-mesh/core";
-import { addressOf, isWildcardHost, portOf, withPort } from "../settings/addresses.js";
+import { addressOf, isWildcardHost, portOf, withPort } from "../values/addresses.js";
 import { meshError } from "../messages/mesh-error.js";
 import { type CheckedOptions, NAME_LENGTH_MAX } from "../settings/options.js";
 import { APP_HEADER, isPortTaken, openPort } from "../transports/own-port.js";

@@ -13,7 +13,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import { errorMessage } from "@session-mesh/core";
-import { isLoopbackHost } from "../settings/addresses.js";
+import { isLoopbackHost } from "../values/addresses.js";
 
 /** What is allowed beside loopback. */
 export interface AccessRules {

@@ -1,7 +1,7 @@
 /** The options of `createAdmin`, and their validation. */
 import type { Bytes } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
-import { requireOptions } from "../settings/required.js";
+import { requireOptions } from "../values/required.js";
 import type { AccessRules } from "./access.js";
 import { STREAM_BYTES_MAX } from "./event-streams.js";
 import { packagedPage, PageFiles } from "./page-files.js";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { ownServer } from "../deploy/framework-servers.js";
+import { ownServer } from "../servers/framework-servers.js";
 
 /** Where the admin listens on a port of its own. */
 export interface AdminPlace {

@@ -4,10 +4,10 @@ import {
   isSessionId,
   type JsonObject,
   type Millis,
+  PARTITION_COUNT,
   toReadResult,
 } from "@session-mesh/core";
 import type { Mesh } from "../node/mesh.js";
-import { PARTITION_COUNT } from "../records.js";
 
 /** A session's keyed hash, and the two halves of its digest. */
 export type HeldDigest = readonly [session: string, a: number, b: number];

@@ -7,9 +7,9 @@ import { createHash } from "node:crypto";
 import type { Bytes, Event, Millis } from "@session-mesh/core";
 import type { Mesh } from "../node/mesh.js";
 import { meshError } from "../messages/mesh-error.js";
-import { requireMesh } from "../settings/require-mesh.js";
-import { requireOptions } from "../settings/required.js";
-import { after } from "../node/timers.js";
+import { requireMesh } from "../node/require-mesh.js";
+import { requireOptions } from "../values/required.js";
+import { after } from "../runtime/timers.js";
 import { toBytes } from "../transports/bytes.js";
 import type { Connection, ConnectionListener, Transport } from "../transports/transport.js";
 import { createWebRtcTransport, type WebRtcOptions } from "../webrtc/webrtc-transport.js";
@@ -18,7 +18,7 @@ import { STREAM_BYTES_MAX } from "./event-streams.js";
 import { digestsOf } from "./held-sessions.js";
 import { OfferRelay } from "./offer-relay.js";
 import { createOfferHandler, type OfferHandler } from "./offer-handler.js";
-import { VERSION } from "./version.js";
+import { VERSION } from "../runtime/version.js";
 
 /** Channels open at once, those without a token yet included. */
 const OBSERVERS_MAX = 16;

@@ -6,7 +6,7 @@
  *            ◀─────answer───                            ◀─signal───
  */
 import type { Millis } from "@session-mesh/core";
-import { after } from "../node/timers.js";
+import { after } from "../runtime/timers.js";
 import { parseSignal, type Signalling } from "../webrtc/signalling.js";
 
 /** How long a node may take to answer an offer. */

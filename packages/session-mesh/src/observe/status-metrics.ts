@@ -5,7 +5,7 @@
 import type { Limits, MemberState, ReplicaHealth } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";
 import type { Mesh } from "../node/mesh.js";
-import { PROBLEM_IDS } from "./finding.js";
+import { PROBLEM_IDS } from "../messages/finding.js";
 
 const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
 

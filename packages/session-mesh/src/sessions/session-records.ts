@@ -35,8 +35,8 @@ import { Decisions } from "../exclusive/decisions.js";
 import { KeyedHash } from "./keyed-hash.js";
 import { hashRawId, type RawIds } from "./session-ids.js";
 import type { AckResult } from "./sessions.js";
-import type { PeerFrames } from "../node/peer-frames.js";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import type { PeerFrames } from "../runtime/peer-frames.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 
 export interface SessionRecordsParts {
   readonly runtime: SystemRuntime;

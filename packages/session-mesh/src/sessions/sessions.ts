@@ -40,10 +40,10 @@ import {
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { type Group, groupsOf, showDrafts, withDrafts } from "./drafts.js";
 import { errorText, meshError } from "../messages/mesh-error.js";
-import { isLinkedPeer } from "../node/members.js";
+import { isLinkedPeer } from "../runtime/members.js";
 import { RAW_ID_LENGTH_MAX, type RawIds } from "./session-ids.js";
 import { type HandedOut, rebase } from "./rebase.js";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { ASSIGNMENTS_ONLY } from "./together.js";
 import type { Revoked, Users } from "./users.js";
 

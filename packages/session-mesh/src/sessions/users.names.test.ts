@@ -1,7 +1,7 @@
 /** The names of users and of what holds their cutoffs. */
 import { isSessionId } from "@session-mesh/core";
 import { expect, test } from "vitest";
-import { deriveNamingKeys } from "../node/naming-keys.js";
+import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { rawIdHasher } from "./session-ids.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import { isUserName } from "@session-mesh/core";

@@ -24,7 +24,7 @@ import {
   type UserName,
 } from "@session-mesh/core";
 import { errorText, meshError } from "../messages/mesh-error.js";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { dropsDraft } from "./drafts.js";
 
 export type { Revoked };

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import type { networkInterfaces } from "node:os";
 import { DEFAULT_LIMITS } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
-import { hostOf, isLoopbackAddress, parseAddress, portOf } from "./addresses.js";
+import { hostOf, isLoopbackAddress, parseAddress, portOf } from "../values/addresses.js";
 import { isComment } from "./false-secrets.js";
 import type { MeshOptions } from "./options.js";
-import { candidatesOf } from "./own-address.js";
+import { candidatesOf } from "../values/own-address.js";
 
 const PREFIX = "SESSION_MESH_";
 const PORT = 7_946;

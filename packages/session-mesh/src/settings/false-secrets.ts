@@ -2,7 +2,7 @@
  * What people leave in place of a secret. It is reported and still used, because a cluster that
  * runs with it would otherwise fall apart in the middle of an upgrade.
  */
-import { type Finding, finding } from "../observe/finding.js";
+import { type Finding, finding } from "../messages/finding.js";
 
 /** Each pattern is narrow enough that no generated secret matches it. */
 const KINDS: readonly (readonly [pattern: RegExp, kind: string])[] = [

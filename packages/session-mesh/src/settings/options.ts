@@ -22,13 +22,13 @@ import {
   isWildcardHost,
   parseAddress,
   type Scheme,
-} from "./addresses.js";
+} from "../values/addresses.js";
 import type { DiscoveryOptions } from "../transports/discovery.js";
-import { defaultLimitsFor, processMemory } from "../observe/process-memory.js";
+import { defaultLimitsFor, processMemory } from "../runtime/process-memory.js";
 import { meshError } from "../messages/mesh-error.js";
-import { requireOptions } from "./required.js";
-import { DNS_CACHE_GRACE_MS, seedsNamingSelf } from "./own-name.js";
-import { type Duration, type InNumbers, inNumbers } from "./units.js";
+import { requireOptions } from "../values/required.js";
+import { DNS_CACHE_GRACE_MS, seedsNamingSelf } from "../values/own-name.js";
+import { type Duration, type InNumbers, inNumbers } from "../values/units.js";
 import type { SessionStorage } from "../storage/session-storage.js";
 import {
   type DialTls,
@@ -37,7 +37,7 @@ import {
   isTlsServer,
   type ListenTls,
   listenTlsProblem,
-} from "./tls-options.js";
+} from "../transports/tls-options.js";
 import { SECRETS_MAX } from "../transports/handshake.js";
 import type { Transport } from "../transports/transport.js";
 import { userAttributeProblem, type UserPath, userPathOf } from "../sessions/users.js";

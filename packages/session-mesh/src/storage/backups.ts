@@ -7,8 +7,8 @@ import {
   type RestoreVerdict,
 } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
-import { isStaying } from "../node/members.js";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import { isStaying } from "../runtime/members.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { BackupReader, encodeEnd, encodeHead, encodeRecords } from "./backup-file.js";
 import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
 

@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
-import { ours } from "../deploy/other-listeners.js";
+import { ours } from "../servers/other-listeners.js";
 
 /** nodemon restarts with SIGUSR2. */
 const SIGNALS: readonly string[] = ["SIGTERM", "SIGINT", "SIGHUP", "SIGUSR2"];

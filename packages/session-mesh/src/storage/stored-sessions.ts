@@ -11,7 +11,7 @@ import type {
   StoredRecord,
 } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
 import type { OpenStorage, SessionStorage } from "./session-storage.js";
 import { logLine } from "../messages/log-lines.js";

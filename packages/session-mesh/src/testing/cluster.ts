@@ -7,7 +7,7 @@ import { createMeshOn } from "../node/create-mesh.js";
 import { meshError } from "../messages/mesh-error.js";
 import type { Mesh } from "../node/mesh.js";
 import type { MeshOptions } from "../settings/options.js";
-import { requireOptions } from "../settings/required.js";
+import { requireOptions } from "../values/required.js";
 import { Browser } from "./browser.js";
 import { CuttableNetwork } from "./cuttable-network.js";
 import { MovableClock, STEP_MS, type TestClock } from "./movable-clock.js";

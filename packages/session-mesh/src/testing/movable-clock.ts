@@ -1,7 +1,7 @@
 /** A clock that runs like the machine's, and that a test can move ahead. It patches no global. */
 import type { Millis } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
-import { after, type Clock } from "../node/timers.js";
+import { after, type Clock } from "../runtime/timers.js";
 
 /** The nodes' own tick: with longer steps, they conclude that their process was paused. */
 export const STEP_MS: Millis = 250;

@@ -10,11 +10,11 @@
 import { isIPv4, isIPv6 } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "@session-mesh/core";
-import { dnsNameOf, hostOf, withHost } from "../settings/addresses.js";
+import { dnsNameOf, hostOf, withHost } from "../values/addresses.js";
 import type { NameLookup } from "./discovery-lookup.js";
 import { logLine } from "../messages/log-lines.js";
-import { DNS_CACHE_GRACE_MS, ownHosts } from "../settings/own-name.js";
-import type { Duration } from "../settings/units.js";
+import { DNS_CACHE_GRACE_MS, ownHosts } from "../values/own-name.js";
+import type { Duration } from "../values/units.js";
 
 /** How seeds that are names are looked up. */
 export interface DiscoveryOptions {

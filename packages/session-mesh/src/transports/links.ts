@@ -13,7 +13,7 @@
  * 4. With a secret, every later frame is sealed, and one that does not open ends its link.
  */
 import type { DialFailure, LinkId, Millis, RefusalCode } from "@session-mesh/core";
-import { after } from "../node/timers.js";
+import { after } from "../runtime/timers.js";
 import { type Credentials, Handshake, type HandshakeStep, type Role } from "./handshake.js";
 import { Seal } from "./seal.js";
 import type { Closing, Connection, ConnectionListener, Transport } from "./transport.js";

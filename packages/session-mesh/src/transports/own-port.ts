@@ -2,8 +2,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { meshError, MeshError } from "../messages/mesh-error.js";
-import { ownServer } from "../deploy/framework-servers.js";
-import type { ListenTls } from "../settings/tls-options.js";
+import { ownServer } from "../servers/framework-servers.js";
+import type { ListenTls } from "./tls-options.js";
 
 /** How long a stranger may take to send the headers of an upgrade to the mesh's own port. */
 const HEADERS_DEADLINE_MS = 5_000;

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage, Server } from "node:http";
 import type { Duplex } from "node:stream";
-import { isTlsServer } from "../settings/tls-options.js";
+import { isTlsServer } from "./tls-options.js";
 
 type Decides = (request: IncomingMessage) => boolean;
 

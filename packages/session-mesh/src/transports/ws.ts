@@ -15,8 +15,8 @@ import {
   parseAddress,
   type Scheme,
   urlOf,
-} from "../settings/addresses.js";
-import { type DialTls, isTlsServer } from "../settings/tls-options.js";
+} from "../values/addresses.js";
+import { type DialTls, isTlsServer } from "./tls-options.js";
 import { type OwnPort, openPort } from "./own-port.js";
 import { refuseUpgrade } from "./refuse-upgrade.js";
 import { Strangers } from "./strangers.js";

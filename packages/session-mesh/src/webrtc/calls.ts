@@ -9,7 +9,7 @@
  * under way; a further one fails, or is not answered.
  */
 import type { Millis } from "@session-mesh/core";
-import { after, soon } from "../node/timers.js";
+import { after, soon } from "../runtime/timers.js";
 import { parseSignal, type Signal, type Signalling } from "./signalling.js";
 import { type IceServer, SimplePeer } from "./simple-peer.js";
 

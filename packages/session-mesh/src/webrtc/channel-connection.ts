@@ -4,7 +4,7 @@
  * Invariant: the closing end says farewell and sends no more; the other end then closes the
  * channel. WebRTC for Node ends the process when a channel closes under an end that is sending.
  */
-import { after } from "../node/timers.js";
+import { after } from "../runtime/timers.js";
 import { printable } from "../transports/bytes.js";
 import {
   type Connection,

@@ -5,7 +5,7 @@
  * it is given some messages at each turn, and while it is full looked at again and again.
  */
 import type { Millis } from "@session-mesh/core";
-import { after, soon } from "../node/timers.js";
+import { after, soon } from "../runtime/timers.js";
 import type { SimplePeer } from "./simple-peer.js";
 
 /** What the channel is given in one turn: eight full messages, or many small ones. */

@@ -2,7 +2,7 @@
  * A transport over WebRTC's data channels, for ends that no address leads to: behind NAT, or in a
  * browser. An address is `webrtc://` and the name by which signalling knows the other end.
  */
-import { soon } from "../node/timers.js";
+import { soon } from "../runtime/timers.js";
 import type { Connection, ConnectionListener, Dial, Transport } from "../transports/transport.js";
 import { Calls } from "./calls.js";
 import { adoptChannel } from "./channel-connection.js";

@@ -1,7 +1,7 @@
 /** A Redis client without a socket: it runs commands on a keyspace and returns plain values. */
 import { type CommandContext, CommandTable } from "../../resp/command.js";
 import { dataCommands } from "../../resp/commands/table.js";
-import type { Outcome, Reply } from "../../resp/reply.js";
+import type { Outcome, Reply } from "../../reply.js";
 
 const table = new CommandTable(dataCommands);
 

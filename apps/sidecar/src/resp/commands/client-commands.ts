@@ -1,6 +1,6 @@
 /** CLIENT: names and lists connections. */
 import { type Command, command, type CommandFlag, container } from "../command.js";
-import { bulkOrNull, error, integer, OK, type Reply, SYNTAX_ERROR } from "../reply.js";
+import { bulkOrNull, error, integer, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
 import type { Connection } from "../server.js";
 import { BAD_NAME, isName } from "./connection-commands.js";
 

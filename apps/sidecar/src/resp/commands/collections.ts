@@ -2,7 +2,7 @@
 import { type Field, type Key, keyIdOf } from "../../keyspace/key.js";
 import { inSlices, type Steps, takeOver } from "../../slices.js";
 import type { CommandContext } from "../command.js";
-import { array, type Deferred, type Outcome, type Reply } from "../reply.js";
+import { array, type Deferred, type Outcome, type Reply } from "../../reply.js";
 
 const FIELDS_PER_STEP = 64;
 

@@ -16,7 +16,7 @@ import {
   type Reply,
   simple,
   SYNTAX_ERROR,
-} from "../reply.js";
+} from "../../reply.js";
 import type { Connection } from "../server.js";
 
 type Entry = Command<Connection>;

@@ -7,7 +7,7 @@
  */
 import { type Command, command, type CommandFlag, container } from "../command.js";
 import { matchesGlob } from "../../glob.js";
-import { bulk, error, map, OK, type Reply, SYNTAX_ERROR } from "../reply.js";
+import { bulk, error, map, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
 import type { Connection, RedisServer } from "../server.js";
 
 const FLAGS: readonly CommandFlag[] = ["admin", "noscript", "loading", "stale"];

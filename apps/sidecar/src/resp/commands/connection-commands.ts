@@ -13,7 +13,7 @@ import {
   OK,
   type Reply,
   simple,
-} from "../reply.js";
+} from "../../reply.js";
 import type { Connection } from "../server.js";
 
 /** The version of Redis whose replies are given. */

@@ -4,7 +4,7 @@
  */
 import type { Millis } from "session-mesh";
 import type { Expiry } from "../../keyspace/key.js";
-import { error, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from "../reply.js";
+import { error, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from "../../reply.js";
 import { parseInteger } from "./numbers.js";
 
 const LARGEST = 2n ** 63n - 1n;

@@ -1,7 +1,15 @@
 /** Commands about when keys end. */
 import type { Key } from "../../keyspace/key.js";
 import { type Command, command, type CommandContext } from "../command.js";
-import { error, integer, NOT_AN_INTEGER, ONE, type Outcome, type Reply, ZERO } from "../reply.js";
+import {
+  error,
+  integer,
+  NOT_AN_INTEGER,
+  ONE,
+  type Outcome,
+  type Reply,
+  ZERO,
+} from "../../reply.js";
 import { endOf, type TimeUnit } from "./expiry-arguments.js";
 import { parseInteger } from "./numbers.js";
 

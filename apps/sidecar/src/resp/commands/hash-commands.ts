@@ -20,7 +20,7 @@ import {
   type Reply,
   WRONG_TYPE,
   ZERO,
-} from "../reply.js";
+} from "../../reply.js";
 import {
   FIELDS_PER_WRITE,
   fieldNameOf,

@@ -5,7 +5,7 @@
  * memory limit. The mesh's own figures are metrics (door-metrics.ts and session-mesh/admin).
  */
 import { type Command, command } from "../command.js";
-import { array, bulk, type Reply } from "../reply.js";
+import { array, bulk, type Reply } from "../../reply.js";
 import type { Connection } from "../server.js";
 import { REDIS_VERSION } from "./connection-commands.js";
 

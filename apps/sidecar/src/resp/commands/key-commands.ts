@@ -20,7 +20,7 @@ import {
   simple,
   SYNTAX_ERROR,
   ZERO,
-} from "../reply.js";
+} from "../../reply.js";
 import type { Connection } from "../server.js";
 import { parseInteger } from "./numbers.js";
 

@@ -34,7 +34,7 @@ import {
   NULL_ARRAY,
   type Reply,
   SYNTAX_ERROR,
-} from "../reply.js";
+} from "../../reply.js";
 import type { Connection } from "../server.js";
 import { parseInteger, parseNatural } from "./numbers.js";
 

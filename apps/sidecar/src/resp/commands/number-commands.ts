@@ -14,7 +14,7 @@ import {
   type Outcome,
   type Reply,
   WRONG_TYPE,
-} from "../reply.js";
+} from "../../reply.js";
 import { fieldNameOf, isOtherThan } from "./collections.js";
 import {
   addLongDoubles,

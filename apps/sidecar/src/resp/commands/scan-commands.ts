@@ -24,7 +24,7 @@ import {
   type Reply,
   SYNTAX_ERROR,
   WRONG_TYPE,
-} from "../reply.js";
+} from "../../reply.js";
 import { draw, isOtherThan, listFields, pick, visitAll } from "./collections.js";
 import { parseInteger } from "./numbers.js";
 

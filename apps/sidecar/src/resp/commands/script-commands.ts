@@ -11,7 +11,7 @@ import {
   type Outcome,
   type Reply,
   ZERO,
-} from "../reply.js";
+} from "../../reply.js";
 import { ScriptRun } from "../script-run.js";
 import type { Connection } from "../server.js";
 import { parseInteger } from "./numbers.js";

@@ -14,7 +14,7 @@ import {
   SYNTAX_ERROR,
   WRONG_TYPE,
   ZERO,
-} from "../reply.js";
+} from "../../reply.js";
 import {
   draw,
   FIELDS_PER_WRITE,

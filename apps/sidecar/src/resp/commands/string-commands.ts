@@ -15,7 +15,7 @@ import {
   type Reply,
   WRONG_TYPE,
   ZERO,
-} from "../reply.js";
+} from "../../reply.js";
 import { isOtherThan } from "./collections.js";
 import {
   isReply,

@@ -1,6 +1,6 @@
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 import { type Command, command, type CommandFlag } from "../command.js";
-import { error, OK, type Outcome, type Reply } from "../reply.js";
+import { error, OK, type Outcome, type Reply } from "../../reply.js";
 import type { Connection } from "../server.js";
 import { Transaction } from "../transaction.js";
 

@@ -1,6 +1,6 @@
 /** Keeps a node's list of problems current, and logs when each begins and ends. */
 import type { DialFailure, EventBody, Millis } from "@session-mesh/core";
-import type { Clock } from "../node/timers.js";
+import type { Clock } from "../runtime/timers.js";
 import type { Signalling } from "../webrtc/signalling.js";
 import { type Absence, Absences } from "./absences.js";
 import {
@@ -12,7 +12,7 @@ import {
   type Problem,
   type ProblemId,
   problemOf,
-} from "./finding.js";
+} from "../messages/finding.js";
 import { findProblems, type NodeState, vanishedNodes } from "./problems.js";
 import { Symptoms } from "./symptoms.js";
 

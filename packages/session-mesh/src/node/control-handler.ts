@@ -3,7 +3,7 @@ import type { IncomingMessage, RequestListener } from "node:http";
 import { pipeline } from "node:stream";
 import { errorMessage, type SessionId } from "@session-mesh/core";
 import type { Mesh } from "../node/mesh.js";
-import { queryOf, type SessionQuery } from "../observe/session-query.js";
+import { queryOf, type SessionQuery } from "../health/session-query.js";
 
 /** Ending a sidecar's key can uncover its instance of an earlier period. */
 const INSTANCES_MAX = 3;

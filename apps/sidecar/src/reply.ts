@@ -1,5 +1,5 @@
 /** Replies as data, independent of the protocol version in which they are sent. */
-import type { Deferred as DeferredOf } from "../keyspace/outcome.js";
+import type { Deferred as DeferredOf } from "./keyspace/outcome.js";
 
 /** Byte values are not copied, and must not be changed afterwards. */
 export type Reply =

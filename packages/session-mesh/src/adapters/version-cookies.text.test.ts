@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decodeToken, encodeToken } from "./version-tokens.js";
+import { decodeToken, encodeToken } from "./version-cookies.js";
 
 const ID = "an id";
 const SECRETS = ["new", "old"];

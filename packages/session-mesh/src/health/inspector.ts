@@ -13,11 +13,11 @@ import {
 } from "@session-mesh/core";
 import type { SessionRecords } from "../sessions/session-records.js";
 import type { Sessions } from "../sessions/sessions.js";
-import type { MeshSignalling } from "../transports/mesh-signalling.js";
+import type { MeshSignalling } from "../webrtc/mesh-signalling.js";
 import type { Users } from "../sessions/users.js";
 import type { Absence } from "./absences.js";
 import { type Census, SessionCounter } from "./census.js";
-import { byCause, type Problem } from "./finding.js";
+import { byCause, type Problem } from "../messages/finding.js";
 import { type NodeReport, type ReportedMesh, reportOf } from "./node-report.js";
 import { PeerQuestions } from "./peer-questions.js";
 import { idsIn, type SessionQuery } from "./session-query.js";

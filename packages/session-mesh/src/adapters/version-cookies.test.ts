@@ -2,7 +2,7 @@
 import type { Unshared, VersionVector, WriterId } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
 import { requestCookies } from "./cookie-headers.js";
-import { decodeToken, type Shown, TokenSlots, VersionTokens } from "./version-tokens.js";
+import { decodeToken, type Shown, TokenSlots, VersionTokens } from "./version-cookies.js";
 
 const ID = "an id";
 const NAME = "sid";

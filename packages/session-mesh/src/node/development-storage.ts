@@ -8,13 +8,13 @@ import { createHash } from "node:crypto";
 import { accessSync, constants, existsSync } from "node:fs";
 import { chmod, mkdir, rm } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import { isLoopbackAddress } from "../settings/addresses.js";
+import { isLoopbackAddress } from "../values/addresses.js";
 import type { CheckedOptions } from "../settings/options.js";
-import { tryLock } from "./directory-lock.js";
-import { markOwnEnd, takeEndMark } from "./ended-by-itself.js";
-import { type FileContent, FileStorage, readFileContent } from "./file-storage.js";
-import { checkManifest, type StorageOwner } from "./manifest.js";
-import type { SessionStorage } from "./session-storage.js";
+import { tryLock } from "../storage/directory-lock.js";
+import { markOwnEnd, takeEndMark } from "../storage/ended-by-itself.js";
+import { type FileContent, FileStorage, readFileContent } from "../storage/file-storage.js";
+import { checkManifest, type StorageOwner } from "../storage/manifest.js";
+import type { SessionStorage } from "../storage/session-storage.js";
 import { logLine } from "../messages/log-lines.js";
 
 /** Opens the storage of this program; undefined where there is to be none, or none can be had. */

@@ -5,7 +5,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
 import { basename, join, resolve } from "node:path";
 import { errorMessage } from "@session-mesh/core";
-import { ownServer } from "../deploy/framework-servers.js";
+import { ownServer } from "../servers/framework-servers.js";
 
 /** Systems cut longer socket paths short. */
 const PATH_BYTES_MAX = 103;

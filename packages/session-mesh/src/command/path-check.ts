@@ -2,10 +2,16 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFrame, type Millis } from "@session-mesh/core";
 import { checkOptions, type MeshOptions } from "../settings/options.js";
-import { bareLinks, checkText, type Endpoint, isCheckFrame, visit } from "./dial-back.js";
-import { createCredentials } from "./handshake.js";
-import { nodeCrypto } from "./node-crypto.js";
-import { createWebSocketTransport } from "./ws.js";
+import {
+  bareLinks,
+  checkText,
+  type Endpoint,
+  isCheckFrame,
+  visit,
+} from "../transports/dial-back.js";
+import { createCredentials } from "../transports/handshake.js";
+import { nodeCrypto } from "../transports/node-crypto.js";
+import { createWebSocketTransport } from "../transports/ws.js";
 
 const RETRY_MS: Millis = 500;
 

@@ -1,11 +1,11 @@
 /** What a node says about itself: its figures and its problems. */
 import type { Bytes, Limits, Millis, ReplicaStatus } from "@session-mesh/core";
-import type { Readiness } from "../deploy/readiness.js";
+import type { Readiness } from "./readiness.js";
 import type { Absence } from "./absences.js";
-import type { Problem } from "./finding.js";
+import type { Problem } from "../messages/finding.js";
 import type { ProblemWatch } from "./problem-watch.js";
 import { fullLimits } from "./problems.js";
-import { VERSION } from "./version.js";
+import { VERSION } from "../runtime/version.js";
 
 /** The answer of `/status`. */
 export interface NodeReport {

@@ -1,6 +1,6 @@
 /** Signalling over the links that a node already has, from the time when its replica runs. */
 import type { NodeId } from "@session-mesh/core";
-import type { SystemRuntime } from "../node/system-runtime.js";
+import type { SystemRuntime } from "../runtime/system-runtime.js";
 import type { Signalling } from "../webrtc/signalling.js";
 
 type Received = (from: string, signal: string) => void;

@@ -1,7 +1,7 @@
 /** The names under which tokens go out: no response undoes another's. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { isTokenName, TOKEN_COOKIES_MAX, type TokenCookie, TokenSlots } from "./version-tokens.js";
+import { isTokenName, TOKEN_COOKIES_MAX, type TokenCookie, TokenSlots } from "./version-cookies.js";
 
 const ID = "an id";
 const NOTHING: ReadonlyMap<string, string> = new Map();

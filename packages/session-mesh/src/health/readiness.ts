@@ -1,7 +1,7 @@
 /** Whether a node may have traffic: a judgement of facts, without a clock or a socket. */
 import type { Refusal, ReplicaStatus } from "@session-mesh/core";
 import { LOG_LINES } from "../messages/log-lines.js";
-import type { Problem } from "../observe/finding.js";
+import type { Problem } from "../messages/finding.js";
 
 /** Whether a node may have traffic, and if not, why. */
 export interface Readiness {

@@ -5,7 +5,7 @@
 import type { Limits, Millis, Refusal, ReplicaHealth } from "@session-mesh/core";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import type { Absence } from "./absences.js";
-import { duration, type Finding, finding } from "./finding.js";
+import { duration, type Finding, finding } from "../messages/finding.js";
 import type { Symptom } from "./symptoms.js";
 
 /** A limit is reported above this share, and until it has fallen below the second. */
