@@ -22,7 +22,7 @@ vi.setConfig({ maxConcurrency: 4 });
 
 /** Pages, and the heading under which their first code stands. */
 const PAGES = [
-  ["README.md", "session-mesh"],
+  ["README.md", "Start with Node"],
   ["docs/guides/DEPLOYING.md", "A first cluster"],
   ["docs/guides/EXPRESS.md", "Without Express"],
   ["docs/guides/NODE-FRAMEWORKS.md", "Fastify"],

@@ -20,7 +20,7 @@ const missing = missingFor("10") ?? missingDebianApps();
 if (missing !== undefined) process.stderr.write(`DeltaManager is not compared: ${missing}\n`);
 
 test("the guide's table has each difference", () => {
-  const guide = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+  const guide = readFileSync(join(ROOT, "docs/reference/TOMCAT-MANAGER.md"), "utf8");
   const [table] = /^## Differences from DeltaManager$[^#]*/m.exec(guide) ?? [];
   for (const { difference } of SCENARIOS) {
     if (difference) expect(table).toContain(`\n| ${difference.row}`);

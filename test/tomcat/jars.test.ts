@@ -78,14 +78,14 @@ function classesOf(jar: string): Map<string, Buffer> {
   return new Map(classes.map((name) => [name, readFileSync(join(to, name))]));
 }
 
-describe("docs/guides/TOMCAT.md", () => {
+describe("docs/reference/TOMCAT-MANAGER.md", () => {
   test("has every option of the manager, and no other", () => {
     const manager = "packages/tomcat/src/main/java/sessionmesh/tomcat/ManagerOptions.java";
     const java = readFileSync(join(ROOT, manager), "utf8");
     const options = [...java.matchAll(/public void set(\w)(\w+)\((?!Context )/g)].map(
       ([, first, rest]) => `${first?.toLowerCase()}${rest}`,
     );
-    const page = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+    const page = readFileSync(join(ROOT, "docs/reference/TOMCAT-MANAGER.md"), "utf8");
     const [guide = ""] = /^## Options of the Manager$[^]*?^## /m.exec(page) ?? [];
     const rows = [...guide.matchAll(/^\| (`.*?`) \| /gm)].flatMap(([, names]) =>
       [...(names as string).matchAll(/`(\w+)`/g)].map(([, name]) => name as string),

@@ -76,7 +76,7 @@ interface HowToStart {
   readonly describe?: (descriptor: string) => string;
 }
 
-/** Else Tomcat's own authenticator looks for the session of every request: docs/guides/TOMCAT.md. */
+/** Else Tomcat's own authenticator looks for the session of every request. */
 const NO_LOGINS = `
   <Valve className="org.apache.catalina.authenticator.NonLoginAuthenticator" cache="false"/>`;
 

@@ -297,7 +297,7 @@ function operation(started: () => MeshSite): void {
   });
 
   test("JMX has the attributes that the guide names", async () => {
-    const [, names = ""] = /Over JMX, the Manager also reports (.*?)\./.exec(guide()) ?? [];
+    const [, names = ""] = /Over JMX, the Manager also reports (.*?)\./.exec(reference()) ?? [];
     const values = [...names.matchAll(/`(\w+)`/g)].map(([, name]) =>
       text(new Browser(), started().site[0], `/jmx?name=${name}&value=/`),
     );
@@ -352,7 +352,7 @@ function operation(started: () => MeshSite): void {
     await boot.kill();
     const folder = "test/tomcat/java/boot/org/springframework/boot/web/embedded/tomcat";
     const source = readFileSync(join(ROOT, folder, "Embedded.java"), "utf8");
-    const lines = guide().match(/(MeshManager manager|manager\.set|context\.set).*;/g);
+    const lines = reference().match(/(MeshManager manager|manager\.set|context\.set).*;/g);
     expect(lines).toHaveLength(5);
     for (const line of lines ?? []) expect(source).toContain(line);
   });
@@ -401,6 +401,10 @@ function outages(started: () => MeshSite): void {
     await pause(UNDEPLOY_MS);
     expect(isDeployed(site[0], "kept##1")).toBe(true);
   });
+}
+
+function reference(): string {
+  return readFileSync(join(ROOT, "docs/reference/TOMCAT-MANAGER.md"), "utf8");
 }
 
 function guide(): string {

@@ -10,7 +10,7 @@ import org.apache.catalina.session.ManagerBase;
 /**
  * The options of {@link MeshManager}, as Tomcat sets them from the attributes in context.xml.
  *
- * <p>Public for Tomcat's sake only. What each means is in docs/guides/TOMCAT.md.
+ * <p>Public for Tomcat's sake only. docs/reference/TOMCAT-MANAGER.md explains each option.
  */
 public abstract class ManagerOptions extends ManagerBase {
   private static final int KEY_LENGTH_MIN = 16;

@@ -25,7 +25,7 @@ import org.apache.juli.logging.LogFactory;
  *   &lt;/Context&gt;
  * </pre>
  *
- * Its setters are the options, described in docs/guides/TOMCAT.md.
+ * Its setters are the options, described in docs/reference/TOMCAT-MANAGER.md.
  */
 public final class MeshManager extends ManagerOptions {
   private static final Log LOG = LogFactory.getLog(MeshManager.class);
