@@ -33,9 +33,9 @@ export const SOMETIMES: Readonly<Record<string, string>> = {
   "a user who stays away for longer than his session lives": "workload.absences",
   "a user logged out everywhere": "workload.revokes",
   "a session that a limit refused": "workload.full",
-  "a response that waited for all, having too many tokens": "workload.tokensWaited",
-  "a token waited for, and fresh": "event.token-waited outcome=fresh",
-  "a token waited for, and stale": "event.token-waited outcome=stale",
+  "a response that waited for all, having too many version cookies": "workload.handoversWaited",
+  "a version cookie waited for, and fresh": "event.token-waited outcome=fresh",
+  "a version cookie waited for, and stale": "event.token-waited outcome=stale",
   // Links and members.
   "a link that opens": "event.link-opened",
   "a link that closes": "event.link-closed",

@@ -144,7 +144,7 @@ describe("damaged and outdated disks", () => {
   });
 });
 
-test("P5: readers get a version token for writes restored from disk", () => {
+test("P5: readers get a version cookie for writes restored from disk", () => {
   const script = scenario({ nodes: 2, disks: {} }).partition(["n1"], ["n2"]);
   script.write("n1", "s", { user: "ada" }).run("1s").crash("n1").run("1s").restart("n1").heal();
   const isLinked = (): boolean => script.status("n1").members.some((member) => member.isLinked);

@@ -50,8 +50,8 @@ export class RefusedCommands {
 
   note(refused: RefusedCommand): void {
     const given = refused.name.toLowerCase();
-    const hasRoom = this.counts.has(given) || this.counts.size < NAMES_MAX;
-    const name = hasRoom && NAME.test(given) ? given : OTHER;
+    const hasSpace = this.counts.has(given) || this.counts.size < NAMES_MAX;
+    const name = hasSpace && NAME.test(given) ? given : OTHER;
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
     const known = this.#standing.get(name);
     const found = known?.found ?? this.#findingOf({ ...refused, name });

@@ -25,8 +25,8 @@ export type Timer =
   | { readonly kind: "push-flush"; readonly peer: NodeId }
   | { readonly kind: "pull-flush"; readonly peer: NodeId }
   | { readonly kind: "pull-deadline"; readonly request: number }
-  | { readonly kind: "token-deadline"; readonly ticket: Ticket }
-  | { readonly kind: "token-retry"; readonly ask: number }
+  | { readonly kind: "freshness-deadline"; readonly ticket: Ticket }
+  | { readonly kind: "freshness-retry"; readonly ask: number }
   | { readonly kind: "drain-deadline"; readonly ticket: Ticket }
   | { readonly kind: "load" }
   | { readonly kind: "persist" };

@@ -139,15 +139,15 @@ export {
 export type { MergeRules } from "./session/wholes.js";
 export {
   CookieSlots,
-  type IssuedTokens,
-  isTokenName,
+  type IssuedCookies,
+  isVersionCookieName,
   type Shown,
-  TOKEN_COOKIES_MAX,
-  TOKEN_LIFE_MS,
-  type TokenCodec,
-  type TokenCookie,
+  VERSION_COOKIES_MAX,
+  VERSION_COOKIE_LIFE_MS,
+  type CookieCodec,
+  type VersionCookie,
   VersionCookies,
-  type VersionToken,
+  type DecodedCookie,
 } from "./reads/version-cookies.js";
 export { sealRecord } from "./disk/stored-records.js";
 export { decodeFrame, encodeMessage } from "./wire.js";

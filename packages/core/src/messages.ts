@@ -89,7 +89,7 @@ export interface HistoryMessage {
 
 /** What a node is not sure of, as bits. Version 0.6 says nothing of it. */
 export const DOUBTS = {
-  /** It may have missed changes: it has not caught up since its start or its last stall. */
+  /** It may have missed changes: it is not yet up to date after its start or its last stall. */
   missed: 1,
   /** Its wall clock has leapt lately, or has not been confirmed since a start with a disk. */
   clock: 2,

@@ -9,7 +9,7 @@
  * must do, and this file passes that on.
  */
 import { Absences } from "./budgets/absences.js";
-import { CatchUp } from "./reads/missed-changes.js";
+import { MissedChanges } from "./reads/missed-changes.js";
 import { Backups, type RestoreVerdict } from "./disk/backup.js";
 import type { ReplicaConfig } from "./config.js";
 import {
@@ -84,7 +84,7 @@ import {
   ReplicatedSessions,
 } from "./replication/replicated-sessions.js";
 import { Acks, Follower, Pusher, type WantedAcks } from "./replication/replication.js";
-import type { RoomLimit } from "./budgets/capacity.js";
+import type { CapacityLimit } from "./budgets/capacity.js";
 import { isExpected, type Member } from "./members/roster.js";
 import type { Inspection, TableCounts } from "./session/table.js";
 import type { Snapshot } from "./session/view.js";
@@ -126,7 +126,7 @@ export class Replica {
   readonly #filling: Filling;
   readonly #drain: Drain;
   readonly #deciders: Deciders;
-  readonly #catchUp: CatchUp;
+  readonly #missed: MissedChanges;
   readonly #opener: Opener;
   #isStopped = false;
 
@@ -188,14 +188,14 @@ export class Replica {
       follower: this.#follower,
       filling: this.#filling,
     });
-    this.#catchUp = new CatchUp(context, membership, this.#audits, this.#filling);
+    this.#missed = new MissedChanges(context, membership, this.#audits, this.#filling);
     this.#opener = new Opener(context, {
       membership,
       sessions: this.#sessions,
       local: this.#local,
       pulls: this.#pulls,
       freshness: this.#freshness,
-      catchUp: this.#catchUp,
+      missed: this.#missed,
     });
   }
 
@@ -365,7 +365,7 @@ export class Replica {
     const admitted = this.#horizon.admit(peer, item);
     const verdict = admitted ? this.#sessions.merge(peer, admitted, path) : "ok";
     if (verdict === "tombstoned") this.#outboxes.offer(peer, [item.session]);
-    else if (verdict === "no-room") this.#follower.stopAcknowledging(peer);
+    else if (verdict === "full") this.#follower.stopAcknowledging(peer);
     this.#freshness.arrived(item.session);
     return verdict;
   }
@@ -374,7 +374,7 @@ export class Replica {
     if (items.length === 0) return;
     const path = this.#audits.joinShare === undefined ? "audit" : "join";
     this.#filling.progressed();
-    this.#catchUp.progressed();
+    this.#missed.progressed();
     for (const item of items) this.#merge(peer, item, path);
   }
 
@@ -398,7 +398,7 @@ export class Replica {
 
   /** After a complete audit, this node has everything that the peer had. */
   #audited(peer: NodeId, isComplete: boolean, startedAtMs?: Millis): void {
-    this.#catchUp.audited(peer, isComplete, startedAtMs);
+    this.#missed.audited(peer, isComplete, startedAtMs);
     this.#filling.audited(peer, isComplete);
   }
 
@@ -466,7 +466,7 @@ export class Replica {
     this.#audits.peerDown(peer);
     this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
-    this.#catchUp.peerUp(peer);
+    this.#missed.peerUp(peer);
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
     this.#freshness.peerUp();
@@ -480,7 +480,7 @@ export class Replica {
   #peerDown(peer: NodeId): void {
     assert(!this.#membership.roster.isLinked(peer), "a peer is down with a link", peer);
     this.#horizon.peerDown(peer);
-    this.#catchUp.peerDown(peer);
+    this.#missed.peerDown(peer);
     this.#sharing.peerDown(peer);
     this.#pusher.peerDown(peer);
     this.#follower.peerDown(peer);
@@ -537,12 +537,12 @@ export class Replica {
       case "pull-flush":
         return this.#pullBatches.flush(timer.peer);
       case "pull-deadline": {
-        const end = this.#pulls.fireDeadline(timer.request, this.#catchUp.peersAhead);
+        const end = this.#pulls.fireDeadline(timer.request, this.#missed.peersAhead);
         return end && this.#freshness.searchEnded(end);
       }
-      case "token-deadline":
+      case "freshness-deadline":
         return this.#freshness.fireDeadline(timer.ticket);
-      case "token-retry":
+      case "freshness-retry":
         return this.#freshness.fireRetry(timer.ask);
       case "drain-deadline":
         return this.#drain.fireDeadline(timer.ticket);
@@ -565,7 +565,7 @@ export class Replica {
     this.#local.tick();
     this.#audits.tick();
     this.#horizon.tick();
-    this.#catchUp.tick();
+    this.#missed.tick();
     this.#actOnAudits();
     this.#filling.review();
     this.#drain.review();
@@ -636,18 +636,18 @@ export class Replica {
   commit(session: SessionId, change: LocalCommit): CommitResult {
     this.#persister.load(session);
     const isNew = change.birth !== undefined && !this.#sessions.table.has(session);
-    if (isNew && change.birth?.isStandIn !== true) this.#catchUp.created(session);
+    if (isNew && change.birth?.isStandIn !== true) this.#missed.created(session);
     return this.#local.commit(session, change);
   }
 
-  /** The limit that leaves no room for a session in place of another. Ask before destroying that. */
-  refusalOfReplacement(): RoomLimit | undefined {
-    return this.#local.room.refusal("replacement");
+  /** The limit that leaves no space for a session in place of another. Ask before destroying that. */
+  refusalOfReplacement(): CapacityLimit | undefined {
+    return this.#local.capacity.refusal("replacement");
   }
 
   /** How full the limits are that refuse sessions. */
   get fill(): ReplicaStatus["fill"] {
-    return this.#local.room.fill;
+    return this.#local.capacity.fill;
   }
 
   /** Marks a session as used. This is a write only once in each quantum of its idle time. */
@@ -701,12 +701,12 @@ export class Replica {
 
   /** Whether `open` may have to ask for sessions that this node holds. */
   get isBehind(): boolean {
-    return this.#catchUp.isBehind;
+    return this.#missed.isBehind;
   }
 
   /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */
   get isCaughtUp(): boolean {
-    return this.#filling.status.isFilled && this.#audits.isCaughtUp;
+    return this.#filling.status.isFilled && this.#audits.isInStep;
   }
 
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
@@ -775,8 +775,8 @@ export class Replica {
 
   /** Merges one record of a backup into the running node, and pushes the result. */
   restoreBackup(record: StoredRecord): RestoreVerdict {
-    const hasRoom = (): boolean => !this.#local.room.refusal("session", record.session);
-    return this.#backups.restore(record, hasRoom);
+    const hasSpace = (): boolean => !this.#local.capacity.refusal("session", record.session);
+    return this.#backups.restore(record, hasSpace);
   }
 
   /** The last batch is on disk. */
@@ -978,7 +978,7 @@ export interface ReplicaStatus {
   readonly sessions: TableCounts;
   readonly history: HistoryStatus;
   /** How full the limits are that refuse sessions. 1 is the limit; peers' changes can exceed it. */
-  readonly fill: Readonly<Record<RoomLimit, number>>;
+  readonly fill: Readonly<Record<CapacityLimit, number>>;
   /** Sessions with a copy that this version cannot read. */
   readonly unreadableCount: number;
   /** How full the change log is, each from 0 to 1. */

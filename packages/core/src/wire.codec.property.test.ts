@@ -109,7 +109,7 @@ describe("P11: frames from a newer version", () => {
       const wire = toWire(message) as [number, number, number, unknown[][]];
       for (const item of wire[3]) {
         const [envelope, commit] = [item[2], item[3]];
-        // Vectors are flat lists of pairs and have no room for more.
+        // Vectors are flat lists of pairs and have no space for more.
         if (item[1] === 2 && Array.isArray(commit)) item[3] = [...commit, "newer"];
         if (Array.isArray(envelope) && envelope.length === 8) item[2] = [...envelope, "newer"];
         item.push(grown([session]));

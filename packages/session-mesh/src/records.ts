@@ -46,10 +46,10 @@ export { quantityOf, withoutUnit } from "./values/units.js";
 export { checkPaths, type PathCheck } from "./command/path-check.js";
 export { SECRETS_MAX } from "./transports/handshake.js";
 export {
-  type IssuedTokens,
-  isTokenName,
+  type IssuedCookies as IssuedTokens,
+  isVersionCookieName as isTokenName,
   type Shown,
-  type TokenCookie,
-  TokenSlots,
-  VersionTokens,
+  type VersionCookie as TokenCookie,
+  ProcessCookieSlots as TokenSlots,
+  SignedVersionCookies as VersionTokens,
 } from "./adapters/version-cookies.js";

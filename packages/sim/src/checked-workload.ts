@@ -34,7 +34,7 @@ export class CheckedWorkload {
   readonly #lifetimes: Lifetimes;
   readonly #durability: DurabilityChecker;
   readonly #laws: MergeChecker;
-  readonly #tokens: ReadYourWritesChecker;
+  readonly #readYourWrites: ReadYourWritesChecker;
   readonly #acks: AckChecker;
   readonly #accounts: Accounts;
   readonly #bounds: Bounds;
@@ -57,7 +57,7 @@ export class CheckedWorkload {
     const lifetimes = this.#lifetimes;
     this.#durability = new DurabilityChecker(simulator, { cluster, ledger, lifetimes });
     this.#laws = new MergeChecker(simulator, this.#history);
-    this.#tokens = new ReadYourWritesChecker(simulator, cluster, ledger.excuses);
+    this.#readYourWrites = new ReadYourWritesChecker(simulator, cluster, ledger.excuses);
     this.#acks = new AckChecker(
       simulator,
       { cluster, ledger },
@@ -75,7 +75,7 @@ export class CheckedWorkload {
     const checks = {
       durability: this.#durability,
       laws: this.#laws,
-      tokens: this.#tokens,
+      readYourWrites: this.#readYourWrites,
       acks: this.#acks,
       bounds: this.#bounds,
       existence: new ExistenceChecker(simulator, { cluster, network, ledger, lifetimes }),
@@ -171,7 +171,7 @@ export class CheckedWorkload {
       readiness: this.#readiness?.count ?? 0,
       acks: this.#acks.count,
       repairs: this.#traffic.repairs,
-      ...this.#tokens.counts,
+      ...this.#readYourWrites.counts,
       ...this.ledger.excuses.counts,
     };
   }

@@ -53,7 +53,7 @@ const LASTING: WorkloadOptions = {
     revokeRate: 0.03,
   },
   companionRate: 0.2,
-  tokensMax: 6,
+  versionCookiesMax: 6,
   fieldsRate: 0.1,
   areNeighbours: false,
   idleMs: DAY_MS,

@@ -103,8 +103,8 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {
     name: "a server action sets a version cookie although all nodes have its write",
     file: "packages/session-mesh/src/adapters/cookie-jar.ts",
-    find: "avoidsTokens = true",
-    replace: "avoidsTokens = false",
+    find: "avoidsVersionCookies = true",
+    replace: "avoidsVersionCookies = false",
     tests: ["test/session-mesh/fetch/jar.test.ts"],
   },
   {
@@ -131,7 +131,7 @@ export const ADAPTERS_MUTANTS: readonly Mutant[] = [
   {
     name: "an unsigned version cookie is signed and passed on",
     file: "packages/core/src/reads/version-cookies.ts",
-    find: "rest.length > 0 && this.#codec.isSignedFor(token, id)",
+    find: "rest.length > 0 && this.#codec.isSignedFor(cookie, id)",
     replace: "rest.length > 0",
     tests: ["packages/session-mesh/src/adapters/version-cookies.test.ts"],
   },

@@ -26,8 +26,8 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a missing key is not fetched from the peers",
     file: "apps/sidecar/src/keyspace/keyspace.ts",
-    find: "key.mayLiveOn || key.mustCatchUp",
-    replace: "key.mustCatchUp",
+    find: "key.mayLiveOn || key.mayBeOutdated",
+    replace: "key.mayBeOutdated",
     tests: ["apps/sidecar/src/keyspace/keyspace.test.ts"],
   },
   {

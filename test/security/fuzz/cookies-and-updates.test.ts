@@ -10,8 +10,8 @@ import { inspectUpdate } from "../../../packages/core/src/session/codec.js";
 import { SessionDocument } from "../../../packages/core/src/session/session.js";
 import { requestCookies } from "../../../packages/session-mesh/src/adapters/cookie-headers.js";
 import {
-  decodeToken,
-  encodeToken,
+  decodeRevisions,
+  encodeRevisions,
 } from "../../../packages/session-mesh/src/adapters/version-cookies.js";
 import { changeBytes, noise } from "./hostile-frames.js";
 import { fuzzSeeds } from "./seeds.js";
@@ -44,18 +44,20 @@ describe.each(fuzzSeeds())("P12: seed %i:", { timeout: 3_600_000 }, (seed) => {
     times(seed, (random) => {
       const { header } = someCookies(random);
       const broken = Buffer.from(changeBytes(random, Buffer.from(header))).toString("latin1");
-      const { sessions, tokens } = requestCookies(broken, "sid");
-      for (const text of [...sessions, ...tokens.values()]) expect(text).toBeTypeOf("string");
+      const { sessions, versionCookies } = requestCookies(broken, "sid");
+      for (const text of [...sessions, ...versionCookies.values()])
+        expect(text).toBeTypeOf("string");
       expect(sessions.length).toBeLessThanOrEqual(4);
     });
   });
 
   test("a modified token fails the signature check", () => {
     times(seed, (random) => {
-      const token = encodeToken([random.range(1, 1e9), random.range(1, 99)], "id", SECRETS) ?? "";
+      const token =
+        encodeRevisions([random.range(1, 1e9), random.range(1, 99)], "id", SECRETS) ?? "";
       const changed = Buffer.from(changeBytes(random, Buffer.from(token))).toString("latin1");
       const isSame = Buffer.from(changed, "base64url").equals(Buffer.from(token, "base64url"));
-      expect(decodeToken(changed)?.isSignedFor("id", SECRETS) ?? false, changed).toBe(isSame);
+      expect(decodeRevisions(changed)?.isSignedFor("id", SECRETS) ?? false, changed).toBe(isSame);
     });
   });
 

@@ -17,7 +17,8 @@ import { countOf, keysOf, routes } from "./routes.js";
 
 const isToken = (name: string): boolean => name.startsWith("sm.sid-");
 
-const tokensOf = (browser: Browser): string[] => [...browser.cookies.keys()].filter(isToken);
+const versionCookiesOf = (browser: Browser): string[] =>
+  [...browser.cookies.keys()].filter(isToken);
 
 /** Writes do not wait for peers, so the version cookies do the work. */
 const session = { acks: 0 };
@@ -100,7 +101,7 @@ describe("a user moving between nodes", () => {
     const browser = await visitorOf(cluster, a);
     cluster.stall(b.mesh);
     await browser.get(`${a.origin}/set/one`);
-    for (const name of tokensOf(browser)) browser.cookies.delete(name);
+    for (const name of versionCookiesOf(browser)) browser.cookies.delete(name);
     const answer = await browser.get(`${b.origin}/read`);
     expect([keysOf(answer), answer.isStale]).toEqual([["first"], false]);
   });
@@ -149,7 +150,7 @@ describe("the version cookie", () => {
     expect((await browser.get(`${a.origin}/set/one`)).setCookies).toHaveLength(1);
     expect((await browser.get(`${a.origin}/read`)).setCookies).toEqual([]);
     expect((await browser.get(`${a.origin}/set/two`)).setCookies).toHaveLength(1);
-    expect(tokensOf(browser)).toHaveLength(1);
+    expect(versionCookiesOf(browser)).toHaveLength(1);
   });
 
   test("P5: is ignored when it is for another session, modified or signed with an unknown secret", async () => {
@@ -158,7 +159,7 @@ describe("the version cookie", () => {
     const stranger = await visitorOf(cluster, a);
     cluster.stall(a.mesh);
     await browser.get(`${a.origin}/set/one`);
-    const [name = ""] = tokensOf(browser);
+    const [name = ""] = versionCookiesOf(browser);
     const value = browser.cookies.get(name) as string;
     const [waitsBefore, other] = [countOf(b, "token-waited"), new Browser()];
     other.cookies.set("sm.sid", stranger.cookies.get("sm.sid") as string);
@@ -209,12 +210,12 @@ describe("concurrent responses", () => {
       const lines = (await Promise.all(answers)).flatMap(({ setCookies }) => setCookies);
       // The first comes last.
       browser.keep(lines.toReversed());
-      expect(tokensOf(browser).length).toBeLessThanOrEqual(4 * nodeCount + 1);
+      expect(versionCookiesOf(browser).length).toBeLessThanOrEqual(4 * nodeCount + 1);
       expect(keysOf(await browser.get(`${c.origin}/read`))).toHaveLength(13);
     },
   );
 
-  test("P5: wait for all peers when their tokens do not fit into cookies", async () => {
+  test("P5: wait for all peers when their version cookies do not fit into cookies", async () => {
     const gate = new Gate();
     const { cluster, a } = await startApps({ nodes: 3, routes: gated(gate), session, mesh });
     const browser = await visitorOf(cluster, a);

@@ -171,7 +171,7 @@ describe("a read when no reachable node has the write", () => {
   });
 });
 
-describe("version tokens given to a reader", () => {
+describe("version cookies given to a reader", () => {
   test("P5: omit writes that every member has acknowledged", () => {
     const mesh = start();
     const reader = new Reader();

@@ -5,7 +5,7 @@ import { Reader, revisionsOn } from "./reader.js";
 
 const SESSION = "s1";
 
-test("P5: a write gets a token while a joining node is unreachable from the writer", () => {
+test("P5: a write gets a version cookie while a joining node is unreachable from the writer", () => {
   const behind: number[] = [];
   const untold: number[] = [];
   for (let seed = 1; seed <= 40; seed += 1) {

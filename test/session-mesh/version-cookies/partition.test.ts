@@ -77,7 +77,7 @@ test("P9: a session that expires during a freshness wait keeps its id", async ()
   expect([read.isStale, browser.cookies.get("sm.sid")]).toEqual([true, sid]);
 });
 
-test("P5: a response sets an overflow cookie when there is no room for another token", async () => {
+test("P5: a response sets an overflow cookie when there is no room for another version cookie", async () => {
   const { cluster, a, b } = await startApps({ routes, session });
   const browser = new Browser();
   await browser.get(`${a.origin}/set/before`);

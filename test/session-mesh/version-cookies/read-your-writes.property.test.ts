@@ -1,6 +1,6 @@
 /**
- * P5 on three nodes with random delays and cuts. A reader with tokens sees older data only if the
- * read is marked stale and no reachable node has the write.
+ * P5 on three nodes with random delays and cuts. A reader with version cookies sees older data only
+ * if the read is marked stale and no reachable node has the write.
  */
 import { beyond, createPrng, type Prng, type VersionVector } from "@session-mesh/core";
 import { scenario, type Scenario } from "@session-mesh/sim";
@@ -24,7 +24,7 @@ function start(seed: number, random: Prng): Scenario {
   return scenario({ nodes: 3, seed, network });
 }
 
-/** One request: waits for the reader's tokens, then reads or writes. */
+/** One request: waits for the reader's version cookies, then reads or writes. */
 function request(mesh: Scenario, random: Prng, reader: Reader, counts: Counts): boolean {
   const node = random.pick(NODES);
   let isStale = false;

@@ -1,5 +1,6 @@
 /**
- * A reader of simulated nodes that takes along what it has seen, as a browser takes tokens along.
+ * A reader of simulated nodes that takes along what it has seen, as a browser takes version cookies
+ * along.
  */
 import {
   beyond,
@@ -57,7 +58,7 @@ export function revisionsOn(mesh: Scenario, node: string, session: string): Vers
 export class Reader {
   /** Everything that the reader has seen. */
   seen: VersionVector = [];
-  /** The reader's tokens: the writes it has seen that other nodes may lack. */
+  /** The reader's version cookies: the writes it has seen that other nodes may lack. */
   token: VersionVector = [];
 
   /** Takes along what a response of `node` shows of its session. */

@@ -6,7 +6,7 @@ import { Reader } from "./reader.js";
 
 const SESSION = "s1";
 
-test("P5: a replacement process issues tokens for its predecessor's partitioned writes", () => {
+test("P5: a replacement process issues version cookies for its predecessor's partitioned writes", () => {
   const mesh = scenario({ nodes: 3, keepsNodeIds: false }).write("n1", SESSION, {}).settle();
   mesh.partition(["n1", "n2"], ["n3"]).write("n2", SESSION, { note: "behind the cut" });
   mesh.deploy("n2");
@@ -18,7 +18,7 @@ test("P5: a replacement process issues tokens for its predecessor's partitioned 
   expect(beyond(missing, reader.token)).toEqual([]);
 });
 
-test("P5: tokens are issued across deploys as long as the other side is expected back", () => {
+test("P5: version cookies are issued across deploys as long as the other side is expected back", () => {
   const mesh = scenario({ nodes: 3 }).write("n1", SESSION, {}).settle();
   mesh.partition(["n1", "n2"], ["n3"]).write("n2", SESSION, { note: "behind the cut" });
   mesh.deploy("n2");
@@ -31,7 +31,7 @@ test("P5: tokens are issued across deploys as long as the other side is expected
   expect(beyond(missing, reader.token)).toEqual([]);
 });
 
-test("P5: a write gets a token when it came through a link whose failure is undetected", () => {
+test("P5: a write gets a version cookie when it came through a link whose failure is undetected", () => {
   const mesh = scenario({ nodes: 3, limits: { auditIntervalMs: 500 } });
   mesh.write("n1", SESSION, {}).settle().partition(["n1", "n3"], ["n2"]);
   mesh.write("n3", SESSION, { note: "behind the cut" }).run("3100ms");

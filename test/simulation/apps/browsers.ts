@@ -185,7 +185,7 @@ export class Browsers {
       id: login?.id,
       mark: `m${++this.#markCount}`,
       cookie: login ? login.cookie : browser.guestCookie,
-      tokens: new Map(live.map(([name, { value }]) => [name, value])),
+      versionCookies: new Map(live.map(([name, { value }]) => [name, value])),
       oneOf: (ways) => this.#random.pick(ways),
       think: (ms = thinkMs) =>
         new Promise((resolve) => processes.after(run, ms, () => resolve(simulator.nowMs))),
@@ -196,7 +196,7 @@ export class Browsers {
       kind === "prefetch" || (mayAbort && this.#random.chance(this.#options.abortRate));
     const answered = view.sent(request);
     const what = `${action} ${request.mark} of browser ${browser.number} ${login?.id ?? ""}`;
-    simulator.note(run.machine, `gets ${what} with ${[...request.tokens.keys()].join()}`);
+    simulator.note(run.machine, `gets ${what} with ${[...request.versionCookies.keys()].join()}`);
     const receive = (response: SentResponse): void => {
       simulator.note(
         run.machine,
@@ -222,8 +222,8 @@ export class Browsers {
 
   #receive(browser: Browser, request: SentRequest, response: SentResponse): void {
     const { simulator } = this.#parts;
-    const { id, cookie, tokens = [] } = response;
-    for (const { name, value, lifeMs } of tokens) {
+    const { id, cookie, versionCookies = [] } = response;
+    for (const { name, value, lifeMs } of versionCookies) {
       browser.jar.set(name, { value, untilMs: simulator.nowMs + lifeMs });
     }
     if (request.action === "login" && id !== undefined && cookie !== undefined) {

@@ -97,7 +97,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter",
     {
       file: `${LIBRARY}/adapters/request-session.ts`,
-      find: "seen: this.#tokens.seenBeyond(id, held)",
+      find: "seen: this.#versionCookies.seenBeyond(id, held)",
       replace: "seen: []",
     },
   ),
@@ -157,7 +157,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "redis",
     {
       file: `${KEYSPACE}/keyspace.ts`,
-      find: " || key.mustCatchUp",
+      find: " || key.mayBeOutdated",
       replace: "",
     },
   ),
@@ -228,7 +228,7 @@ export const APP_CANARIES: readonly Canary[] = [
   ),
   canary(
     "old-audit",
-    "an audit that waited during a stall counts as catching up",
+    "an audit that waited during a stall counts as missed changes",
     LOGGED_OUT,
     "tomcat",
     {
@@ -303,7 +303,7 @@ export const APP_CANARIES: readonly Canary[] = [
   }),
   canary("stale-lease", "the sidecar leases a session that is stale", OLDER, "tomcat", {
     file: `${KEYSPACE}/sessions.ts`,
-    find: "if (this.#open(key, tokens).staleness) return 0;",
+    find: "if (this.#open(key, versionCookies).staleness) return 0;",
     replace: "",
   }),
   canary(

@@ -233,7 +233,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
   },
   {
     name: "forgotten-readers",
-    says: "what others wrote goes into no token",
+    says: "what others wrote goes into no version cookie",
     checkers: ["P5 monotonic reads", "P5 read your writes"],
     seedsMax: 60,
     override: {
@@ -300,7 +300,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       areDeadlinesFixed: true,
       nodes: 3,
       nemesis: { only: ["isolation"], pauseMs: 1_000, durationMsMax: 2_000 },
-      workload: { pauseMs: 200, roamRate: 1, acks: 0, tokensMax: 8 },
+      workload: { pauseMs: 200, roamRate: 1, acks: 0, versionCookiesMax: 8 },
     },
     edits: [
       {
@@ -320,7 +320,7 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
       nodes: 3,
       nemesis: { only: ["one-way"], pauseMs: 1_000, durationMsMax: 8_000 },
       limits: { suspectFloorMs: 5_000 },
-      workload: { pauseMs: 200, roamRate: 1, acks: 0, tokensMax: 8 },
+      workload: { pauseMs: 200, roamRate: 1, acks: 0, versionCookiesMax: 8 },
     },
     edits: [
       {

@@ -57,7 +57,7 @@ export const RETURN_CANARIES: readonly Canary[] = [
     " || clock.hasJumped",
     "",
   ]),
-  canary("empty-voucher", "a node vouches before it has caught up", UNMARKED, [
+  canary("empty-voucher", "a node vouches before it is up to date", UNMARKED, [
     `${CORE}/reads/missed-changes.ts`,
     "(member.doubts & DOUBTS.missed) === 0",
     "true",

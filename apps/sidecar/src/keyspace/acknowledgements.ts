@@ -1,6 +1,6 @@
 /**
- * Lets the reply to a write wait until the peers have it. Redis clients carry no token, so this is
- * what makes a read on another machine see the write.
+ * Lets the reply to a write wait until the peers have it. Redis clients carry no version cookie, so
+ * this is what makes a read on another machine see the write.
  *
  * All writes of one turn of the event loop share one wait: they are sent together, and
  * acknowledgements are cumulative.

@@ -1,5 +1,5 @@
 /**
- * Evicts the keys that match `keys.cache`, so that a cache never takes the room of sessions.
+ * Evicts the keys that match `keys.cache`, so that a cache never takes the space of sessions.
  *
  * Like Redis, it takes a sample and evicts its oldest keys, and the writes that fill the node pay
  * for the search. A key's age is that of its last write, which all nodes know.
@@ -53,7 +53,7 @@ export class Eviction {
     this.#parts = parts;
   }
 
-  /** Makes room for a write to this key, which is itself spared. */
+  /** Makes space for a write to this key, which is itself spared. */
   beforeWrite(id: KeyId): void {
     if (this.#patterns.length === 0) return;
     if (this.#pausedUntilMs > 0 && this.#isCache(id)) this.#pausedUntilMs = 0;

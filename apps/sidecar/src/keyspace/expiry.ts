@@ -17,7 +17,7 @@ const STEPS_PER_TTL = 20;
 const STEP_MS_MAX: Millis = 60_000;
 
 /** A time to live may be below `idleMs` by this factor without a change of it. */
-const ROOM = 1.1;
+const SLACK = 1.1;
 
 /** This node's copy of a session. */
 export type Copy = SessionState;
@@ -56,10 +56,10 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
   const isSaid = copy?.idleMs === ttlMs && Math.min(endMs ?? 0, copy.expiresAtMs) >= atMs;
   if (expiry.isAtLeast === true) return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
   if (!copy || endMs === undefined) return endAt(atMs, ttlMs);
-  if (endMs === atMs && copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * ROOM) return undefined;
+  if (endMs === atMs && copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * SLACK) return undefined;
   if (!expiry.isRelative) {
-    const isRoomy = copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * ROOM;
-    return endAt(atMs, isRoomy ? copy.idleMs : ttlMs);
+    const isEnough = copy.idleMs >= ttlMs && copy.idleMs <= ttlMs * SLACK;
+    return endAt(atMs, isEnough ? copy.idleMs : ttlMs);
   }
   if (copy.idleMs !== ttlMs || wish.isWrite) return endAt(atMs, ttlMs);
   return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);

@@ -63,7 +63,7 @@ export interface Key {
   /** Adds distinct members to a set, and returns how many are new. */
   addMembers(names: readonly string[]): number;
   /** Refuses fields that would not fit beside, or instead of, its own. It changes nothing. */
-  checkRoom(fields: Iterable<Field>, place?: "beside" | "instead"): void;
+  checkSpace(fields: Iterable<Field>, place?: "beside" | "instead"): void;
   /** Deletes fields or members, and returns how many existed. Without any, the key does not exist. */
   deleteFields(names: readonly string[]): number;
   /** Adds to the integer in the string, or in `field`, which the caller has read as `from`. */

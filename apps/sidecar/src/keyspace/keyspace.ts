@@ -45,7 +45,7 @@ export interface KeyspaceOptions {
   readonly cache?: readonly string[];
   /** How many peers a reply to a write waits for. Default: all that are not suspected. */
   readonly acks?: number | "all";
-  /** The same for writes of `MESH.SAVE`, whose users carry a token. Default: 1. */
+  /** The same for writes of `MESH.SAVE`, whose users carry a version cookie. Default: 1. */
   readonly sessionAcks?: number | "all";
   /** The reply if too few peers acknowledge in time. Default: `ok`. */
   readonly onDegraded?: "ok" | "fail";
@@ -323,9 +323,9 @@ export class Keyspace {
 
   /** A reserved key has been fetched already. */
   #pullIfMissing(id: KeyId, key: Key): Promise<boolean> | undefined {
-    if (!(key instanceof MeshKey) || !(key.mayLiveOn || key.mustCatchUp)) return undefined;
+    if (!(key instanceof MeshKey) || !(key.mayLiveOn || key.mayBeOutdated)) return undefined;
     if (this.#reservations.of(id)) return undefined;
-    return key.isLive ? key.catchUp() : key.askOnce();
+    return key.isLive ? key.refresh() : key.askOnce();
   }
 
   /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */

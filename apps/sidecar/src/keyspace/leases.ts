@@ -51,7 +51,7 @@ export class Leases {
     records.changes.listen((session) => {
       if (this.#leases.size === 0) return;
       if (session !== undefined) return end(this.#leases.get(session));
-      // Another member may lack what all had so far, and responses need tokens again (P5).
+      // Another member may lack what all had so far, and responses need version cookies again (P5).
       for (const lease of this.#leases.values()) end(lease);
       this.#leases.clear();
     });

@@ -174,7 +174,7 @@ class LocalKey implements Key {
     return this.setFields(new Map(names.map((name) => [name, NO_VALUE])), true);
   }
 
-  checkRoom(): void {}
+  checkSpace(): void {}
 
   deleteFields(names: readonly string[]): number {
     const fields = this.#fields;

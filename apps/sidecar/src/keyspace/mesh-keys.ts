@@ -425,18 +425,18 @@ export class MeshKey implements Key {
   }
 
   /** Whether the key is live here, but this node may have missed a change to it (P3). */
-  get mustCatchUp(): boolean {
+  get mayBeOutdated(): boolean {
     if (!this.#keys.isBehind || !this.isLive) return false;
     return this.#keys.records.open(this.session, KEY_READER).mustAsk;
   }
 
   /** Fetches what this node has missed of a live key. Resolves like `ask`. */
-  async catchUp(): Promise<boolean> {
+  async refresh(): Promise<boolean> {
     await this.#keys.records.ask(this.session, KEY_READER);
     return !this.read(this.#keys.nowMs()).mayLiveOn || this.askOnce();
   }
 
-  /** Takes a key of which this node has no copy for absent, if the node is caught up. */
+  /** Takes a key of which this node has no copy for absent, if the node is up to date. */
   trustMiss(): void {
     this.#isMissTrusted = !this.#lastCopy && this.#keys.records.isCaughtUp;
   }
@@ -547,13 +547,13 @@ export class MeshKey implements Key {
   /** A member that exists is written too, so that it outlasts an earlier SREM on another node. */
   addMembers(names: readonly string[]): number {
     const added = names.filter((name) => this.field(name) === undefined);
-    if (added.length > 0) this.checkRoom(added.map((name) => [name, NO_VALUE]));
+    if (added.length > 0) this.checkSpace(added.map((name) => [name, NO_VALUE]));
     const operations = [...this.#clearExpired(), ...names.map(addMemberOperation)];
     this.#commit(operations, this.#content ? "keep" : "never");
     return added.length;
   }
 
-  checkRoom(fields: Iterable<Field>, place: "beside" | "instead" = "beside"): void {
+  checkSpace(fields: Iterable<Field>, place: "beside" | "instead" = "beside"): void {
     const content = place === "beside" ? this.#content : undefined;
     const root = content && this.copy?.root;
     let growth = 0;

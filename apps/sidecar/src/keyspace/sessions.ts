@@ -2,8 +2,8 @@
  * Sessions of app servers that know the mesh, such as Tomcat with our manager.
  *
  * Beyond what Redis offers, they learn why a session is missing, their writes never revive a
- * destroyed session, and their users carry tokens, so that a response need not wait for every node
- * (P5). A session is a key that holds a hash, and HGETALL shows it.
+ * destroyed session, and their users carry version cookies, so that a response need not wait for
+ * every node (P5). A session is a key that holds a hash, and HGETALL shows it.
  */
 import type { AckResult, Millis, SessionId } from "session-mesh";
 import {
@@ -23,7 +23,7 @@ import { type LeaseRequest, Leases } from "./leases.js";
 import type { MeshKey, MeshKeys } from "./mesh-keys.js";
 import { RecentChanges } from "./recent-changes.js";
 
-const TOKEN_PREFIX = "mesh-token";
+const COOKIE_PREFIX = "mesh-token";
 
 /** `foreign` is `unknown` for an id that the cluster did not make, and that is never adopted. */
 export type LoadStatus = "found" | "absent" | "unknown" | "foreign" | "destroyed" | "expired";
@@ -38,7 +38,7 @@ export interface Loaded {
   readonly fields: readonly [name: string, value: Uint8Array][] | undefined;
   /** The user has seen changes that did not arrive in time. */
   readonly isStale: boolean;
-  /** A response that shows it needs a token: some member may lack a part of it. */
+  /** A response that shows it needs a version cookie: some member may lack a part of it. */
   readonly isUnshared: boolean;
   readonly version: string;
   /** For how long this version is leased; 0 if it is not. */
@@ -47,8 +47,8 @@ export interface Loaded {
 
 export interface Load {
   readonly lease: LeaseRequest | undefined;
-  /** The request's token cookies, by name. */
-  readonly tokens: ReadonlyMap<string, string>;
+  /** The request's version cookies, by name. */
+  readonly versionCookies: ReadonlyMap<string, string>;
   /** Which version the caller has; "" for none. */
   readonly version: string;
   /** Whether the read renews the idle time. */
@@ -72,15 +72,15 @@ export interface Save {
   /** When the caller stops waiting, by this machine's clock. It may write again afterwards. */
   readonly beforeMs: Millis;
   /** The response can set no cookie, so the reply waits for all peers. */
-  readonly isTokenless: boolean;
+  readonly isCookieless: boolean;
   /** Undefined deletes. */
   readonly fields: ReadonlyMap<string, Uint8Array | undefined>;
-  readonly tokens: ReadonlyMap<string, string>;
+  readonly versionCookies: ReadonlyMap<string, string>;
 }
 
 export interface Saved extends AckResult {
   readonly status: "committed" | "unchanged" | "gone" | "absent";
-  /** The tokens for the response. */
+  /** The version cookies for the response. */
   readonly cookies: readonly TokenCookie[];
   /** The new version if the caller had the previous one, or else "". */
   readonly version: string;
@@ -97,7 +97,7 @@ export class Sessions {
   readonly changes: RecentChanges = new RecentChanges((session) => this.#versionNow(session));
   readonly #keys: MeshKeys;
   readonly #records: SessionRecords;
-  readonly #slots = new TokenSlots(TOKEN_PREFIX);
+  readonly #slots = new TokenSlots(COOKIE_PREFIX);
   readonly #secrets: readonly string[];
   readonly #acknowledgements: Acknowledgements;
   readonly #degradations: Degradations;
@@ -117,7 +117,7 @@ export class Sessions {
   load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
     const key = this.#keys.sessionKey(id);
     if (load.lease) this.leases.release(key.session, load.lease);
-    const opened = key.isLive ? this.#open(key, load.tokens) : undefined;
+    const opened = key.isLive ? this.#open(key, load.versionCookies) : undefined;
     if (opened && !opened.mustAsk) return this.#loadLive(key, load, opened);
     return this.#loadFromPeers(key, load);
   }
@@ -139,18 +139,18 @@ export class Sessions {
 
   async #loadFromPeers(key: MeshKey, load: Load): Promise<Loaded> {
     const { ids } = this.#records;
-    const { rawId, tokens } = load;
+    const { rawId, versionCookies } = load;
     const isOwnId = rawId !== undefined && ids.isOwn(rawId);
     const bornAtMs = isOwnId ? ids.bornAtMs(rawId) : undefined;
     // A key is a series of sessions. The first question finds the current one.
     let isSettled = key.isLive || (await key.ask(bornAtMs));
-    let opened = this.#open(this.#reread(key), tokens);
+    let opened = this.#open(this.#reread(key), versionCookies);
     if (key.isLive && opened.mustAsk) {
       const { session } = key;
-      const reader = { ...this.#readerOf(key, tokens), bornAtMs };
+      const reader = { ...this.#readerOf(key, versionCookies), bornAtMs };
       opened = await this.#records.openFromPeers(session, reader);
       isSettled = !opened.isUnknown;
-      if (this.#reread(key).session !== session) opened = this.#open(key, tokens);
+      if (this.#reread(key).session !== session) opened = this.#open(key, versionCookies);
     }
     if (key.isLive) return this.#loadLive(key, load, opened);
     const status = this.#whyMissing(key, isSettled);
@@ -217,11 +217,11 @@ export class Sessions {
    * Leases a session that all members have, for as long as another load would neither return nor do
    * anything new. That ends when the idle time has to be renewed (P4).
    */
-  #lease(key: MeshKey, { lease, tokens }: Load | Save): Millis {
+  #lease(key: MeshKey, { lease, versionCookies }: Load | Save): Millis {
     if (!lease) return 0;
     const { copy, validity } = key;
     if (!copy || !key.isLive || !validity || copy.isStandIn) return 0;
-    if (this.#open(key, tokens).staleness) return 0;
+    if (this.#open(key, versionCookies).staleness) return 0;
     const endMs =
       key.expiresAtMs === undefined ? Infinity : Math.min(key.expiresAtMs, copy.expiresAtMs);
     const untilMs = Math.min(validity.untilMs, endMs - copy.idleMs);
@@ -260,24 +260,31 @@ export class Sessions {
     return this.#records.open(key.session, this.#readerOf(key, cookies));
   }
 
-  /** What the user's tokens say about a session. The key has read its content already. */
+  /** What the user's version cookies say about a session. The key has read its content already. */
   #readerOf({ session, copy }: MeshKey, cookies: ReadonlyMap<string, string>): Reader {
     if (cookies.size === 0) return { depth: "envelope" };
-    const tokens = this.#tokens(cookies);
-    const seen = tokens.seenBeyond(session, copy?.revisions ?? []);
-    return { depth: "envelope", seen, hasSeenMore: tokens.hasSeenMore };
+    const versionCookies = this.#versionCookies(cookies);
+    const seen = versionCookies.seenBeyond(session, copy?.revisions ?? []);
+    return { depth: "envelope", seen, hasSeenMore: versionCookies.hasSeenMore };
   }
 
-  /** Issues tokens for what a member may lack. If they cannot say it all, waits for all peers. */
+  /**
+   * Issues version cookies for what a member may lack. If they cannot say it all, waits for all
+   * peers.
+   */
   async #share(session: SessionId, shown: Shown, save: Save): Promise<readonly TokenCookie[]> {
-    const use = save.isTokenless ? "none" : "tokens";
-    const { cookies, afterWait } = this.#tokens(save.tokens).handOver(session, shown, use);
+    const use = save.isCookieless ? "none" : "set";
+    const { cookies, afterWait } = this.#versionCookies(save.versionCookies).handOver(
+      session,
+      shown,
+      use,
+    );
     if (!afterWait) return cookies;
     const outcome = await this.#records.awaitAcks({ seq: shown.unshared.seq, acks: "all" });
     return [...cookies, ...afterWait(outcome, this.#records.unshared(session, shown.revisions))];
   }
 
-  #tokens(cookies: ReadonlyMap<string, string>): VersionTokens {
+  #versionCookies(cookies: ReadonlyMap<string, string>): VersionTokens {
     return new VersionTokens(cookies, { secrets: this.#secrets, slots: this.#slots });
   }
 }

@@ -25,7 +25,7 @@ import {
   VERSION,
 } from "./request.js";
 
-/** Room for a `get` of 4,000 keys of the greatest length. */
+/** Space for a `get` of 4,000 keys of the greatest length. */
 const LINE_BYTES_MAX = 1_048_576;
 
 const LONG_KEY = new RegExp(` [^ ]{${KEY_BYTES_MAX + 1}}`);

@@ -7,7 +7,7 @@ import type { Protocol, Reply } from "../reply.js";
 const SLAB_BYTES = 64 * 1024;
 /** Values longer than this are handed to the socket as they are, not copied. */
 const COPIED_BYTES_MAX = 16 * 1024;
-/** Room for the header of any reply: a type, 20 digits, sign and line end. */
+/** Space for the header of any reply: a type, 20 digits, sign and line end. */
 const HEADER_BYTES_MAX = 32;
 /** Up to this length a loop is faster than a call of `Buffer.write`. */
 const SHORT_TEXT_MAX = 32;
@@ -172,7 +172,7 @@ export class ReplyEncoder {
     this.#put(text);
   }
 
-  /** Room must be reserved. */
+  /** Space must be reserved. */
   #put(text: string): void {
     const slab = this.#slab;
     if (text.length > SHORT_TEXT_MAX) slab.write(text, this.#end, "latin1");

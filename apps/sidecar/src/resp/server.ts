@@ -256,7 +256,7 @@ export class Connection {
   #run(): void {
     let started = 0;
     const endMs = sliceEndMs();
-    while (!this.#isBlocked && !this.#isClosing && this.#hasRoom()) {
+    while (!this.#isBlocked && !this.#isClosing && this.#hasSpace()) {
       const frame = this.#decoder.peek(this.door.table.cacheable);
       if (frame === undefined || !this.#answerFromCache(frame)) {
         const args = this.#decoder.next();
@@ -288,15 +288,15 @@ export class Connection {
     this.#resume();
   }
 
-  #hasRoom(): boolean {
+  #hasSpace(): boolean {
     const { replyBacklogBytesMax, repliesWaitingMax } = this.door.settings;
     if (this.door.encoder.pendingBytes > FLUSH_BYTES) this.#flush();
-    const hasRoom =
+    const hasSpace =
       this.#socket.writableLength <= replyBacklogBytesMax &&
       this.#replies.heldBytes <= replyBacklogBytesMax &&
       this.#replies.length < repliesWaitingMax;
-    if (!hasRoom) this.#socket.pause();
-    return hasRoom;
+    if (!hasSpace) this.#socket.pause();
+    return hasSpace;
   }
 
   #answerFromCache(frame: string): boolean {

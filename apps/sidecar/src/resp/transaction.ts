@@ -134,14 +134,14 @@ export class Transaction {
     this.end();
     if (!mayRun) return NULL_ARRAY;
     const results: (Reply | Deferred)[] = [];
-    let roomBytes = connection.door.settings.clientsBytesMax;
+    let spareBytes = connection.door.settings.clientsBytesMax;
     for (const { command, run, args } of this.queued) {
       let result = yield* takeOver(run(args));
       // A failure is reported when the replies are collected, possibly in a later slice.
       if (result.kind === "deferred") result.reply.catch(() => {});
       else {
-        roomBytes -= sizeOfReply(result);
-        if (roomBytes < 0) result = REPLY_DROPPED;
+        spareBytes -= sizeOfReply(result);
+        if (spareBytes < 0) result = REPLY_DROPPED;
         connection.noteRefusal(result, command.name);
       }
       results.push(result);

@@ -18,7 +18,7 @@ export interface Token {
   readonly seeds: readonly string[];
 }
 
-/** Longer input is no token. It leaves room for a thousand seeds. */
+/** Longer input is no token. It leaves space for a thousand seeds. */
 export const TOKEN_BYTES_MAX = 65_536;
 
 const PREFIX = "smjoin1";

@@ -38,13 +38,13 @@ const CHECKS_PER_CALL = 20_000;
 const CHECKS_PER_MS = 200;
 const PAUSE_MS_MIN: Millis = 50;
 
-/** What a change needs room for. A `replacement` takes the place of a session that ends for it. */
+/** What a change needs space for. A `replacement` takes the place of a session that ends for it. */
 export type Demand = "session" | "replacement" | "growth";
 
 /** A limit that refuses sessions. */
-export type RoomLimit = "sessionsMax" | "sessionsBytesMax";
+export type CapacityLimit = "sessionsMax" | "sessionsBytesMax";
 
-export class Room {
+export class Capacity {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
@@ -73,7 +73,7 @@ export class Room {
   }
 
   /** How full each limit is. 1 is the limit, and merging can exceed it. */
-  get fill(): Readonly<Record<RoomLimit, number>> {
+  get fill(): Readonly<Record<CapacityLimit, number>> {
     const { sessionsMax, sessionsBytesMax } = this.#context.limits;
     const used = this.#used;
     return {
@@ -82,7 +82,7 @@ export class Room {
     };
   }
 
-  get #used(): Record<RoomLimit, number> {
+  get #used(): Record<CapacityLimit, number> {
     const { counts, deleted } = this.#sessions.table;
     return {
       sessionsMax: counts.hot + counts.cold - deleted.count,
@@ -90,8 +90,8 @@ export class Room {
     };
   }
 
-  /** Makes room if it can. Otherwise reports the limit that refuses, and returns it. */
-  refusal(demand: Demand, kept?: SessionId): RoomLimit | undefined {
+  /** Makes space if it can. Otherwise reports the limit that refuses, and returns it. */
+  refusal(demand: Demand, kept?: SessionId): CapacityLimit | undefined {
     if (this.#reached(demand) === undefined) return undefined;
     this.#dropExpired(kept);
     const limit = this.#reached(demand);
@@ -100,7 +100,7 @@ export class Room {
     return limit;
   }
 
-  /** A node that only merges has to make room too. Returns the deleted sessions to let expire. */
+  /** A node that only merges has to make space too. Returns the deleted sessions to let expire. */
   tick(): SessionId[] {
     const { sessionsMax, sessionsBytesMax } = this.fill;
     if (sessionsMax > 1 || sessionsBytesMax > 1) this.#dropExpired(undefined);
@@ -155,7 +155,7 @@ export class Room {
     return isRecent && this.#sessions.table.mayHaveDropped(session);
   }
 
-  #reached(demand: Demand): RoomLimit | undefined {
+  #reached(demand: Demand): CapacityLimit | undefined {
     const { sessionsMax, sessionsBytesMax } = this.fill;
     if (sessionsBytesMax >= (demand === "session" ? 1 : 1 + RESERVE)) return "sessionsBytesMax";
     if (demand === "growth") return undefined;

@@ -4,8 +4,8 @@
  * Over the budget, a node raises the *horizon* and forgets the tombstones from before it. Peers
  * follow, and no node stores such a tombstone again.
  *
- * The proofs of deleted generations have a budget too (room.ts), and a horizon of their own, which
- * concerns only sessions with generations.
+ * The proofs of deleted generations have a budget too (capacity.ts), and a horizon of their own,
+ * which concerns only sessions with generations.
  *
  * A node that was last in step before the horizon, such as an old disk, may hold a session whose
  * logout is forgotten. So two such nodes first offer each other all that they hold. If the receiver

@@ -52,7 +52,7 @@ export function infer(
   if (Math.max(beganMs, sharedMs) >= forgottenMs) return "lives";
   // The witness has kept all proofs for this holder (absences.ts).
   if (witness.contactWith(holder.writer) > nowMs - goneAfterMs) return "lives";
-  // It may have dropped the session as expired: for room, or by a clock that was wrong for long.
+  // It may have dropped the session as expired: for space, or by a clock that was wrong for long.
   if (witness.doubts & (DOUBTS.dropped | DOUBTS.leap)) return "unproven";
 
   const stamp = (newest && named.get(GENERATION + newest.born)?.stamp) ?? idleStamp;

@@ -10,7 +10,7 @@ import { decodeRecord, encodeRecord } from "./stored-records.js";
 /**
  * What happened to a record of a backup. `merged`: a session, whether or not it was here. `logout`:
  * a tombstone or a deleted key. `ended`: a session that has expired, or was logged out or deleted.
- * `full`: there is no room for it.
+ * `full`: there is no space for it.
  */
 export type RestoreVerdict = "merged" | "logout" | "ended" | "full" | "damaged" | "newer";
 
@@ -42,7 +42,7 @@ export class Backups {
   }
 
   /** Merges a record like a peer's copy, and pushes the result like a local change. */
-  restore({ session, bytes }: StoredRecord, hasRoom: () => boolean): RestoreVerdict {
+  restore({ session, bytes }: StoredRecord, hasSpace: () => boolean): RestoreVerdict {
     const { node, digestKey: key } = this.#context.config;
     const { table } = this.#sessions;
     const item = decodeRecord(bytes, { session, key });
@@ -51,7 +51,7 @@ export class Backups {
     if (item.kind === "state") {
       const isExpired = expiresAtMs(item.envelope) <= this.#sessions.nowMs();
       if (table.tombstone(session) || (isExpired && !table.has(session))) return "ended";
-      if (!table.has(session) && !hasRoom()) return "full";
+      if (!table.has(session) && !hasSpace()) return "full";
     }
     if (this.#sessions.merge(node, item, "audit") !== "ok") return "damaged";
     const merged = table.toItem(session);

@@ -21,7 +21,7 @@ import type { Membership } from "../members/membership.js";
 import type { Envelope, Item, ShellFields, VersionVector } from "../messages.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
 import type { Pusher } from "../replication/replication.js";
-import { Room, type RoomLimit } from "../budgets/capacity.js";
+import { Capacity, type CapacityLimit } from "../budgets/capacity.js";
 import { fieldsToForget } from "../session/deleted-names.js";
 import type { Operation } from "../session/diff.js";
 import { withLazyDigest } from "../session/digests.js";
@@ -245,7 +245,7 @@ export interface Birth {
   readonly isStandIn?: boolean;
   /** The shell knows that the local copy has ended, although its rounded touch says otherwise. */
   readonly hasEnded?: boolean;
-  /** It replaces a session, and `refusalOfReplacement` found room before that one was destroyed. */
+  /** It replaces a session, and `refusalOfReplacement` found space before that one was destroyed. */
   readonly isAdmitted?: boolean;
 }
 
@@ -280,7 +280,7 @@ export type CommitResult =
   | { readonly status: "full"; readonly limit: string };
 
 export class LocalSessions {
-  readonly room: Room;
+  readonly capacity: Capacity;
   readonly #context: Context;
   readonly #sessions: ReplicatedSessions;
   readonly #pusher: Pusher;
@@ -297,7 +297,7 @@ export class LocalSessions {
     absences: Absences,
   ) {
     this.#context = context;
-    this.room = new Room(context, membership, sessions, pusher, absences);
+    this.capacity = new Capacity(context, membership, sessions, pusher, absences);
     this.#membership = membership;
     this.#absences = absences;
     this.#sessions = sessions;
@@ -350,7 +350,7 @@ export class LocalSessions {
     const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
     const isNewAuthor = known
       ? this.#hasForgottenCommits(known)
-      : isStandIn || this.room.mayHaveDropped(id);
+      : isStandIn || this.capacity.mayHaveDropped(id);
     const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
     let { fields } = writes;
     if (isNewLife || isNewAuthor) {
@@ -379,7 +379,7 @@ export class LocalSessions {
 
   tick(): void {
     const { table, history } = this.#sessions;
-    for (const id of this.room.tick()) {
+    for (const id of this.capacity.tick()) {
       const ended = endedIn(table.get(id)?.named ?? NO_FIELDS) ?? HLC_ZERO;
       history.releasedMs = Math.max(history.releasedMs, hlcToMillis(ended) + 1);
       this.commit(id, { operations: [], generation: { kind: "release" } });
@@ -496,14 +496,14 @@ export class LocalSessions {
     id: SessionId,
     known: Session | undefined,
     change: LocalCommit,
-  ): RoomLimit | undefined {
+  ): CapacityLimit | undefined {
     const kind = change.generation?.kind;
     if (change.isVital === true || kind === "delete") return undefined;
-    if (!known) return change.birth?.isAdmitted ? undefined : this.room.refusal("session", id);
+    if (!known) return change.birth?.isAdmitted ? undefined : this.capacity.refusal("session", id);
     // Users who are logged in take and release their locks.
-    if (kind === "begin" && isDeleted(known.named)) return this.room.refusal("replacement", id);
+    if (kind === "begin" && isDeleted(known.named)) return this.capacity.refusal("replacement", id);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
-    return isGrowth ? this.room.refusal("growth", id) : undefined;
+    return isGrowth ? this.capacity.refusal("growth", id) : undefined;
   }
 
   #create(session: SessionId, birth: Birth): Session {

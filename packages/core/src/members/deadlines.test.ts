@@ -48,7 +48,7 @@ describe("P9: a miss", () => {
     expect(outcome()).toMatchObject({ status: "unknown" });
   });
 
-  test("on a node that has caught up waits only while the peer keeps sending", () => {
+  test("on a node that is up to date waits only while the peer keeps sending", () => {
     const node = new TestNode("a").meet("b");
     node.silent.add("b");
     const outcome = node.wait((ticket) => node.replica.pull(ticket, sessionId(1)));

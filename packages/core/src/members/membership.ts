@@ -14,9 +14,9 @@
  *
  *   expected           members that may hold sessions  pulls, cookies, collection
  *   silentLeaverAgeMs  leavers that may be back        pulls
- *   mayHavePeers       any sign of a peer              catching up, wrong clocks
+ *   mayHavePeers       any sign of a peer              missed changes, wrong clocks
  *   mayMeetMore        a link is about to open         readiness, waits, deciders
- *   callersLeftMs      how long requests wait for one  pulls, catching up
+ *   callersLeftMs      how long requests wait for one  pulls, missed changes
  */
 import { CALLERS_MS, type Limits, type ReplicaConfig, setNewest } from "../config.js";
 import type { Context } from "../context.js";
@@ -113,9 +113,9 @@ interface Link {
 export class Membership {
   readonly roster: Roster;
   readonly clock: WallClock;
-  /** This node has caught up since its start and its last stall (catch-up.ts). */
+  /** This node is up to date after its start and its last stall (`MissedChanges`). */
   canVouch = false;
-  /** When it last dropped a session for room while a member was missing (room.ts). */
+  /** When it last dropped a session for space while a member was missing (capacity.ts). */
   droppedAtMs: Millis = Number.NEGATIVE_INFINITY;
   readonly #context: Context;
   readonly #dissemination: Dissemination;

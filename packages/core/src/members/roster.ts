@@ -50,7 +50,7 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
 /** How far hearsay may raise an incarnation. At the largest number, a member could not refute. */
 const LEAP_MAX = 2 ** 20;
 
-/** Leaves room to outbid it. Peers reject every roster that holds a number above 2^53 - 1. */
+/** Leaves space to outbid it. Peers reject every roster that holds a number above 2^53 - 1. */
 const HELLO_INCARNATION_MAX = 2 ** 52;
 
 export function supersedes(fact: MemberFact, known: MemberFact): boolean {

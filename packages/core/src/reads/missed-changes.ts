@@ -3,11 +3,11 @@
  * about. A read then asks the peers first, once for each session (P3).
  *
  * The node is behind:
- * - after a start with a disk, a stall of its process or a jump of its clock, until it has caught up;
+ * - after a start with a disk, a stall of its process or a jump of its clock, until it is up to date;
  * - while it starts and a live member is not linked yet;
  * - after a link comes up to a peer that has been serving, until it has compared with that peer.
  *
- * A node has *caught up* once it has compared with a peer that has, or with all members. Until then
+ * A node is *up to date* once it has compared with a peer that is, or with all members. Until then
  * it vouches for nothing: two such nodes may have missed the same logout. After a stall, the members
  * that were out of reach before it do not count.
  *
@@ -24,7 +24,7 @@ import type { Audits } from "../replication/repair/audits.js";
 /** How many sessions are remembered as current. A forgotten one costs one more question. */
 const CURRENT_MAX = 200_000;
 
-export class CatchUp {
+export class MissedChanges {
   readonly #context: Context;
   readonly #membership: Membership;
   readonly #audits: Audits;
@@ -37,9 +37,9 @@ export class CatchUp {
   #epoch = 0;
   /** When the last stall was noticed. */
   #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
-  /** The cluster went on without this node, and it has not caught up since. */
+  /** The cluster went on without this node, and it is not up to date yet. */
   #wasAway: boolean;
-  /** The members that were out of reach when this node, caught up till then, stalled. */
+  /** The members that were out of reach when this node, up to date till then, stalled. */
   #lostEarlier: readonly NodeId[] = [];
   /** At the last tick no reason applied, and none has come up since. */
   #isSettled = false;
@@ -146,7 +146,7 @@ export class CatchUp {
     const sinceMs = startedAtMs ?? this.#membership.linkedAtMs(peer) ?? Number.NEGATIVE_INFINITY;
     if (isComplete && sinceMs >= this.#stalledAtMs) {
       this.#ahead.delete(peer);
-      if (this.#vouches(peer) || this.#hasComparedWithAll) this.#caughtUp();
+      if (this.#vouches(peer) || this.#hasComparedWithAll) this.#becomeUpToDate();
     } else if (this.#ahead.has(peer)) {
       this.#ahead.set(peer, false);
     }
@@ -167,10 +167,13 @@ export class CatchUp {
     this.#isSettled = this.#ahead.size === 0 && !this.#wasAway && !this.#isStarting;
   }
 
-  /** Members may have been given up, or have caught up, since this node compared with its peers. */
+  /**
+   * Members may have been given up, or have become up to date, since this node compared with its
+   * peers.
+   */
   #seekVoucher(): void {
     const membership = this.#membership;
-    if (membership.isAlone || this.#hasComparedWithAll) return this.#caughtUp();
+    if (membership.isAlone || this.#hasComparedWithAll) return this.#becomeUpToDate();
     if (!membership.mayHavePeers && !this.#isStarting) this.#wasAway = false;
     if (!this.#wasAway) return;
     const peers = membership.roster.linked();
@@ -178,7 +181,7 @@ export class CatchUp {
     if (vouchers.length > 0) this.#fallBehind(vouchers);
   }
 
-  #caughtUp(): void {
+  #becomeUpToDate(): void {
     this.#wasAway = false;
     this.#membership.canVouch = true;
   }

@@ -57,7 +57,7 @@ function open(node: TestNode, reader: Reader = {}): () => string | undefined {
   return () => asked() && read(asked() as Answers);
 }
 
-describe("a node that has caught up", () => {
+describe("a node that is up to date", () => {
   test("answers a hit at once", () => {
     const node = settled();
     expect(open(node)()).toBe("held");
@@ -176,7 +176,7 @@ describe("a node that may have missed changes", () => {
   });
 
   test.each(["the peer's audit", "the answer to its own"])(
-    "does not count as caught up by %s, which waited during a stall",
+    "does not count as up to date by %s, which waited during a stall",
     (frame) => {
       const node = settled();
       const audit = nextAuditOf(node, "b");
@@ -194,7 +194,7 @@ describe("a node that may have missed changes", () => {
     },
   );
 
-  test("catches up after a stall by an audit that it starts afterwards", () => {
+  test("is up to date again after a stall by an audit that it starts afterwards", () => {
     const node = settled();
     node.nowMs += 1_500;
     node.pass(1);

@@ -7,7 +7,7 @@
  *     answers = replica.ask(ticket, session, reader)     pull, then wait for what the user has seen
  *     opened = replica.open(session, reader, answers)    reads again, so nothing later is missed
  */
-import type { CatchUp } from "./missed-changes.js";
+import type { MissedChanges } from "./missed-changes.js";
 import type { Answers, Context, Ticket } from "../context.js";
 import { deadlineMs } from "../members/deadlines.js";
 import type { Millis, SessionId } from "../ids.js";
@@ -75,7 +75,7 @@ interface OpenerParts {
   readonly local: LocalSessions;
   readonly pulls: Pulls;
   readonly freshness: Freshness;
-  readonly catchUp: CatchUp;
+  readonly missed: MissedChanges;
 }
 
 export class Opener {
@@ -85,7 +85,7 @@ export class Opener {
   readonly #local: LocalSessions;
   readonly #pulls: Pulls;
   readonly #freshness: Freshness;
-  readonly #catchUp: CatchUp;
+  readonly #missed: MissedChanges;
 
   constructor(context: Context, parts: OpenerParts) {
     this.#context = context;
@@ -94,7 +94,7 @@ export class Opener {
     this.#local = parts.local;
     this.#pulls = parts.pulls;
     this.#freshness = parts.freshness;
-    this.#catchUp = parts.catchUp;
+    this.#missed = parts.missed;
   }
 
   open(session: SessionId, reader: Reader, answers: Answers | undefined): Opened {
@@ -110,11 +110,11 @@ export class Opener {
   #openHit(session: SessionId, copy: SessionState, reader: Reader, answers?: Answers): Opened {
     const missing = answers?.missing ?? unseen(reader, copy);
     const mayLackMore = reader.hasSeenMore === true && answers?.isCertain !== true;
-    const isBehind = answers?.isCurrent !== true && this.#catchUp.mayLack(session);
+    const isBehind = answers?.isCurrent !== true && this.#missed.mayLack(session);
     // A stand-in may lack what the user has seen of the original on an unreachable member.
     const mayHaveOriginal = copy.isStandIn && this.#membership.isAnyoneMissing;
     const isStale = missing.length > 0 || mayLackMore || isBehind || mayHaveOriginal;
-    const canImprove = missing.length > 0 || mayLackMore || (isBehind && this.#catchUp.canAsk);
+    const canImprove = missing.length > 0 || mayLackMore || (isBehind && this.#missed.canAsk);
     return {
       copy,
       isUnknown: false,
@@ -156,23 +156,23 @@ export class Opener {
       },
     };
     const needsPull =
-      reader.hasSeenMore === true || this.#isMiss(question) || this.#catchUp.mayLack(session);
+      reader.hasSeenMore === true || this.#isMiss(question) || this.#missed.mayLack(session);
     if (needsPull) this.#pull(question, () => this.#awaitSeen(question));
     else this.#awaitSeen(question);
   }
 
   #pull(question: Question, next: () => void): void {
     const { session, reader, answers } = question;
-    const epoch = this.#catchUp.mayLack(session) ? this.#catchUp.startAsking() : undefined;
+    const epoch = this.#missed.mayLack(session) ? this.#missed.startAsking() : undefined;
     const thorough = reader.hasSeenMore === true || this.#holdsEndedKey(question);
-    const options = { thorough, isCatchUp: epoch !== undefined, bornAtMs: reader.bornAtMs };
+    const options = { thorough, isBehind: epoch !== undefined, bornAtMs: reader.bornAtMs };
     this.#pulls.pull(session, options, ({ outcome, answered }: PullEnd) => {
       // The first live copy ends a pull, but another member may have the key in it alive.
       const hasEnded = this.#holdsEndedKey(question);
       if (hasEnded && !thorough) return this.#pull(question, next);
       answers.isAbsent = hasEnded ? outcome.isCertain : outcome.status === "absent";
       answers.isCertain = outcome.isCertain;
-      answers.isCurrent = epoch !== undefined && this.#catchUp.answered(session, answered, epoch);
+      answers.isCurrent = epoch !== undefined && this.#missed.answered(session, answered, epoch);
       next();
     });
   }

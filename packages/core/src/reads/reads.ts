@@ -64,7 +64,7 @@ export interface PullOptions {
   /** Wait for all peers, so that every earlier write is here afterwards. */
   readonly thorough?: boolean | undefined;
   /** This node is behind: wait for every peer that is answering, and not only for the first copy. */
-  readonly isCatchUp?: boolean | undefined;
+  readonly isBehind?: boolean | undefined;
   /** When the session's id was made. This can prove that no missing member holds it. */
   readonly bornAtMs?: Millis | undefined;
 }
@@ -154,7 +154,7 @@ export class Pulls {
 
   pull(session: SessionId, options: PullOptions, waiter: PullWaiter): void {
     const running = options.thorough ? undefined : this.#bySession.get(session);
-    if (running && (running.options.isCatchUp || !options.isCatchUp)) {
+    if (running && (running.options.isBehind || !options.isBehind)) {
       running.lateWaiters.push(waiter);
     } else {
       this.#pullFor([waiter], session, options);
@@ -236,7 +236,7 @@ export class Pulls {
   /** Whether the answers that are still due can be done without. */
   #isDecided({ session, answered, waitingFor, options }: Pull, hasCopy: boolean): boolean {
     if (options.thorough) return false;
-    if (!options.isCatchUp) {
+    if (!options.isBehind) {
       return hasCopy && this.#judge(session, answered, options.bornAtMs).status !== "unknown";
     }
     if (this.#sessions.table.tombstone(session)) return true;
@@ -482,7 +482,7 @@ export class Freshness {
       assert(!this.#waiters.has(ticket), "a request waits twice");
       this.#waiters.set(ticket, waiter);
       const delayMs = waitMs ?? deadlineMs(this.#context, this.#membership, "tokenDeadlineMs");
-      this.#context.schedule({ kind: "token-deadline", ticket }, delayMs);
+      this.#context.schedule({ kind: "freshness-deadline", ticket }, delayMs);
       this.#search(waiter);
     }
   }
@@ -517,7 +517,7 @@ export class Freshness {
     const askedCount = this.#pulls.askAgain(search.request);
     if (askedCount === undefined) this.#pull(search);
     if (askedCount !== 0) search.retryDelayMs *= 2;
-    this.#context.schedule({ kind: "token-retry", ask: number }, search.retryDelayMs);
+    this.#context.schedule({ kind: "freshness-retry", ask: number }, search.retryDelayMs);
   }
 
   peerUp(): void {
@@ -551,7 +551,7 @@ export class Freshness {
       retryDelayMs: FIRST_RETRY_MS,
     };
     this.#searches.set(session, [...searches, waiter.search]);
-    this.#context.schedule({ kind: "token-retry", ask: this.#searchCount }, FIRST_RETRY_MS);
+    this.#context.schedule({ kind: "freshness-retry", ask: this.#searchCount }, FIRST_RETRY_MS);
     this.#pull(waiter.search);
   }
 
@@ -681,7 +681,7 @@ export interface Unshared {
   readonly isCut: boolean;
 }
 
-/** After this many of its periodic audits, a node has caught up on everything. */
+/** After this many of its periodic audits, a node has everything. */
 const AUDITS_TO_SETTLE = 6;
 
 /**
@@ -756,7 +756,7 @@ export class Sharing {
     if (writer === own) {
       return members.filter((member) => {
         const isAcked = this.#pusher.hasAcked(member, session.pushedSeq);
-        return !isAcked && !this.#hasCaughtUp(member, session.changedAtMs);
+        return !isAcked && !this.#hasAudited(member, session.changedAtMs);
       });
     }
     // A writer that this process never met may have ended just before this one started, or may
@@ -768,7 +768,7 @@ export class Sharing {
       const fact = roster.get(member)?.fact;
       // A remembered member returns as a new process, which may lack the writes of the old one.
       const isAuthor = fact?.writer === writer && !isRemembered(fact);
-      return !isAuthor && !this.#hasCaughtUp(member, session.heardAtMs);
+      return !isAuthor && !this.#hasAudited(member, session.heardAtMs);
     });
   }
 
@@ -779,7 +779,7 @@ export class Sharing {
     );
   }
 
-  #hasCaughtUp(member: NodeId, sinceMs: Millis): boolean {
+  #hasAudited(member: NodeId, sinceMs: Millis): boolean {
     const link = this.#links.get(member);
     if (!link) return false;
     const untilMs = link.downAtMs ?? this.#context.elapsedMs();

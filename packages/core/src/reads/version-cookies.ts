@@ -1,31 +1,31 @@
 /**
  * Version cookies (P5). A response that shows revisions which another node may lack gives the user
- * a token in a cookie. The next node waits until it has those revisions.
+ * a cookie that names them. The next node waits until it has those revisions.
  *
- * This file decides which tokens a response sets, and under which names. Their bytes and signatures
- * come from a {@link TokenCodec}.
+ * This file decides which cookies a response sets, and under which names. Their bytes and signatures
+ * come from a {@link CookieCodec}.
  */
 import type { Millis } from "../ids.js";
 import type { VersionVector } from "../messages.js";
 import type { Unshared } from "./reads.js";
 import { beyond, joinVectors } from "../session/version-vector.js";
 
-/** A token that a request brought. It is not verified yet. */
-export interface VersionToken {
+/** A cookie that a request brought. It is not verified yet. */
+export interface DecodedCookie {
   readonly value: string;
   readonly revisions: VersionVector;
 }
 
 /** Turns revisions into signed texts and back. */
-export interface TokenCodec {
+export interface CookieCodec {
   /** Returns undefined for more revisions than fit into a cookie. */
   encode(revisions: VersionVector, id: string): string | undefined;
-  decode(value: string): VersionToken | undefined;
-  isSignedFor(token: VersionToken, id: string): boolean;
+  decode(value: string): DecodedCookie | undefined;
+  isSignedFor(cookie: DecodedCookie, id: string): boolean;
 }
 
-/** How long a client keeps a token: by then its revisions are on every reachable node. */
-export const TOKEN_LIFE_MS: Millis = 60_000;
+/** How long a client keeps a cookie: by then its revisions are on every reachable node. */
+export const VERSION_COOKIE_LIFE_MS: Millis = 60_000;
 
 const NOTHING: VersionVector = [];
 
@@ -40,8 +40,8 @@ export interface Shown {
 }
 
 /** What went out for a response. */
-export interface IssuedTokens {
-  readonly cookies: readonly TokenCookie[];
+export interface IssuedCookies {
+  readonly cookies: readonly VersionCookie[];
   /**
    * False if a revision of this node found no cookie. The response then waits until all peers have
    * it, or sets {@link VersionCookies.more}.
@@ -49,62 +49,62 @@ export interface IssuedTokens {
   readonly isWhole: boolean;
 }
 
-/** Whether a response sets tokens, would rather wait for the peers, or can set no cookie at all. */
-export type CookieUse = "tokens" | "avoided" | "none";
+/** Whether a response sets cookies, would rather wait for the peers, or can set no cookie at all. */
+export type CookieUse = "set" | "avoided" | "none";
 
 /** What a response does so that its user sees the same on the next node. */
 export interface Handover {
-  readonly cookies: readonly TokenCookie[];
+  readonly cookies: readonly VersionCookie[];
   /**
    * If this is set, the response first waits until all peers have the change `unshared.seq`. Call it
    * with the outcome and with what is unshared then. It returns further cookies.
    */
-  readonly afterWait?: (outcome: { degraded: boolean }, unshared: Unshared) => TokenCookie[];
+  readonly afterWait?: (outcome: { degraded: boolean }, unshared: Unshared) => VersionCookie[];
 }
 
-/** A request's further tokens count as the `more` cookie. Browsers keep far fewer. */
-const TOKENS_READ_MAX = 32;
+/** Further cookies of a request count as the `more` cookie. Browsers keep far fewer. */
+const COOKIES_READ_MAX = 32;
 
-/** The tokens that one request brought, and those that its response sets. */
+/** The cookies that one request brought, and those that its response sets. */
 export class VersionCookies {
-  readonly #codec: TokenCodec;
+  readonly #codec: CookieCodec;
   readonly #slots: CookieSlots;
   readonly #came: ReadonlyMap<string, string>;
-  readonly #tokens: VersionToken[] = [];
+  readonly #brought: DecodedCookie[] = [];
   #verified: { readonly id: string; readonly revisions: VersionVector } | undefined;
 
-  /** `came`: the tokens that the request brought, by name. */
-  constructor(came: ReadonlyMap<string, string>, codec: TokenCodec, slots: CookieSlots) {
+  /** `came`: the cookies that the request brought, by name. */
+  constructor(came: ReadonlyMap<string, string>, codec: CookieCodec, slots: CookieSlots) {
     this.#codec = codec;
     this.#slots = slots;
     this.#came = came;
     for (const value of came.values()) {
-      if (this.#tokens.length === TOKENS_READ_MAX) break;
-      const token = codec.decode(value);
-      if (token) this.#tokens.push(token);
+      if (this.#brought.length === COOKIES_READ_MAX) break;
+      const cookie = codec.decode(value);
+      if (cookie) this.#brought.push(cookie);
     }
   }
 
-  /** The client has seen more than its tokens tell. */
+  /** The client has seen more than its cookies tell. */
   get hasSeenMore(): boolean {
-    return this.#came.has(this.more.name) || this.#came.size > TOKENS_READ_MAX;
+    return this.#came.has(this.more.name) || this.#came.size > COOKIES_READ_MAX;
   }
 
   /** The cookie that says so. */
-  get more(): TokenCookie {
+  get more(): VersionCookie {
     return this.#slots.more;
   }
 
   /** What the user has seen of session `id` beyond what is `held`. */
   seenBeyond(id: string, held: VersionVector): VersionVector {
-    // A token that claims nothing new needs no verification.
-    const isMore = this.#tokens.some((token) => beyond(token.revisions, held).length > 0);
+    // A cookie that claims nothing new needs no verification.
+    const isMore = this.#brought.some((cookie) => beyond(cookie.revisions, held).length > 0);
     return isMore ? beyond(this.#seen(id), held) : NOTHING;
   }
 
-  /** The one rule for every door: set tokens, else wait for all peers, else set `more`. */
+  /** The one rule for every door: set cookies, else wait for all peers, else set `more`. */
   handOver(id: string, shown: Shown, use: CookieUse): Handover {
-    const { cookies = [], isWhole = false } = use === "tokens" ? this.issue(id, shown) : {};
+    const { cookies = [], isWhole = false } = use === "set" ? this.issue(id, shown) : {};
     if (isWhole) return { cookies };
     // A peer that is lost before or during the wait is not waited for, and may lack the write.
     const afterWait: Handover["afterWait"] = ({ degraded }, { isCut }) =>
@@ -113,10 +113,10 @@ export class VersionCookies {
   }
 
   /** The cookies for the revisions that other nodes may lack. */
-  issue(id: string, shown: Shown): IssuedTokens {
+  issue(id: string, shown: Shown): IssuedCookies {
     const { unshared } = shown;
     const news = unshared.revisions.length === 0 ? NOTHING : this.#newsOf(id, unshared);
-    const cookies: TokenCookie[] = [];
+    const cookies: VersionCookie[] = [];
     const untold: number[] = [];
     for (const part of parts(news, unshared.writer)) {
       const cookie = this.#slots.issue(id, this.#came, (replaced) => {
@@ -136,36 +136,36 @@ export class VersionCookies {
   }
 
   #newsOf(id: string, { revisions }: Unshared): VersionVector {
-    // Where no token claims to tell any of it, none need be genuine.
-    const isClaimed = this.#tokens.some(
-      (token) => beyond(revisions, token.revisions).length < revisions.length,
+    // Where no cookie claims to tell any of it, none need be genuine.
+    const isClaimed = this.#brought.some(
+      (cookie) => beyond(revisions, cookie.revisions).length < revisions.length,
     );
     return isClaimed ? beyond(revisions, this.#seen(id)) : revisions;
   }
 
-  /** The revisions of a replaced token that are still needed. */
+  /** The revisions of a replaced cookie that are still needed. */
   #keptOf(
     value: string,
     { id, news, shown }: { id: string; news: VersionVector; shown: Shown },
   ): VersionVector {
-    const token = this.#tokens.find((each) => each.value === value);
-    if (!token || beyond(token.revisions, news).length === 0) return NOTHING;
-    const far = beyond(beyond(token.revisions, shown.revisions), shown.lost);
+    const cookie = this.#brought.find((each) => each.value === value);
+    if (!cookie || beyond(cookie.revisions, news).length === 0) return NOTHING;
+    const far = beyond(beyond(cookie.revisions, shown.revisions), shown.lost);
     const kept: number[] = [];
-    for (let i = 0; i < token.revisions.length; i += 2) {
-      const [writer, count] = [token.revisions[i] as number, token.revisions[i + 1] as number];
+    for (let i = 0; i < cookie.revisions.length; i += 2) {
+      const [writer, count] = [cookie.revisions[i] as number, cookie.revisions[i + 1] as number];
       const isNeeded = far.includes(writer) || shown.unshared.revisions.includes(writer);
       if (isNeeded) kept.push(writer, count);
     }
     const rest = beyond(kept, news);
-    return rest.length > 0 && this.#codec.isSignedFor(token, id) ? rest : NOTHING;
+    return rest.length > 0 && this.#codec.isSignedFor(cookie, id) ? rest : NOTHING;
   }
 
   #seen(id: string): VersionVector {
     if (this.#verified?.id !== id) {
-      const genuine = this.#tokens.filter((token) => this.#codec.isSignedFor(token, id));
+      const genuine = this.#brought.filter((cookie) => this.#codec.isSignedFor(cookie, id));
       const revisions = genuine.reduce(
-        (seen, token) => joinVectors(seen, token.revisions),
+        (seen, cookie) => joinVectors(seen, cookie.revisions),
         NOTHING,
       );
       this.#verified = { id, revisions };
@@ -174,7 +174,7 @@ export class VersionCookies {
   }
 }
 
-/** Revisions in parts that fit into a token each, the writer's own first. */
+/** Revisions in parts that fit into a cookie each, the writer's own first. */
 function parts(revisions: VersionVector, own: number): VersionVector[] {
   if (revisions.length === 2) return [revisions];
   const pairs: (readonly [number, number])[] = [];
@@ -190,20 +190,20 @@ function parts(revisions: VersionVector, own: number): VersionVector[] {
   return result;
 }
 
-/** How many tokens one process may have with one client. */
+/** How many cookies one process may have with one client. */
 const SLOTS = 4;
 
 /** A request that brings as many cookies as this gets no further name. */
-export const TOKEN_COOKIES_MAX = 8;
+export const VERSION_COOKIES_MAX = 8;
 
 /** A response that went out longer ago than this is not expected to arrive any more. */
 const UNDER_WAY_MS_MAX: Millis = 60_000;
 
-/** How many sessions are remembered at once; a further one gets no token until one is forgotten. */
+/** How many sessions are remembered at once; a further one gets no cookie until one is forgotten. */
 const SESSIONS_MAX = 65_536;
 
 /**
- * After the session cookie's name: the client has seen more than its tokens tell. Every process sets
+ * After the session cookie's name: the client has seen more than its cookies tell. Every process sets
  * the same value under it, so no response can undo another's.
  */
 const MORE_TAG = "-more";
@@ -211,18 +211,18 @@ const MORE_TAG = "-more";
 const TAG = /^-(?:[0-3][0-9a-z]{6}|more)$/;
 
 /** What went out lately under one name. */
-interface Issued extends TokenCookie {
+interface Issued extends VersionCookie {
   readonly untilMs: Millis;
 }
 
 /** A cookie to set. */
-export interface TokenCookie {
+export interface VersionCookie {
   readonly name: string;
   readonly value: string;
 }
 
-/** Whether a cookie's name is one for the tokens of the session cookie `sessionCookie`. */
-export function isTokenName(name: string, sessionCookie: string): boolean {
+/** Whether a cookie's name is one for the cookies of the session cookie `sessionCookie`. */
+export function isVersionCookieName(name: string, sessionCookie: string): boolean {
   return name.startsWith(sessionCookie) && TAG.test(name.slice(sessionCookie.length));
 }
 
@@ -235,15 +235,15 @@ export interface SlotOptions {
 }
 
 /**
- * Chooses the cookie name of each token, so that no response undoes another.
+ * Chooses the cookie name of each cookie, so that no response undoes another.
  *
  * Responses can overtake each other, and the last cookie of a name wins. A name therefore belongs
  * to one process and one session, and is reused only if the request brought its latest value.
  * Overlapping responses get other names, up to `SLOTS`.
  */
 export class CookieSlots {
-  /** The cookie of a client that has seen more than its tokens tell. */
-  readonly more: TokenCookie;
+  /** The cookie of a client that has seen more than its cookies tell. */
+  readonly more: VersionCookie;
   readonly #sessionCookie: string;
   readonly #seed: number;
   /** By session, then by slot; in the order in which the sessions can be forgotten. */
@@ -262,7 +262,7 @@ export class CookieSlots {
   }
 
   /**
-   * A cookie for a token of session `id`, for the response to a request that brought the cookies
+   * A cookie for a cookie of session `id`, for the response to a request that brought the cookies
    * `came`; undefined when there is no safe name. `make` makes the value, and is told the one that it
    * will replace, which it has to include; undefined where it cannot.
    */
@@ -270,7 +270,7 @@ export class CookieSlots {
     id: string,
     came: ReadonlyMap<string, string>,
     make: (replaced: string | undefined) => string | undefined,
-  ): TokenCookie | undefined {
+  ): VersionCookie | undefined {
     const nowMs = this.#nowMs();
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     const known = this.#sessions.get(id);
@@ -307,7 +307,7 @@ export class CookieSlots {
     const value = make(undefined);
     if (value === undefined) return undefined;
     if (underWay.includes(value)) return { index: underWay.indexOf(value), value };
-    return free === undefined || came.size >= TOKEN_COOKIES_MAX
+    return free === undefined || came.size >= VERSION_COOKIES_MAX
       ? undefined
       : { index: free, value };
   }

@@ -43,8 +43,8 @@ export type MergeVerdict =
   | "gap"
   /** The session has a tombstone, which the peer must be sent. */
   | "tombstoned"
-  /** It is unreadable, and there is no room to keep it. */
-  | "no-room"
+  /** It is unreadable, and there is no space to keep it. */
+  | "full"
   /** The peer's clock is too far ahead. Its link is being closed. */
   | "clock-ahead";
 
@@ -224,7 +224,7 @@ export class ReplicatedSessions {
     const outcome = isChange ? undefined : this.unreadable.keep(peer, item);
     if (outcome !== "known") this.#context.emit({ type: "update-refused", peer, session, reason });
     if (isChange) return "gap";
-    return outcome === "full" ? "no-room" : "ok";
+    return outcome === "full" ? outcome : "ok";
   }
 
   // To peers

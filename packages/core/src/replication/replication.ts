@@ -389,7 +389,7 @@ export class Pusher {
     return { type: "push", fromSeqExclusive: sentSeq, toSeqInclusive: seq, items };
   }
 
-  /** A peer has one skipped range, so changes between two ranges count as skipped too. */
+  /** A peer has one skipped span, so changes between two spans count as skipped too. */
   #leaveToAudit(peer: NodeId, fromSeq: number, toSeqInclusive: number): void {
     const fromSeqExclusive = Math.min(
       fromSeq,

@@ -250,7 +250,7 @@ class Advancing {
       sources.push(content);
     });
     const placed = withRanks(kept);
-    // If the ranks leave no room, fall back to the document's list.
+    // If the ranks leave no space, fall back to the document's list.
     if (!placed) return model;
     placed.forEach((view, i) => this.#identify(sources[i] as Content, view));
     return { ...model, items: placed, memo: undefined };
@@ -291,7 +291,7 @@ function takeEqual(views: Set<View>, content: Content, low: string | undefined):
   return undefined;
 }
 
-/** Fills in missing ranks between their neighbours. Returns undefined if there is no room. */
+/** Fills in missing ranks between their neighbours. Returns undefined if there is no space. */
 function withRanks(views: readonly View[]): View[] | undefined {
   let low: string | undefined;
   const placed: View[] = [];

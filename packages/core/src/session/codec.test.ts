@@ -208,14 +208,14 @@ function updateOf(entries: unknown[], format: 1 | 2 = 1): Uint8Array {
 }
 
 describe("inspectUpdate", () => {
-  test("reports each writer's range, in both formats", () => {
-    const range = { writer: 99, fromInclusive: 0, toExclusive: 2 };
+  test("reports each writer's span, in both formats", () => {
+    const span = { writer: 99, fromInclusive: 0, toExclusive: 2 };
     const entries = [
       ["/a", 1, 1],
       ["/b", 2],
     ];
     for (const format of [1, 2] as const) {
-      expect(inspectUpdate(updateOf(entries, format), format)?.ranges).toMatchObject([range]);
+      expect(inspectUpdate(updateOf(entries, format), format)?.spans).toMatchObject([span]);
       expect(inspectUpdate(updateOf(entries, format), format, 1 as Hlc)).toBeUndefined();
       expect(inspectUpdate(updateOf(entries, format), format, 2 as Hlc)).toBeDefined();
     }
@@ -266,7 +266,7 @@ describe("inspectUpdate", () => {
       expect(inspectUpdate(Uint8Array.from(bytes), 2)).toBeUndefined();
     }
     const deleted = updateOf([], 1);
-    expect(inspectUpdate(deleted, 1)?.ranges).toEqual([]);
+    expect(inspectUpdate(deleted, 1)?.spans).toEqual([]);
   });
 
   test("does not read beyond the end of an update", () => {

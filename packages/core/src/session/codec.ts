@@ -46,15 +46,15 @@ export interface StoredEntry {
 }
 
 /** The part of one writer's array that an update covers. */
-export interface WriterRange {
+export interface WriterSpan {
   readonly writer: WriterId;
   readonly fromInclusive: number;
   readonly toExclusive: number;
-  /** The entries in the range that have not been dropped, in order. */
+  /** The entries in the span that have not been dropped, in order. */
   readonly entries: readonly StoredEntry[];
 }
 
-/** The highest valid clock. It leaves room for later commits. */
+/** The highest valid clock. It leaves space for later commits. */
 export const HLC_LIMIT: Hlc = (Number.MAX_SAFE_INTEGER - 2 ** 20) as Hlc;
 
 /** The clock of a stored entry, whether or not this version understands the rest of it. */
@@ -125,7 +125,7 @@ export function encodeDocument(
   entries: readonly StoredEntry[],
   stateVector: VersionVector,
 ): Uint8Array {
-  return encodeRanges(rangesOf(entries, stateVector));
+  return encodeSpans(spansOf(entries, stateVector));
 }
 
 /**
@@ -142,8 +142,8 @@ export function documentOfFirstCommit(commit: Uint8Array): Uint8Array | undefine
   const length = varintAt(commit, countAt);
   const writer = varintAt(commit, 2) as WriterId;
   const out = output.reset();
-  const range = { writer, fromInclusive: 0, toExclusive: length, entries: [] };
-  writeColumns(out, [range], [[{ index: 0, isKept: true, length }]]);
+  const span = { writer, fromInclusive: 0, toExclusive: length, entries: [] };
+  writeColumns(out, [span], [[{ index: 0, isKept: true, length }]]);
   // One writer with one item, from index 0 on.
   out.uint(1).uint(1).uint(0);
   return out.raw(commit, entriesAt, commit.length - entriesAt).copyInto(briefPool);
@@ -163,29 +163,29 @@ export function encodeParts(
   bytesMax: Bytes,
 ): DocumentPart[] {
   const parts: DocumentPart[] = [];
-  let ranges: WriterRange[] = [];
+  let spans: WriterSpan[] = [];
   let whole: WriterId[] = [];
   let bytes = 0;
   const endPart = (): void => {
-    if (ranges.length > 0) parts.push({ update: encodeRanges(ranges), whole });
-    [ranges, whole, bytes] = [[], [], 0];
+    if (spans.length > 0) parts.push({ update: encodeSpans(spans), whole });
+    [spans, whole, bytes] = [[], [], 0];
   };
-  for (const range of rangesOf(all, stateVector)) {
-    const { writer, toExclusive } = range;
+  for (const span of spansOf(all, stateVector)) {
+    const { writer, toExclusive } = span;
     let fromInclusive = 0;
     let entries: StoredEntry[] = [];
-    for (const entry of range.entries) {
+    for (const entry of span.entries) {
       const entryBytes = bytesMaxOf(entry.raw);
       if (bytes > 0 && bytes + entryBytes > bytesMax) {
         const isBegun = entry.index > fromInclusive;
-        if (isBegun) ranges.push({ writer, fromInclusive, toExclusive: entry.index, entries });
+        if (isBegun) spans.push({ writer, fromInclusive, toExclusive: entry.index, entries });
         endPart();
         [fromInclusive, entries] = [entry.index, []];
       }
       entries.push(entry);
       bytes += entryBytes;
     }
-    ranges.push({ writer, fromInclusive, toExclusive, entries });
+    spans.push({ writer, fromInclusive, toExclusive, entries });
     whole.push(writer);
   }
   endPart();
@@ -202,18 +202,18 @@ function bytesMaxOf(raw: unknown): Bytes {
   return bytes;
 }
 
-function rangesOf(entries: readonly StoredEntry[], stateVector: VersionVector): WriterRange[] {
+function spansOf(entries: readonly StoredEntry[], stateVector: VersionVector): WriterSpan[] {
   const sorted = entries.toSorted((a, b) => a.writer - b.writer || a.index - b.index);
-  const ranges: WriterRange[] = [];
+  const spans: WriterSpan[] = [];
   let at = 0;
   for (let i = 0; i < stateVector.length; i += 2) {
     const writer = stateVector[i] as WriterId;
     const from = at;
     while (sorted[at]?.writer === writer) at += 1;
     const toExclusive = stateVector[i + 1] as number;
-    ranges.push({ writer, fromInclusive: 0, toExclusive, entries: sorted.slice(from, at) });
+    spans.push({ writer, fromInclusive: 0, toExclusive, entries: sorted.slice(from, at) });
   }
-  return ranges;
+  return spans;
 }
 
 /** A Yjs item: consecutive entries that are all kept or all dropped. */
@@ -223,7 +223,7 @@ interface Item {
   length: number;
 }
 
-function itemsOf({ fromInclusive, toExclusive, entries }: WriterRange): Item[] {
+function itemsOf({ fromInclusive, toExclusive, entries }: WriterSpan): Item[] {
   const items: Item[] = [];
   let next = fromInclusive;
   let kept: Item | undefined;
@@ -240,12 +240,12 @@ function itemsOf({ fromInclusive, toExclusive, entries }: WriterRange): Item[] {
 const columnOutput = new ByteWriter();
 
 /** Format 2 has one run-length coded column for each field of the items, and then the values. */
-function encodeRanges(ranges: readonly WriterRange[]): Uint8Array {
-  const items = ranges.map(itemsOf);
+function encodeSpans(spans: readonly WriterSpan[]): Uint8Array {
+  const items = spans.map(itemsOf);
   const out = output.reset();
-  writeColumns(out, ranges, items);
-  out.uint(ranges.length);
-  ranges.forEach(({ fromInclusive, entries }, i) => {
+  writeColumns(out, spans, items);
+  out.uint(spans.length);
+  spans.forEach(({ fromInclusive, entries }, i) => {
     out.uint((items[i] as Item[]).length).uint(fromInclusive);
     for (const entry of entries) out.value(entry.raw);
   });
@@ -254,14 +254,14 @@ function encodeRanges(ranges: readonly WriterRange[]): Uint8Array {
   return out.copy();
 }
 
-function writeColumns(out: ByteWriter, ranges: readonly WriterRange[], items: Item[][]): void {
+function writeColumns(out: ByteWriter, spans: readonly WriterSpan[], items: Item[][]): void {
   const clients: number[] = [];
   const originSteps: number[] = [];
   const infos: number[] = [];
   const names: string[] = [];
   const lengths: number[] = [];
   let origin = 0;
-  ranges.forEach(({ writer }, i) => {
+  spans.forEach(({ writer }, i) => {
     clients.push(writer);
     for (const { index, isKept, length } of items[i] as Item[]) {
       infos.push((isKept ? CONTENT_ANY : CONTENT_DELETED) | (index > 0 ? HAS_ORIGIN : 0));
@@ -321,13 +321,13 @@ export function parseUpdate(
   update: Uint8Array,
   format: UpdateFormat,
   hlcMax: Hlc = HLC_LIMIT,
-): readonly WriterRange[] | undefined {
+): readonly WriterSpan[] | undefined {
   return new UpdateReader(update, hlcMax, false).read(format);
 }
 
 /** An update that was validated without building its entries. */
 export interface InspectedUpdate {
-  readonly ranges: readonly Omit<WriterRange, "entries">[];
+  readonly spans: readonly Omit<WriterSpan, "entries">[];
   /** The update without its delete set. This is the input itself if that had none. */
   readonly bytes: Uint8Array;
 }
@@ -339,13 +339,13 @@ export function inspectUpdate(
   hlcMax: Hlc = HLC_LIMIT,
 ): InspectedUpdate | undefined {
   const reader = new UpdateReader(update, hlcMax, true);
-  const ranges = reader.read(format);
-  if (!ranges) return undefined;
+  const spans = reader.read(format);
+  if (!spans) return undefined;
   const { deleteSetAt } = reader;
-  if (deleteSetAt === update.length - 1) return { ranges, bytes: update };
+  if (deleteSetAt === update.length - 1) return { spans, bytes: update };
   const bytes = new Uint8Array(deleteSetAt + 1);
   bytes.set(update.subarray(0, deleteSetAt));
-  return { ranges, bytes };
+  return { spans, bytes };
 }
 
 /** The inverse of `encodeUints`. Returns undefined if the bytes are malformed. */
@@ -380,17 +380,15 @@ class UpdateReader {
     this.#itemsLeft = 2 * update.length + 16;
   }
 
-  read(format: UpdateFormat): WriterRange[] | undefined {
+  read(format: UpdateFormat): WriterSpan[] | undefined {
     try {
       if (format === 2) this.#columns = new Y.UpdateDecoderV2(this);
-      const ranges: WriterRange[] = [];
-      for (let count = this.#uint(); count > 0; count--) ranges.push(this.#range());
-      check(
-        ranges.length < 2 || new Set(ranges.map(({ writer }) => writer)).size === ranges.length,
-      );
+      const spans: WriterSpan[] = [];
+      for (let count = this.#uint(); count > 0; count--) spans.push(this.#span());
+      check(spans.length < 2 || new Set(spans.map(({ writer }) => writer)).size === spans.length);
       this.#skipDeleteSet();
       check(this.pos === this.arr.length);
-      return ranges;
+      return spans;
     } catch {
       return undefined;
     }
@@ -406,7 +404,7 @@ class UpdateReader {
     }
   }
 
-  #range(): WriterRange {
+  #span(): WriterSpan {
     const columns = this.#columns;
     const itemCount = this.#uint();
     const writer: unknown = columns ? columns.readClient() : this.#uint();

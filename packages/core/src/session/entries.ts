@@ -16,7 +16,7 @@ import { assert } from "../errors.js";
 import type { Law } from "../events.js";
 import { type Hlc, isHlc, type Stamp, type WriterId } from "../ids.js";
 import type { VersionVector } from "../messages.js";
-import { HLC_LIMIT, type StoredEntry, type WriterRange } from "./codec.js";
+import { HLC_LIMIT, type StoredEntry, type WriterSpan } from "./codec.js";
 import type { DeletedNames } from "./deleted-names.js";
 import {
   parseKey,
@@ -262,15 +262,15 @@ export class Entries extends Map<string, ParsedEntry> {
     return found;
   }
 
-  /** The attributes and list elements that these ranges of a copy cover, and do not contain. */
-  missingFrom(ranges: readonly WriterRange[]): Set<StoredEntry> {
+  /** The attributes and list elements that these spans of a copy cover, and do not contain. */
+  missingFrom(spans: readonly WriterSpan[]): Set<StoredEntry> {
     const copies = new Map(
-      ranges.map((range) => [range.writer, { range, has: new Set(range.entries.map(indexOf)) }]),
+      spans.map((span) => [span.writer, { span, has: new Set(span.entries.map(indexOf)) }]),
     );
     const isMissing = ({ writer, index }: StoredEntry): boolean => {
       const copy = copies.get(writer);
       if (!copy || copy.has.has(index)) return false;
-      return index >= copy.range.fromInclusive && index < copy.range.toExclusive;
+      return index >= copy.span.fromInclusive && index < copy.span.toExclusive;
     };
     return new Set([...this.values()].filter(isMissing));
   }

@@ -172,7 +172,7 @@ function parsePath(key: string): Path | undefined {
 // Positions in a list
 //
 // Elements are sorted by rank: their position, a `!` and their slot id, compared as text. There is
-// always room for a position between two ranks. The elements that one commit inserts at one place
+// always space for a position between two ranks. The elements that one commit inserts at one place
 // share a position and have ascending ids, so concurrent insertions never interleave.
 //
 // A position starts with an integer whose first letter gives its length, so n pushes or unshifts

@@ -111,8 +111,8 @@ export function shownSince({ named }: Pick<Envelope, "named">): Hlc | undefined 
 
 /** The writer id that a process uses in one life only. */
 export function writerIn(life: Hlc, own: WriterId): WriterId {
-  const room = Number.MAX_SAFE_INTEGER - own;
-  return (life <= room ? own + life : life - room) as WriterId;
+  const headroom = Number.MAX_SAFE_INTEGER - own;
+  return (life <= headroom ? own + life : life - headroom) as WriterId;
 }
 
 /**

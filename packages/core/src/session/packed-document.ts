@@ -40,8 +40,8 @@ const KEY_BYTES_MAX = 127;
 const LONG_SUFFIX = 63;
 /** Tag, arity, tag, key length, tag and clock. */
 const ENTRY_BYTES_MIN = 5 + CLOCK_BYTES;
-/** Room for the next few deltas. */
-const DELTA_ROOM_BYTES = 192;
+/** Space for the next few deltas. */
+const DELTA_SPARE_BYTES = 192;
 export const NO_BYTES: Uint8Array<ArrayBuffer> = new Uint8Array(0);
 
 const packWriter = new ByteWriter();
@@ -76,7 +76,7 @@ export class PackedDocument {
     document.deltaCount = head >>> 1;
     document.#hasBase = head % 2 === 1;
     document.#tailLength = reader.number();
-    document.#bytes = briefPool.take(length + DELTA_ROOM_BYTES);
+    document.#bytes = briefPool.take(length + DELTA_SPARE_BYTES);
     reader.copyTo(document.#bytes, 0, length);
     return document;
   }
@@ -126,7 +126,7 @@ export class PackedDocument {
   }
 
   #resize(length: Bytes): void {
-    const capacity = length + DELTA_ROOM_BYTES + (this.length >>> 3);
+    const capacity = length + DELTA_SPARE_BYTES + (this.length >>> 3);
     if (length <= this.#bytes.length && this.#bytes.length <= 2 * capacity) return;
     const bytes = new Uint8Array(capacity);
     copy(this.#bytes, 0, bytes, 0, this.length);

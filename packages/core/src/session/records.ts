@@ -35,8 +35,8 @@ const GROWTH = 1.25;
 const SLOTS_MIN = 8;
 /** A record is overwritten in place if that wastes no more than this. */
 const SPARE_BYTES_MAX = 256;
-/** A record that grew is likely to grow again, so it gets this share as extra room. */
-const ROOM_SHARE = 1 / 4;
+/** A record that grew is likely to grow again, so it gets this share as extra space. */
+const SPARE_SHARE = 1 / 4;
 const NEVER_DUE = 2 ** 32 - 1;
 
 /** Session → bytes, divided by {@link partitionOf}. */
@@ -85,7 +85,7 @@ export class RecordMap {
     let slot = this.#slotOf(partition, session);
     if (slot >= 0) {
       const address = addressIn(partition, slot);
-      const oldBytes = this.#slab.roomOf(address) - SESSION_ID_LENGTH;
+      const oldBytes = this.#slab.capacityOf(address) - SESSION_ID_LENGTH;
       const spareBytes = oldBytes - record.length;
       if (spareBytes >= 0 && spareBytes <= (record.length > 0 ? SPARE_BYTES_MAX : UNIT_BYTES - 1)) {
         const { bytes, fromInclusive } = this.#slab.viewOf(address);
@@ -93,8 +93,8 @@ export class RecordMap {
         return slot;
       }
       const hasGrown = spareBytes < 0 && oldBytes >= UNIT_BYTES;
-      const roomBytes = hasGrown ? Math.min(SPARE_BYTES_MAX, record.length * ROOM_SHARE) : 0;
-      partition.slots[slot] = this.#store(session, record, Math.floor(roomBytes)) + 1;
+      const extraBytes = hasGrown ? Math.min(SPARE_BYTES_MAX, record.length * SPARE_SHARE) : 0;
+      partition.slots[slot] = this.#store(session, record, Math.floor(extraBytes)) + 1;
       this.#slab.free(address);
       return slot;
     }
@@ -188,8 +188,8 @@ export class RecordMap {
     return { bytes, view, fromInclusive: fromInclusive + SESSION_ID_LENGTH, toExclusive };
   }
 
-  #store(session: SessionId, record: Uint8Array, roomBytes: Bytes): Address {
-    const address = this.#slab.allocate(SESSION_ID_LENGTH + record.length + roomBytes);
+  #store(session: SessionId, record: Uint8Array, spareBytes: Bytes): Address {
+    const address = this.#slab.allocate(SESSION_ID_LENGTH + record.length + spareBytes);
     const { bytes, fromInclusive } = this.#slab.viewOf(address);
     for (let i = 0; i < SESSION_ID_LENGTH; i++) bytes[fromInclusive + i] = session.charCodeAt(i);
     bytes.set(record, fromInclusive + SESSION_ID_LENGTH);
@@ -351,7 +351,7 @@ class Slab {
   allocate(bytes: Bytes): Address {
     const size = roundUp(SIZE_BYTES + bytes);
     const isShared = size <= SHARED_BYTES_MAX;
-    const index = isShared ? this.#withRoom(size) : this.#addSegment(size);
+    const index = isShared ? this.#withSpace(size) : this.#addSegment(size);
     const segment = this.#segments[index] as Segment;
     const at = segment.usedBytes;
     segment.usedBytes += size;
@@ -373,7 +373,7 @@ class Slab {
   }
 
   /** How many bytes fit where a record lies. */
-  roomOf(address: Address): Bytes {
+  capacityOf(address: Address): Bytes {
     return this.#segmentAt(segmentOf(address)).view.getUint32(offsetOf(address)) - SIZE_BYTES;
   }
 
@@ -395,7 +395,7 @@ class Slab {
     return segment;
   }
 
-  #withRoom(size: Bytes): number {
+  #withSpace(size: Bytes): number {
     const open = this.#segments[this.#open];
     if (open && open.usedBytes + size <= open.bytes.length) return this.#open;
     const former = this.#open;

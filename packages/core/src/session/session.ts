@@ -630,7 +630,7 @@ export class Session extends SessionDocument {
     if (!inspected) return OUTCOMES.rejected;
     let vector = this.stateVector;
     let followsDirectly = true;
-    for (const { writer, fromInclusive, toExclusive } of inspected.ranges) {
+    for (const { writer, fromInclusive, toExclusive } of inspected.spans) {
       const known = versionOf(vector, writer);
       if (fromInclusive > known) return OUTCOMES.gap;
       if (fromInclusive < known) followsDirectly = false;

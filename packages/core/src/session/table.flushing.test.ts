@@ -134,7 +134,7 @@ test("the table keeps most sessions hot when slightly more take turns than fit",
   };
   expect([0, 1, 2].map((n) => evictionsOf(0, 2_200, n))[2]).toBeLessThan(500);
   for (let i = 0; i < 2_200; i++) expect(node.read(sessionId(i))).toEqual({ 0: i, 1: i, 2: i });
-  // Once those are no longer in use, they make room for others.
+  // Once those are no longer in use, they make space for others.
   node.nowMs += 5_000;
   expect([0, 1].map((n) => evictionsOf(5_000, 1_500, n))).toEqual([1_500, 0]);
 });

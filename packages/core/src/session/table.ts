@@ -83,7 +83,7 @@ const IDLE_MS: Millis = 10_000;
 const IDLE_SHARE = 1 / 64;
 /** The table is overloaded if it has to evict sessions that were used this recently. */
 const OVERLOAD_MS: Millis = 5_000;
-/** The room for newcomers under overload. It lets a session stay hot from read to commit. */
+/** The space for newcomers under overload. It lets a session stay hot from read to commit. */
 const NEWCOMERS_MAX = 256;
 /** A session that was not in use lately is packed again when this many more have been unpacked. */
 const UNPROVEN_MAX = 32;

@@ -3,7 +3,7 @@ import { parseCookie } from "cookie";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { requestCookies } from "./cookie-headers.js";
-import { isTokenName } from "./version-cookies.js";
+import { isVersionCookieName } from "./version-cookies.js";
 
 const NAME = "sid";
 
@@ -12,7 +12,7 @@ function expected(header: string) {
   const all = Object.entries(parseCookie(header));
   return {
     session: all.find(([name]) => name === NAME)?.[1],
-    tokens: new Map(all.filter(([name]) => isTokenName(name, NAME))),
+    versionCookies: new Map(all.filter(([name]) => isVersionCookieName(name, NAME))),
   };
 }
 
@@ -24,15 +24,15 @@ describe("the cookies of a request", () => {
     const headers = fc.array(piece, { maxLength: 12 }).map((pieces) => pieces.join(""));
     fc.assert(
       fc.property(headers, (header) => {
-        const { sessions, tokens } = requestCookies(header, NAME);
-        expect({ session: sessions[0], tokens }).toEqual(expected(header));
+        const { sessions, versionCookies } = requestCookies(header, NAME);
+        expect({ session: sessions[0], versionCookies }).toEqual(expected(header));
       }),
       { numRuns: 20_000 },
     );
   });
 
   test("are empty without a Cookie header", () => {
-    expect(requestCookies(undefined, NAME)).toEqual({ sessions: [], tokens: new Map() });
+    expect(requestCookies(undefined, NAME)).toEqual({ sessions: [], versionCookies: new Map() });
   });
 
   test("are the first four session cookies, in their order", () => {

@@ -7,7 +7,7 @@
  */
 import { sign, unsign } from "cookie-signature";
 import { RecentMap } from "../sessions/recent-map.js";
-import { isTokenName } from "./version-cookies.js";
+import { isVersionCookieName } from "./version-cookies.js";
 
 /** A browser has one for each domain and path under which the cookie was ever set. */
 const SESSIONS_MAX = 4;
@@ -16,18 +16,18 @@ const SESSIONS_MAX = 4;
 export interface RequestCookies {
   /** The values of the session cookie in the order in which they came, decoded. */
   readonly sessions: readonly string[];
-  /** The tokens by name, decoded; the first of each name. */
-  readonly tokens: ReadonlyMap<string, string>;
+  /** The version cookies by name, decoded; the first of each name. */
+  readonly versionCookies: ReadonlyMap<string, string>;
 }
 
 const NO_SESSIONS: readonly string[] = [];
-const NO_TOKENS: ReadonlyMap<string, string> = new Map();
+const NO_VERSION_COOKIES: ReadonlyMap<string, string> = new Map();
 
 /** Reads a request's Cookie header; `name` is the session cookie's. */
 export function requestCookies(header: string | undefined, name: string): RequestCookies {
-  if (header === undefined) return { sessions: NO_SESSIONS, tokens: NO_TOKENS };
+  if (header === undefined) return { sessions: NO_SESSIONS, versionCookies: NO_VERSION_COOKIES };
   const sessions: string[] = [];
-  let tokens: Map<string, string> | undefined;
+  let versionCookies: Map<string, string> | undefined;
   for (let at = header.indexOf(name); at >= 0;) {
     const end = endOf(header, at);
     const equals = header.indexOf("=", at + name.length);
@@ -35,14 +35,14 @@ export function requestCookies(header: string | undefined, name: string): Reques
       const each = header.slice(at, equals).trimEnd();
       if (each === name) {
         if (sessions.length < SESSIONS_MAX) sessions.push(decoded(header.slice(equals + 1, end)));
-      } else if (isTokenName(each, name) && !tokens?.has(each)) {
-        tokens ??= new Map();
-        tokens.set(each, decoded(header.slice(equals + 1, end)));
+      } else if (isVersionCookieName(each, name) && !versionCookies?.has(each)) {
+        versionCookies ??= new Map();
+        versionCookies.set(each, decoded(header.slice(equals + 1, end)));
       }
     }
     at = header.indexOf(name, end);
   }
-  return { sessions, tokens: tokens ?? NO_TOKENS };
+  return { sessions, versionCookies: versionCookies ?? NO_VERSION_COOKIES };
 }
 
 /** Where the pair that `at` lies in ends. */

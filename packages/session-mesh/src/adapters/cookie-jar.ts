@@ -92,7 +92,7 @@ export class JarSessions {
 
 /** A jar stays open after its handler, so a session that outlives it can still be saved. */
 class JarVisit extends Visit {
-  readonly avoidsTokens = true;
+  readonly avoidsVersionCookies = true;
   readonly #set: (cookies: readonly string[]) => void;
   #failure: SessionFailure | undefined;
   #isDelivered = false;

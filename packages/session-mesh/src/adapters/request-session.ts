@@ -57,13 +57,17 @@ import {
   type SessionCookie,
   storedFromCookie,
 } from "./session-cookie.js";
-import { TOKEN_LIFE_MS, type TokenCookie, VersionTokens } from "./version-cookies.js";
+import {
+  VERSION_COOKIE_LIFE_MS,
+  type VersionCookie,
+  SignedVersionCookies,
+} from "./version-cookies.js";
 
 /** A request and its response, as Node's servers or the fetch API provide them. */
 export interface SessionHost {
   readonly cookies: RequestCookies;
   /** A version cookie is costly or impossible here, so the response waits for all peers instead. */
-  readonly avoidsTokens?: boolean;
+  readonly avoidsVersionCookies?: boolean;
   /** The handler keeps one object, which becomes a new session after `destroy` and `regenerate`. */
   readonly isOneObject: boolean;
   /** Whether `regenerate(callback)` makes a new object all the same. */
@@ -132,7 +136,7 @@ type Adapter = Omit<SessionAdapter<never>, "answerTo">;
 export class Session {
   readonly #adapter: Adapter;
   readonly #host: SessionHost;
-  readonly #tokens: VersionTokens;
+  readonly #versionCookies: SignedVersionCookies;
 
   // `#begin` sets these for each id.
   #baseline!: Baseline;
@@ -162,10 +166,10 @@ export class Session {
   #successor: Session | undefined;
 
   /** @internal Adapters call {@link Session.load}. */
-  constructor(adapter: Adapter, host: SessionHost, tokens: VersionTokens) {
+  constructor(adapter: Adapter, host: SessionHost, versionCookies: SignedVersionCookies) {
     this.#adapter = adapter;
     this.#host = host;
-    this.#tokens = tokens;
+    this.#versionCookies = versionCookies;
   }
 
   // From the cookie to the handler
@@ -177,8 +181,11 @@ export class Session {
   ): { session: Session; loading: void | Promise<void> } {
     const { secrets } = adapter.settings;
     const { slots } = adapter;
-    const tokens = new VersionTokens(host.cookies.tokens, { secrets, slots });
-    const session = new (host.kind ?? Session)(adapter, host, tokens);
+    const versionCookies = new SignedVersionCookies(host.cookies.versionCookies, {
+      secrets,
+      slots,
+    });
+    const session = new (host.kind ?? Session)(adapter, host, versionCookies);
     return { session, loading: session.#find() };
   }
 
@@ -204,9 +211,12 @@ export class Session {
 
   /** What the version cookies say about a session. */
   #seenOf({ id }: VerifiedId): Seen | undefined {
-    if (this.#host.cookies.tokens.size === 0) return undefined;
+    if (this.#host.cookies.versionCookies.size === 0) return undefined;
     const held = revisionsOf(this.#adapter.mesh.sessions.context, id);
-    return { seen: this.#tokens.seenBeyond(id, held), hasSeenMore: this.#tokens.hasSeenMore };
+    return {
+      seen: this.#versionCookies.seenBeyond(id, held),
+      hasSeenMore: this.#versionCookies.hasSeenMore,
+    };
   }
 
   async #fetch(candidates: readonly VerifiedId[]): Promise<void> {
@@ -369,7 +379,9 @@ export class Session {
       if (cookies.length > 0 && this.#canDeferCookies()) return { send: true, setCookies: [] };
       const hasCookie = this.#hasIncomingId || cookies.length > 0;
       const isLive = this.#status === "stored" && !this.#baseline.isDestroyed;
-      return isLive && hasCookie ? this.#withTokens(cookies) : { send: true, setCookies: cookies };
+      return isLive && hasCookie
+        ? this.#withVersionCookies(cookies)
+        : { send: true, setCookies: cookies };
     } catch (error) {
       return this.#refuse(error);
     }
@@ -413,19 +425,19 @@ export class Session {
   }
 
   /** Adds version cookies for what other nodes may lack. Without a free one, waits for those nodes. */
-  #withTokens(setCookies: string[]): HeadVerdict | Promise<HeadVerdict> {
+  #withVersionCookies(setCookies: string[]): HeadVerdict | Promise<HeadVerdict> {
     const verdict: HeadVerdict = { send: true, setCookies };
     const unshared = unsharedOf(this.#baseline);
     if (unshared.revisions.length === 0 || this.#canDeferCookies()) return verdict;
     const { context, id, revisions } = this.#baseline;
-    const use = this.#host.avoidsTokens ? "avoided" : "tokens";
+    const use = this.#host.avoidsVersionCookies ? "avoided" : "set";
     const shown = { unshared, revisions, lost: this.#lost };
-    const { cookies, afterWait } = this.#tokens.handOver(id, shown, use);
+    const { cookies, afterWait } = this.#versionCookies.handOver(id, shown, use);
     const isLasting = unshared.isCut || use === "avoided";
-    const lifeMs = isLasting ? this.#adapter.mesh.limits.goneAfterMs : TOKEN_LIFE_MS;
-    const add = (token: TokenCookie): void => {
+    const lifeMs = isLasting ? this.#adapter.mesh.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
+    const add = (versionCookie: VersionCookie): void => {
       const isSecure = this.#host.isSecure();
-      setCookies.push(this.#cookie.companionHeader(token, { isSecure, lifeMs }));
+      setCookies.push(this.#cookie.companionHeader(versionCookie, { isSecure, lifeMs }));
     };
     cookies.forEach(add);
     if (!afterWait) return verdict;
@@ -651,7 +663,7 @@ export class Session {
     throw error;
   }
 
-  /** Ends this session only if its successor has room, so a refused login loses nothing (P14). */
+  /** Ends this session only if its successor has space, so a refused login loses nothing (P14). */
   #replace(isKept: boolean): Promise<AckResult> {
     const isStored = !this.#baseline.birth;
     const hasEndable = isStored || this.#status === "unknown";
@@ -701,7 +713,7 @@ export class Session {
 
   /** Hands the request over to a new `req.session`, as express-session does. */
   #beginSuccessor(): void {
-    const next = new (this.#host.kind ?? Session)(this.#adapter, this.#host, this.#tokens);
+    const next = new (this.#host.kind ?? Session)(this.#adapter, this.#host, this.#versionCookies);
     next.#incoming = this.#incoming;
     next.#isIncomingDestroyed = true;
     next.#lost = this.#lost;

@@ -20,7 +20,7 @@ import {
   whyRejected,
 } from "./session-cookie.js";
 import { SignedIds, type VerifiedId } from "./cookie-headers.js";
-import { TokenSlots } from "./version-cookies.js";
+import { ProcessCookieSlots } from "./version-cookies.js";
 
 /** A response that replaces the handler's. */
 export interface SubstituteAnswer {
@@ -274,7 +274,7 @@ export class SessionAdapter<Incoming> {
   readonly settings: SessionSettings;
   readonly ids: SignedIds;
   /** The names of this process's version cookies. */
-  readonly slots: TokenSlots;
+  readonly slots: ProcessCookieSlots;
   readonly #onFailure: SessionOptions<Incoming>["onFailure"];
   readonly #proxyRemedy: string;
   #hasWarned = false;
@@ -289,7 +289,7 @@ export class SessionAdapter<Incoming> {
     this.#onFailure = options.onFailure;
     this.#proxyRemedy = proxyRemedy;
     this.ids = new SignedIds(this.settings.secrets);
-    this.slots = new TokenSlots(this.settings.name);
+    this.slots = new ProcessCookieSlots(this.settings.name);
     this.starting = whenStarted(mesh, "meshSession", (started) => this.#attach(started));
   }
 

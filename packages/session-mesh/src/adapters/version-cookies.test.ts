@@ -1,8 +1,13 @@
-/** What a request's tokens say, and what its response gives its user to take along. */
+/** What a request's version cookies say, and what its response gives its user to take along. */
 import type { Unshared, VersionVector, WriterId } from "@session-mesh/core";
 import { describe, expect, test } from "vitest";
 import { requestCookies } from "./cookie-headers.js";
-import { decodeToken, type Shown, TokenSlots, VersionTokens } from "./version-cookies.js";
+import {
+  decodeRevisions,
+  type Shown,
+  ProcessCookieSlots,
+  SignedVersionCookies,
+} from "./version-cookies.js";
 
 const ID = "an id";
 const NAME = "sid";
@@ -10,11 +15,14 @@ const SECRETS = ["a secret"];
 /** The writer that this node is, and others. */
 const [OWN, OTHER, THIRD] = [50, 10, 90];
 
-const slots = (): TokenSlots => new TokenSlots(NAME);
+const slots = (): ProcessCookieSlots => new ProcessCookieSlots(NAME);
 
-function tokensOf(cookies: string | undefined, from: TokenSlots): VersionTokens {
-  const { tokens } = requestCookies(cookies, NAME);
-  return new VersionTokens(tokens, { secrets: SECRETS, slots: from });
+function versionCookiesOf(
+  cookies: string | undefined,
+  from: ProcessCookieSlots,
+): SignedVersionCookies {
+  const { versionCookies } = requestCookies(cookies, NAME);
+  return new SignedVersionCookies(versionCookies, { secrets: SECRETS, slots: from });
 }
 
 /** A response that shows `revisions`, all of which another node may lack, unless it says otherwise. */
@@ -27,14 +35,14 @@ const headerOf = (cookies: readonly { name: string; value: string }[]): string =
   cookies.map(({ name, value }) => `${name}=${value}`).join("; ");
 
 const saidBy = (cookies: readonly { value: string }[]): VersionVector[] =>
-  cookies.map(({ value }) => decodeToken(value)?.revisions ?? []);
+  cookies.map(({ value }) => decodeRevisions(value)?.revisions ?? []);
 
-describe("outgoing version tokens", () => {
+describe("outgoing version cookies", () => {
   test("P5: name the revisions that peers may lack and the request did not bring", () => {
     const from = slots();
-    const first = tokensOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
+    const first = versionCookiesOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
     expect(saidBy(first.cookies)).toEqual([[OTHER, 3, OWN, 5]]);
-    const again = tokensOf(headerOf(first.cookies), from);
+    const again = versionCookiesOf(headerOf(first.cookies), from);
     expect(again.issue(ID, showing([OTHER, 3, OWN, 5]))).toEqual({ cookies: [], isWhole: true });
     const later = again.issue(ID, showing([OTHER, 3, OWN, 6]));
     expect(saidBy(later.cookies)).toEqual([[OTHER, 3, OWN, 6]]);
@@ -43,32 +51,38 @@ describe("outgoing version tokens", () => {
 
   test("P5: keep revisions this node lacks, and drop those that all nodes or none have", () => {
     const from = slots();
-    const first = tokensOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
+    const first = versionCookiesOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
     const header = headerOf(first.cookies);
     const next = (shown: Shown): VersionVector[] =>
-      saidBy(tokensOf(header, from).issue(ID, shown).cookies);
+      saidBy(versionCookiesOf(header, from).issue(ID, shown).cookies);
     const lacking = { revisions: [OTHER, 2, OWN, 6] };
     expect(next(showing([OWN, 6], lacking))).toEqual([[OTHER, 3, OWN, 6]]);
     const others = slots();
-    const anew = tokensOf(undefined, others).issue(ID, showing([OTHER, 3, OWN, 5]));
+    const anew = versionCookiesOf(undefined, others).issue(ID, showing([OTHER, 3, OWN, 5]));
     const lost = { ...lacking, lost: [OTHER, 3] };
-    const request = tokensOf(headerOf(anew.cookies), others);
+    const request = versionCookiesOf(headerOf(anew.cookies), others);
     expect(saidBy(request.issue(ID, showing([OWN, 6], lost)).cookies)).toEqual([[OWN, 6]]);
     const third = slots();
-    const shared = tokensOf(undefined, third).issue(ID, showing([OTHER, 3, OWN, 5]));
+    const shared = versionCookiesOf(undefined, third).issue(ID, showing([OTHER, 3, OWN, 5]));
     const all = { revisions: [OTHER, 3, OWN, 6] };
-    const kept = tokensOf(headerOf(shared.cookies), third).issue(ID, showing([OWN, 6], all));
+    const kept = versionCookiesOf(headerOf(shared.cookies), third).issue(
+      ID,
+      showing([OWN, 6], all),
+    );
     expect(saidBy(kept.cookies)).toEqual([[OWN, 6]]);
   });
 
-  test("do not carry over revisions from a token of another session", () => {
+  test("do not carry over revisions from a version cookie of another session", () => {
     let nowMs = 0;
-    const from = new TokenSlots(NAME, { nowMs: () => nowMs });
-    const [own] = tokensOf(undefined, from).issue(ID, showing([OWN, 5])).cookies;
-    const [foreign] = tokensOf(undefined, from).issue("another id", showing([OTHER, 3])).cookies;
+    const from = new ProcessCookieSlots(NAME, { nowMs: () => nowMs });
+    const [own] = versionCookiesOf(undefined, from).issue(ID, showing([OWN, 5])).cookies;
+    const [foreign] = versionCookiesOf(undefined, from).issue(
+      "another id",
+      showing([OTHER, 3]),
+    ).cookies;
     // The node has forgotten which value it gave out under that name.
     nowMs += 3_600_000;
-    const request = tokensOf(`${own?.name}=${foreign?.value}`, from);
+    const request = versionCookiesOf(`${own?.name}=${foreign?.value}`, from);
     const { cookies } = request.issue(ID, showing([OWN, 6]));
     expect(cookies[0]?.name).toBe(own?.name);
     expect(saidBy(cookies)).toEqual([[OWN, 6]]);
@@ -76,7 +90,7 @@ describe("outgoing version tokens", () => {
 
   test("P5: are split over cookies when too large for one, the node's own first", () => {
     const from = slots();
-    const { cookies, isWhole } = tokensOf(undefined, from).issue(
+    const { cookies, isWhole } = versionCookiesOf(undefined, from).issue(
       ID,
       showing([OTHER, 3, 20, 4, OWN, 5, THIRD, 6]),
     );
@@ -90,59 +104,62 @@ describe("outgoing version tokens", () => {
   test("P5: report when the node's own revision is left out", () => {
     const from = slots();
     for (let rev = 1; rev <= 4; rev += 1) {
-      expect(tokensOf(undefined, from).issue(ID, showing([OWN, rev])).isWhole).toBe(true);
+      expect(versionCookiesOf(undefined, from).issue(ID, showing([OWN, rev])).isWhole).toBe(true);
     }
-    expect(tokensOf(undefined, from).issue(ID, showing([OWN, 5])).isWhole).toBe(false);
+    expect(versionCookiesOf(undefined, from).issue(ID, showing([OWN, 5])).isWhole).toBe(false);
   });
 });
 
 describe("revisions that fit into no cookie", () => {
   /** All names that this node may use are taken by responses under way. */
-  function taken(): TokenSlots {
+  function taken(): ProcessCookieSlots {
     const from = slots();
-    for (let rev = 1; rev <= 4; rev += 1) tokensOf(undefined, from).issue(ID, showing([OWN, rev]));
+    for (let rev = 1; rev <= 4; rev += 1)
+      versionCookiesOf(undefined, from).issue(ID, showing([OWN, rev]));
     return from;
   }
 
   const more = { name: "sid-more", value: "1" };
 
   test("P5: are flagged with a marker when waiting for the peers would not help", () => {
-    const others = tokensOf(undefined, taken()).issue(ID, showing([OTHER, 3]));
+    const others = versionCookiesOf(undefined, taken()).issue(ID, showing([OTHER, 3]));
     expect(others).toEqual({ cookies: [more], isWhole: true });
     const { unshared, ...shown } = showing([OWN, 5]);
     const isCut = { ...shown, unshared: { ...unshared, isCut: true } };
-    expect(tokensOf(undefined, taken()).issue(ID, isCut).cookies).toEqual([more]);
+    expect(versionCookiesOf(undefined, taken()).issue(ID, isCut).cookies).toEqual([more]);
   });
 
   test("P5: are detected by the session's own marker cookie, regardless of other cookies", () => {
-    expect(tokensOf("sid=x; sid-more=1", slots()).hasSeenMore).toBe(true);
-    expect(tokensOf("sid=x; sid-0aaaaaa=1; id-more=1", slots()).hasSeenMore).toBe(false);
+    expect(versionCookiesOf("sid=x; sid-more=1", slots()).hasSeenMore).toBe(true);
+    expect(versionCookiesOf("sid=x; sid-0aaaaaa=1; id-more=1", slots()).hasSeenMore).toBe(false);
   });
 
-  test("P5: are assumed for a request with more than 32 tokens, which are not all read", () => {
+  test("P5: are assumed for a request with more than 32 version cookies, which are not all read", () => {
     const cookies = Array.from({ length: 33 }, (_, i) => `sid-0${String(i).padStart(6, "0")}=x`);
-    expect(tokensOf(cookies.slice(1).join("; "), slots()).hasSeenMore).toBe(false);
-    expect(tokensOf(cookies.join("; "), slots()).hasSeenMore).toBe(true);
+    expect(versionCookiesOf(cookies.slice(1).join("; "), slots()).hasSeenMore).toBe(false);
+    expect(versionCookiesOf(cookies.join("; "), slots()).hasSeenMore).toBe(true);
   });
 });
 
-describe("incoming version tokens", () => {
+describe("incoming version cookies", () => {
   test("P5: request missing revisions, unless forged or from another session", () => {
     const from = slots();
-    const { cookies } = tokensOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
-    const request = tokensOf(headerOf(cookies), from);
+    const { cookies } = versionCookiesOf(undefined, from).issue(ID, showing([OTHER, 3, OWN, 5]));
+    const request = versionCookiesOf(headerOf(cookies), from);
     expect(request.seenBeyond(ID, [])).toEqual([OTHER, 3, OWN, 5]);
     expect(request.seenBeyond(ID, [OTHER, 2, OWN, 9])).toEqual([OTHER, 3]);
     expect(request.seenBeyond(ID, [OTHER, 3, OWN, 5])).toEqual([]);
     expect(request.seenBeyond("another id", [])).toEqual([]);
     const [cookie] = cookies as [{ name: string; value: string }];
-    expect(tokensOf(`${cookie.name}x=${cookie.value}`, from).seenBeyond(ID, [])).toEqual([]);
+    expect(versionCookiesOf(`${cookie.name}x=${cookie.value}`, from).seenBeyond(ID, [])).toEqual(
+      [],
+    );
   });
 
-  test("a forged token does not keep a genuine one from going", () => {
+  test("a forged version cookie does not keep a genuine one from going", () => {
     const from = slots();
-    const other = tokensOf(undefined, from).issue("another id", showing([OWN, 5]));
-    const request = tokensOf(headerOf(other.cookies), from);
+    const other = versionCookiesOf(undefined, from).issue("another id", showing([OWN, 5]));
+    const request = versionCookiesOf(headerOf(other.cookies), from);
     expect(saidBy(request.issue(ID, showing([OWN, 5])).cookies)).toEqual([[OWN, 5]]);
   });
 
@@ -152,7 +169,9 @@ describe("incoming version tokens", () => {
       { length: 1_000 },
       (_, i) => `sid-0${i.toString(36).padStart(6, "0")}=x`,
     );
-    expect(tokensOf(many.join("; "), from).seenBeyond(ID, [])).toEqual([]);
-    expect(tokensOf(many.join("; "), from).issue(ID, showing([OWN, 1])).isWhole).toBe(false);
+    expect(versionCookiesOf(many.join("; "), from).seenBeyond(ID, [])).toEqual([]);
+    expect(versionCookiesOf(many.join("; "), from).issue(ID, showing([OWN, 1])).isWhole).toBe(
+      false,
+    );
   });
 });

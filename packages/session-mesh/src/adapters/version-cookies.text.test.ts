@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decodeToken, encodeToken } from "./version-cookies.js";
+import { decodeRevisions, encodeRevisions } from "./version-cookies.js";
 
 const ID = "an id";
 const SECRETS = ["new", "old"];
@@ -16,11 +16,14 @@ const vectors = fc
   })
   .map((pairs) => pairs.sort(([a], [b]) => a - b).flat());
 
-describe("a version token", () => {
+describe("a version cookie", () => {
   test.each(["new", "ß".repeat(40)])(
     "P11: has the signature of earlier versions under %s",
     (secret) => {
-      const bytes = Buffer.from(encodeToken([7, 300], "an ïd", [secret]) as string, "base64url");
+      const bytes = Buffer.from(
+        encodeRevisions([7, 300], "an ïd", [secret]) as string,
+        "base64url",
+      );
       const hmac = createHmac("sha256", secret).update("session-mesh token 1\0an ïd\0");
       expect(bytes.subarray(0, 10)).toEqual(
         hmac.update(bytes.subarray(10)).digest().subarray(0, 10),
@@ -31,9 +34,9 @@ describe("a version token", () => {
   test("P5: carries up to three revisions, and is signed for its session", () => {
     fc.assert(
       fc.property(vectors, (revisions) => {
-        const token = encodeToken(revisions, ID, SECRETS);
+        const token = encodeRevisions(revisions, ID, SECRETS);
         expect(token?.length).toBeLessThanOrEqual(50);
-        const decoded = decodeToken(token as string);
+        const decoded = decodeRevisions(token as string);
         expect(decoded?.revisions).toEqual(revisions);
         expect(decoded?.isSignedFor(ID, SECRETS)).toBe(true);
         expect(decoded?.isSignedFor("another id", SECRETS)).toBe(false);
@@ -44,29 +47,29 @@ describe("a version token", () => {
 
   test("preserves the largest revision counts", () => {
     const revisions = [Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
-    expect(decodeToken(encodeToken(revisions, ID, SECRETS) as string)?.revisions).toEqual(
+    expect(decodeRevisions(encodeRevisions(revisions, ID, SECRETS) as string)?.revisions).toEqual(
       revisions,
     );
   });
 
   test("is signed with the first secret, and accepted with an older one", () => {
     const revisions = [5, 7];
-    expect(encodeToken(revisions, ID, SECRETS)).toBe(encodeToken(revisions, ID, ["new"]));
-    const old = decodeToken(encodeToken(revisions, ID, ["old"]) as string);
+    expect(encodeRevisions(revisions, ID, SECRETS)).toBe(encodeRevisions(revisions, ID, ["new"]));
+    const old = decodeRevisions(encodeRevisions(revisions, ID, ["old"]) as string);
     expect(old?.isSignedFor(ID, SECRETS)).toBe(true);
     expect(old?.isSignedFor(ID, ["new"])).toBe(false);
   });
 
   test("is not encoded when its revisions do not fit", () => {
-    expect(encodeToken([1, 1, 2, 1, 3, 1, 4, 1], ID, SECRETS)).toBeUndefined();
+    expect(encodeRevisions([1, 1, 2, 1, 3, 1, 4, 1], ID, SECRETS)).toBeUndefined();
   });
 
   test("fails verification when any byte is changed", () => {
-    const bytes = Buffer.from(encodeToken([5, 7, 8, 300], ID, SECRETS) as string, "base64url");
+    const bytes = Buffer.from(encodeRevisions([5, 7, 8, 300], ID, SECRETS) as string, "base64url");
     for (let bit = 0; bit < bytes.length * 8; bit += 1) {
       const changed = Buffer.from(bytes);
       changed.writeUInt8(changed.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
-      const decoded = decodeToken(changed.toString("base64url"));
+      const decoded = decodeRevisions(changed.toString("base64url"));
       expect(decoded?.isSignedFor(ID, SECRETS) ?? false).toBe(false);
     }
   });
@@ -76,7 +79,7 @@ describe("a version token", () => {
       fc.property(
         fc.oneof(fc.string(), fc.base64String(), fc.string({ unit: "binary" })),
         (text) => {
-          const decoded = decodeToken(text);
+          const decoded = decodeRevisions(text);
           if (decoded) expect(decoded.isSignedFor(ID, SECRETS)).toBe(false);
           for (const number of decoded?.revisions ?? []) expect(number).toBeGreaterThan(0);
         },

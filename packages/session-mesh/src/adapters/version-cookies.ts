@@ -1,45 +1,45 @@
 /**
- * The signed tokens of version cookies (P5). Core decides which of them a response sets.
+ * The signed values of version cookies (P5). Core decides which of them a response sets.
  *
- *   token    = base64url(mac ‖ revision*)     mac: the first 10 bytes of HMAC-SHA256
+ *   value    = base64url(mac ‖ revision*)     mac: the first 10 bytes of HMAC-SHA256
  *   revision = writer, 7 bytes ‖ count, LEB128
  *
- * The MAC covers the session id. A forged token could only make its sender wait, so 80 bits
+ * The MAC covers the session id. A forged cookie could only make its sender wait, so 80 bits
  * suffice.
  */
 import { randomInt, timingSafeEqual } from "node:crypto";
 import {
   CookieSlots,
   type Millis,
-  type TokenCodec,
+  type CookieCodec,
   VersionCookies,
-  type VersionToken,
+  type DecodedCookie,
   type VersionVector,
 } from "@session-mesh/core";
 import { RecentMap } from "../sessions/recent-map.js";
 import { KeyedHash } from "../sessions/keyed-hash.js";
 
 export {
-  type IssuedTokens,
-  isTokenName,
+  type IssuedCookies,
+  isVersionCookieName,
   type Shown,
-  TOKEN_COOKIES_MAX,
-  TOKEN_LIFE_MS,
-  type TokenCookie,
+  VERSION_COOKIES_MAX,
+  VERSION_COOKIE_LIFE_MS,
+  type VersionCookie,
 } from "@session-mesh/core";
 
-/** The tokens that one request brought, by name, and those that its response sets. */
-export class VersionTokens extends VersionCookies {
+/** The cookies that one request brought, by name, and those that its response sets. */
+export class SignedVersionCookies extends VersionCookies {
   constructor(
     came: ReadonlyMap<string, string>,
-    options: { readonly secrets: readonly string[]; readonly slots: TokenSlots },
+    options: { readonly secrets: readonly string[]; readonly slots: ProcessCookieSlots },
   ) {
-    super(came, new SignedTokens(options.secrets), options.slots);
+    super(came, new SigningCodec(options.secrets), options.slots);
   }
 }
 
 /** The names of this process's version cookies. */
-export class TokenSlots extends CookieSlots {
+export class ProcessCookieSlots extends CookieSlots {
   constructor(
     sessionCookie: string,
     options: { readonly sessionsMax?: number; readonly nowMs?: () => Millis } = {},
@@ -49,7 +49,7 @@ export class TokenSlots extends CookieSlots {
   }
 }
 
-class SignedTokens implements TokenCodec {
+class SigningCodec implements CookieCodec {
   readonly #secrets: readonly string[];
 
   constructor(secrets: readonly string[]) {
@@ -57,15 +57,15 @@ class SignedTokens implements TokenCodec {
   }
 
   encode(revisions: VersionVector, id: string): string | undefined {
-    return encodeToken(revisions, id, this.#secrets);
+    return encodeRevisions(revisions, id, this.#secrets);
   }
 
-  decode(value: string): SignedToken | undefined {
-    return decodeToken(value);
+  decode(value: string): SignedCookie | undefined {
+    return decodeRevisions(value);
   }
 
-  isSignedFor(token: SignedToken, id: string): boolean {
-    return token.isSignedFor(id, this.#secrets);
+  isSignedFor(cookie: SignedCookie, id: string): boolean {
+    return cookie.isSignedFor(id, this.#secrets);
   }
 }
 
@@ -75,19 +75,19 @@ const WRITER_BYTES = 7;
 const REVISION_BYTES_MAX = WRITER_BYTES + 8;
 
 /** With this, a cookie's name and its usual attributes a Set-Cookie line has at most 120 bytes. */
-const TOKEN_BYTES_MAX = 37;
+const VALUE_BYTES_MAX = 37;
 
-/** No token that was made here is longer. */
-const TOKEN_LENGTH_MAX = Math.ceil((TOKEN_BYTES_MAX * 4) / 3);
+/** No value that was made here is longer. */
+const VALUE_LENGTH_MAX = Math.ceil((VALUE_BYTES_MAX * 4) / 3);
 
-/** A token that came, not verified yet. */
-export interface SignedToken extends VersionToken {
+/** A cookie that came, not verified yet. */
+export interface SignedCookie extends DecodedCookie {
   /** Whether one of the secrets signed it for this session. */
   isSignedFor(id: string, secrets: readonly string[]): boolean;
 }
 
-/** Signs with the first secret. Undefined for more than fits. */
-export function encodeToken(
+/** Signs with the first secret. Returns undefined if the revisions do not fit. */
+export function encodeRevisions(
   revisions: VersionVector,
   id: string,
   secrets: readonly string[],
@@ -102,14 +102,14 @@ export function encodeToken(
     for (; count >= 0x80; count = Math.floor(count / 0x80)) bytes[end++] = (count % 0x80) + 0x80;
     bytes[end++] = count;
   }
-  if (end > TOKEN_BYTES_MAX) return undefined;
+  if (end > VALUE_BYTES_MAX) return undefined;
   bytes.write(macOf(bytes.subarray(MAC_BYTES, end), id, secrets[0] as string), "latin1");
   return bytes.toString("base64url", 0, end);
 }
 
-/** Reads a token; undefined for what cannot be one. */
-export function decodeToken(value: string): SignedToken | undefined {
-  if (value.length > TOKEN_LENGTH_MAX) return undefined;
+/** Returns undefined for a value that is malformed. */
+export function decodeRevisions(value: string): SignedCookie | undefined {
+  if (value.length > VALUE_LENGTH_MAX) return undefined;
   const bytes = Buffer.from(value, "base64url");
   const revisions = readRevisions(bytes);
   if (revisions === undefined) return undefined;

@@ -24,7 +24,7 @@ interface Generated {
   /** The id for which this session was generated in exchange. */
   readonly cameWith: string | undefined;
   isStored: boolean;
-  /** Room was found for it before the session that it replaces ended. */
+  /** Space was found for it before the session that it replaces ended. */
   isAdmitted?: boolean;
 }
 

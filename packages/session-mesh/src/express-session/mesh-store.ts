@@ -232,7 +232,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     }, callback);
   }
 
-  /** Ends the request's session only if its successor has room, so a refused login loses nothing. */
+  /** Ends the request's session only if its successor has space, so a refused login loses nothing. */
   override regenerate(
     req: Parameters<session.Store["regenerate"]>[0],
     callback: (error?: unknown) => unknown,
@@ -392,7 +392,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     return isFastifys || isGenerated(data, sid) || this.#sourceOf(sid, data) !== undefined;
   }
 
-  /** Whether a stored session makes way for its successor. Throws if that has no room. */
+  /** Whether a stored session makes way for its successor. Throws if that has no space. */
   #admitSuccessorOf(sid: string): boolean {
     const rawId = this.#rawIdOf(sid);
     const status = rawId === undefined ? "absent" : this.#sessions.open(rawId).status;

@@ -1,5 +1,5 @@
 /**
- * Turns the response of a request whose session found no room into a 503.
+ * Turns the response of a request whose session found no space into a 503.
  *
  * express-session reports a failed save only after the response has left. But it calls its store
  * before the headers go, so they can still be changed. The body stays the application's.

@@ -6,7 +6,7 @@
 import { type MemberStatus, type Millis, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
 import type { Signalling } from "../webrtc/signalling.js";
 
-/** Leaves room for a signal's topic. */
+/** Leaves space for a signal's topic. */
 const LIST_LENGTH_MAX = SIGNAL_LENGTH_MAX - 64;
 
 /** A node that stopped answering, or that left. */

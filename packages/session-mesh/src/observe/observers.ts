@@ -27,7 +27,7 @@ const OBSERVERS_MAX = 16;
 const TOKEN_MS: Millis = 3_000;
 
 /** An observer sends its token, and nothing else. */
-const TOKEN_BYTES_MAX: Bytes = 256;
+const VALUE_BYTES_MAX: Bytes = 256;
 const TOKEN = /^[\x21-\x7e]{16,256}$/;
 
 /** Which observers are allowed, and how they are reached. */
@@ -78,7 +78,7 @@ export class Observers {
     this.#streamBytesMax = streamBytesMax ?? STREAM_BYTES_MAX;
     for (const token of tokens) this.#readers.set(hashOf(token), new Set());
     const signalling = (this.#relay = new OfferRelay(mesh.signalling.about("observe")));
-    const settings = { signalling, iceServers, wrtc, frameBytesMax: TOKEN_BYTES_MAX };
+    const settings = { signalling, iceServers, wrtc, frameBytesMax: VALUE_BYTES_MAX };
     this.#transport = wrtc && createWebRtcTransport(settings);
     this.handler = createOfferHandler(this.#relay, (token) => this.#readers.has(hashOf(token)));
     mesh.on("event", this.#hear);

@@ -34,7 +34,7 @@ const PENDING_KEPT_MAX = 16_384;
 const AWAITED: ReadonlySet<Timer["kind"]> = new Set([
   "ack-deadline",
   "pull-deadline",
-  "token-deadline",
+  "freshness-deadline",
   "drain-deadline",
 ]);
 

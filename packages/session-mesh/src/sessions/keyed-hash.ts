@@ -4,7 +4,7 @@ import crypto, { createHmac } from "node:crypto";
 
 const BLOCK_BYTES = 64;
 const DIGEST_BYTES = 32;
-/** Longer messages are rare, and get no room in the reused buffer. */
+/** Longer messages are rare, and get no space in the reused buffer. */
 const SHORT_MESSAGE_BYTES = 256;
 
 /**

@@ -203,7 +203,7 @@ export class Sessions {
     return new SessionHandle(blank(this.#context, id, birth));
   }
 
-  /** @internal The limit that leaves no room for a new session in place of an old one (P14). */
+  /** @internal The limit that leaves no space for a new session in place of an old one (P14). */
   refusalOfReplacement(): string | undefined {
     return this.#runtime.run((replica) => replica.refusalOfReplacement());
   }
@@ -377,7 +377,7 @@ export interface SessionBirth {
   readonly isStandIn?: boolean;
   /** A request has got it in place of that session, whose values it has not seen. */
   readonly isUnseen?: boolean;
-  /** It replaces another session, and room was found before that one ended. */
+  /** It replaces another session, and space was found before that one ended. */
   readonly isAdmitted?: boolean;
 }
 

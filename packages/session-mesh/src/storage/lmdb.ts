@@ -271,7 +271,7 @@ class Writer {
 
   /** Resolves when it is durable. */
   ask(request: Request, handedOver: readonly ArrayBuffer[] = []): Promise<void> {
-    // What throws in here rejects: there may be no room for a thread.
+    // What throws in here rejects: there may be no space for a thread.
     return new Promise((resolve, reject) => {
       const worker = (this.#worker ??= this.#start());
       this.#asked.push({ resolve, reject });

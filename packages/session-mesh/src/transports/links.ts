@@ -21,7 +21,7 @@ import type { Closing, Connection, ConnectionListener, Transport } from "./trans
 /** Accepted connections that may wait for their proof at once: above the size of a mesh. */
 const UNPROVEN_MAX = 256;
 
-/** Links open at once: two for each member that a node remembers by default, and room. */
+/** Links open at once: two for each member that a node remembers by default, and space. */
 const LINKS_MAX = 1_024;
 
 /** Said of a frame that was altered, repeated, moved or left out on the way. */

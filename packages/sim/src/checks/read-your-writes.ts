@@ -15,7 +15,7 @@ import type { Excuses } from "./excuses.js";
 import { meshMs } from "./expiry.js";
 
 /** The outcomes of reads by users with earlier changes to wait for. */
-export interface TokenCounts {
+export interface ReadYourWritesCounts {
   /** Everything was there. */
   whole: number;
   /** Something was missing, and the response was marked. */
@@ -44,7 +44,7 @@ export interface Visited {
 
 /** Checks what users are shown. */
 export class ReadYourWritesChecker {
-  readonly counts: TokenCounts = {
+  readonly counts: ReadYourWritesCounts = {
     whole: 0,
     markedStale: 0,
     waits: 0,

@@ -5,7 +5,7 @@
  * Each harm has a list of circumstances in which the contract allows it. There it is counted, and
  * anywhere else it ends the run.
  */
-import { type Millis, TOKEN_LIFE_MS } from "@session-mesh/core";
+import { type Millis, VERSION_COOKIE_LIFE_MS } from "@session-mesh/core";
 import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
 import type { Timeline } from "../users/node-port.js";
 
@@ -382,7 +382,8 @@ export class UserView {
 
   /** Whether the cookie of a response at that time may be gone. A cut takes a while to be noticed. */
   #hasRunOut(setAtMs: Millis, read: Exchange): boolean {
-    if (read.sentAtMs < setAtMs + TOKEN_LIFE_MS - SPREAD_MS || this.#isCalm(read)) return false;
+    if (read.sentAtMs < setAtMs + VERSION_COOKIE_LIFE_MS - SPREAD_MS || this.#isCalm(read))
+      return false;
     const wasCut = this.#schedule.hasFault(setAtMs - SETTLED_MS, setAtMs - SETTLED_MS);
     return !this.#terms.hasLastingCookies || !wasCut;
   }

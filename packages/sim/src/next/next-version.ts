@@ -1,6 +1,6 @@
 /**
  * A made-up next version of the protocol: what a node of it sends has a field more wherever there is
- * room for one, and comes with a message and items that this version does not know.
+ * space for one, and comes with a message and items that this version does not know.
  */
 import { DIGEST_VERSION } from "@session-mesh/core";
 import type { Dialect } from "../world/dialect.js";

@@ -80,14 +80,14 @@ export class Actions {
     done: (made: Made) => void,
     visit?: Visit,
   ): void {
-    const { commits, requests, tokens } = this.#parts;
+    const { commits, requests, readYourWrites } = this.#parts;
     const made = commits.make(run, record, change);
     if (!made) return;
     const { traces } = change.mutation;
     for (const trace of traces) {
       if (trace.kind === "increment") record.incrementsTried += trace.by;
     }
-    if (visit) tokens.write(visit.jar, { ...visit, held: made.held }, visit.found);
+    if (visit) readYourWrites.write(visit.jar, { ...visit, held: made.held }, visit.found);
     requests.settle(run, made, { record, traces }, () => done(made));
   }
 

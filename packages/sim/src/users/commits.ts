@@ -96,7 +96,7 @@ export class Commits {
     this.#stamp = undefined;
     const commit = { ...change.commit, operations };
     const result = run.input((replica) => replica.commit(session, commit));
-    this.#checkRoom(run, result, { isBirth: before === undefined });
+    this.#checkSpace(run, result, { isBirth: before === undefined });
     counts.gone += Number(result.status === "gone");
     const mayBegin = change.commit?.birth !== undefined;
     if (result.status === "gone") this.#parts.durability.refused(run, session, { mayBegin });
@@ -242,7 +242,7 @@ export class Commits {
   }
 
   /** Checks that a write is refused exactly when a limit is reached. */
-  #checkRoom(run: NodePort, result: CommitResult, { isBirth }: { isBirth: boolean }): void {
+  #checkSpace(run: NodePort, result: CommitResult, { isBirth }: { isBirth: boolean }): void {
     if (result.status !== "full" && !(isBirth && result.status === "committed")) return;
     const { sessions } = run.replica.status();
     const { sessionsMax, sessionsBytesMax } = run.config.limits;

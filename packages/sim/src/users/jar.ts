@@ -5,20 +5,20 @@
 import {
   joinVectors,
   type Millis,
-  TOKEN_COOKIES_MAX,
-  type TokenCodec,
-  type TokenCookie,
+  VERSION_COOKIES_MAX,
+  type CookieCodec,
+  type VersionCookie,
   type VersionVector,
   type WriterId,
 } from "@session-mesh/core";
 import type { SessionRecord } from "../model/ledger.js";
 import type { NodePort } from "./node-port.js";
 
-/** The library's tokens have room for this many writers with small counts. */
+/** The library's version cookies have space for this many writers with small counts. */
 const WRITERS_MAX = 3;
 
-/** Unsigned tokens. The runs with apps use the library's signed ones. */
-export const PLAIN_TOKENS: TokenCodec = {
+/** Unsigned version cookies. The runs with apps use the library's signed ones. */
+export const UNSIGNED_CODEC: CookieCodec = {
   encode: (revisions, id) =>
     revisions.length > 2 * WRITERS_MAX ? undefined : [id, ...revisions].join(" "),
   decode: (value) => ({ value, revisions: value.split(" ").slice(1).map(Number) }),
@@ -35,7 +35,7 @@ export interface Response {
   readonly members: readonly NodePort[];
   /** Changes that the user has seen and that are lost for good. */
   readonly lost: VersionVector;
-  readonly cookies: readonly TokenCookie[];
+  readonly cookies: readonly VersionCookie[];
   readonly lifeMs: Millis;
 }
 
@@ -47,18 +47,18 @@ export class Jar {
   lost: VersionVector = [];
   /** When the first cookie runs out. */
   expiresAtMs: Millis = Infinity;
-  readonly #tokensMax: number;
+  readonly #versionCookiesMax: number;
   #record: SessionRecord | undefined;
   readonly #cookies = new Map<string, { readonly value: string; readonly untilMs: Millis }>();
-  /** The members reported to hold a revision that needed no token. */
+  /** The members reported to hold a revision that needed no version cookie. */
   readonly #shared = new Map<
     WriterId,
     { rev: number; members: readonly NodePort[]; atMs: Millis }
   >();
 
-  /** Cookies of earlier sessions leave room for `tokensMax` more. */
-  constructor(tokensMax: number) {
-    this.#tokensMax = tokensMax;
+  /** Cookies of earlier sessions leave space for `versionCookiesMax` more. */
+  constructor(versionCookiesMax: number) {
+    this.#versionCookiesMax = versionCookiesMax;
   }
 
   /** Clears the jar if the id belongs to another session by now. Returns whether it did. */
@@ -92,7 +92,8 @@ export class Jar {
   /** The cookies that a request brings, by name. */
   cookies(nowMs: Millis): Map<string, string> {
     const cookies = new Map<string, string>();
-    for (let i = this.#tokensMax; i < TOKEN_COOKIES_MAX; i++) cookies.set(`earlier-${i}`, "");
+    for (let i = this.#versionCookiesMax; i < VERSION_COOKIES_MAX; i++)
+      cookies.set(`earlier-${i}`, "");
     for (const [name, { value, untilMs }] of this.#cookies) {
       if (untilMs > nowMs) cookies.set(name, value);
     }

@@ -10,7 +10,7 @@ import {
   type Opened,
   type ReadResult,
   type SessionId,
-  TOKEN_LIFE_MS,
+  VERSION_COOKIE_LIFE_MS,
   VersionCookies,
   type VersionVector,
 } from "@session-mesh/core";
@@ -25,7 +25,7 @@ import type { Ledger, SessionRecord, Trace } from "../model/ledger.js";
 import type { ModelView } from "../model/merge-model.js";
 import type { Accounts } from "./accounts.js";
 import type { Made } from "./commits.js";
-import { type Jar, pairsOf, PLAIN_TOKENS } from "./jar.js";
+import { type Jar, pairsOf, UNSIGNED_CODEC } from "./jar.js";
 import type { ClusterPort, Timeline, NodePort } from "./node-port.js";
 import type { WorkloadCounts } from "./workload-counts.js";
 
@@ -39,7 +39,7 @@ export interface RequestParts {
   readonly durability: DurabilityChecker;
   readonly laws: MergeChecker;
   readonly lifetimes: Lifetimes;
-  readonly tokens: ReadYourWritesChecker;
+  readonly readYourWrites: ReadYourWritesChecker;
   readonly acks: AckChecker;
   readonly bounds: Bounds;
   readonly existence: ExistenceChecker;
@@ -87,9 +87,9 @@ export class Requests {
     this.#acks = acks;
   }
 
-  /** Opens a session with the user's tokens, as the library and the sidecar do. */
+  /** Opens a session with the user's version cookies, as the library and the sidecar do. */
   open(run: NodePort, session: SessionId, jar: Jar, done: (opened: Visit | Miss) => void): void {
-    const { simulator, ledger, accounts, tokens, bounds } = this.#parts;
+    const { simulator, ledger, accounts, readYourWrites, bounds } = this.#parts;
     accounts.settle(run);
     const record = ledger.record(session);
     jar.openFor(record);
@@ -114,7 +114,7 @@ export class Requests {
     const here = run.input((replica) => replica.open(session, reader));
     if (!here.mustAsk) return done(this.#conclude(visiting, here));
     this.#read(run, session);
-    if (here.staleness?.missing.length) tokens.counts.waits += 1;
+    if (here.staleness?.missing.length) readYourWrites.counts.waits += 1;
     const ticket = run.ticket((answers) => {
       if (answers.kind !== "answers") return;
       accounts.settle(run);
@@ -131,7 +131,7 @@ export class Requests {
       this.#slots.get(run) ??
       new CookieSlots("sid", { seed: run.config.writer % 2 ** 32, nowMs: () => run.elapsedMs() });
     this.#slots.set(run, slots);
-    return new VersionCookies(jar.cookies(this.#parts.simulator.nowMs), PLAIN_TOKENS, slots);
+    return new VersionCookies(jar.cookies(this.#parts.simulator.nowMs), UNSIGNED_CODEC, slots);
   }
 
   /** Restarts the session's idle time. */
@@ -180,21 +180,21 @@ export class Requests {
     run.input((replica) => replica.awaitAcks(ticket, { seq, acks: this.#acks }));
   }
 
-  /** The response reaches its user, with its tokens. */
+  /** The response reaches its user, with its version cookies. */
   respond({ run, session, jar, cookies, found, lost }: Shown, wrote: VersionVector): void {
     // A session that is reported as ended sets no cookies.
     if (!run.input((replica) => replica.describe(session))) return;
     const revisions = joinVectors(found.revisions, wrote);
     const unshared = run.input((replica) => replica.unshared(session, revisions));
     const { simulator, counts } = this.#parts;
-    const lifeMs = unshared.isCut ? run.config.limits.goneAfterMs : TOKEN_LIFE_MS;
-    const issued = cookies.handOver(session, { unshared, revisions, lost }, "tokens");
+    const lifeMs = unshared.isCut ? run.config.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
+    const issued = cookies.handOver(session, { unshared, revisions, lost }, "set");
     const shared = beyond(revisions, unshared.revisions);
     const members = this.#membersOf(run);
     const response = { revisions, wrote, shared, members, lost, lifeMs, cookies: issued.cookies };
     const { afterWait } = issued;
     if (!afterWait) return jar.take(response, simulator.nowMs);
-    counts.tokensWaited += 1;
+    counts.handoversWaited += 1;
     const { seq, writer } = unshared;
     const ticket = run.ticket((outcome) => {
       if (outcome.kind !== "acks") return;
@@ -277,7 +277,7 @@ export class Requests {
       isNameShared,
       lost,
     };
-    this.#parts.tokens.read(jar, visited);
+    this.#parts.readYourWrites.read(jar, visited);
     this.#parts.accounts.read(run, session);
     const view = this.#parts.laws.read(run, session, found);
     return { run, session, jar, cookies, found, view, lost };

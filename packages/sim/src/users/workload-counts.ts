@@ -26,8 +26,8 @@ export interface WorkloadCounts {
   boundaries: number;
   absences: number;
   revokes: number;
-  /** Responses that waited for all peers, since their user had too many tokens. */
-  tokensWaited: number;
+  /** Responses that waited for all peers, since their user had too many version cookies. */
+  handoversWaited: number;
 }
 
 /** All counts at zero. */
@@ -56,7 +56,7 @@ export function noCounts(): WorkloadCounts {
       boundaries: 0,
       absences: 0,
       revokes: 0,
-      tokensWaited: 0,
+      handoversWaited: 0,
     },
   };
 }

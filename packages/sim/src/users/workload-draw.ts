@@ -44,7 +44,7 @@ export interface WorkloadOptions {
   /** How likely a change writes fields of the envelope too, one of each join. */
   readonly fieldsRate: number;
   /** How many version cookies fit into a jar beside those of earlier sessions. */
-  readonly tokensMax: number;
+  readonly versionCookiesMax: number;
   /** Whether all sessions are in one partition, so that a repair or fill handles many at once. */
   readonly areNeighbours: boolean;
   /** How many accounts the users share. With 0, there is no logout everywhere. */
@@ -72,7 +72,7 @@ export function drawWorkload(
   const cookies = createPrng(seed * 4_096 + 4_087);
   return {
     companionRate: companions.chance(0.3) ? 0.7 : 0,
-    tokensMax: companions.pick([0, 2, 8]),
+    versionCookiesMax: companions.pick([0, 2, 8]),
     fieldsRate: companions.pick([0, 0.2]),
     areNeighbours: companions.chance(0.2),
     absenceRate: 0,

@@ -54,14 +54,14 @@ export class Workload {
 
   start(): void {
     this.#isRunning = true;
-    const { users, tabs, accounts, tokensMax } = this.#options;
+    const { users, tabs, accounts, versionCookiesMax } = this.#options;
     for (let i = 0; i < users; i++) {
       const account = accounts > 0 ? `account ${i % accounts}` : undefined;
       const nobody = { session: undefined, run: undefined, comesBackMs: undefined };
       const user: User = {
         account,
         former: [],
-        jar: new Jar(tokensMax),
+        jar: new Jar(versionCookiesMax),
         isLoggingIn: false,
         ...nobody,
       };
@@ -138,7 +138,7 @@ export class Workload {
     const read = run.input((replica) => replica.describe(session))?.revisions ?? [];
     const commit = { birth: { idleMs, absoluteMs, isStandIn: true } };
     const change = { snapshot, read, view: undefined, mutation, commit };
-    // The user was shown nothing, and gets a token for the write.
+    // The user was shown nothing, and gets a version cookie for the write.
     const cookies = this.#parts.requests.cookiesFor(run, jar);
     const shown = { run, session, jar, cookies, found: { revisions: [] }, lost: [] };
     this.#actions.make(run, record, change, (made) => {
@@ -249,7 +249,7 @@ export class Workload {
   #enter(user: User, session: SessionId): void {
     user.isLoggingIn = false;
     user.session = session;
-    user.jar = new Jar(this.#options.tokensMax);
+    user.jar = new Jar(this.#options.versionCookiesMax);
   }
 
   #create(

@@ -89,7 +89,7 @@ function appOn(frameworks: readonly ((mesh: Mesh, options: Options) => Framework
     const first = randomInt(frameworks.length);
     const former = fetchHandler(meshWithoutUsers, options);
     return async (request): Promise<SentResponse> => {
-      const brought = new Map(request.tokens);
+      const brought = new Map(request.versionCookies);
       const isFormer = request.browser === FORMER_BROWSER && request.action === "login";
       if (request.cookie !== undefined && !isFormer) brought.set(SESSION_COOKIE, request.cookie);
       // Each framework names its version cookies differently, so a browser stays with one.
@@ -102,10 +102,10 @@ function appOn(frameworks: readonly ((mesh: Mesh, options: Options) => Framework
         handled = await handle(mesh, request, session);
       });
       const cookie = cookies.find(({ name }) => name === SESSION_COOKIE)?.value;
-      const tokens = cookies
+      const versionCookies = cookies
         .filter(({ name }) => name !== SESSION_COOKIE)
         .map(({ name, value = "", maxAge = 0 }) => ({ name, value, lifeMs: maxAge * 1_000 }));
-      return { ...handled, isStale, setsCookie: Boolean(cookie), cookie, tokens };
+      return { ...handled, isStale, setsCookie: Boolean(cookie), cookie, versionCookies };
     };
   };
 }

@@ -10,14 +10,14 @@ import type { WholeValues } from "../whole-values.js";
 export interface SentRequest extends AppRequest {
   /** The value of the session cookie. */
   readonly cookie: string | undefined;
-  readonly tokens: ReadonlyMap<string, string>;
+  readonly versionCookies: ReadonlyMap<string, string>;
   /** Chooses one of several ways to serve it, such as a framework or a command. */
   oneOf<T>(ways: readonly T[]): T;
   /** Lets the handler take its time after the read. Resolves with the true time. */
   think(durationMs?: Millis): Promise<Millis>;
 }
 
-export interface TokenCookie {
+export interface VersionCookie {
   readonly name: string;
   readonly value: string;
   readonly lifeMs: Millis;
@@ -26,7 +26,7 @@ export interface TokenCookie {
 /** A response with the cookies that it sets. */
 export interface SentResponse extends AppResponse {
   readonly cookie?: string | undefined;
-  readonly tokens?: readonly TokenCookie[];
+  readonly versionCookies?: readonly VersionCookie[];
   /** What the request read of the values that writes assign, through a door of the library. */
   readonly wholes?: WholeValues;
 }

@@ -6,7 +6,7 @@ import { assignGroup, assignObject, TOGETHER, wholeValuesIn } from "../whole-val
 import { type App, type AppOptions, isWrite, marksOf, NO_SESSION, UNCOUNTED } from "./app.js";
 
 const STORE_PREFIX = "sess:";
-const TOKEN_MS: Millis = 600_000;
+const COOKIE_LIFE_MS: Millis = 600_000;
 
 export function storeApp({ mesh }: Server, { idleMs, acks }: AppOptions): App {
   // Each of the two options lets users see their writes (P5).
@@ -43,7 +43,7 @@ export function storeApp({ mesh }: Server, { idleMs, acks }: AppOptions): App {
 /** An adapter of the app's own, which keeps the revisions that its user has seen in cookies. */
 export function handlesApp({ mesh: { sessions } }: Server, { idleMs }: AppOptions): App {
   return async (request) => {
-    const seen = [...request.tokens]
+    const seen = [...request.versionCookies]
       .filter(([name]) => name.startsWith(`${request.id} `))
       .reduce<VersionVector>((all, [, value]) => joinVectors(all, JSON.parse(value)), []);
     const loaded = request.id === undefined ? undefined : await sessions.load(request.id, { seen });
@@ -64,8 +64,12 @@ export function handlesApp({ mesh: { sessions } }: Server, { idleMs }: AppOption
     }
     const outcome = await session.commit({ touch: true, onlyIfChanged: true });
     const news = beyond(session.revisions, seen);
-    const token = { name: `${id} ${request.mark}`, value: JSON.stringify(news), lifeMs: TOKEN_MS };
+    const versionCookie = {
+      name: `${id} ${request.mark}`,
+      value: JSON.stringify(news),
+      lifeMs: COOKIE_LIFE_MS,
+    };
     const confirmed = outcome.status === "committed" ? outcome : undefined;
-    return { ...shown, confirmed, tokens: news.length > 0 ? [token] : [] };
+    return { ...shown, confirmed, versionCookies: news.length > 0 ? [versionCookie] : [] };
   };
 }

@@ -18,8 +18,8 @@ type Loaded = [
 type Saved = [string, string, string, acks: number, degraded: number, further: string[]];
 type Send = (command: Command) => Promise<unknown>;
 
-/** The manager gives its tokens this lifetime. */
-const TOKEN_MS: Millis = 60_000;
+/** The manager gives its version cookies this lifetime. */
+const COOKIE_LIFE_MS: Millis = 60_000;
 
 /** Two Tomcats share each sidecar. They are known by the ports from which they watch it. */
 const PORTS = [1, 2];
@@ -29,7 +29,7 @@ const CREATED: Loaded = ["new", 0, [], 0, 0, "", 0, 0];
 /** What the manager keeps of a session. */
 interface Copy {
   readonly loaded: Loaded;
-  readonly tokens: readonly string[];
+  readonly versionCookies: readonly string[];
   readonly lease: number;
   readonly leasedUntilMs: Millis;
 }
@@ -41,7 +41,7 @@ function loaderOn(keyspace: Keyspace, send: Send, port: number) {
   const endedLeases = new Set<number>();
   let leaseCount = 0;
   let isSignalled = true;
-  return async (id: string, tokens: string[]): Promise<Loaded> => {
+  return async (id: string, versionCookies: string[]): Promise<Loaded> => {
     if (isSignalled) {
       isSignalled = false;
       const ended = keyspace.sessions.leases.watch(watcher, port, () => (isSignalled = true));
@@ -50,17 +50,29 @@ function loaderOn(keyspace: Keyspace, send: Send, port: number) {
     const nowMs = performance.now();
     const copy = copies.get(id);
     const isLeased = copy && nowMs < copy.leasedUntilMs && !endedLeases.has(copy.lease);
-    if (isLeased && tokens.every((token) => copy.tokens.includes(token))) return copy.loaded;
+    if (
+      isLeased &&
+      versionCookies.every((versionCookie) => copy.versionCookies.includes(versionCookie))
+    )
+      return copy.loaded;
     const lease = ++leaseCount;
     const [, , knownFields = null, , , version = ""] = copy?.loaded ?? [];
     const loaded = (await send([
       ...["MESH.LOAD", `tomcat:${id}`, "ID", id, "VERSION", version],
-      ...["TOKENS", tokens.length, ...tokens, "LEASE", port, lease, copy?.lease ?? 0],
+      ...[
+        "TOKENS",
+        versionCookies.length,
+        ...versionCookies,
+        "LEASE",
+        port,
+        lease,
+        copy?.lease ?? 0,
+      ],
     ])) as Loaded;
     loaded[2] ??= knownFields;
-    // Under a lease, the manager neither marks a response nor asks for a token.
+    // Under a lease, the manager neither marks a response nor asks for a version cookie.
     const leased = loaded.with(3, 0).with(4, 0) as Loaded;
-    copies.set(id, { loaded: leased, tokens, lease, leasedUntilMs: nowMs + loaded[7] });
+    copies.set(id, { loaded: leased, versionCookies, lease, leasedUntilMs: nowMs + loaded[7] });
     return loaded;
   };
 }
@@ -74,7 +86,7 @@ export function tomcatApp({ mesh }: Server, { idleMs, acks }: AppOptions): App {
     const { action } = request;
     const id = request.id ?? mesh.sessions.createId();
     const key = `tomcat:${id}`;
-    const brought = [...request.tokens].map((pair) => pair.join("="));
+    const brought = [...request.versionCookies].map((pair) => pair.join("="));
     const [status, , fields, stale, unshared, , leftMs] =
       action === "login" ? CREATED : await request.oneOf(loaders)(id, brought);
     const isStale = stale === 1;
@@ -90,14 +102,18 @@ export function tomcatApp({ mesh }: Server, { idleMs, acks }: AppOptions): App {
     }
     if (!isWrite(request) && unshared === 0) return shown;
     const change = isWrite(request) ? ["SET", 1, request.mark, "yes"] : [];
-    const tokens = ["TOKENS", brought.length, ...brought];
-    const saved = await send(["MESH.SAVE", key, idleMs, mode, ...tokens, ...change]);
+    const versionCookies = ["TOKENS", brought.length, ...brought];
+    const saved = await send(["MESH.SAVE", key, idleMs, mode, ...versionCookies, ...change]);
     const [result, name, value, count, degraded, further] = saved as Saved;
     const texts = name === "" ? [] : [name, value, ...further];
     const issued = texts.flatMap((text, at) =>
-      at % 2 === 0 ? [{ name: text, value: texts[at + 1] ?? "", lifeMs: TOKEN_MS }] : [],
+      at % 2 === 0 ? [{ name: text, value: texts[at + 1] ?? "", lifeMs: COOKIE_LIFE_MS }] : [],
     );
     const confirmed = { acks: count, degraded: degraded === 1 };
-    return { ...shown, tokens: issued, confirmed: result === "committed" ? confirmed : undefined };
+    return {
+      ...shown,
+      versionCookies: issued,
+      confirmed: result === "committed" ? confirmed : undefined,
+    };
   };
 }

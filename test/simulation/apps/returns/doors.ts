@@ -14,7 +14,7 @@ export interface Door {
 }
 
 const VALUE = Uint8Array.of(1);
-const NO_COOKIES = { lease: undefined, tokens: new Map<string, string>(), version: "" };
+const NO_COOKIES = { lease: undefined, versionCookies: new Map<string, string>(), version: "" };
 
 const idOf = (name: string) => keyIdOf(0, Buffer.from(name));
 
@@ -59,7 +59,7 @@ export const DOORS = {
         ttlMs,
         mode: isNew ? "create" : "update",
         beforeMs: Infinity,
-        isTokenless: false,
+        isCookieless: false,
         fields: new Map([[`life ${ttlMs}`, VALUE]]),
       }),
     end: ({ sessions }, name) => sessions.destroy(idOf(name), { regenerated: false }),

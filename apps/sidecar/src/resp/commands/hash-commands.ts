@@ -62,7 +62,7 @@ function setMany(name: "hset" | "hmset"): Command {
         fields.set(fieldNameOf(args[at]), args[at + 1] as Buffer);
         if (at % FIELDS_PER_WRITE === 0) yield;
       }
-      if (fields.size > FIELDS_PER_WRITE) key.checkRoom(fields);
+      if (fields.size > FIELDS_PER_WRITE) key.checkSpace(fields);
       const newCount = yield* writeInParts([...fields], (part) => key.setFields(new Map(part)));
       return name === "hset" ? integer(newCount) : OK;
     });

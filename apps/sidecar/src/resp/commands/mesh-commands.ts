@@ -42,7 +42,7 @@ const TTL_MS_MAX = 10 ** 13;
 
 /** What follows the fixed arguments, by its word; undefined where it cannot be read. */
 interface Sections {
-  readonly tokens: ReadonlyMap<string, string>;
+  readonly versionCookies: ReadonlyMap<string, string>;
   readonly fields: ReadonlyMap<string, Uint8Array | undefined>;
   readonly version: string;
   readonly rawId: string | undefined;
@@ -53,7 +53,7 @@ interface Sections {
 }
 
 function readSections(args: readonly Buffer[], from: number): Sections | undefined {
-  const tokens = new Map<string, string>();
+  const versionCookies = new Map<string, string>();
   const fields = new Map<string, Uint8Array | undefined>();
   const flags = new Set<string>();
   let version = "";
@@ -103,11 +103,11 @@ function readSections(args: readonly Buffer[], from: number): Sections | undefin
       else if (word !== "TOKENS") return undefined;
       else {
         const [name, value] = item.toString("latin1").split("=", 2);
-        tokens.set(name as string, value ?? "");
+        versionCookies.set(name as string, value ?? "");
       }
     }
   }
-  return { tokens, fields, version, rawId, beforeMs, lease, flags };
+  return { versionCookies, fields, version, rawId, beforeMs, lease, flags };
 }
 
 function refused(thrown: unknown): Reply {
@@ -122,8 +122,8 @@ function deferred(reply: Promise<Reply>): Deferred {
 function load(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply | Deferred {
   const sections = readSections(args, 2);
   if (!sections) return SYNTAX_ERROR;
-  const { tokens, version, rawId, lease, flags } = sections;
-  const options = { tokens, version, rawId, lease, isTouch: !flags.has("NOTOUCH") };
+  const { versionCookies, version, rawId, lease, flags } = sections;
+  const options = { versionCookies, version, rawId, lease, isTouch: !flags.has("NOTOUCH") };
   try {
     const loaded = keyspace.sessions.load(keyIdOf(db, args[1] as Buffer), options);
     if (!(loaded instanceof Promise)) return loadedReply(loaded, sections);
@@ -163,11 +163,11 @@ function save(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply 
     ttlMs: Number(ttlMs),
     mode,
     lease: sections.lease,
-    tokens: sections.tokens,
+    versionCookies: sections.versionCookies,
     fields: sections.fields,
     version: sections.version,
     beforeMs: sections.beforeMs,
-    isTokenless: sections.flags.has("NOTOKEN"),
+    isCookieless: sections.flags.has("NOTOKEN"),
   });
   return deferred(saving.then((saved) => savedReply(saved, sections)));
 }

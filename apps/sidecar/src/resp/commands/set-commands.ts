@@ -75,7 +75,7 @@ function writing(
 }
 
 function* add(key: Key, names: string[]): Steps<number> {
-  if (names.length > FIELDS_PER_WRITE) key.checkRoom(names.map((name) => [name, NO_VALUE]));
+  if (names.length > FIELDS_PER_WRITE) key.checkSpace(names.map((name) => [name, NO_VALUE]));
   return yield* writeInParts(names, (part) => key.addMembers(part));
 }
 
@@ -143,7 +143,7 @@ function combining(name: string, combine: Combine): Command[] {
     isolated(context, args.slice(1), function* ([target, ...keys]) {
       if (!target || keys.some(isNoSet)) return WRONG_TYPE;
       const names = [...(yield* combine(keys))];
-      target.checkRoom(
+      target.checkSpace(
         names.map((member) => [member, NO_VALUE]),
         "instead",
       );

@@ -390,7 +390,7 @@ test("P4: retention knows when each partition was last equal, until the peer res
   expect(times()).toEqual([0, 0, 0]);
 });
 
-test("a node is caught up only once an audit has ended on its current link", () => {
+test("a node is up to date only once an audit has ended on its current link", () => {
   const { a, b, periodic, thorough } = pair();
   for (const node of [a, b]) node.pass(1_600);
   periodic();
@@ -401,7 +401,7 @@ test("a node is caught up only once an audit has ended on its current link", () 
   expect([a.replica.isCaughtUp, b.replica.isCaughtUp]).toEqual([true, true]);
 });
 
-test("a node is not caught up after a pause of its own, or while a peer is silent", () => {
+test("a node is not up to date after a pause of its own, or while a peer is silent", () => {
   const { a, b, periodic } = pair();
   a.pass(1_600);
   a.nowMs += 600;

@@ -6,7 +6,7 @@
  * *joins* differs in two ways, so that it gets each session once (P9):
  *
  * - It runs rounds with several filled peers, its *donors*, at once. A partition goes to the first
- *   round that has room for it. The others compare again at the end.
+ *   round that has space for it. The others compare again at the end.
  * - It answers no audit meanwhile. Filled nodes always answer, so no two nodes wait for each other.
  */
 import type { Context } from "../../context.js";
@@ -76,7 +76,7 @@ export class Audits {
   }
 
   /** Whether this node has all that every member has, except for pushes that are on their way. */
-  get isCaughtUp(): boolean {
+  get isInStep(): boolean {
     return this.#membership.everyExpected((member) => this.hasCompared(member));
   }
 
@@ -127,7 +127,7 @@ export class Audits {
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
 
-  /** Audits `peer` as soon as there is room for another round. */
+  /** Audits `peer` as soon as there is space for another round. */
   request(peer: NodeId, { thorough }: { thorough: boolean }): void {
     this.#due.set(peer, thorough || this.#due.get(peer) === true);
     this.startNext();

@@ -58,7 +58,7 @@ export class Outboxes {
   }
 
   /** Whether less than a slice waits, so that the next one should be looked for. */
-  hasRoom(peer: NodeId): boolean {
+  hasSpace(peer: NodeId): boolean {
     return (this.#outboxes.get(peer)?.queue.size ?? 0) < sliceSizeOf(this.#context);
   }
 
@@ -126,7 +126,7 @@ export class Outboxes {
   }
 
   #maySearch(peer: NodeId, { searches, answers }: Outbox): boolean {
-    return searches.length > 0 && answers.length <= PARTITION_COUNT && this.hasRoom(peer);
+    return searches.length > 0 && answers.length <= PARTITION_COUNT && this.hasSpace(peer);
   }
 
   #searchSlice({ queue, takenCount, searches, answers }: Outbox): void {

@@ -247,11 +247,11 @@ export class Round {
 
   // Slices
 
-  /** Opens one more slice if there is room for it, and returns its partitions. */
+  /** Opens one more slice if there is space for it, and returns its partitions. */
   openSlice(): readonly number[] {
     const { outboxes, sessions } = this.#parts;
-    const hasRoom = this.#slices.length < OPEN_SLICES_MAX && outboxes.hasRoom(this.peer);
-    if (this.waiting.size === 0 || !hasRoom) return [];
+    const hasSpace = this.#slices.length < OPEN_SLICES_MAX && outboxes.hasSpace(this.peer);
+    if (this.waiting.size === 0 || !hasSpace) return [];
     const slice = this.#sliceOf(this.#takePartitions());
     const { partitions } = slice;
     const isEmpty = partitions.every((partition) => sessions.table.sizeOf(partition) === 0);

@@ -6,7 +6,7 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.core.ApplicationSessionCookieConfig;
 
-/** Gives token cookies the scope of the session cookie, so that browsers send them together. */
+/** Gives version cookies the scope of the session cookie, so that browsers send them together. */
 final class CookieAttributes {
   private static final Pattern NOT_COPIED =
       Pattern.compile("^[^;]*|; *(?:Max-Age=|Expires=|HttpOnly)[^;]*", Pattern.CASE_INSENSITIVE);

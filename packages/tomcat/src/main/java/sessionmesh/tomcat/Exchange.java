@@ -31,8 +31,8 @@ final class Exchange implements ActionHook {
   private static final ThreadLocal<Request> SERVED = new ThreadLocal<>();
   private static final ThreadLocal<Boolean> PEEKING = new ThreadLocal<>();
   private static final String NOTE = "sessionmesh.exchange";
-  private static final String TOKEN_PREFIX = "mesh-token-";
-  private static final int TOKEN_AGE_SECONDS = 60;
+  private static final String COOKIE_PREFIX = "mesh-token-";
+  private static final int COOKIE_AGE_SECONDS = 60;
   private static volatile Field hookField;
 
   private final Request request;
@@ -42,7 +42,7 @@ final class Exchange implements ActionHook {
   private final Map<MeshManager, Map<String, MeshSession>> found = new IdentityHashMap<>();
   private final Map<String, String> cookies = new LinkedHashMap<>();
   private Map<MeshManager, Map<String, Session>> listed;
-  private Map<String, String> tokens;
+  private Map<String, String> versionCookies;
   private boolean isStale;
   private boolean isQuiet;
   private boolean isInApplication;
@@ -245,7 +245,7 @@ final class Exchange implements ActionHook {
       for (Map.Entry<SyncedSession, Visit> each : visits().entrySet()) {
         SyncedSession session = each.getKey();
         Visit visit = each.getValue();
-        if (visit.isDone && !(canSetCookies && session.needsToken(visit))) continue;
+        if (visit.isDone && !(canSetCookies && session.needsVersionCookie(visit))) continue;
         session.save(visit, canSetCookies ? this : null, moment);
       }
     } catch (MeshUnavailableException | AttributeException error) {
@@ -254,16 +254,16 @@ final class Exchange implements ActionHook {
   }
 
   /** What the request brought of what its user has seen, by the cookies' names. */
-  synchronized Map<String, String> tokens() {
-    if (tokens != null) return tokens;
-    tokens = new LinkedHashMap<>();
+  synchronized Map<String, String> versionCookies() {
+    if (versionCookies != null) return versionCookies;
+    versionCookies = new LinkedHashMap<>();
     MimeHeaders headers = request.getCoyoteRequest().getMimeHeaders();
     for (int at = headers.findHeader("Cookie", 0);
         at >= 0;
         at = headers.findHeader("Cookie", at + 1)) {
-      for (String pair : headers.getValue(at).toString().split(";")) addToken(pair.trim());
+      for (String pair : headers.getValue(at).toString().split(";")) addVersionCookie(pair.trim());
     }
-    return tokens;
+    return versionCookies;
   }
 
   /** Gives the user the cookie of a session, as the context has it. */
@@ -272,9 +272,10 @@ final class Exchange implements ActionHook {
     request.changeSessionId(id);
   }
 
-  void setToken(MeshManager manager, String name, String value) {
+  void setVersionCookie(MeshManager manager, String name, String value) {
     String scope = CookieAttributes.of(manager.getContext(), request, response);
-    cookies.put(name, name + "=" + value + "; Max-Age=" + TOKEN_AGE_SECONDS + scope + "; HttpOnly");
+    cookies.put(
+        name, name + "=" + value + "; Max-Age=" + COOKIE_AGE_SECONDS + scope + "; HttpOnly");
   }
 
   /** The gate: before anything leaves, what it may tell of is saved. */
@@ -347,10 +348,10 @@ final class Exchange implements ActionHook {
     }
   }
 
-  private void addToken(String pair) {
+  private void addVersionCookie(String pair) {
     int equals = pair.indexOf('=');
-    if (equals < 0 || !pair.startsWith(TOKEN_PREFIX)) return;
+    if (equals < 0 || !pair.startsWith(COOKIE_PREFIX)) return;
     String name = pair.substring(0, equals).trim();
-    tokens.put(name, pair.substring(equals + 1).trim().replace("\"", ""));
+    versionCookies.put(name, pair.substring(equals + 1).trim().replace("\"", ""));
   }
 }

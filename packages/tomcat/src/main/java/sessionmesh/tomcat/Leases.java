@@ -45,13 +45,13 @@ final class Leases {
     long durationMs;
 
     private final long askedAtNanos = System.nanoTime();
-    private final Map<String, String> tokens;
+    private final Map<String, String> versionCookies;
 
-    private Lease(int port, long number, long previous, Map<String, String> tokens) {
+    private Lease(int port, long number, long previous, Map<String, String> versionCookies) {
       this.port = port;
       this.number = number;
       this.previous = previous;
-      this.tokens = tokens;
+      this.versionCookies = versionCookies;
     }
   }
 
@@ -88,19 +88,22 @@ final class Leases {
   }
 
   /** A lease to ask for in place of `previous`, which may be null. Null if none can be had. */
-  synchronized Lease next(Lease previous, Map<String, String> tokens) {
+  synchronized Lease next(Lease previous, Map<String, String> versionCookies) {
     if (state != State.WATCHING) poll();
     if (port == 0) return null;
     lastNumber++;
     live[slotOf(lastNumber)] = lastNumber;
-    return new Lease(port, lastNumber, previous == null ? 0 : previous.number, tokens);
+    return new Lease(port, lastNumber, previous == null ? 0 : previous.number, versionCookies);
   }
 
-  /** Whether a request with these tokens can use the cached session. `lease` may be null. */
-  boolean holds(Lease lease, Map<String, String> tokens) {
+  /**
+   * Whether a request with these version cookies can use the cached session. `lease` may be null.
+   */
+  boolean holds(Lease lease, Map<String, String> versionCookies) {
     if (lease == null) return false;
-    // A token that the sidecar has not checked may name a change that is still on its way (P5).
-    boolean isCovered = lease.tokens.entrySet().containsAll(tokens.entrySet());
+    // A version cookie that the sidecar has not checked may name a change that is still on its way
+    // (P5).
+    boolean isCovered = lease.versionCookies.entrySet().containsAll(versionCookies.entrySet());
     synchronized (this) {
       poll();
       if (state != State.WATCHING || live[slotOf(lease.number)] != lease.number) return false;

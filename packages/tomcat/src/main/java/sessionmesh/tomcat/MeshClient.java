@@ -96,7 +96,7 @@ final class MeshClient {
     final String status;
     final String version;
 
-    /** Token cookies to be set, by name. */
+    /** Version cookies to be set, by name. */
     final Map<String, String> cookies = new LinkedHashMap<>();
 
     final boolean isDegraded;
@@ -274,16 +274,17 @@ final class MeshClient {
     }
   }
 
-  /** Reads and touches; `tokens` are the request's, by their cookies' names. */
-  Loaded load(String id, String version, Map<String, String> tokens, boolean isTouch, Lease lease) {
+  /** Reads a session and marks it as used. The request's `versionCookies` are given by name. */
+  Loaded load(
+      String id, String version, Map<String, String> versionCookies, boolean isTouch, Lease lease) {
     boolean hasKey = idKey().bytes != null;
     try {
-      return load(id, hasKey, version, tokens, isTouch, lease);
+      return load(id, hasKey, version, versionCookies, isTouch, lease);
     } catch (MeshUnavailableException error) {
       if (!hasKey || !error.isRefusal()) throw error;
       // An older sidecar has taken its place, and does not know the word ID.
       idKey = new IdKey(null, 0, KEY_SECONDS);
-      return load(id, false, version, tokens, isTouch, null);
+      return load(id, false, version, versionCookies, isTouch, null);
     }
   }
 
@@ -291,14 +292,14 @@ final class MeshClient {
       String id,
       boolean hasKey,
       String version,
-      Map<String, String> tokens,
+      Map<String, String> versionCookies,
       boolean isTouch,
       Lease lease) {
     List<byte[]> command = command("MESH.LOAD", id);
     if (hasKey) add(command, "ID", SessionIds.withoutRoute(id));
     if (!isTouch) add(command, "NOTOUCH");
     if (!version.isEmpty()) add(command, "VERSION", version);
-    addTokens(command, tokens);
+    addVersionCookies(command, versionCookies);
     Loaded loaded = understood(() -> new Loaded(leasing(pool::call, command, lease), hasKey));
     if (loaded.fields != null) {
       loaded.fields.replaceAll((field, value) -> sealer.open(keyOf(id), field, value));
@@ -306,13 +307,15 @@ final class MeshClient {
     return loaded;
   }
 
-  /** Writes and waits for the acknowledgement; `tokens` null: no cookie can go any more. */
+  /**
+   * Writes and waits for the acknowledgement. `versionCookies` is null once no cookie can be set.
+   */
   Saved save(String id, Mode mode, SaveOptions options) {
     List<byte[]> command = command("MESH.SAVE", id);
     add(command, Long.toString(options.idleMs), mode.name().toLowerCase(Locale.ROOT));
     if (!options.version.isEmpty()) add(command, "VERSION", options.version);
-    if (options.tokens == null) add(command, "NOTOKEN");
-    else addTokens(command, options.tokens);
+    if (options.versionCookies == null) add(command, "NOTOKEN");
+    else addVersionCookies(command, options.versionCookies);
     if (!options.change.set.isEmpty()) {
       add(command, "SET", Integer.toString(options.change.set.size()));
       for (Map.Entry<String, byte[]> each : options.change.set.entrySet()) {
@@ -346,7 +349,7 @@ final class MeshClient {
     long idleMs;
 
     String version = "";
-    Map<String, String> tokens = Collections.emptyMap();
+    Map<String, String> versionCookies = Collections.emptyMap();
     Change change = new Change();
 
     /** Null: none is asked for. */
@@ -394,10 +397,10 @@ final class MeshClient {
     return command;
   }
 
-  private static void addTokens(List<byte[]> command, Map<String, String> tokens) {
-    if (tokens.isEmpty()) return;
-    add(command, "TOKENS", Integer.toString(tokens.size()));
-    for (Map.Entry<String, String> each : tokens.entrySet()) {
+  private static void addVersionCookies(List<byte[]> command, Map<String, String> versionCookies) {
+    if (versionCookies.isEmpty()) return;
+    add(command, "TOKENS", Integer.toString(versionCookies.size()));
+    for (Map.Entry<String, String> each : versionCookies.entrySet()) {
       add(command, each.getKey() + "=" + each.getValue());
     }
   }

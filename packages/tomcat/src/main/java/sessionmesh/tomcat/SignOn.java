@@ -141,8 +141,9 @@ final class SignOn {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = idleMs;
     options.change = change;
-    // Without a token, the reply waits for all machines, and the next request finds it on any.
-    options.tokens = null;
+    // Without a version cookie, the reply waits for all machines, and the next request finds it on
+    // any.
+    options.versionCookies = null;
     try {
       String result = client.save(id, mode, options).status;
       status = "gone".equals(result) ? "destroyed" : "absent".equals(result) ? result : "found";

@@ -139,9 +139,10 @@ abstract class SyncedSession extends StandardSession {
     try {
       if (!isValid || isInvalidating) return Verdict.NONE;
       if (!isSaved || isPlaceholder) return Verdict.FOUND;
-      Map<String, String> tokens = exchange == null ? Collections.emptyMap() : exchange.tokens();
+      Map<String, String> versionCookies =
+          exchange == null ? Collections.emptyMap() : exchange.versionCookies();
       boolean isRequest = exchange != null;
-      if (isRequest && !isSpoiled && owner.leases().holds(lease, tokens)) {
+      if (isRequest && !isSpoiled && owner.leases().holds(lease, versionCookies)) {
         usedAtNanos = System.nanoTime();
         exchange.visit(this).commitsSeen = commits;
         return Verdict.FOUND;
@@ -149,7 +150,7 @@ abstract class SyncedSession extends StandardSession {
       // Without a request, the lease stays: the sidecar has ended it if there is anything new.
       Leases.Lease next = isRequest ? replaceLease(exchange) : lease;
       MeshClient.Loaded loaded =
-          client.load(id, version, tokens, isRequest, isRequest ? next : null);
+          client.load(id, version, versionCookies, isRequest, isRequest ? next : null);
       if (isRequest) usedAtNanos = System.nanoTime();
       if (loaded.isStale && exchange != null) exchange.isStale();
       boolean isForeign = "foreign".equals(loaded.status);
@@ -182,8 +183,8 @@ abstract class SyncedSession extends StandardSession {
   }
 
   /**
-   * Saves what has changed, and returns when it is acknowledged. `exchange` takes the tokens; null:
-   * no cookie can be set any more. `visit` is null outside of requests.
+   * Saves what has changed, and returns when it is acknowledged. `exchange` takes the version
+   * cookies; null: no cookie can be set any more. `visit` is null outside of requests.
    */
   void save(Visit visit, Exchange exchange, Moment moment) {
     if (isPlaceholder) beginIfUsed(exchange);
@@ -215,7 +216,7 @@ abstract class SyncedSession extends StandardSession {
           content.draft(snapshots, ownFields(login), !isSaved, owner.codec()::sign);
       boolean isChanged = !isSaved || !draft.change.isEmpty() || idleMs() != savedIdleMs;
       try {
-        if (isChanged || (exchange != null && needsToken(visit))) send(draft, exchange);
+        if (isChanged || (exchange != null && needsVersionCookie(visit))) send(draft, exchange);
         else content.saved(draft);
       } catch (AttributeException tooLarge) {
         serializer.shrink(draft.written, tooLarge);
@@ -241,7 +242,7 @@ abstract class SyncedSession extends StandardSession {
   }
 
   /** Whether a response that shows this session lets its user see what another server may lack. */
-  boolean needsToken(Visit visit) {
+  boolean needsVersionCookie(Visit visit) {
     return visit.isUnshared || visit.commitsSeen != commits;
   }
 
@@ -315,7 +316,7 @@ abstract class SyncedSession extends StandardSession {
     options.idleMs = idleMs();
     options.version = version;
     options.change = draft.change;
-    options.tokens = exchange == null ? null : exchange.tokens();
+    options.versionCookies = exchange == null ? null : exchange.versionCookies();
     if (formerId != null && !isStandIn && isGone(formerId)) return;
     options.lease = replaceLease(exchange);
     MeshClient.Saved saved = client.save(id, mode(), options);
@@ -347,14 +348,14 @@ abstract class SyncedSession extends StandardSession {
     }
     formerId = null;
     if (exchange == null) return;
-    saved.cookies.forEach((name, value) -> exchange.setToken(owner, name, value));
+    saved.cookies.forEach((name, value) -> exchange.setVersionCookie(owner, name, value));
   }
 
   /** Gives up the lease, and returns the one to ask for. Only requests get one. */
   private Leases.Lease replaceLease(Exchange exchange) {
     Leases.Lease previous = lease;
     lease = null;
-    return exchange == null ? null : owner.leases().next(previous, exchange.tokens());
+    return exchange == null ? null : owner.leases().next(previous, exchange.versionCookies());
   }
 
   private MeshClient.Mode mode() {
