@@ -56,6 +56,26 @@ const LOCKS: readonly Scenario[] = [
     },
   },
   {
+    name: "a request flushes under the monitor of a map while a background thread holds a list in it",
+    seen: ["ok", "2"],
+    isFlushed: true,
+    async run([first, second], user) {
+      await user.get(first, "/set?name=x&value=lists");
+      const flushed = await text(user, first, "/lock-outer?name=x");
+      return [flushed, await text(user, second, "/size?name=x")];
+    },
+  },
+  {
+    name: "a request ends while a background thread holds the monitor of an activation listener",
+    seen: ["ok", "letter:dear"],
+    async run([first], user) {
+      await user.get(first, "/set?name=x&value=letter");
+      const ended = await text(user, first, "/lock-in-background?name=x");
+      await new Browser().get(first, "/release");
+      return [ended, await text(user, first, "/get?name=x")];
+    },
+  },
+  {
     name: "a lock in the session stays the same object while both Tomcats use theirs",
     seen: ["ok", true],
     async run([first, second], user) {

@@ -81,6 +81,10 @@ public final class Probe extends HttpServlet {
         return lockInner(session, name, response);
       case "hold-inner":
         return lockInner(session, name, null);
+      case "lock-in-background":
+        return lockInBackground(session.getAttribute(name));
+      case "lock-outer":
+        return lockOuter(session, name, response);
       case "jmx":
         ObjectName manager = new ObjectName("Catalina:type=Manager,host=main,context=" + value);
         return ManagementFactory.getPlatformMBeanServer().getAttribute(manager, name);
@@ -201,6 +205,36 @@ public final class Probe extends HttpServlet {
       if (response != null) response.flushBuffer();
       return lists.get("inner");
     }
+  }
+
+  /** A thread that outlives the request locks the object, or the list in it, until it is released. */
+  private String lockInBackground(Object attribute) throws InterruptedException {
+    Object lock = attribute instanceof Map ? ((Map<?, ?>) attribute).get("inner") : attribute;
+    Thread thread =
+        new Thread(
+            () -> {
+              synchronized (lock) {
+                holding.release();
+                released.acquireUninterruptibly();
+              }
+            });
+    thread.start();
+    holding.acquire();
+    return "ok";
+  }
+
+  /** Changes a map and flushes under its monitor, while another thread holds the list in it. */
+  private String lockOuter(HttpSession session, String name, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    Map<String, Object> lists = (Map<String, Object>) session.getAttribute(name);
+    lockInBackground(lists);
+    synchronized (lists) {
+      lists.put("outer", "held");
+      session.setAttribute(name, lists);
+      response.flushBuffer();
+      released.release();
+    }
+    return "ok";
   }
 
   /** Uses an attribute without changing it, until it is released. */

@@ -45,7 +45,7 @@ final class Values {
     int packedBy;
 
     @Override
-    public void sessionWillPassivate(HttpSessionEvent event) {
+    public synchronized void sessionWillPassivate(HttpSessionEvent event) {
       packed = text.toString();
       packedBy = System.identityHashCode(this);
       text = null;

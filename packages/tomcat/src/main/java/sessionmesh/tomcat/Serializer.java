@@ -169,16 +169,23 @@ final class Serializer {
     if (AttributeCodec.isImmutable(attribute.value)) {
       snapshot.bytes = codec.encode(attribute.value);
     } else {
-      long patienceMs = moment == Moment.END && snapshot.isSet ? SET_LOCK_MS : LOCK_MS;
-      snapshot.bytes = bounded(attribute, visit, moment, moment == Moment.RETRY ? 0 : patienceMs);
+      snapshot.bytes = bounded(attribute, visit, moment, patienceMs(snapshot, moment));
     }
     snapshot.active = new Digest(snapshot.bytes);
     snapshot.kind = Snapshot.Kind.VALUE;
   }
 
+  private static long patienceMs(Snapshot snapshot, Moment moment) {
+    if (moment == Moment.RETRY) return 0;
+    return moment == Moment.END && snapshot.isSet ? SET_LOCK_MS : LOCK_MS;
+  }
+
   /** Packing may take the object apart, so no request may be using it. */
   private void encodeListener(Snapshot snapshot, Visit visit, Moment moment) throws IOException {
     Attribute attribute = snapshot.attribute;
+    long patienceMs = patienceMs(snapshot, moment);
+    Errand<?> earlier = attribute.exclusive;
+    if (earlier != null) awaitOrThrow(earlier, patienceMs);
     try {
       encode(snapshot, visit, moment);
     } catch (AttributeCodec.BusyException error) {
@@ -188,27 +195,42 @@ final class Serializer {
       snapshot.kind = Snapshot.Kind.LATER;
     }
     attribute.needsPacking = true;
-    if (moment == Moment.FLUSH) return;
-    Errand<Void> packing = new Errand<>(() -> pack(snapshot));
-    if (!runExclusively(attribute, visit, packing)) return;
-    attribute.needsPacking = false;
+    // Under one of these locks the application is still using the object.
+    boolean isLocked =
+        Thread.holdsLock(attribute.value) || Thread.holdsLock(Activation.facadeOf(session));
+    if (moment == Moment.FLUSH || isLocked) return;
+    Errand<Snapshot> packing = new Errand<>(() -> pack(new Snapshot(attribute, snapshot.at)));
+    if (!session.content.claim(attribute, visit, packing)) return;
     snapshot.kind = Snapshot.Kind.LATER;
-    packing.result();
-    snapshot.kind = Snapshot.Kind.VALUE;
+    if (!owner.errands().start(packing)) {
+      attribute.exclusive = null;
+      throw AttributeCodec.BusyException.locked();
+    }
+    awaitOrThrow(packing, patienceMs);
+    attribute.needsPacking = false;
+    snapshot.take(packing.result());
+  }
+
+  private static void awaitOrThrow(Errand<?> errand, long patienceMs) throws IOException {
+    if (errand.await(patienceMs) != Outcome.DONE) throw AttributeCodec.BusyException.locked();
   }
 
   /** Encodes a listener between its two calls, as Tomcat does when it stores a session. */
-  private Void pack(Snapshot snapshot) throws IOException {
+  private Snapshot pack(Snapshot snapshot) throws IOException {
     Attribute attribute = snapshot.attribute;
-    Activation.willPassivate(session, attribute.value);
     try {
-      snapshot.bytes = owner.codec().snapshot(attribute.value, attribute.packed, false);
+      Activation.willPassivate(session, attribute.value);
+      try {
+        snapshot.bytes = owner.codec().snapshot(attribute.value, attribute.packed, false);
+      } finally {
+        Activation.didActivate(session, attribute.value);
+      }
+      snapshot.packed = new Digest(snapshot.bytes);
+      snapshot.active = digestOf(attribute.value);
+      return snapshot;
     } finally {
-      Activation.didActivate(session, attribute.value);
+      attribute.exclusive = null;
     }
-    snapshot.packed = new Digest(snapshot.bytes);
-    snapshot.active = digestOf(attribute.value);
-    return null;
   }
 
   /** Encodes on another thread, and gives up if the object stays locked. */
@@ -231,10 +253,28 @@ final class Serializer {
       attribute.stuck = outcome == Outcome.DONE ? null : errand;
       if (outcome == Outcome.DONE) return errand.result();
     }
-    // Only this thread can pass its own lock. Another request might hold a second one.
-    Errand<byte[]> here = new Errand<>(() -> codec.snapshot(value, attribute.active, isShared));
-    if (outcome == Outcome.OWN_LOCK && runExclusively(attribute, visit, here)) return here.result();
-    throw AttributeCodec.BusyException.locked();
+    if (outcome != Outcome.OWN_LOCK) throw AttributeCodec.BusyException.locked();
+    return underOwnLock(attribute, visit, isShared);
+  }
+
+  /**
+   * Only this thread can pass its own lock. It cannot stop waiting for a second one, so it gives up
+   * if another request has the object, or any thread holds a lock within it.
+   */
+  private byte[] underOwnLock(Attribute attribute, Visit visit, boolean isShared)
+      throws IOException {
+    AttributeCodec codec = owner.codec();
+    LockGuard guard = LockGuard.withoutWaiting();
+    Callable<byte[]> call =
+        () -> codec.snapshot(attribute.value, attribute.active, isShared, guard::check);
+    Errand<byte[]> here = new Errand<>(() -> guard.run(call));
+    if (!session.content.claim(attribute, visit, here)) throw AttributeCodec.BusyException.locked();
+    try {
+      here.run();
+    } finally {
+      attribute.exclusive = null;
+    }
+    return here.result();
   }
 
   private List<Thread> threadsInApplication(Moment moment) {
@@ -246,17 +286,6 @@ final class Serializer {
       if (thread != null && thread != self && !each.isDone) threads.add(thread);
     }
     return threads;
-  }
-
-  /** Runs on this thread, unless another request has the object. */
-  private boolean runExclusively(Attribute attribute, Visit visit, Errand<?> errand) {
-    if (!session.content.claim(attribute, visit, errand)) return false;
-    try {
-      errand.run();
-    } finally {
-      attribute.exclusive = null;
-    }
-    return true;
   }
 
   /** Null if the value cannot be encoded, which is reported when it is saved. */

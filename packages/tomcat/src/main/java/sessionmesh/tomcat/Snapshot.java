@@ -35,6 +35,14 @@ final class Snapshot {
     isSet = attribute.isSet();
   }
 
+  /** Takes the bytes that another thread has made. */
+  void take(Snapshot other) {
+    kind = Kind.VALUE;
+    bytes = other.bytes;
+    active = other.active;
+    packed = other.packed;
+  }
+
   boolean isChanged() {
     return !(packed == null ? active.matches(attribute.active) : packed.matches(attribute.packed));
   }
