@@ -40,7 +40,7 @@ export { RecentMap } from "./sessions/recent-map.js";
 export { type SessionRecords, shownSince } from "./sessions/session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";
 export { bare } from "./settings/environment.js";
-export { optionProblem } from "./settings/options.js";
+export { limitProblem, optionProblem } from "./settings/options.js";
 export { candidatesOf } from "./values/own-address.js";
 export { quantityOf, withoutUnit } from "./values/units.js";
 export { checkPaths, type PathCheck } from "./command/path-check.js";

@@ -1,7 +1,8 @@
 /** P7: one SIGTERM ends in a handover, whatever the other listeners of the signal do. */
+import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { runNode, startNode } from "../../kit/index.js";
+import { Program, runNode, startNode } from "../../kit/index.js";
 
 const APP = fileURLToPath(new URL("hooked-app.js", import.meta.url));
 
@@ -38,4 +39,18 @@ test.each([
   expect(await program.stop("SIGTERM"), program.output).toBe(0);
   expect(program.stdout).toMatch(out);
   expect(program.stderr).toMatch(error);
+});
+
+const hasBun = spawnSync("bun", ["--version"]).status === 0;
+
+// `.ci/run` installs Bun.
+test.runIf(hasBun).each([
+  ["works for three seconds", true],
+  ["only closes its server", false],
+])("under Bun, the process ends when a hook that %s is done", async (hook, hasWork) => {
+  const peer = await startNode();
+  const program = new Program("bun", [APP, peer.address, hook]);
+  await program.untilPrinted(/ready/);
+  expect(await program.stop("SIGTERM"), program.output).toBe(0);
+  expect(program.stdout.includes("work done")).toBe(hasWork);
 });

@@ -220,8 +220,10 @@ describe("an invalid setting is reported with its key and its remedy", () => {
     ["a section that is none", { redis: 5 }, [/`redis` .* must be an object/]],
     ["a misspelt key", { redis: { clientMax: 1 } }, [/Unknown key `redis.clientMax` .*clientsMax/]],
     ["what only prototypes have", '{"__proto__": {}}', [/Unknown key/]],
-    ["a wrong port", { listen: { port: 70_000 } }, [/`listen.port` .* must be a port from 0/]],
-    ["a limit below zero", { limits: { sessionsMax: -1 } }, [/`limits.sessionsMax` .* at least 0/]],
+    ["a wrong port", { listen: { port: 70_000 } }, [/`listen.port` .* needs a `port` from 0/]],
+    ["a limit below zero", { limits: { sessionsMax: -1 } }, [/`limits.sessionsMax` .* above 0/]],
+    ["a wildcard to advertise", { advertise: "0.0.0.0:7946" }, [/`advertise` .* is a wildcard/]],
+    ["a DNS server by name", { discovery: { servers: ["dns"] } }, [/`discovery.servers` .* IP/]],
     [
       "a wrong mode",
       { redis: { listen: { path: "/x", mode: "rw" } } },

@@ -113,7 +113,8 @@ function describeIssue(
   const key = CONFIG_KEYS.find((each) => name === each.name || name.startsWith(`${each.name}.`));
   const origin = origins.get(key?.name ?? name) ?? sources.file;
   const where = origin === undefined ? "" : ` (${origin})`;
-  const quantity = issue.code === "invalid_type" ? quantityOf(name) : undefined;
+  const lacksExample = issue.code === "invalid_type" && !issue.message.includes("such as");
+  const quantity = lacksExample ? quantityOf(name) : undefined;
   const problem = issue.message + (quantity ? `, or ${WITH_UNIT[quantity]}` : "");
   return [errorMessage("SM_CONFIG_INVALID", { key: name, where, problem })];
 }

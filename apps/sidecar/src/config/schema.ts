@@ -6,7 +6,7 @@
  * path; JSON, because every tool writes it.
  */
 import { DEFAULT_LIMITS, type MeshOptions } from "session-mesh";
-import { optionProblem } from "session-mesh/records";
+import { limitProblem, optionProblem } from "session-mesh/records";
 import { z } from "zod";
 import { DEFAULT_REDIS_SETTINGS } from "../resp/redis-settings.js";
 import type { Config } from "./config.js";
@@ -36,25 +36,37 @@ const text = (example: string): z.ZodString => {
 };
 const flag = (): z.ZodBoolean => z.boolean("must be true or false");
 const file = (): z.ZodString => text("/etc/session-mesh/key");
-/** A text that the library judges, as `option` or as the value that `wrap` makes of it. */
-const checkedText = (
-  option: keyof MeshOptions,
-  wrap = (given: unknown): unknown => given,
-): z.ZodString =>
-  z
-    .string({ error: ({ input }) => optionProblem(option, wrap(input)) })
-    .superRefine((given, context) => {
-      const message = optionProblem(option, wrap(given));
-      if (message !== undefined) context.addIssue({ code: "custom", message });
-    });
-const key = (): z.ZodString => checkedText("idKey");
+
+type Check = (given: unknown) => string | undefined;
+
+/** The library's check of one of its options, or of the property `name` of that option. */
+const checkOf =
+  (option: keyof MeshOptions, name?: string): Check =>
+  (given) =>
+    optionProblem(option, name === undefined ? given : { [name]: given });
+
+/** A value that the library judges. `shape` only says how to read it from a flag or a variable. */
+function checked<Shape extends z.ZodType>(
+  shape: (params: { error: (issue: { input?: unknown }) => string | undefined }) => Shape,
+  check: Check,
+): Shape {
+  return shape({ error: ({ input }) => check(input) }).superRefine((given, context) => {
+    const message = check(given);
+    if (message !== undefined) context.addIssue({ code: "custom", message });
+  });
+}
+
+const checkedText = (check: Check): z.ZodString => checked((params) => z.string(params), check);
+const checkedNumber = (check: Check): z.ZodNumber => checked(z.number, check);
+const key = (): z.ZodString => checkedText(checkOf("idKey"));
 const port = (): z.ZodInt => {
   const problem = "must be a port from 0 (any free port) to 65535";
   return z.int(problem).min(0, problem).max(65_535, problem);
 };
-const address = (): z.ZodString => checkedText("seeds", (given) => [given]);
 const acks = () =>
-  z.union([z.literal("all"), count(0)], 'must be "all" or a whole number of at least 0');
+  checked((params) => z.union([z.literal("all"), z.number()], params), checkOf("acks"));
+const checkedTexts = (check: Check): z.ZodArray<z.ZodString> =>
+  checked((params) => z.array(z.string(), params), check);
 const texts = (example: string): z.ZodArray<z.ZodString> =>
   z.array(text(example), `must be a list, such as [${JSON.stringify(example)}]`);
 
@@ -80,29 +92,37 @@ const tls = object({
 });
 
 const listen = object({
-  host: text("10.0.0.5")
+  host: checkedText(checkOf("listen", "host"))
     .default("127.0.0.1")
     .meta(notes("address on which other nodes reach this one")),
-  port: port().default(0).meta(notes("port for the other nodes; 0 chooses a free one")),
+  port: checkedNumber(checkOf("listen", "port"))
+    .default(0)
+    .meta(notes("port for the other nodes; 0 chooses a free one")),
   tls: tls.optional(),
 });
 
 const discovery = object({
-  servers: texts("10.0.0.10").optional().meta(notes("DNS servers; default: those of the system")),
-  intervalMs: durationMs()
+  servers: checkedTexts(checkOf("discovery", "servers"))
+    .optional()
+    .meta(notes("DNS servers; default: those of the system")),
+  intervalMs: checkedNumber(checkOf("discovery", "intervalMs"))
     .default(10_000)
     .meta(notes("how often DNS names in `seeds` are looked up")),
 });
 
 const limitNames = Object.keys(DEFAULT_LIMITS);
-const limits = object(Object.fromEntries(limitNames.map((name) => [name, count(0).optional()])));
+const limit = (name: string): z.ZodNumber =>
+  checkedNumber((given) => {
+    const remedy = limitProblem(name, given);
+    return remedy && `is invalid: ${remedy}`;
+  });
+const limits = object(Object.fromEntries(limitNames.map((name) => [name, limit(name).optional()])));
 
 const storage = object({
   dataDir: text("/var/lib/session-mesh").meta(
     notes("directory for this node alone; needs the package `lmdb`"),
   ),
-  durability: z
-    .enum(["disk", "memory"], 'must be "disk" or "memory"')
+  durability: checked((params) => z.enum(["disk", "memory"], params), checkOf("durability"))
     .default("disk")
     .meta(notes("when a write is acknowledged: once it is on disk, or already in memory")),
 });
@@ -290,21 +310,20 @@ const drain = object({
 
 /** The configuration: what it must be. */
 export const configSchema: z.ZodType<Config> = object({
-  node: checkedText("node")
+  node: checkedText(checkOf("node"))
     .optional()
     .meta(notes("name of this node; default: host name and a random part")),
-  zone: checkedText("zone")
+  zone: checkedText(checkOf("zone"))
     .optional()
     .meta(notes("nodes that can fail together have the same one; default: host name")),
-  cluster: checkedText("cluster")
+  cluster: checkedText(checkOf("cluster"))
     .default("default")
     .meta(notes("name of the cluster; nodes of other clusters are refused")),
   listen: listen.prefault({}),
-  advertise: address()
+  advertise: checkedText(checkOf("advertise"))
     .optional()
     .meta(notes("address that other nodes dial, if it differs from `listen`")),
-  seeds: z
-    .array(address(), 'must be a list, such as ["10.0.0.6:7946"]')
+  seeds: checkedTexts(checkOf("seeds"))
     .default([])
     .meta(notes("nodes to connect to; the same list on all nodes")),
   peersFile: text("/var/lib/session-mesh/peers.json")
@@ -315,11 +334,7 @@ export const configSchema: z.ZodType<Config> = object({
       ),
     ),
   discovery: discovery.prefault({}),
-  secret: z
-    .union(
-      [key(), z.array(key()).min(1)],
-      "must be a secret of 16 characters or more, or a list of them",
-    )
+  secret: checked((params) => z.union([z.string(), z.array(z.string())], params), checkOf("secret"))
     .optional()
     .meta(
       secretNotes("proves membership and encrypts traffic between nodes; required beyond loopback"),
@@ -335,17 +350,19 @@ export const configSchema: z.ZodType<Config> = object({
       ),
     ),
   idKeyFile: file().optional().meta(notes("file with the value of `idKey`")),
-  ackDeadlineMs: durationMs()
+  ackDeadlineMs: checkedNumber(checkOf("ackDeadlineMs"))
     .optional()
     .meta(notes("how long a write waits for other nodes; default: 100")),
-  joinGraceMs: durationMs(0)
+  joinGraceMs: checkedNumber(checkOf("joinGraceMs"))
     .optional()
     .meta(
       notes(
         "after how long a node that reaches no seed is ready alone; default: 10 s, in Kubernetes 45 s",
       ),
     ),
-  requirePeers: flag().default(false).meta(notes("never ready before a seed was reached")),
+  requirePeers: checked(z.boolean, checkOf("requirePeers"))
+    .default(false)
+    .meta(notes("never ready before a seed was reached")),
   warmUpMs: durationMs(0)
     .default(2_000)
     .meta(notes("longest warm-up after the start; 0 turns it off")),

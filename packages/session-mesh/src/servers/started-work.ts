@@ -15,17 +15,24 @@ export class StartedWork {
   readonly #context = new AsyncLocalStorage<true>();
   readonly #pending = new Map<number, Resource>();
   #stop: (() => void) | undefined;
+  #isUnseen = false;
 
   /** Whether a promise, a file operation, or a timer or socket that keeps Node alive is left. */
   get isPending(): boolean {
+    if (this.#isUnseen) return true;
     return [...this.#pending.values()].some((resource) => resource.hasRef?.() ?? true);
   }
 
   /** Calls `begin`, and counts all that follows from it. */
   run<T>(begin: () => T): T {
-    // Bun has no async hooks, and warns of their use.
-    if (process.versions["bun"] === undefined) this.#stop ??= this.#watch();
-    return this.#context.run(true, begin);
+    if (process.versions["bun"] === undefined) {
+      this.#stop ??= this.#watch();
+      return this.#context.run(true, begin);
+    }
+    // Bun has no async hooks. Work that is not returned may last until the process has no more.
+    const result = begin();
+    if (!(result instanceof Promise)) this.#isUnseen = true;
+    return result;
   }
 
   stop(): void {

@@ -390,7 +390,7 @@ function limitsProblem(value: unknown): string | undefined {
     if (!Object.hasOwn(DEFAULT_LIMITS, limit)) {
       return `has no limit \`${limit}\`; valid limits: ${Object.keys(DEFAULT_LIMITS).join(", ")}`;
     }
-    const problem = amountProblem(limit, amount);
+    const problem = limitProblem(limit, amount);
     if (problem !== undefined) return `has an invalid \`${limit}\`: ${problem}`;
   }
   const limits: Limits = { ...defaultLimitsFor(processMemory()), ...value };
@@ -408,7 +408,8 @@ function limitsProblem(value: unknown): string | undefined {
   );
 }
 
-function amountProblem(limit: string, amount: unknown): string | undefined {
+/** The remedy if one limit has an invalid value, whatever the others are. */
+export function limitProblem(limit: string, amount: unknown): string | undefined {
   if (typeof amount !== "number" || !Number.isFinite(amount)) return "set a finite number";
   const isCount = !limit.includes("Ms");
   if (isCount && !Number.isSafeInteger(amount)) return "set a whole number";
