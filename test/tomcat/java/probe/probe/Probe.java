@@ -207,7 +207,9 @@ public final class Probe extends HttpServlet {
     }
   }
 
-  /** A thread that outlives the request locks the object, or the list in it, until it is released. */
+  /**
+   * A thread that outlives the request locks the object, or the list in it, until it is released.
+   */
   private String lockInBackground(Object attribute) throws InterruptedException {
     Object lock = attribute instanceof Map ? ((Map<?, ?>) attribute).get("inner") : attribute;
     Thread thread =

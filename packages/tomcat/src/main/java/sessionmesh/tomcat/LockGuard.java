@@ -13,9 +13,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 
 /**
- * Keeps a thread from waiting for one monitor while it holds another. A synchronizedMap
- * stays locked while its values are written. If a helper waited there for a value that a request
- * has locked, that request would deadlock as soon as it used the map.
+ * Keeps a thread from waiting for one monitor while it holds another. A synchronizedMap stays
+ * locked while its values are written. If a helper waited there for a value that a request has
+ * locked, that request would deadlock as soon as it used the map.
  */
 final class LockGuard {
   private static final int TRIES = 8;
