@@ -5,6 +5,7 @@
  *   /readyz    200 while the node may have traffic            /metrics  Prometheus text
  *   /drained   200 once the node can be stopped without loss  /events   events as they happen (SSE)
  *   /status, /cluster   problems of this node, of all nodes   /lookup, /census  one session, all
+ *   /verdict   what `session-mesh status` prints, for the live page
  *   /visualizer/   the page that shows them, where its directory was given
  *   /rooms/PLACE   where visitors of its rooms meet, where `rooms` says so (WebSocket)
  *
@@ -22,6 +23,7 @@ import { liveness, readiness } from "../deploy/http-probes.js";
 import type { Mesh } from "../node/mesh.js";
 import { requireMesh } from "../node/require-mesh.js";
 import { meshError } from "../messages/mesh-error.js";
+import { verdictOf } from "../health/verdict.js";
 import { Access } from "./access.js";
 import { type AdminOptions, checkAdminOptions } from "./admin-options.js";
 import { type AdminPlace, openServer } from "./admin-server.js";
@@ -108,6 +110,11 @@ export class Admin {
       [
         "/cluster",
         async (_request, response) => answer(response, 200, await mesh.inspector.cluster()),
+      ],
+      [
+        "/verdict",
+        async (_request, response) =>
+          answer(response, 200, verdictOf(await mesh.inspector.cluster())),
       ],
       [
         "/census",
