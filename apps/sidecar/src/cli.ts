@@ -10,7 +10,7 @@ import { TomcatJarError } from "@session-mesh/tomcat";
 import { Command, CommanderError, Option } from "commander";
 import { MeshError, type MeshOptions } from "session-mesh";
 import { runCommand, VERBS } from "session-mesh/command";
-import { beginLine, errorMessage, VERSION } from "session-mesh/records";
+import { beginLine, errorMessage, logLine, VERSION } from "session-mesh/records";
 import { CONFIG_KEYS } from "./config/keys.js";
 import { loadConfig } from "./config/load.js";
 import { falsePasswords } from "./config/secrets.js";
@@ -21,6 +21,7 @@ import { meshOptions, serve } from "./serve.js";
 import { CONFIG_FILE } from "./setup/layout.js";
 import { SetupError } from "./setup/setup-error.js";
 import { setupVerbs } from "./setup/verbs.js";
+import { isReadable } from "./setup/system.js";
 import { ignoreReloadSignals } from "./signals.js";
 import { tomcatJarVerb } from "./tomcat-jar.js";
 import { transferVerbs } from "./transfer/verbs.js";
@@ -76,7 +77,11 @@ function serveVerb(): Command {
   verb.exitOverride();
   return verb.action(async ({ config: path, ...flags }: Record<string, string>) => {
     ignoreReloadSignals(log);
-    const { config, warnings } = loadConfig({ file: path, environment: process.env, flags });
+    const { config, warnings } = loadConfig({
+      file: path ?? machineFile(flags),
+      environment: process.env,
+      flags,
+    });
     const files = openFilesWarning(
       config.redis.clientsMax,
       readLimits(),
@@ -89,6 +94,17 @@ function serveVerb(): Command {
     const places = await serve(config, log);
     process.stdout.write(`${JSON.stringify(places)}\n`);
   });
+}
+
+/** The file of `init`, unless this sidecar is configured by flags or variables, or may not read it. */
+function machineFile(flags: object): string | undefined {
+  if (!existsSync(CONFIG_FILE)) return undefined;
+  const isConfigured =
+    Object.keys(flags).length > 0 || CONFIG_KEYS.some(({ variable }) => variable in process.env);
+  if (!isConfigured && isReadable(CONFIG_FILE)) return CONFIG_FILE;
+  const reason = isConfigured ? "flags or variables are set" : "this user cannot read it";
+  log(`session-mesh: ${logLine("SM_MACHINE_CONFIG_UNUSED", { file: CONFIG_FILE, reason })}`);
+  return undefined;
 }
 
 /** Of two the first would be lost without a word. */

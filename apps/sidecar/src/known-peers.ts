@@ -7,6 +7,8 @@ import { rename, writeFile } from "node:fs/promises";
 import type { Mesh } from "session-mesh";
 import { logLine, parseAddress } from "session-mesh/records";
 import { z } from "zod";
+import type { Config } from "./config/config.js";
+import { originOf } from "./setup/origin.js";
 
 const LOOK_MS = 1_000;
 
@@ -24,6 +26,12 @@ const schema = z.record(
   z.string().refine((address) => parseAddress(address).ok),
   z.iso.datetime().transform((time) => Date.parse(time)),
 );
+
+/** Undefined without `peersFile`, and on a copy, whose file names the original's peers. */
+export function knownPeersOf(config: Config, log: (line: string) => void): KnownPeers | undefined {
+  if (config.peersFile === undefined || originOf(config).isCopy) return undefined;
+  return new KnownPeers(config.peersFile, log);
+}
 
 /** One node's file. A failure to read or write it is logged, and the node goes on. */
 export class KnownPeers {

@@ -16,12 +16,13 @@ import { falsePasswords } from "./config/secrets.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
 import { searchSessions, sessionsOfId } from "./keyspace/session-search.js";
-import { KnownPeers } from "./known-peers.js";
+import { knownPeersOf } from "./known-peers.js";
 import { MemcachedServer } from "./memcached/server.js";
 import { readTls } from "./mesh-tls.js";
 import { createCommandTable } from "./resp/commands/table.js";
 import { registerDoorMetrics } from "./door-metrics.js";
 import { RedisServer } from "./resp/server.js";
+import { markDirectories, originOf, originProblems } from "./setup/origin.js";
 import { openStorage } from "./storage.js";
 import { notifyWhenReady } from "./systemd.js";
 import { warmUp } from "./warm-up.js";
@@ -65,12 +66,14 @@ interface Opening {
 }
 
 async function openAll(config: Config, { log, opened }: Opening): Promise<ServingPlaces> {
-  const peers = config.peersFile === undefined ? undefined : new KnownPeers(config.peersFile, log);
+  const origin = originOf(config);
+  const peers = knownPeersOf(config, log);
   const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
   const mesh = await createMesh(await meshOptions({ ...config, seeds }, log));
   peers?.follow(mesh);
-  const guessable = falsePasswords(mesh.node, config);
-  mesh.problems.addSource(() => guessable);
+  markDirectories(config, log);
+  const standing = [...falsePasswords(mesh.node, config), ...originProblems(mesh.node, origin)];
+  mesh.problems.addSource(() => standing);
   mesh.problems.review();
   opened.push(() => mesh.close({ drain: false }));
   const admin = config.admin && createAdmin(mesh, withoutUndefined(pickAdmin(config.admin)));
@@ -183,7 +186,10 @@ export async function meshOptions(
     tls: tls?.dial,
     discovery: withoutUndefined(config.discovery),
     limits: { sessionBytesMax: VALUE_BYTES_MAX, ...withoutUndefined(config.limits) },
-    storage: config.storage && (await openStorage(config.storage.dataDir)),
+    storage: config.storage && {
+      ...(await openStorage(config.storage.dataDir)),
+      isCopy: originOf(config).isCopy,
+    },
     durability: config.storage?.durability,
   });
 }

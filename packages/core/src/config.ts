@@ -209,6 +209,8 @@ export interface ReplicaConfig {
   readonly joinGraceMs?: Millis | undefined;
   /** No member can know this node's address from an earlier run: its port was chosen just now. */
   readonly isAddressNew?: boolean | undefined;
+  /** The storage was copied from another machine: the members in it are not this node's. */
+  readonly isStorageCopy?: boolean | undefined;
 }
 
 /** No session is given a longer life than this, whatever is asked for: numbers stay exact on the wire. */

@@ -258,6 +258,12 @@ export const ERRORS = {
     problem: "The backup has format {format}, and this version reads up to {known}.",
     remedy: "Restore it with the version that wrote it.",
   },
+  SM_BACKUP_OTHER_CLUSTER: {
+    code: "storage",
+    problem: "The backup comes from a cluster with another {what}.",
+    remedy:
+      "Give this cluster the old `cluster` and `idKey` and empty storage, or after `init`: stop the sidecar, move /etc/session-mesh, /etc/session-mesh.json and /var/lib/session-mesh away, and run `session-mesh init --from-token < join-token` with the old token.",
+  },
   SM_BACKUP_NOT_FILLED: {
     code: "storage",
     problem: "The node is still loading sessions, so a backup would lack some.",
@@ -554,6 +560,15 @@ export const ERRORS = {
     remedy:
       "Start the sidecar there and open TCP port {port} on that machine, or if it is gone, use the token of another.",
   },
+  SM_SETUP_NONE_REACHED: {
+    problem: "No machine of the token answers.",
+    remedy:
+      "If the whole cluster is lost, rebuild it with `session-mesh init --from-token < join-token`.",
+  },
+  SM_SETUP_NOT_LOST: {
+    problem: "The cluster of this token still runs at {seed}.",
+    remedy: "Add this machine to it with `session-mesh join < join-token`.",
+  },
   SM_SETUP_NO_WAY_BACK: {
     problem: "{seed} cannot reach this machine at {own} ({reason}).",
     remedy: "Open TCP port {port} on this machine to the others, or pass another `--address`.",
@@ -712,6 +727,10 @@ export const ERRORS = {
   SM_CLI_FILE_REQUIRED: {
     problem: "This verb needs one file.",
     remedy: "Follow this example: `{example}`.",
+  },
+  SM_CLI_RESTORE_INPUT: {
+    problem: "Cannot restore from {file}: {reason}.",
+    remedy: "Write the backup to a file, and name that file.",
   },
   SM_CLI_BACKUP_WRITE: {
     problem: "Cannot write the backup {file} ({reason}).",

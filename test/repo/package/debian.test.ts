@@ -10,6 +10,7 @@ import { beforeRetry } from "../../kit/shared-setup.js";
 import { whyNoNamespaces } from "../../cluster/processes/namespaces.js";
 import { ROOT } from "../tidy/sources.js";
 import { guide, openSite, pack, type Server, type Site } from "./machines.js";
+import { liveThrough } from "./recovery.suite.js";
 
 const MINUTES = 60_000;
 const CONTEXT = "/etc/tomcat10/context.xml";
@@ -276,6 +277,11 @@ describe.skipIf(whyNot)("the .deb", { timeout: 10 * MINUTES }, () => {
     expect(await redis(three, "GET last")).toBe("write");
     expect(await filesOf(two, "/etc/session-mesh*")).toBe(before);
     expect(await two.run("ls /var/lib/session-mesh/data")).not.toBe("");
+  });
+
+  test("a cluster is scraped, copied for staging, lost and rebuilt as the guides say", async () => {
+    const deb = readdirSync(scratch.path).find((file) => file.endsWith(".deb"));
+    await liveThrough(join(scratch.path, deb!));
   });
 
   test.skipIf(!existsSync("/usr/bin/lintian") || process.env["SESSION_MESH_DEPLOYS"] !== "all")(

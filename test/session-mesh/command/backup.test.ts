@@ -77,7 +77,7 @@ test("a torn file, another file and a backup of another cluster are refused", as
   expect(await run("backup", join(folder, "missing/file"))).toMatch(/^78 .*SM_CLI_BACKUP_WRITE/);
   await mesh.close({ drain: false });
   const [other] = (await startNodes(1, { cluster: "other" })) as [Mesh];
-  expect(await run("restore", file)).toMatch(/^78 .*SM_STORAGE_OTHER_CLUSTER/);
+  expect(await run("restore", file)).toMatch(/^78 .*SM_BACKUP_OTHER_CLUSTER/);
   for (const bytes of [readFileSync(file).subarray(0, -3), gzipSync("x".repeat(99)), "text"]) {
     writeFileSync(file, bytes);
     expect(await run("restore", file)).toMatch(/^78 .*SM_BACKUP_DAMAGED/);
@@ -122,3 +122,22 @@ test("a restore does not count a key as merged that stays deleted", async () => 
   commit("deleted after", "delete");
   expect(await run("restore", file)).toMatch(/^0 Merged 1 session and 1 logout .*\nLeft out 1 /);
 });
+
+test.each(["-", "/dev/stdin"])(
+  "`restore %s` reads a pipe, and changes nothing if it breaks off",
+  async (name) => {
+    const [lost] = await startNodes(1, PATIENT);
+    const session = lost!.sessions.create();
+    session.value["user"] = "ada";
+    await session.commit();
+    await run("backup", file);
+    await lost!.close({ drain: false });
+    const [mesh] = await startNodes(1, PATIENT);
+    const restore = (feed: string) =>
+      promisify(exec)(`${feed} ${file} | ${process.execPath} ${BIN} restore ${name}`);
+    await expect(restore("head -c -8")).rejects.toThrow("SM_BACKUP_DAMAGED");
+    expect(mesh!.inspector.liveCount()).toBe(0);
+    expect((await restore("cat")).stdout).toMatch(/^Merged 1 session /);
+    expect(valueOn(mesh!, session.id)).toEqual({ user: "ada" });
+  },
+);

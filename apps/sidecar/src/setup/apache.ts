@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { hostPort } from "session-mesh/records";
-import { KnownPeers } from "../known-peers.js";
+import { knownPeersOf } from "../known-peers.js";
 import { CONFIG_FILE } from "./layout.js";
 import { readMachineConfig } from "./machine.js";
 import { setupError } from "./setup-error.js";
@@ -44,8 +44,9 @@ function parseMember(given: string, defaultPort: string): Member {
 
 function clusterHosts(): string[] {
   if (!existsSync(CONFIG_FILE)) throw setupError("SM_SETUP_NO_MACHINES", { file: CONFIG_FILE });
-  const { advertise, listen, seeds, peersFile } = readMachineConfig();
-  const peers = peersFile === undefined ? [] : new KnownPeers(peersFile, log).addresses;
+  const config = readMachineConfig();
+  const { advertise, listen, seeds } = config;
+  const peers = knownPeersOf(config, log)?.addresses ?? [];
   const own = advertise ?? hostPort(listen.host, listen.port);
   return [own, ...seeds, ...peers].map((address) => {
     const [place = ""] = address.replace(/^wss?:\/\//, "").split("/");

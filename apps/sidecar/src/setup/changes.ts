@@ -74,7 +74,7 @@ export class Changes {
 
   write(path: string, content: string | Buffer, access: Access): void {
     if (hasContent(path, content) && isSameAccess(accessOf(path), access)) return;
-    writeWhole(path, content, access, renameSync);
+    writeWhole(path, content, access);
     this.made(`Wrote ${path}`);
   }
 
@@ -90,11 +90,11 @@ function isSameAccess(a: Access, b: Access): boolean {
 }
 
 /** No reader sees half a file, and a link that stands at `path` is replaced, never followed. */
-function writeWhole(
+export function writeWhole(
   path: string,
   content: string | Buffer,
   { uid, gid, mode }: Access,
-  move: (from: string, to: string) => void,
+  move: (from: string, to: string) => void = renameSync,
 ): void {
   const draft = `${path}.${randomBytes(4).toString("hex")}.tmp`;
   const file = openSync(draft, "wx", 0o600);

@@ -41,6 +41,7 @@ export function configText(settings: MachineSettings): string {
   "storage": { "dataDir": "${STATE_FOLDER}/data" },
 
   // /readyz, /metrics and the live page /visualizer/#live, for this machine only.
+  // To let Prometheus in, add "host" and "tokenFile": see "Prometheus" in MONITORING.md.
   "admin": { "port": ${adminPort} },
 
   // The user that the sidecar becomes if root starts it.

@@ -1,8 +1,9 @@
 /** What `init` and `join` read from the administrator. Only a terminal is asked questions. */
+import { readSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { decodeText } from "../config/written-text.js";
-import { decodeToken, hasToken, type Token, TOKEN_BYTES_MAX } from "./token.js";
+import { decodeToken, hasToken, PREFIX, type Token, TOKEN_BYTES_MAX } from "./token.js";
 
 export const canAsk = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
 
@@ -17,6 +18,17 @@ export async function ask(question: string): Promise<string> {
 
 export async function readToken(): Promise<Token> {
   return decodeToken(process.stdin.isTTY ? await readPasted() : await readPiped());
+}
+
+/** Whether standard input is a token's file. A pipe may never end, or belong to a script. */
+export function isTokenRedirected(): boolean {
+  const start = Buffer.alloc(PREFIX.length);
+  try {
+    readSync(0, start, { position: 0 });
+  } catch {
+    // Only a file can be read at a position.
+  }
+  return String(start) === PREFIX;
 }
 
 async function readPiped(): Promise<string> {

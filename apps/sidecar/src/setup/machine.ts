@@ -15,7 +15,7 @@ import { requireLmdb } from "../storage.js";
 import { chooseAddress, requireFreePort } from "./address.js";
 import { Changes, say } from "./changes.js";
 import { configText, type MachineSettings } from "./config-text.js";
-import { readToken } from "./input.js";
+import { isTokenRedirected, readToken } from "./input.js";
 import * as layout from "./layout.js";
 import { prepareUser, startService } from "./service.js";
 import { SetupError, setupError } from "./setup-error.js";
@@ -36,12 +36,18 @@ const HOST_NAME_LENGTH_MAX = 48;
 
 const newKey = (): string => randomBytes(32).toString("hex");
 
-/** The first machine: makes the cluster's keys. */
-export async function init(flags: MachineFlags): Promise<void> {
+/** How long `init --from-token` looks for a machine of the lost cluster. */
+const SURVIVOR_WAIT_MS = 1_000;
+
+/** The first machine: makes the cluster's keys, or takes those of a lost cluster from its token. */
+export async function init(flags: MachineFlags & { readonly fromToken?: boolean }): Promise<void> {
   requireRoot("init");
-  const keys = { secrets: [newKey()], idKey: newKey(), tomcatKey: newKey() };
-  const cluster: Token = { cluster: "default", seeds: [], ...keys };
+  const lost = flags.fromToken || isTokenRedirected() ? await readToken() : undefined;
+  if (lost) refuseOtherKeys(lost);
+  const keys = { cluster: "default", secrets: [newKey()], idKey: newKey(), tomcatKey: newKey() };
+  const cluster: Token = { ...(lost ?? keys), seeds: [] };
   const settings = existsSync(layout.CONFIG_FILE) ? undefined : await choose(flags, cluster);
+  if (settings && lost) await refuseSurvivors(settings, lost);
   const { config, token } = await setUp(cluster, settings, flags);
   say(
     `\nOpen TCP port ${config.listen.port} between the machines. On each other one, run as root:\n`,
@@ -51,6 +57,11 @@ export async function init(flags: MachineFlags): Promise<void> {
   if (process.stdout.isTTY)
     say(`Or run \`session-mesh join\` there, and paste this token:\n\n${token}\n`);
   say("The token grants full access to all sessions. Keep it as secret as a root password.");
+  say(
+    lost
+      ? "\nJoin with this new token. `session-mesh restore FILE` brings the sessions of a backup back."
+      : "Keep a copy off these machines: a backup cannot be restored without it.",
+  );
 }
 
 /** A further machine: takes the cluster's keys from the token on standard input. */
@@ -103,6 +114,16 @@ function refuseOtherKeys({ cluster, secrets, idKey, tomcatKey }: Token): void {
     refuse(layout.CONFIG_FILE);
 }
 
+/** A second cluster with the same keys would run beside the first, and never meet it. */
+async function refuseSurvivors({ host, port }: MachineSettings, token: Token): Promise<void> {
+  const seeds = token.seeds.filter((seed) => seed !== hostPort(host, port));
+  if (seeds.length === 0) return;
+  const options = { listen: { host, port }, seeds, cluster: token.cluster, secret: token.secrets };
+  const checks = await checkPaths(options, SURVIVOR_WAIT_MS);
+  const survivor = checks.find(({ result }) => result !== "unreachable" && result !== "refused");
+  if (survivor) throw setupError("SM_SETUP_NOT_LOST", { seed: survivor.seed.replace("ws://", "") });
+}
+
 /** One seed is enough, since the cluster may have lost the others. */
 async function checkNetwork(
   settings: MachineSettings,
@@ -120,6 +141,7 @@ async function checkNetwork(
   const checks = await checkPaths(options, waitMs);
   const reached = checks.filter(({ result }) => result !== "unreachable");
   const lines = checks.map((check) => describe(check, own));
+  if (reached.length === 0) lines.push(errorMessage("SM_SETUP_NONE_REACHED", {}));
   if (reached.length === 0 || reached.some(({ result }) => result !== "ok")) {
     throw new SetupError(lines.join("\n"));
   }

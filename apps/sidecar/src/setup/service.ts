@@ -71,6 +71,13 @@ export async function startService(config: Config, changes: Changes): Promise<vo
   }
 }
 
+/** Returns false unless systemd runs the service. */
+export function restartService(): boolean {
+  if (!hasSystemd() || query("systemctl", "is-active", UNIT) !== "active") return false;
+  run("systemctl", "restart", UNIT);
+  return true;
+}
+
 function sayHowToStart(): void {
   const words = ownCommand().map((word) =>
     /^[\w/.@+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`,

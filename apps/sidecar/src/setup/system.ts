@@ -1,6 +1,6 @@
 /** The machine's own tools: users and systemd. */
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { accessSync, constants, existsSync } from "node:fs";
 import { setupError } from "./setup-error.js";
 
 /** Cron and `su` without a login leave these out of the path. */
@@ -15,6 +15,15 @@ export interface Account {
 export function requireRoot(verb: string): void {
   if (process.platform !== "linux") throw setupError("SM_SETUP_LINUX", { verb });
   if (process.getuid?.() !== 0) throw setupError("SM_SETUP_ROOT", { verb });
+}
+
+export function isReadable(file: string): boolean {
+  try {
+    accessSync(file, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** The test of sd_booted(3). */

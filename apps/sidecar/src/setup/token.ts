@@ -21,7 +21,8 @@ export interface Token {
 /** Longer input is no token. It leaves space for a thousand seeds. */
 export const TOKEN_BYTES_MAX = 65_536;
 
-const PREFIX = "smjoin1";
+/** How every token begins. */
+export const PREFIX = "smjoin1";
 const TOKEN = new RegExp(String.raw`${PREFIX}\.([\w-]+)\.([\da-f]{8})`);
 
 const line = z.string().regex(/^.+$/);

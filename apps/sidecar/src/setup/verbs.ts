@@ -1,7 +1,8 @@
-/** The verbs that set a machine up: `init`, `join`, `tomcat`, `grant` and `apache`. */
-import { Command, InvalidArgumentError } from "commander";
+/** The verbs that set a machine up: `init`, `join`, `confirm`, `tomcat`, `grant` and `apache`. */
+import { Argument, Command, InvalidArgumentError } from "commander";
 import { errorMessage, withoutUnit } from "session-mesh/records";
 import { printApache } from "./apache.js";
+import { confirm } from "./confirm.js";
 import { grant } from "./grant.js";
 import { init, join } from "./machine.js";
 import { setupError } from "./setup-error.js";
@@ -12,6 +13,7 @@ const WAIT_SECONDS_MAX = 3_600;
 export function setupVerbs(): Command[] {
   const initVerb = machineVerb("init")
     .description("sets up the first machine of a cluster: keys, configuration and service")
+    .option("--from-token", "rebuilds a lost cluster, with the keys of the token on standard input")
     .action(init);
   const joinVerb = machineVerb("join")
     .description("sets up a further machine, with the token of `init` on standard input")
@@ -47,7 +49,18 @@ export function setupVerbs(): Command[] {
     .exitOverride()
     .argument("<user>", "the user that the application runs as")
     .action(grant);
-  return [initVerb, joinVerb, tomcat, grantVerb, apache];
+  const confirmVerb = new Command("confirm")
+    .description("says whether this machine has moved, or is a copy that must stay apart")
+    .exitOverride()
+    .addArgument(
+      new Argument("<what>", "moved: dial the remembered members again; copy: never").choices([
+        "moved",
+        "copy",
+      ]),
+    )
+    .option("-c, --config <file>", "the sidecar's configuration, if it is not that of `init`")
+    .action(confirm);
+  return [initVerb, joinVerb, confirmVerb, tomcat, grantVerb, apache];
 }
 
 function machineVerb(name: string): Command {

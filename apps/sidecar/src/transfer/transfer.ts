@@ -1,5 +1,5 @@
 /** Connects to a Redis server and to this machine's sidecar, and copies the keys of one to the other. */
-import { accessSync, constants, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { Redis, type RedisOptions } from "ioredis";
 import { errorMessage } from "session-mesh/records";
@@ -7,6 +7,7 @@ import type { Config } from "../config/config.js";
 import { configError } from "../config/config-error.js";
 import { loadConfig } from "../config/load.js";
 import { CONFIG_FILE } from "../setup/layout.js";
+import { isReadable } from "../setup/system.js";
 import { copyKeys, countKeys, type Ends, otherShards, Tally } from "./copy-keys.js";
 
 const PROGRESS_MS = 1_000;
@@ -153,15 +154,6 @@ function configOf({ config, sidecar }: TransferOptions): Config {
     Object.keys(process.env).some((name) => name.startsWith("SESSION_MESH_REDIS_"));
   const file = config ?? (!isNamed && isReadable(CONFIG_FILE) ? CONFIG_FILE : undefined);
   return loadConfig({ file, environment: process.env, flags: {} }).config;
-}
-
-function isReadable(file: string): boolean {
-  try {
-    accessSync(file, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function sidecarOf({ redis }: Config, { sidecar }: TransferOptions): RedisOptions {

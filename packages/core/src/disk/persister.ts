@@ -262,7 +262,7 @@ export class Persister {
     if (name === MEMBERS_RECORD) {
       const cluster = decodeMembers(bytes, key);
       if (typeof cluster === "string") return cluster;
-      this.#restoredMembers = cluster.members;
+      if (!this.#context.config.isStorageCopy) this.#restoredMembers = cluster.members;
       if (cluster.history) this.#sessions.history.restore(cluster.history);
       return "other";
     }

@@ -1,6 +1,7 @@
 /** `session-mesh backup` and `restore`. The command reads and writes the file, with its user's rights. */
-import { createReadStream } from "node:fs";
-import { PassThrough, pipeline as pipe, type Readable } from "node:stream";
+import { createReadStream, existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { PassThrough, pipeline as pipe, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import type { Millis } from "@session-mesh/core";
@@ -14,7 +15,18 @@ import { CommandError, counted, EXIT, type Outcome, size, usageError } from "./o
 /** Millions of sessions take minutes. */
 const TRANSFER_MS: Millis = 3_600_000;
 
-const KEEP_TOO = "To restore it on new machines, also keep the cluster's name and its `idKey`.";
+/** A piped backup waits in memory, compressed, until it is known to be whole. */
+const PIPED_BYTES_MAX = 2 ** 31;
+
+const TOKEN_FILE = "/etc/session-mesh/join-token";
+
+/** What a rebuild needs beside the backup. */
+function keepToo(): string {
+  const keys = existsSync(TOKEN_FILE)
+    ? `a copy of ${TOKEN_FILE}`
+    : "the values of `cluster` and `idKey`, and the secret that signs your cookies";
+  return `The backup holds no keys. To rebuild a lost cluster, also keep ${keys}.`;
+}
 
 /** The records are checked as they pass, because a pipe cannot be read again. */
 export async function backUp(target: Target, file: string): Promise<Outcome> {
@@ -35,7 +47,7 @@ export async function backUp(target: Target, file: string): Promise<Outcome> {
     const place = output.isStandardOutput ? "standard output" : file;
     const line = `Wrote ${counted(records, "record")} of sessions and logouts to ${place} (${size(bytes)}).`;
     const json = { file, records, bytes };
-    return { code: EXIT.ok, json, lines: [line, KEEP_TOO], isAside: output.isStandardOutput };
+    return { code: EXIT.ok, json, lines: [line, keepToo()], isAside: output.isStandardOutput };
   } catch (error) {
     response.destroy();
     await output?.discard?.();
@@ -46,8 +58,9 @@ export async function backUp(target: Target, file: string): Promise<Outcome> {
 
 /** Reads the file once before the node gets it, so that a damaged one changes nothing. */
 export async function restore(target: Target, file: string): Promise<Outcome> {
-  await countRecords(uncompressed(file));
-  const options = { method: "POST", timeout: TRANSFER_MS, body: uncompressed(file) };
+  const open = await rereadable(file);
+  await countRecords(uncompressed(open()));
+  const options = { method: "POST", timeout: TRANSFER_MS, body: uncompressed(open()) };
   const report = await ask<RestoreReport>(target, "/restore", options);
   const { merged, logout, ended, full, damaged, newer, unconfirmed } = report;
   const age = duration(Math.max(0, Date.now() - report.atMs));
@@ -75,7 +88,24 @@ async function countRecords(chunks: Readable): Promise<number> {
   return count;
 }
 
+/** `-` is standard input. What a pipe gave is kept, and never written to a disk unencrypted. */
+async function rereadable(file: string): Promise<() => Readable> {
+  const found = file === "-" ? undefined : await stat(file).catch(() => undefined);
+  if (file !== "-" && !found?.isFIFO() && !found?.isSocket()) return () => createReadStream(file);
+  const refuse = (reason: string): Error =>
+    usageError("SM_CLI_RESTORE_INPUT", { file: found ? file : "standard input", reason });
+  if (!found && process.stdin.isTTY) throw refuse("it is a terminal");
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of found ? createReadStream(file) : process.stdin) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > PIPED_BYTES_MAX) throw refuse(`it is larger than ${size(PIPED_BYTES_MAX)}`);
+  }
+  return () => Readable.from(chunks);
+}
+
 /** An error of either stream reaches the reader of the result. */
-function uncompressed(file: string): Readable {
-  return pipe(createReadStream(file), createGunzip(), () => {});
+function uncompressed(compressed: Readable): Readable {
+  return pipe(compressed, createGunzip(), () => {});
 }

@@ -20,7 +20,7 @@ const DRAIN_SECONDS = 25;
 const ARGUMENTS = {
   address: ["ADDRESS", "an admin endpoint, with SESSION_MESH_ADMIN_TOKEN; default: a local node"],
   name: ["NODE", "the name of a node, or the address of a seed"],
-  file: ["FILE", "the backup; `backup -` writes it to standard output"],
+  file: ["FILE", "the backup; `-` is standard output or input"],
   stdin: ["--stdin", "asks for the cookie or id; not needed after a pipe"],
   user: ["--user U", "all sessions of this user"],
   node: ["--node NAME", "one of several nodes on this machine"],

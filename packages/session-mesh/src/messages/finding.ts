@@ -14,6 +14,7 @@ const VALUE_LENGTH_MAX = 400;
 /** The headings of the monitoring guide. Causes come before their symptoms. */
 export const PROBLEM_IDS = [
   "node-failed",
+  "machine-copied",
   "node-refused",
   "node-name-taken",
   "cookie-secrets-differ",

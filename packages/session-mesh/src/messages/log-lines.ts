@@ -252,6 +252,19 @@ export const LOG_LINES = {
     problem: "A line of `secret` or `secretFile` begins with `#`, and counts as a secret.",
     remedy: "If it is a comment, remove it or put a blank after the `#`.",
   },
+  SM_MACHINE_COPIED: {
+    problem: "This node looks like a copy ({doubt}), so it dials only its `seeds`.",
+    remedy:
+      "On its machine, run `session-mesh confirm moved` to dial the members that it remembers, or `session-mesh confirm copy` to keep it apart.",
+  },
+  SM_MACHINE_FILE: {
+    problem: "Cannot write {file} ({reason}), so a copy of this machine may join the cluster.",
+    remedy: "Let the sidecar write to that directory, and restart it.",
+  },
+  SM_MACHINE_CONFIG_UNUSED: {
+    problem: "{file} is not used, because {reason}.",
+    remedy: "To use it, run `session-mesh serve --config {file}` as root.",
+  },
   SM_PEERS_FILE: {
     problem: "Cannot use {file} ({reason}), so the next start knows only `seeds`.",
     remedy: "Let the sidecar write to its directory; a damaged file is replaced by itself.",

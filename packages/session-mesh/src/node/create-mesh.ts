@@ -94,6 +94,7 @@ async function assemble(
       adminUrl,
       joinGraceMs: checked.joinGraceMs,
       isAddressNew: isAddressNew(checked),
+      isStorageCopy: checked.storage?.isCopy,
       idKeyHashes,
     },
     credentials: createCredentials(cluster, checked.secrets, nodeCrypto),

@@ -10,7 +10,7 @@ import { meshError } from "../messages/mesh-error.js";
 import { isStaying } from "../runtime/members.js";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { BackupReader, encodeEnd, encodeHead, encodeRecords } from "./backup-file.js";
-import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
+import { checkManifest, createManifest, otherOwner, type StorageOwner } from "./manifest.js";
 
 /** A restore waits for the peers after this many bytes, so that the change log holds them all. */
 const BATCH_BYTES = 262_144;
@@ -47,6 +47,8 @@ export class Backups {
   async restore(chunks: AsyncIterable<Buffer>): Promise<RestoreReport> {
     const reader = new BackupReader(chunks);
     const { atMs, manifest } = await reader.head();
+    const what = otherOwner(manifest, this.#owner);
+    if (what) throw meshError("SM_BACKUP_OTHER_CLUSTER", { what });
     checkManifest(manifest, "the backup", this.#owner);
     const counts = { merged: 0, logout: 0, ended: 0, full: 0, damaged: 0, newer: 0 };
     let batchBytes = 0;

@@ -48,6 +48,14 @@ export function checkManifest(bytes: Uint8Array, place: string, owner: StorageOw
   }
 }
 
+/** What differs, in words, if a readable manifest belongs to another cluster. */
+export function otherOwner(bytes: Uint8Array, owner: StorageOwner): string | undefined {
+  const manifest = parse(bytes);
+  if (!manifest || manifest.format > FORMAT) return undefined;
+  if (manifest.cluster !== owner.cluster) return `name, ${JSON.stringify(manifest.cluster)}`;
+  return manifest.key === keyCheck(owner.idKey) ? undefined : "`idKey`";
+}
+
 function parse(bytes: Uint8Array): Manifest | undefined {
   try {
     const value = JSON.parse(new TextDecoder().decode(bytes)) as Partial<Manifest> | null;

@@ -11,6 +11,8 @@ import type { StorageBatch, StoredRecord } from "@session-mesh/core";
 export interface SessionStorage {
   /** Where it is, for people. */
   readonly place: string;
+  /** It was copied from another machine, so the members that it remembers are not dialled. */
+  readonly isCopy?: boolean;
   /** Takes hold of it. Rejects with a MeshError that names the remedy; nothing is changed then. */
   open(): Promise<OpenStorage>;
   /** What is there, for a node whose disk cannot be written: read once, and let go. */
