@@ -112,7 +112,7 @@ export interface StoredRecord {
   readonly bytes: Uint8Array;
 }
 
-/** What is to be stored next: all of it, in any order, over what was stored before. */
+/** Records to store and to remove, in any order. They replace what was stored before. */
 export interface StorageBatch {
   readonly puts: readonly StoredRecord[];
   /** Sessions that are not held any more. */

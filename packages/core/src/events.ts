@@ -7,7 +7,7 @@
  */
 import type { Bytes, Millis, NodeId, SessionId, Stamp, WriterId } from "./ids.js";
 
-/** A merge law of the design: `M1` to `M13`. */
+/** The number of a merge rule, such as `M1`. */
 export type Law =
   | "M1"
   | "M2"
@@ -23,7 +23,7 @@ export type Law =
   | "M12"
   | "M13";
 
-/** How a member stands in the eyes of this node. */
+/** The state of a member, as this node sees it. */
 export type MemberState = "alive" | "suspect" | "down" | "left" | "gone";
 
 /** Why a peer was refused or refused us. */

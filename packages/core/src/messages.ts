@@ -417,7 +417,7 @@ export type Message =
 
 // Items
 
-/** Writers ascending, each followed by its count: `[writer, count, writer, count, …]`. */
+/** The number of commits of each writer, as `[writer, count, writer, count, …]`, by writer. */
 export type VersionVector = readonly number[];
 
 /** How a field that this version does not know joins: it is kept, merged and passed on all the same. */

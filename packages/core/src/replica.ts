@@ -992,4 +992,5 @@ export interface ReplicaStatus {
   readonly fingerprint: string;
 }
 
+/** A `ReplicaStatus` without the fingerprint, which is costly to compute. */
 export type ReplicaHealth = Omit<ReplicaStatus, "fingerprint">;

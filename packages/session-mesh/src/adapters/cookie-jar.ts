@@ -14,7 +14,10 @@ import type { SessionAdapter, SessionFailure } from "./session-adapter.js";
 import { SessionCookie } from "./session-cookie.js";
 import { Visit } from "./visit.js";
 
-/** What a jar is told of a cookie, as the package `cookie` names it; `maxAge` in seconds. */
+/**
+ * The attributes of a cookie that is set in a jar, as in the package `cookie`. `maxAge` is in
+ * seconds.
+ */
 export interface JarAttributes {
   readonly path: string;
   readonly domain?: string;

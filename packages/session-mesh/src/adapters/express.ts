@@ -28,13 +28,13 @@ export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
  */
 export interface SessionData {}
 
-/** `req.session`. */
+/** The type of `req.session`: a `Session` with your attributes. */
 export type RequestSession = Session & Partial<SessionData>;
 
 /** The options of {@link meshSession}. `secret` is required. */
 export type MeshSessionOptions = SessionOptions;
 
-/** What Express calls a request handler. */
+/** The middleware that `meshSession` returns. */
 export type SessionMiddleware = (
   req: IncomingMessage,
   res: ServerResponse,

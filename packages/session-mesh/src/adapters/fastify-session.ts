@@ -6,7 +6,7 @@ import { type Callback, Session } from "./request-session.js";
 /** The type of a declared attribute, and `unknown` for any other. */
 type Attribute<Data, Name> = Name extends keyof Data ? Data[Name] | undefined : unknown;
 
-/** `request.session`. */
+/** The type of `request.session`: a `Session` with your attributes. */
 export class FastifySession<Data = object> extends Session {
   /** Reads an attribute. */
   get<Name extends string>(name: Name): Attribute<Data, Name> {

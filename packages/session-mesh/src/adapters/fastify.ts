@@ -23,7 +23,7 @@ export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
  */
 export interface SessionData {}
 
-/** `request.session`. */
+/** The type of `request.session`: a `Session` with your attributes. */
 export type RequestSession = FastifySession<SessionData> & Partial<SessionData>;
 
 declare module "fastify" {

@@ -34,7 +34,7 @@ export interface SessionData {}
 /** The session of a request. */
 export type RequestSession = Session & Partial<SessionData>;
 
-/** What is needed of SvelteKit's `event`. */
+/** The part of SvelteKit's `event` that the adapter uses. */
 export interface SessionEvent {
   readonly request: SessionRequest;
   readonly cookies: CookieJar;

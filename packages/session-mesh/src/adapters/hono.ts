@@ -24,7 +24,7 @@ export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
  */
 export interface SessionData {}
 
-/** `c.var.session`. */
+/** The type of `c.var.session`: a `Session` with your attributes. */
 export type RequestSession = Session & Partial<SessionData>;
 
 declare module "hono" {

@@ -23,7 +23,7 @@ export type { CookieAttributes, SessionCookie } from "./session-cookie.js";
  */
 export interface SessionData {}
 
-/** `ctx.session`. */
+/** The type of `ctx.session`: a `Session` with your attributes. */
 export type RequestSession = Session & Partial<SessionData>;
 
 /** What a context has behind {@link meshSession}: `new Koa<DefaultState, SessionContext>()`. */

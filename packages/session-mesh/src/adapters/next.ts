@@ -28,7 +28,10 @@ export interface NextSession {
   readonly getMesh: () => Promise<Mesh>;
 }
 
-/** Starts nothing before its results are called, so a build needs neither a node nor a secret. */
+/**
+ * Returns the session's functions for a Next app. The node starts when one of them is first called,
+ * so a build needs neither a node nor a secret.
+ */
 export function nextSession({ mesh, drain, ...options }: NextSessionOptions): NextSession {
   let node: Promise<Mesh> | undefined;
   const getMesh = (): Promise<Mesh> => (node ??= meshFromEnv(mesh));

@@ -540,7 +540,7 @@ export class Session {
     return this.#cookie;
   }
 
-  /** Counts the idle time from now; done by itself for every request that has the session. */
+  /** Restarts the idle time. Every request that has the session does so by itself. */
   touch(): this {
     this.#cookie.renew();
     touch(this.#baseline);

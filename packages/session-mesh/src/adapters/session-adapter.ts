@@ -206,7 +206,7 @@ function check(isRight: boolean, option: string, problem: string): void {
   if (!isRight) throw meshError("SM_INVALID_OPTION", { option, problem });
 }
 
-/** Thrown by `save()`, and told to `onFailure`. Its text names the remedy. */
+/** The error that `save()` throws and `onFailure` receives. Its message names the remedy. */
 export class SessionWriteError extends Error {
   override readonly name = "SessionWriteError";
   readonly code: "degraded" | "full";

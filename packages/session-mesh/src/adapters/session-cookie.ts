@@ -7,14 +7,14 @@
 import { stringifySetCookie } from "cookie";
 import { errorText } from "../messages/mesh-error.js";
 
-/** What express-session calls the cookie options; times in milliseconds. */
+/** The options of the session cookie, as in express-session. Times are in milliseconds. */
 export interface CookieAttributes {
   /** How long the cookie and the idle session live; null for until the browser closes. */
   readonly maxAge: number | null;
   readonly path: string;
   readonly domain: string | undefined;
   readonly httpOnly: boolean;
-  /** `"auto"`: secure on connections that are. */
+  /** With `"auto"`, the cookie is secure if the connection is. */
   readonly secure: boolean | "auto";
   readonly sameSite: boolean | "lax" | "strict" | "none";
   readonly partitioned: boolean;

@@ -8,7 +8,7 @@ import {
 import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
 import type { SessionAdapter } from "./session-adapter.js";
 
-/** What is needed of a `Request`. */
+/** The part of a `Request` that the adapter uses. */
 export type SessionRequest = Pick<Request, "url" | "headers"> & {
   readonly method?: string | undefined;
 };

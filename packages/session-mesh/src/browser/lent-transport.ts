@@ -16,7 +16,7 @@ interface Lent {
   isLookedAt: boolean;
 }
 
-/** Lets the other end of `port` use `transport`, for good. */
+/** Lets the other end of `port`, such as a worker, use `transport` from now on. */
 export function lendTransport(transport: Transport, port: Port): void {
   const lender = new Lender(transport, port);
   port.onmessage = ({ data }) => lender.hear(data as Order);

@@ -26,23 +26,23 @@ import { logLine } from "../messages/log-lines.js";
 
 /** A server to drain that is not a single HTTP server, such as a Redis port. */
 export interface Door {
-  /** From now on clients are to be told that they should go, where the protocol can say it. */
+  /** Begins to tell clients that they should reconnect elsewhere, if the protocol can say so. */
   announce(): void;
   /** Stops accepting. Resolves when all requests are answered, or at the deadline. */
   close(deadlineMs: Millis): Promise<void>;
 }
 
-/** How to leave. */
+/** The options of `drainOnSignal`. */
 export interface DrainOnSignalOptions {
   /** How long a balancer may take to notice that the node is not ready. @default 5_000 */
   readonly readinessDelayMs?: Millis;
-  /** How long leaving may take in all, the delay included. @default 25_000 */
+  /** How long the whole shutdown may take, including the delay. @default 25_000 */
   readonly deadlineMs?: Millis;
   /** @default ["SIGTERM", "SIGINT"] */
   readonly signals?: readonly NodeJS.Signals[];
   /** Ends the process. @default process.exit */
   readonly exit?: (code: number) => void;
-  /** Takes the line that says how it went. @default console.warn */
+  /** Receives the log line with the result of the shutdown. @default console.warn */
   readonly log?: (line: string) => void;
 }
 

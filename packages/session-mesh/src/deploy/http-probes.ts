@@ -9,7 +9,7 @@ import type { Mesh } from "../node/mesh.js";
 import { type MeshOrPromise, whenStarted } from "../node/require-mesh.js";
 import type { Readiness } from "../health/readiness.js";
 
-/** Answers a request; fits http.createServer, Express, and whatever passes Node's own objects. */
+/** A request handler for `http.createServer`, Express, or any framework with Node's objects. */
 export type ProbeHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 const STARTING: Readiness = {
@@ -20,7 +20,10 @@ const STARTING: Readiness = {
   filled: 0,
 };
 
-/** 200 when `mesh` may have traffic, else 503; the body says why, and what else is wrong. */
+/**
+ * Returns a handler for the load balancer's health check. It answers 200 when the node can take
+ * traffic, and otherwise 503. The body lists the reasons, and any warnings.
+ */
 export function readiness(given: MeshOrPromise): ProbeHandler {
   let mesh: Mesh | undefined;
   void whenStarted(given, "readiness", (started) => (mesh = started));
@@ -31,7 +34,10 @@ export function readiness(given: MeshOrPromise): ProbeHandler {
   };
 }
 
-/** 200 until the mesh has met a bug of its own: then 503, and a restart is the remedy. */
+/**
+ * Returns a handler for the supervisor's health check. It answers 200, or 503 once a bug has
+ * stopped the node, which then needs a restart.
+ */
 export function liveness(given: MeshOrPromise): ProbeHandler {
   let mesh: Mesh | undefined;
   void whenStarted(given, "liveness", (started) => (mesh = started));

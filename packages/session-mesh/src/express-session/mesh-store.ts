@@ -67,7 +67,10 @@ interface KoaCall {
   readonly ctx?: object;
 }
 
-/** The store. Every method takes a callback or returns a promise. */
+/**
+ * A store for express-session that keeps sessions in the mesh. Every method takes a callback or
+ * returns a promise.
+ */
 export class MeshStore<T extends SessionData = SessionData> extends session.Store {
   readonly #settings: StoreSettings;
   /** Calls wait for this while the mesh starts. `#attach` then sets the next five. */
@@ -151,7 +154,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     }, last);
   }
 
-  /** Puts a session's expiry off, a write only now and then; keeps a changed cookie, no attributes. */
+  /** Restarts a session's idle time. It saves a changed cookie, but no attributes. */
   override touch(sid: string, session: SessionData): Promise<void>;
   override touch(sid: string, session: SessionData, callback?: (error?: unknown) => void): void;
   override touch(

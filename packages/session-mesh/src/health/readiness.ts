@@ -14,7 +14,7 @@ export interface Readiness {
   readonly warnings: readonly string[];
   /** What needs an operator, causes first. Absent when nothing does. */
   readonly problems?: readonly Problem[];
-  /** Which part of what the other nodes held when this one started it holds by now, from 0 to 1. */
+  /** How much of the other nodes' sessions this node has fetched since its start, from 0 to 1. */
   readonly filled: number;
 }
 

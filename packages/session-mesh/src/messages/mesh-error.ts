@@ -13,7 +13,10 @@ import {
  */
 export type MeshErrorCode = "option" | "listen" | "storage" | "closed" | "failed";
 
-/** An operating error. Its text names the remedy; unless it says so, nothing was changed. */
+/**
+ * An error of a node. Its message names the remedy. Nothing was changed, unless the message says
+ * so.
+ */
 export class MeshError extends Error {
   override readonly name = "MeshError";
   readonly code: MeshErrorCode;

@@ -34,9 +34,9 @@ import { appOf, takeWorkerPort } from "./worker-port.js";
 const HOST_NAME_LENGTH_MAX = 48;
 
 /**
- * Starts a node. Resolves when it listens; joining goes on behind, see {@link Mesh.readiness}.
- * A worker of PM2 or node:cluster first joins the other workers.
- * Rejects with a MeshError that names the remedy; nothing is open then.
+ * Starts a node. Resolves when the node listens; it then joins the cluster in the background. A
+ * worker of PM2 or node:cluster first joins the other workers. On failure, it rejects with a
+ * MeshError that names the remedy, and leaves nothing open.
  */
 export function createMesh(options: MeshOptions = {}): Promise<Mesh> {
   return createMeshOn(systemClock, options);

@@ -48,7 +48,7 @@ const SEND_BUFFER_FRAMES_MAX = 4;
 /** How many events of the start are kept. A normal start emits a handful. */
 const BEGINNING_MAX = 100;
 
-/** How to close a mesh. */
+/** The options of `mesh.close`. */
 export interface CloseOptions {
   /** Ends the wait for peers early; the mesh is closed all the same. */
   readonly signal?: AbortSignal;
@@ -183,7 +183,7 @@ export class Mesh {
     return this.#address;
   }
 
-  /** False once the node met a bug of its own and stopped: only a restart helps. */
+  /** False once a bug has stopped the node. It then needs a restart. */
   get isAlive(): boolean {
     return this.#failure === undefined;
   }
@@ -228,7 +228,7 @@ export class Mesh {
     return this.#beginning;
   }
 
-  /** Hears every event. What a listener throws is logged. */
+  /** Calls the listener with every event. An error that the listener throws is logged. */
   on(name: "event", listener: (event: Event) => void): this {
     this.#events.on("event", listener);
     return this;
@@ -269,14 +269,14 @@ export class Mesh {
     };
   }
 
-  /** Not ready from now on; everything else goes on. The first step of leaving behind a balancer. */
+  /** Makes the node report that it is not ready, while it keeps serving. */
   startLeaving(): void {
     this.#isLeaving = true;
   }
 
   /**
-   * Tells the peers that this node is about to go, and waits until each that stays has confirmed all
-   * that is held here. Sessions can be read and written meanwhile and after.
+   * Announces that this node is about to stop, and waits until the nodes that stay have all its
+   * sessions. The node can still read and write sessions, also afterwards.
    */
   drain({ deadlineMs = DRAIN_DEADLINE_MS }: { deadlineMs?: Millis } = {}): Promise<DrainOutcome> {
     this.#isLeaving = true;
@@ -286,8 +286,8 @@ export class Mesh {
   }
 
   /**
-   * Drains, says farewell, and closes everything. A second call hurries the first one along if it
-   * says so. What is still waited for then is rejected with a MeshError.
+   * Drains the node, leaves the cluster, and closes everything. A second call with `drain: false`
+   * cuts the first one's wait short. Calls that are still pending reject with a MeshError.
    */
   close(options: CloseOptions = {}): Promise<CloseOutcome> {
     const { signal, drain = true } = options;
@@ -301,7 +301,7 @@ export class Mesh {
     await this.close();
   }
 
-  /** A picture of this node: members, sessions held, refusals. Works after closing as well. */
+  /** This node's members, session counts and refusals. It also works after `close`. */
   status(): ReplicaStatus {
     return this.#requireReplica().status();
   }

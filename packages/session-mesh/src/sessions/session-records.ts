@@ -46,7 +46,10 @@ export interface SessionRecordsParts {
   emit(event: EventBody): void;
 }
 
-/** Every call fails with a MeshError once the mesh is closed. */
+/**
+ * Sessions by reference, for servers of other protocols. Every call fails with a MeshError once the
+ * mesh is closed.
+ */
 export class SessionRecords {
   /** For invalidating caches. */
   readonly changes: SessionChanges = new SessionChanges();

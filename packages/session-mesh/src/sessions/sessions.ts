@@ -57,7 +57,7 @@ export interface AckResult {
   readonly degraded: boolean;
 }
 
-/** How to destroy a session. */
+/** The options of `Sessions.destroy`. */
 export interface DestroyOptions {
   /** The user continues under a new id. Requests with the old id get a grace period (M13). */
   readonly regenerated?: boolean;
@@ -121,12 +121,15 @@ export type OpenResult<Value extends object = SessionValue> =
       readonly regeneratedAtMs: Millis;
     };
 
-/** How to load. */
+/** The options of `Sessions.load`. */
 export interface LoadOptions extends Seen {
   readonly signal?: AbortSignal;
 }
 
-/** `staleness` is set if the copy may lack something that the reader has seen. */
+/**
+ * The result of `Sessions.load`. `staleness` is set if the session may lack a change that its user
+ * has seen.
+ */
 export type LoadResult<Value extends object = SessionValue> = OpenResult<Value> & {
   readonly staleness?: Staleness;
 };
@@ -337,15 +340,15 @@ export function withHandle<Value extends object>(reading: Reading): LoadResult<V
 /** The result of {@link SessionHandle.commit}. */
 export interface CommitOutcome extends AckResult {
   /**
-   * `unchanged`: there was nothing to commit. `gone`: the session was destroyed or ended meanwhile,
-   * and the change dies with it (M9). `full`: a limit refuses growth, nothing was changed.
+   * `unchanged`: there was nothing to commit. `gone`: the session has ended meanwhile, so the
+   * change is discarded (M9). `full`: a limit refused the change, and nothing was written.
    */
   readonly status: "committed" | "unchanged" | "gone" | "full";
   /** The limit that refused. */
   readonly limit?: string;
 }
 
-/** How to commit. */
+/** The options of `SessionHandle.commit`. */
 export interface CommitOptions {
   /** How many peers to wait for. Default: the `acks` of the mesh. */
   readonly acks?: number | "all" | undefined;

@@ -69,7 +69,7 @@ export interface MeshOptions {
    * optional `dns:` prefix, stands for all its addresses and is looked up periodically.
    */
   readonly seeds?: readonly string[];
-  /** How seeds that are names are looked up. */
+  /** How DNS names in `seeds` are looked up. */
   readonly discovery?: DiscoveryOptions;
   /**
    * Proves membership and encrypts traffic; at least 16 characters. Required unless every address
@@ -134,9 +134,9 @@ export interface MeshOptions {
    * the disk follows. Only with `storage`. @default "disk"
    */
   readonly durability?: "disk" | "memory";
-  /** Hears every event from the first on. */
+  /** Receives every event, including those before `createMesh` resolves. */
   readonly onEvent?: (event: Event) => void;
-  /** Takes the few lines that an operator must see. @default console.warn */
+  /** Receives the log lines that require action. @default console.warn */
   readonly log?: (line: string) => void;
 }
 

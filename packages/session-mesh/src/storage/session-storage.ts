@@ -7,15 +7,15 @@
  */
 import type { StorageBatch, StoredRecord } from "@session-mesh/core";
 
-/** A place to store sessions. One at a time may have it open. */
+/** Where a node stores its sessions. Only one node at a time may have it open. */
 export interface SessionStorage {
-  /** Where it is, for people. */
+  /** Names the storage in messages. */
   readonly place: string;
   /** It was copied from another machine, so the members that it remembers are not dialled. */
   readonly isCopy?: boolean;
-  /** Takes hold of it. Rejects with a MeshError that names the remedy; nothing is changed then. */
+  /** Opens and locks the storage, or rejects with a MeshError that names the remedy. */
   open(): Promise<OpenStorage>;
-  /** What is there, for a node whose disk cannot be written: read once, and let go. */
+  /** Reads the storage once without keeping it open, for a node whose disk cannot be written. */
   read?(): Promise<StoredContent>;
 }
 
@@ -25,7 +25,7 @@ export interface StoredContent {
   readonly records: readonly StoredRecord[];
 }
 
-/** A place that is open. */
+/** A storage that a node has opened, with the methods to read and write it. */
 export interface OpenStorage {
   /** What {@link OpenStorage.setManifest} was given last; undefined where it never was. */
   manifest(): Uint8Array | undefined;
@@ -36,11 +36,11 @@ export interface OpenStorage {
   /** With this, a node with many records serves while it reads them. */
   readonly sorted?: SortedRecords;
   /**
-   * Resolves when all of the batch is durable. Rejects where it is not, or not all of it; the caller
-   * writes it again. One batch at a time.
+   * Resolves when the whole batch is durable, and rejects otherwise. The node then writes the batch
+   * again. It writes one batch at a time.
    */
   write(batch: StorageBatch): Promise<void>;
-  /** Lets go of it, after what is being written. */
+  /** Finishes the running write, and closes the storage. */
   close(): Promise<void>;
 }
 

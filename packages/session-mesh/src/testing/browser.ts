@@ -16,7 +16,7 @@ export interface Answer {
   readonly isStale: boolean;
 }
 
-/** How a browser starts. */
+/** The options of a `Browser`. */
 export interface BrowserOptions {
   /** Names and values, such as the `cookies` of another browser. They do not expire. */
   readonly cookies?: Iterable<readonly [string, string]>;

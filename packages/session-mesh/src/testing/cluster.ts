@@ -30,7 +30,7 @@ export type TestNodeOptions = Omit<
   "listen" | "advertise" | "seeds" | "transport" | "webRtc"
 >;
 
-/** What to start. */
+/** The options of `createTestCluster`. */
 export interface TestClusterOptions<Count extends number = number> {
   /** How many nodes, named `n1`, `n2` and so on. @default 2 */
   readonly nodes?: Count;

@@ -16,7 +16,7 @@ import { logLine } from "../messages/log-lines.js";
 import { DNS_CACHE_GRACE_MS, ownHosts } from "../values/own-name.js";
 import type { Duration } from "../values/units.js";
 
-/** How seeds that are names are looked up. */
+/** How DNS names in `seeds` are looked up. */
 export interface DiscoveryOptions {
   /** DNS servers to ask, as `"10.0.0.10"` or `"10.0.0.10:5353"`. Default: as the machine does. */
   readonly servers?: readonly string[];

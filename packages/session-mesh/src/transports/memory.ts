@@ -22,7 +22,7 @@ export interface MemoryNetwork {
   transport(name: string, limits?: { readonly frameBytesMax: number }): Transport;
 }
 
-/** Creates a network of its own. */
+/** Creates a network in memory, which links nodes within one process. */
 export function createMemoryNetwork(): MemoryNetwork {
   const doors: Doors = new Map();
   return {

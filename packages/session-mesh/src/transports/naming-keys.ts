@@ -6,7 +6,7 @@ import type { KeyHashes } from "@session-mesh/core";
 import { toHex } from "../transports/bytes.js";
 import type { LinkCrypto } from "../transports/link-crypto.js";
 
-/** Sessions and sums are named by them. */
+/** The keys with which session ids and digests are hashed. */
 export interface NamingKeys {
   readonly idKey: Uint8Array;
   readonly digestKey: readonly [number, number];

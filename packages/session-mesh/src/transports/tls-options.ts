@@ -8,16 +8,16 @@ import {
 } from "node:tls";
 
 /**
- * The mesh port's side, as for node's tls.createServer: `key` and `cert` at least. With `ca` and
- * `requestCert: true` only nodes with a certificate of that authority get as far as the proof.
+ * TLS options for the mesh port, as in `tls.createServer`. `key` and `cert` are required. With `ca`
+ * and `requestCert: true`, only nodes with a certificate of that authority can connect.
  */
 export type ListenTls = SecureContextOptions &
   Pick<TlsOptions, "requestCert" | "rejectUnauthorized" | "SNICallback">;
 
 /**
- * The dialling side, as for node's tls.connect: `ca` where the authority is one's own, `key` and
- * `cert` where the other end asks for a certificate, `servername` where all certificates are for one
- * name and nodes are dialled by address.
+ * TLS options for dialling other nodes, as in `tls.connect`. Set `ca` for your own authority, `key`
+ * and `cert` if the other node asks for a certificate, and `servername` if all certificates have
+ * one name and nodes are dialled by address.
  */
 export type DialTls = SecureContextOptions &
   Pick<ConnectionOptions, "servername" | "rejectUnauthorized">;

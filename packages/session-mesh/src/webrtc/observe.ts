@@ -25,7 +25,7 @@ export interface ObserverListener {
   closed(reason: string): void;
 }
 
-/** Begins to watch; what is returned ends it. */
+/** Begins to observe a node's events. The function that it returns ends that. */
 export async function observe(
   { via, node, token, wrtc, iceServers }: ObserveOptions,
   listener: ObserverListener,
