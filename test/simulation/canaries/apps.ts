@@ -193,6 +193,17 @@ export const APP_CANARIES: readonly Canary[] = [
     find: "this.#settings.freshReads && ",
     replace: "false && ",
   }),
+  canary(
+    "skipped-for-good",
+    "a peer that has missed one deadline is never awaited again",
+    OLDER,
+    { door: "store", acks: 1, network: { latencyMs: 20 }, nemesis: { only: ["pause"] } },
+    {
+      file: `${CORE}/replication/replication.ts`,
+      find: "    stream.isLate = false;\n",
+      replace: "",
+    },
+  ),
   canary("endless-lease", "a change does not end Tomcat's lease", OLDER, "tomcat", {
     file: `${KEYSPACE}/leases.ts`,
     find: "return end(this.#leases.get(session));",

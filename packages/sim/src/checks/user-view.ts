@@ -229,6 +229,8 @@ export class UserView {
             !this.#terms.marksStale && write.answeredAtMs >= read.sentAtMs,
           "still on its way, with replies that do not wait for all nodes": () =>
             !this.#terms.waitsForAll && write.answeredAtMs + SPREAD_MS > read.sentAtMs,
+          "still on its way to a node that was paused, and reported as degraded": () =>
+            !this.#terms.marksStale && this.#hasSkipped(write, read),
           "a cookie of a minute has run out in a cut": () => this.#hasRunOut(atMs, read),
           "a holder that started during a fault": () => this.#isUnheardOf(write.server),
           "beyond the fault model": () => this.#isBeyondModel(),
@@ -378,6 +380,16 @@ export class UserView {
         ended.length >= holders && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver))
       );
     });
+  }
+
+  /** Without version cookies, P5 holds on the nodes that confirmed. A paused one is not awaited. */
+  #hasSkipped({ answeredAtMs, response }: Exchange, read: Exchange): boolean {
+    const filter = { kinds: ["pause"], of: [read.machine] } as const;
+    return (
+      response?.confirmed?.degraded === true &&
+      read.sentAtMs < answeredAtMs + SPREAD_MS / 4 &&
+      this.#schedule.hasFault(answeredAtMs - SPREAD_MS / 4, answeredAtMs, filter)
+    );
   }
 
   /** Whether the cookie of a response at that time may be gone. A cut takes a while to be noticed. */
