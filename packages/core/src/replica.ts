@@ -926,7 +926,7 @@ export interface MemberStatus {
   readonly isDraining: boolean;
   readonly isLinked: boolean;
   readonly isSelf: boolean;
-  /** @deprecated Always false: nodes of version 0.5 are refused. */
+  /** @deprecated It is always false. */
   readonly isOld?: boolean;
   /** Its admin endpoint, if it announced one. */
   readonly adminUrl: string | undefined;
@@ -962,7 +962,7 @@ export interface ReplicaStatus {
   /** Current refusals, of this node or by it. */
   readonly refusals: readonly Refusal[];
   readonly seeds: readonly SeedStatus[];
-  /** @deprecated Always on: the cluster cannot be rolled back to version 0.5. */
+  /** @deprecated It is always on. */
   readonly upgrade: { readonly isOn: boolean; readonly onAtMs: Millis | undefined };
   /** How far the cluster's median clock is ahead of this node's. */
   readonly clockOffsetMs: Millis;

@@ -188,7 +188,7 @@ export class Mesh {
     return this.#failure === undefined;
   }
 
-  /** @deprecated Always true: a cluster of this version cannot be rolled back to 0.5. */
+  /** @deprecated It is always true. */
   get isUpgraded(): boolean {
     return true;
   }

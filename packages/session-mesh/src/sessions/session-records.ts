@@ -164,7 +164,7 @@ export class SessionRecords {
     return this.#runtime.run((replica) => replica.isAlone);
   }
 
-  /** @deprecated Always false: a cluster of this version cannot be rolled back to 0.5. */
+  /** @deprecated It is always false. */
   get mayRollBack(): boolean {
     return false;
   }
