@@ -278,7 +278,7 @@ export class Replica {
         return this.#audits.onAnswer(peer, message);
       case "sync":
         // An empty one says that a peer with other digests has sent all of its sessions.
-        if (message.items.length === 0) return this.#audited(peer, true);
+        if (message.items.length === 0) return this.#audits.onSentAll(peer);
         this.#mergeMissed(peer, message.items);
         return this.#audits.onSync(peer, message);
       case "synced":
@@ -385,21 +385,15 @@ export class Replica {
     }
   }
 
-  #onAuditResult(result: AuditResult): void {
-    const { peer } = result;
-    this.#horizon.audited(peer, result.kind === "equal" || result.isComplete);
-    if (result.kind === "equal") return this.#audited(peer, true);
-    // A round with a peer that has other digests only sends. It proves nothing about this node.
-    if (this.#membership.isComparable(peer))
-      this.#audited(peer, result.isComplete, result.startedAtMs);
-    this.#drain.audited(peer, result);
+  #onAuditResult({ peer, hasReceivedAll }: AuditResult): void {
+    this.#horizon.audited(peer);
+    if (hasReceivedAll) {
+      this.#missed.audited(peer);
+      this.#filling.progressed();
+    }
+    this.#filling.review();
+    this.#drain.review();
     this.#audits.startNext();
-  }
-
-  /** After a complete audit, this node has everything that the peer had. */
-  #audited(peer: NodeId, isComplete: boolean, startedAtMs?: Millis): void {
-    this.#missed.audited(peer, isComplete, startedAtMs);
-    this.#filling.audited(peer, isComplete);
   }
 
   // Links and peers
@@ -455,11 +449,8 @@ export class Replica {
     assert(this.#membership.roster.isLinked(peer), "a peer is up without a link", peer);
     this.#horizon.peerUp(peer, writer);
     this.#futureStamps.repair();
-    if (formerWriter !== writer) {
-      // A new process starts empty.
-      this.#forgetProcess(peer, formerWriter);
-      this.#drain.peerDown(peer);
-    }
+    // A new process starts empty.
+    if (formerWriter !== writer) this.#forgetProcess(peer, formerWriter);
     // These come first: a heartbeat must not acknowledge changes of the former process.
     this.#pusher.peerUp(peer);
     this.#follower.peerUp(peer, writer);
@@ -474,6 +465,7 @@ export class Replica {
     this.#cookieSecrets.peerUp(peer);
     this.#sessions.offerUnreadable(peer);
     this.#audits.peerUp(peer);
+    this.#drain.review();
     this.#trustChanged();
   }
 
@@ -489,8 +481,7 @@ export class Replica {
     this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
     for (const end of this.#pulls.peerDown(peer)) this.#freshness.searchEnded(end);
-    this.#drain.peerDown(peer);
-    this.#filling.peerDown(peer);
+    this.#drain.review();
     this.#deciders.peerDown(peer);
     this.#cookieSecrets.peerDown(peer);
     this.#audits.requestSome(AUDITS_AFTER_LOSS);
@@ -706,7 +697,8 @@ export class Replica {
 
   /** Whether every member is reachable, and nothing but its latest pushes can be missing here. */
   get isCaughtUp(): boolean {
-    return this.#filling.status.isFilled && this.#audits.isInStep;
+    if (!this.#filling.status.isFilled) return false;
+    return this.#membership.everyExpected((member) => this.#audits.inStep.hasCompared(member));
   }
 
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */

@@ -244,8 +244,8 @@ export const APP_CANARIES: readonly Canary[] = [
     "tomcat",
     {
       file: `${CORE}/reads/missed-changes.ts`,
-      find: " && sinceMs >= this.#stalledAtMs",
-      replace: "",
+      find: "this.#ahead.get(peer) ?? this.#stalledAtMs;",
+      replace: "-Infinity;",
     },
   ),
   canary(

@@ -68,7 +68,7 @@ export class Absences {
     for (const member of membership.roster.members()) {
       const { node, state } = member.fact;
       if (state === "gone" || state === "left") continue;
-      if (!audits.hasCompared(node)) absences.push(this.#absenceOf(member, nowMs));
+      if (!audits.inStep.hasCompared(node)) absences.push(this.#absenceOf(member, nowMs));
       if (member.link === undefined) continue;
       // A link can be dead for a while before that shows.
       const behindMs = membership.silenceMs(node) + pusher.lagMs(node) + TICK_MS;

@@ -72,8 +72,9 @@ interface Peer {
   isInStep: boolean;
   /** This node's question whether the peer has offered everything, and the answer. */
   theirOffer: "unasked" | "asked" | "made";
-  /** This node's thorough audit of the peer. */
-  ownOffer: "none" | "due" | "running" | "made";
+  /** When this node began to offer its sessions. A complete audit since then finishes the offer. */
+  offerSinceMs: Millis | undefined;
+  /** The peer has asked, and waits for `offered`. */
   isOfferOwed: boolean;
 }
 
@@ -248,17 +249,26 @@ export class Horizon {
     if (step === "offered" && peer.theirOffer === "asked") peer.theirOffer = "made";
     if (step !== "ask") return;
     peer.isOfferOwed = true;
-    if (peer.ownOffer !== "running") peer.ownOffer = "due";
+    this.#startOffer(from, peer);
   }
 
-  /** An audit with a peer has ended. It is complete if the peer was offered everything. */
-  audited(node: NodeId, isComplete: boolean): void {
+  /** An audit with a peer has ended. The peer may wait to hear that it was offered everything. */
+  audited(node: NodeId): void {
     const peer = this.#peers.get(node);
-    if (!peer || peer.ownOffer === "none" || peer.ownOffer === "made") return;
-    peer.ownOffer = isComplete ? "made" : "due";
-    if (!isComplete || !peer.isOfferOwed) return;
+    if (!peer?.isOfferOwed || !this.#hasOffered(node, peer)) return;
     peer.isOfferOwed = false;
     this.#send(node, "offered");
+  }
+
+  /** Offers a peer all sessions once more, unless an offer is under way. */
+  #startOffer(node: NodeId, peer: Peer): void {
+    if (peer.offerSinceMs !== undefined && !this.#hasOffered(node, peer)) return;
+    peer.offerSinceMs = this.#parts.audits.inStep.mark();
+  }
+
+  #hasOffered(node: NodeId, { offerSinceMs }: Peer): boolean {
+    const { inStep } = this.#parts.audits;
+    return offerSinceMs !== undefined && inStep.isCompleteSince(node, offerSinceMs, "ours");
   }
 
   tick(): void {
@@ -289,18 +299,15 @@ export class Horizon {
     const { contacts, vanished } = this.#history;
     const member = membership.roster.get(node);
     if (!member || !membership.roster.isTrusted(node)) {
-      // An audit is dropped if its peer is suspected when its turn comes.
+      // Changes may be lost while the peer is suspected, so both offers start again.
       Object.assign(peer, NO_OFFERS, { isInStep: false });
-      if (peer.isOfferOwed) peer.ownOffer = "due";
+      if (peer.isOfferOwed) this.#startOffer(node, peer);
       return;
     }
     if (this.#isBefore(peer, Math.max(latestOf(this.#history.horizons), latestOf(peer.horizons))))
       this.#exchange(node, peer);
-    else peer.isInStep ||= audits.hasCompared(node);
-    if (peer.ownOffer === "due") {
-      peer.ownOffer = "running";
-      audits.request(node, { thorough: true });
-    }
+    else peer.isInStep ||= audits.inStep.hasCompared(node);
+    if (peer.offerSinceMs !== undefined) audits.require(node, peer.offerSinceMs, "ours");
     if (!peer.isInStep) return;
     this.#unfinished.delete(node);
     this.#history.began(peer.beganAtMs);
@@ -313,10 +320,10 @@ export class Horizon {
   #exchange(node: NodeId, peer: Peer): void {
     if (peer.theirOffer === "unasked") {
       peer.theirOffer = "asked";
-      if (peer.ownOffer !== "running") peer.ownOffer = "due";
+      this.#startOffer(node, peer);
       this.#send(node, "ask");
     }
-    peer.isInStep = peer.theirOffer === "made" && peer.ownOffer === "made";
+    peer.isInStep = peer.theirOffer === "made" && this.#hasOffered(node, peer);
   }
 
   // The budget
@@ -383,7 +390,7 @@ export class Horizon {
   }
 }
 
-const NO_OFFERS = { theirOffer: "unasked", ownOffer: "none" } as const;
+const NO_OFFERS = { theirOffer: "unasked", offerSinceMs: undefined } as const;
 
 function latestOf({ horizonMs, deletionHorizonMs }: Horizons): Millis {
   return Math.max(horizonMs, deletionHorizonMs);

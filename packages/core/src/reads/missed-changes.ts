@@ -29,8 +29,8 @@ export class MissedChanges {
   readonly #membership: Membership;
   readonly #audits: Audits;
   readonly #filling: Filling;
-  /** Linked peers that may have changes which this node missed, and whether an audit is requested. */
-  readonly #ahead = new Map<NodeId, boolean>();
+  /** Linked peers that may have changes which this node missed, and since when. */
+  readonly #ahead = new Map<NodeId, Millis>();
   /** Sessions that were fetched or created since this node last fell behind. */
   readonly #current = new Set<SessionId>();
   /** Grows with each stall, which outdates the answers that are under way. */
@@ -122,7 +122,7 @@ export class MissedChanges {
     // Its disk may bring sessions whose logout neither node has seen.
     const mayBeOutdated = this.#membership.roster.get(peer)?.hasDisk && !this.#vouches(peer);
     if (mayBeOutdated && !this.#membership.canVouch) this.#wasAway = true;
-    if (hasServed || this.#isStarting || this.#wasAway) this.#fallBehind([peer]);
+    if (hasServed || this.#isStarting || this.#wasAway) this.#fallBehind([peer], this.#stalledAtMs);
     else this.#ahead.delete(peer);
   }
 
@@ -137,27 +137,16 @@ export class MissedChanges {
     this.#hasProgressed = true;
   }
 
-  /**
-   * An audit ended. After a complete one, this node has everything that the peer had when it began.
-   * That proves nothing if its frames waited here during a stall. Of an audit that the peer began,
-   * only the opening of its link is known to be earlier.
-   */
-  audited(peer: NodeId, isComplete: boolean, startedAtMs?: Millis): void {
-    const sinceMs = startedAtMs ?? this.#membership.linkedAtMs(peer) ?? Number.NEGATIVE_INFINITY;
-    if (isComplete && sinceMs >= this.#stalledAtMs) {
-      this.#ahead.delete(peer);
-      if (this.#vouches(peer) || this.#hasComparedWithAll) this.#becomeUpToDate();
-    } else if (this.#ahead.has(peer)) {
-      this.#ahead.set(peer, false);
-    }
+  /** An audit has brought all that the peer had. One that began before a stall proves nothing. */
+  audited(peer: NodeId): void {
+    const sinceMs = this.#ahead.get(peer) ?? this.#stalledAtMs;
+    if (!this.#audits.inStep.isCompleteSince(peer, sinceMs, "theirs")) return;
+    this.#ahead.delete(peer);
+    if (this.#vouches(peer) || this.#hasComparedWithAll) this.#becomeUpToDate();
   }
 
   tick(): void {
     this.#noteStall();
-    for (const peer of this.#ahead.keys()) {
-      // A request for an audit is dropped while its peer is suspected.
-      if (!this.#membership.roster.isTrusted(peer)) this.#ahead.set(peer, false);
-    }
     if (!this.#membership.canVouch) this.#seekVoucher();
     // An audit that the peer started proves nothing here, so this node starts one when that is over.
     if (this.#wasAsked && !this.#hasProgressed) this.#requestAudits();
@@ -178,7 +167,7 @@ export class MissedChanges {
     if (!this.#wasAway) return;
     const peers = membership.roster.linked();
     const vouchers = peers.filter((peer) => this.#vouches(peer) && !this.#ahead.has(peer));
-    if (vouchers.length > 0) this.#fallBehind(vouchers);
+    if (vouchers.length > 0) this.#fallBehind(vouchers, this.#audits.inStep.mark());
   }
 
   #becomeUpToDate(): void {
@@ -208,10 +197,8 @@ export class MissedChanges {
 
   #requestAudits(): void {
     this.#wasAsked = false;
-    for (const peer of this.#trustedAhead()) {
-      if (this.#ahead.get(peer) === true) continue;
-      this.#ahead.set(peer, true);
-      this.#audits.request(peer, { thorough: true });
+    for (const [peer, sinceMs] of this.#ahead) {
+      if (this.#membership.roster.isTrusted(peer)) this.#audits.require(peer, sinceMs, "theirs");
     }
   }
 
@@ -252,14 +239,15 @@ export class MissedChanges {
     this.#wasAway = true;
     this.#membership.canVouch = false;
     this.#epoch += 1;
-    this.#stalledAtMs = this.#context.elapsedMs();
-    this.#fallBehind(this.#membership.roster.linked());
+    this.#stalledAtMs = this.#audits.inStep.mark();
+    this.#fallBehind(this.#membership.roster.linked(), this.#stalledAtMs);
   }
 
-  #fallBehind(peers: readonly NodeId[]): void {
+  #fallBehind(peers: readonly NodeId[], sinceMs: Millis): void {
     this.#isSettled = false;
     this.#current.clear();
     // No audit with a peer that has other digests is ever complete.
-    for (const peer of peers) if (this.#membership.isComparable(peer)) this.#ahead.set(peer, false);
+    for (const peer of peers)
+      if (this.#membership.isComparable(peer)) this.#ahead.set(peer, sinceMs);
   }
 }

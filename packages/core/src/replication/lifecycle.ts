@@ -7,7 +7,8 @@ import type { Context, Ticket } from "../context.js";
 import { assert } from "../errors.js";
 import type { Millis, NodeId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
-import type { AuditResult, Audits } from "./repair/audits.js";
+import type { Audits } from "./repair/audits.js";
+import type { Copies } from "./repair/in-step.js";
 import type { Retention } from "./repair/retention.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { Follower, Pusher } from "./replication.js";
@@ -25,6 +26,9 @@ export interface FillingStatus {
 /** The first audit counts as this share of the way. Those with further peers are the rest. */
 const JOIN_SHARE = 0.9;
 
+/** Any audit on the current link fills a node. */
+const ANY_TIME: Millis = Number.NEGATIVE_INFINITY;
+
 /**
  * Decides when a starting node has what the others have, so that a load balancer may use it and a
  * deploy may move on.
@@ -38,7 +42,6 @@ export class Filling {
   readonly #membership: Membership;
   readonly #audits: Audits;
   readonly #follower: Follower;
-  readonly #audited = new Set<NodeId>();
   /** In `awakeMs`, so that a stall does not use up the grace. */
   #progressAtMs: Millis = 0;
   #filledAtMs: Millis | undefined;
@@ -61,22 +64,9 @@ export class Filling {
     return { isFilled: false, share: this.#share(), graceLeftMs: this.#graceLeftMs };
   }
 
-  /** Missing sessions arrived. */
+  /** Missing sessions arrived, or an audit was complete. */
   progressed(): void {
     this.#progressAtMs = this.#membership.awakeMs;
-  }
-
-  audited(peer: NodeId, isComplete: boolean): void {
-    if (this.#filledAtMs !== undefined) return;
-    if (isComplete) {
-      this.#audited.add(peer);
-      this.progressed();
-    }
-    this.review();
-  }
-
-  peerDown(peer: NodeId): void {
-    this.#audited.delete(peer);
   }
 
   review(): void {
@@ -90,13 +80,10 @@ export class Filling {
   /** Requests the audits that are due, and returns whether all are done. */
   #auditAll(): boolean {
     if (this.#membership.mayMeetMore) return false;
-    const peers = this.#filledPeers();
-    for (const peer of peers) {
-      // A peer with other digests sends everything unasked.
-      if (this.#audited.has(peer) || !this.#membership.isComparable(peer)) continue;
-      this.#audits.requestUnlessRunning(peer);
-    }
-    return peers.every((peer) => this.#audited.has(peer));
+    const isDone = this.#filledPeers().map((peer) =>
+      this.#audits.require(peer, ANY_TIME, "theirs"),
+    );
+    return isDone.every(Boolean);
   }
 
   get #graceLeftMs(): Millis {
@@ -111,7 +98,8 @@ export class Filling {
 
   #share(): number {
     const peers = this.#filledPeers();
-    const audited = peers.filter((peer) => this.#audited.has(peer)).length;
+    const { inStep } = this.#audits;
+    const audited = peers.filter((peer) => inStep.isCompleteSince(peer, ANY_TIME, "theirs")).length;
     if (audited === 0) return (this.#audits.joinShare ?? 0) * JOIN_SHARE;
     return JOIN_SHARE + (1 - JOIN_SHARE) * (audited / peers.length);
   }
@@ -128,11 +116,9 @@ export class Drain {
   readonly #audits: Audits;
   readonly #retention: Retention;
   readonly #pusher: Pusher;
-  readonly #requested = new Set<NodeId>();
-  /** The peers with a complete audit, and whether it skipped expired copies. */
-  readonly #audited = new Map<NodeId, boolean>();
   readonly #tickets = new Set<Ticket>();
-  #startedAtMs: Millis | undefined;
+  /** Infinite until the drain begins. */
+  #startedAtMs: Millis = Infinity;
 
   constructor(
     context: Context,
@@ -151,8 +137,8 @@ export class Drain {
   }
 
   start(ticket: Ticket, deadlineMs: Millis): void {
-    if (this.#startedAtMs === undefined) {
-      this.#startedAtMs = this.#context.elapsedMs();
+    if (this.#startedAtMs === Infinity) {
+      this.#startedAtMs = this.#audits.inStep.mark();
       this.#membership.startDraining();
       this.#context.emit({ type: "drain-started" });
     }
@@ -162,38 +148,10 @@ export class Drain {
     this.review();
   }
 
-  audited(peer: NodeId, round: Extract<AuditResult, { kind: "finished" }>): void {
-    if (this.#startedAtMs === undefined) return;
-    const isComplete = round.isComplete && round.startedAtMs >= this.#startedAtMs;
-    if (isComplete) this.#audited.set(peer, round.hasSkippedExpired);
-    else this.#requested.delete(peer);
-    this.review();
-  }
-
-  /** The peer may come back empty. */
-  peerDown(peer: NodeId): void {
-    this.#audited.delete(peer);
-    this.#requested.delete(peer);
-    this.review();
-  }
-
   review(): void {
     if (this.#tickets.size === 0) return;
     const staying = this.#stayingMembers();
-    const peers = staying.map(({ fact }) => fact.node);
-    // A request is dropped if its peer is suspected when its turn comes.
-    for (const peer of this.#requested) if (!peers.includes(peer)) this.#requested.delete(peer);
-    for (const [peer, hasSkippedExpired] of this.#audited) {
-      // A member went missing since, so the expired copies must be handed over too.
-      if (!hasSkippedExpired || !this.#retention.mayBeRevived) continue;
-      this.#audited.delete(peer);
-      this.#requested.delete(peer);
-    }
-    for (const peer of peers) {
-      if (this.#requested.has(peer)) continue;
-      this.#requested.add(peer);
-      this.#audits.request(peer, { thorough: true });
-    }
+    for (const { fact } of staying) this.#audits.require(fact.node, this.#startedAtMs, this.#owed);
     if (!staying.every((member) => this.#hasEverything(member))) return;
     if (staying.length === 0 && this.#membership.roster.hasSuspects) return;
     for (const ticket of this.#tickets) this.#finish(ticket);
@@ -203,13 +161,19 @@ export class Drain {
     if (this.#tickets.has(ticket)) this.#finish(ticket);
   }
 
+  /** A missing member may have used a session that has expired here, so that is handed over too. */
+  get #owed(): Copies {
+    return this.#retention.mayBeRevived ? "ours-with-expired" : "ours";
+  }
+
   #stayingMembers(): Member[] {
     return this.#membership.roster.trusted().filter(({ fact }) => !fact.draining);
   }
 
   #hasEverything(member: Member): boolean {
     const { node } = member.fact;
-    if (!this.#audited.has(node) || this.#membership.isLeaving(member)) return false;
+    const isAudited = this.#audits.inStep.isCompleteSince(node, this.#startedAtMs, this.#owed);
+    if (!isAudited || this.#membership.isLeaving(member)) return false;
     return (this.#pusher.streamTo(node)?.mergedSeq ?? -1) >= this.#pusher.log.headSeq;
   }
 

@@ -23,29 +23,24 @@ import type {
 } from "../../messages.js";
 import { UNASKED } from "../replicated-sessions.js";
 import type { Responder } from "./responder.js";
+import { type Copies, InStep } from "./in-step.js";
 import { JoinReport } from "./join-report.js";
 import { type AuditEvent, Round, type RepairParts } from "./round.js";
 
 /** More would only queue up at the joining node. */
 const DONORS_MAX = 4;
 
-/** What an audit has shown. Readiness and draining wait for these. */
-export type AuditResult =
-  /** Both nodes have the same data, by a round of either. */
-  | { readonly kind: "equal"; readonly peer: NodeId }
-  /** A round of this node ended. It is complete if it left no difference. */
-  | {
-      readonly kind: "finished";
-      readonly peer: NodeId;
-      readonly isComplete: boolean;
-      /** Complete but for copies that have expired or are missing on both sides. */
-      readonly hasSkippedExpired: boolean;
-      readonly startedAtMs: Millis;
-    };
+/** An audit of either side has ended. What it proved is in {@link InStep} already. */
+export interface AuditResult {
+  readonly peer: NodeId;
+  /** This node has received all that the peer had. */
+  readonly hasReceivedAll: boolean;
+}
 
 export class Audits {
   /** The node still reads its disk, so it has nothing to compare yet. */
   isLoading = false;
+  readonly inStep: InStep;
   readonly #parts: RepairParts;
   readonly #context: Context;
   readonly #membership: Membership;
@@ -61,8 +56,6 @@ export class Audits {
   readonly #sharing = new Map<Round, boolean>();
   /** The last audit of each peer that is not answered yet. */
   readonly #deferred = new Map<NodeId, { readonly message: AuditMessage; readonly atMs: Millis }>();
-  /** Peers that were compared with this node since they were last lost or suspected. */
-  readonly #compared = new Set<NodeId>();
   #isFilled = false;
   #join: JoinReport | undefined;
   /** Nodes that start together become donors for each other later, which is not worth a report. */
@@ -73,21 +66,7 @@ export class Audits {
     this.#context = parts.context;
     this.#membership = parts.membership;
     this.#responder = responder;
-  }
-
-  /** Whether this node has all that every member has, except for pushes that are on their way. */
-  get isInStep(): boolean {
-    return this.#membership.everyExpected((member) => this.hasCompared(member));
-  }
-
-  /** Whether this node has all that one peer has, except for pushes that are on their way. */
-  hasCompared(peer: NodeId): boolean {
-    return !this.#wasPaused && this.#compared.has(peer) && this.#membership.roster.isTrusted(peer);
-  }
-
-  /** Peers stop waiting for a paused node, so their changes may have piled up. */
-  get #wasPaused(): boolean {
-    return this.#membership.stallMs > 0 || this.#membership.clock.hasJumped;
+    this.inStep = new InStep(parts.context, parts.membership);
   }
 
   /** Whether this node is fetching sessions, from its disk or from filled peers. */
@@ -127,16 +106,25 @@ export class Audits {
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
 
-  /** Audits `peer` as soon as there is space for another round. */
+  /** Audits `peer` when its turn comes. The request is dropped if the peer is suspected then. */
   request(peer: NodeId, { thorough }: { thorough: boolean }): void {
     this.#due.set(peer, thorough || this.#due.get(peer) === true);
     this.startNext();
   }
 
-  /** Requests a thorough round unless one is under way. */
-  requestUnlessRunning(peer: NodeId): void {
-    const isEnding = this.#results.some((each) => each.kind === "finished" && each.peer === peer);
-    if (!isEnding && !this.#rounds.get(peer)?.isThorough) this.request(peer, { thorough: true });
+  /**
+   * Returns whether these copies are complete since `sinceMs`. If not, it requests a round that
+   * proves it, unless one is running. A round can fail and a request can be dropped, so ask again
+   * until the answer is yes.
+   */
+  require(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
+    if (this.inStep.isCompleteSince(peer, sinceMs, copies)) return true;
+    // A round with a peer that has other digests only sends. That peer sends its copies unasked.
+    if (copies === "theirs" && !this.#membership.isComparable(peer)) return false;
+    const running = this.#rounds.get(peer);
+    const willProve = running?.isThorough === true && running.provesSinceMs >= sinceMs;
+    if (!willProve) this.request(peer, { thorough: true });
+    return false;
   }
 
   requestSome(count: number): void {
@@ -154,7 +142,7 @@ export class Audits {
 
   /** No round starts until the result of the last one has been taken. */
   startNext(): void {
-    const isResultDue = (): boolean => this.#results.some(({ kind }) => kind === "finished");
+    const isResultDue = (): boolean => this.#results.length > 0;
     if (this.isLoading || isResultDue()) return;
     this.#reviewJoin();
     const isJoining = this.#donorCount > 0;
@@ -173,7 +161,7 @@ export class Audits {
   }
 
   #start(peer: NodeId, thorough: boolean): void {
-    const round = new Round(this.#parts, peer, { thorough });
+    const round = new Round(this.#parts, peer, { thorough, provesSinceMs: this.inStep.nowMs });
     if (!thorough && !this.#membership.isComparable(peer)) return this.#end(round, "incomparable");
     assert(!this.#rounds.has(peer), "a peer gets two rounds at once", peer);
     this.#rounds.set(peer, round);
@@ -211,6 +199,12 @@ export class Audits {
     this.#join?.received(items);
     this.#rounds.get(peer)?.onSync(items);
     this.#membership.send(peer, { type: "synced", request });
+  }
+
+  /** A peer with other digests has sent all of its sessions. */
+  onSentAll(peer: NodeId): void {
+    this.inStep.proved(peer, ["theirs"]);
+    this.#results.push({ peer, hasReceivedAll: true });
   }
 
   onSynced(peer: NodeId, request: number): void {
@@ -256,7 +250,7 @@ export class Audits {
   }
 
   tick(): void {
-    for (const peer of this.#compared) if (!this.hasCompared(peer)) this.#compared.delete(peer);
+    this.inStep.tick();
     const nowMs = this.#context.elapsedMs();
     for (const round of this.#rounds.values()) {
       const isSilent = nowMs - round.progressAtMs > this.#context.limits.auditDeadlineMs;
@@ -267,7 +261,7 @@ export class Audits {
   }
 
   peerDown(peer: NodeId): void {
-    this.#compared.delete(peer);
+    this.inStep.peerDown(peer);
     this.#deferred.delete(peer);
     this.#parts.outboxes.peerDown(peer);
     const round = this.#rounds.get(peer);
@@ -283,8 +277,9 @@ export class Audits {
 
   #foundEqual(peer: NodeId): void {
     this.#parts.retention.compared(peer, []);
-    this.#compared.add(peer);
-    this.#results.push({ kind: "equal", peer });
+    this.inStep.compared(peer);
+    this.inStep.proved(peer, ["theirs", "ours", "ours-with-expired"]);
+    this.#results.push({ peer, hasReceivedAll: true });
     if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
   }
 
@@ -293,7 +288,7 @@ export class Audits {
     if (method === "everything") {
       this.#membership.send(round.peer, { type: "sync", request: UNASKED, items: [] });
     } else {
-      this.#compared.add(round.peer);
+      this.inStep.compared(round.peer);
     }
     this.#end(round, method === "none" ? "equal" : "repaired");
     // A round that waited for this one's slices need not wait for the next tick.
@@ -301,14 +296,19 @@ export class Audits {
   }
 
   #end(round: Round, outcome: AuditEvent["outcome"]): void {
-    const { peer, startedAtMs } = round;
+    const { peer } = round;
     this.#rounds.delete(peer);
     this.#sharing.delete(round);
     this.#context.emit({ ...round.report(), outcome });
     const isComplete = outcome === "equal" || (outcome === "repaired" && round.isThorough);
-    const hasSkippedExpired = round.hasSkippedExpired && !round.isEqual;
-    if (this.#join && isComplete && this.#isDonor(peer)) this.#join.isComplete = true;
-    this.#results.push({ kind: "finished", peer, isComplete, hasSkippedExpired, startedAtMs });
+    const hasReceivedAll = isComplete && this.#membership.isComparable(peer);
+    if (isComplete) {
+      const copies: Copies[] = hasReceivedAll ? ["theirs", "ours"] : ["ours"];
+      if (round.isEqual || !round.hasSkippedExpired) copies.push("ours-with-expired");
+      this.inStep.proved(peer, copies, round.provesSinceMs);
+      if (this.#join && this.#isDonor(peer)) this.#join.isComplete = true;
+    }
+    this.#results.push({ peer, hasReceivedAll });
   }
 
   // Joining

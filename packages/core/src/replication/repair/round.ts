@@ -82,7 +82,8 @@ interface Slice {
 export class Round {
   readonly peer: NodeId;
   readonly isThorough: boolean;
-  readonly startedAtMs: Millis;
+  /** If it completes, both sides have all that either had at this moment. */
+  readonly provesSinceMs: Millis;
   progressAtMs: Millis;
   /** The partitions that differ and are in no slice yet. */
   readonly waiting: Set<number> = new Set();
@@ -91,6 +92,7 @@ export class Round {
   /** Expired copies may still differ after it. */
   hasSkippedExpired = false;
   readonly #parts: RepairParts;
+  readonly #startedAtMs: Millis;
   #number = 0;
   /** How many cells were requested last; 0 for the sums by partition. */
   #cells = 0;
@@ -110,11 +112,16 @@ export class Round {
   #received = 0;
   readonly #sentBytesBefore: Bytes;
 
-  constructor(parts: RepairParts, peer: NodeId, { thorough }: { thorough: boolean }) {
+  constructor(
+    parts: RepairParts,
+    peer: NodeId,
+    options: { thorough: boolean; provesSinceMs: Millis },
+  ) {
     this.#parts = parts;
     this.peer = peer;
-    this.isThorough = thorough;
-    this.startedAtMs = this.progressAtMs = parts.context.elapsedMs();
+    this.isThorough = options.thorough;
+    this.provesSinceMs = options.provesSinceMs;
+    this.#startedAtMs = this.progressAtMs = parts.context.elapsedMs();
     this.#sentBytesBefore = parts.outboxes.sentBytes;
   }
 
@@ -147,7 +154,7 @@ export class Round {
       sent: this.#sent,
       received: this.#received,
       bytes: this.#parts.outboxes.sentBytes - this.#sentBytesBefore,
-      tookMs: this.#parts.context.elapsedMs() - this.startedAtMs,
+      tookMs: this.#parts.context.elapsedMs() - this.#startedAtMs,
     };
   }
 

@@ -1,0 +1,80 @@
+/**
+ * Since when this node is in step with each peer: what the audits on the current link have proved.
+ *
+ * A complete audit proves that each side has all that the other had when the audit began. Readiness,
+ * draining, stale reads and the horizon all ask here, and differ only in the moment that they need.
+ * A new link starts without proof, because the peer may have come back empty.
+ */
+import type { Context } from "../../context.js";
+import type { Millis, NodeId } from "../../ids.js";
+import type { Membership } from "../../members/membership.js";
+
+/** Whose sessions have reached the other side. An audit may skip expired copies. */
+export type Copies = "theirs" | "ours" | "ours-with-expired";
+
+/** The clock may stand still between two events. This step keeps them in order all the same. */
+const MARK_STEP_MS: Millis = 0.001;
+
+export class InStep {
+  readonly #context: Context;
+  readonly #membership: Membership;
+  readonly #sinceMs = new Map<NodeId, Partial<Record<Copies, Millis>>>();
+  /** Peers with any finished audit since they were last suspected, or this node was paused. */
+  readonly #compared = new Set<NodeId>();
+  #markMs: Millis = Number.NEGATIVE_INFINITY;
+
+  constructor(context: Context, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  /** The moment at which an audit begins now. It is not before any mark. */
+  get nowMs(): Millis {
+    return Math.max(this.#context.elapsedMs(), this.#markMs);
+  }
+
+  /** A moment that only the audits which begin from now on can prove. */
+  mark(): Millis {
+    return (this.#markMs = this.nowMs + MARK_STEP_MS);
+  }
+
+  /** Whether an audit has proved that these copies, as they were at `sinceMs` or later, arrived. */
+  isCompleteSince(peer: NodeId, sinceMs: Millis, copies: Copies): boolean {
+    const provedMs = this.#sinceMs.get(peer)?.[copies];
+    return provedMs !== undefined && provedMs >= sinceMs;
+  }
+
+  /** Whether this node has all that a peer has now, except for pushes that are on their way. */
+  hasCompared(peer: NodeId): boolean {
+    const { stallMs, clock, roster } = this.#membership;
+    // Peers stop waiting for a paused node, so their changes may have piled up.
+    const wasPaused = stallMs > 0 || clock.hasJumped;
+    return !wasPaused && this.#compared.has(peer) && roster.isTrusted(peer);
+  }
+
+  /** An audit has found all differences, except perhaps in sessions whose push was in flight. */
+  compared(peer: NodeId): void {
+    this.#compared.add(peer);
+  }
+
+  /**
+   * Records a complete audit. Leave out `beganAtMs` if the peer began it: its frames may have waited
+   * here during a stall, so only the opening of the link is known to be earlier.
+   */
+  proved(peer: NodeId, copies: readonly Copies[], beganAtMs?: Millis): void {
+    const sinceMs = beganAtMs ?? this.#membership.linkedAtMs(peer);
+    if (sinceMs === undefined) return;
+    const proofs = this.#sinceMs.get(peer) ?? {};
+    for (const each of copies) proofs[each] = Math.max(proofs[each] ?? sinceMs, sinceMs);
+    this.#sinceMs.set(peer, proofs);
+  }
+
+  tick(): void {
+    for (const peer of this.#compared) if (!this.hasCompared(peer)) this.#compared.delete(peer);
+  }
+
+  peerDown(peer: NodeId): void {
+    this.#sinceMs.delete(peer);
+    this.#compared.delete(peer);
+  }
+}
