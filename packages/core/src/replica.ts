@@ -98,6 +98,17 @@ const AUDITS_AFTER_LOSS = 2;
 /** Between two slices of a sweep, so that requests get most of the processor. */
 const SWEEP_PAUSE_MS: Millis = 20;
 
+/**
+ * The machines that read or change one session for the application. Only `#loaded` returns them with
+ * those methods, so no call can reach a session that is still on the disk.
+ */
+interface SessionMachines {
+  readonly local: LocalSessions;
+  readonly opener: Opener;
+  readonly pulls: Pulls;
+  readonly freshness: Freshness;
+}
+
 /** A node without its clock, sockets and disk. */
 export class Replica {
   readonly #context: Context;
@@ -116,18 +127,18 @@ export class Replica {
   readonly #horizon: Horizon;
   readonly #follower: Follower;
   readonly #acks: Acks;
-  readonly #local: LocalSessions;
+  readonly #local: Omit<LocalSessions, "get" | "commit" | "touch" | "destroy">;
   readonly #pullBatches: PullBatches;
   readonly #futureStamps: FutureStamps;
   readonly #backups: Backups;
-  readonly #pulls: Pulls;
-  readonly #freshness: Freshness;
+  readonly #pulls: Omit<Pulls, "pull">;
+  readonly #freshness: Omit<Freshness, "wait">;
   readonly #sharing: Sharing;
   readonly #filling: Filling;
   readonly #drain: Drain;
   readonly #deciders: Deciders;
   readonly #missed: MissedChanges;
-  readonly #opener: Opener;
+  readonly #sessionMachines: SessionMachines;
   #isStopped = false;
 
   constructor(config: ReplicaConfig, runtime: Runtime) {
@@ -166,7 +177,7 @@ export class Replica {
       audits: this.#audits,
       pusher: this.#pusher,
     });
-    this.#local = new LocalSessions(
+    const local = new LocalSessions(
       context,
       membership,
       sessions,
@@ -174,11 +185,11 @@ export class Replica {
       diskQueue,
       absences,
     );
-    this.#futureStamps = new FutureStamps(context, membership, sessions, this.#local);
+    this.#futureStamps = new FutureStamps(context, membership, sessions, local);
     this.#pullBatches = new PullBatches(context, membership, sessions);
-    this.#pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
+    const pulls = new Pulls(context, membership, sessions, retention, this.#pullBatches);
     this.#backups = new Backups(context, sessions, this.#pusher, diskQueue);
-    this.#freshness = new Freshness(context, membership, sessions, this.#pulls);
+    const freshness = new Freshness(context, membership, sessions, pulls);
     this.#sharing = new Sharing(context, membership, this.#pusher);
     this.#filling = new Filling(context, membership, this.#audits, this.#follower);
     this.#drain = new Drain(context, membership, sessions, this.#audits, retention, this.#pusher);
@@ -189,21 +200,41 @@ export class Replica {
       filling: this.#filling,
     });
     this.#missed = new MissedChanges(context, membership, this.#audits, this.#filling);
-    this.#opener = new Opener(context, {
-      membership,
-      sessions: this.#sessions,
-      local: this.#local,
-      pulls: this.#pulls,
-      freshness: this.#freshness,
-      missed: this.#missed,
-    });
+    const missed = this.#missed;
+    const opener = new Opener(context, { membership, sessions, local, pulls, freshness, missed });
+    this.#sessionMachines = { local, opener, pulls, freshness };
+    this.#local = local;
+    this.#pulls = pulls;
+    this.#freshness = freshness;
+  }
+
+  /**
+   * Every input from the network, a timer or the disk runs through here. A stopped node ignores it.
+   * Any of them may end an audit or change who decides a key, so both are followed up.
+   */
+  #input(handle: () => void): void {
+    if (this.#isStopped) return;
+    handle();
+    for (let result = this.#audits.takeResult(); result; result = this.#audits.takeResult()) {
+      this.#onAuditResult(result);
+    }
+    this.#deciders.review();
+  }
+
+  /** A starting node may not have read a session from its disk yet. This reads it ahead of its turn. */
+  #loaded(session: SessionId): SessionMachines {
+    this.#persister.load(session);
+    return this.#sessionMachines;
   }
 
   // Messages from peers
 
   /** A frame arrived. A malformed one closes its link; a message of a newer version is ignored. */
   receive(link: LinkId, frame: Uint8Array): void {
-    if (this.#isStopped) return;
+    this.#input(() => this.#onFrame(link, frame));
+  }
+
+  #onFrame(link: LinkId, frame: Uint8Array): void {
     const membership = this.#membership;
     const peer = membership.peerOf(link);
     const message = decodeFrame(frame);
@@ -223,8 +254,6 @@ export class Replica {
       if ("afterSeq" in message) this.#deciders.receive(peer, message);
       else if (!this.#gatherParts(peer, message)) this.#onMessage(peer, message);
     }
-    this.#actOnAudits();
-    this.#deciders.review();
   }
 
   /** The parts of a large session are merged together. Returns whether more must be awaited. */
@@ -240,7 +269,10 @@ export class Replica {
     return false;
   }
 
-  #onMessage(peer: NodeId, message: Exclude<Message, HelloMessage | RefuseMessage>): void {
+  #onMessage(
+    peer: NodeId,
+    message: Exclude<Message, HelloMessage | RefuseMessage | { afterSeq: number }>,
+  ): void {
     switch (message.type) {
       case "push":
         return this.#onPush(peer, message);
@@ -304,6 +336,8 @@ export class Replica {
         return this.#signals.receive(peer, message);
       case "cookie-secrets":
         return this.#cookieSecrets.onHashes(peer, message.hashes);
+      default:
+        return message satisfies never;
     }
   }
 
@@ -378,13 +412,6 @@ export class Replica {
     for (const item of items) this.#merge(peer, item, path);
   }
 
-  /** Joining, readiness and draining wait for audits. Call this wherever one may have ended. */
-  #actOnAudits(): void {
-    for (let result = this.#audits.takeResult(); result; result = this.#audits.takeResult()) {
-      this.#onAuditResult(result);
-    }
-  }
-
   #onAuditResult({ peer, hasReceivedAll }: AuditResult): void {
     this.#horizon.audited(peer);
     if (hasReceivedAll) {
@@ -400,43 +427,39 @@ export class Replica {
 
   /** A link opened, and its other end proved the secret. `address` is set if this node dialled. */
   linkOpened(link: LinkId, { address }: { address: string | undefined }): void {
-    if (this.#isStopped) return;
-    this.#membership.linkOpened(link, address, {
-      hlc: this.#sessions.hlc,
-      filledForMs: this.#filling.filledForMs,
-      upgrade: NEUTRAL,
-    });
+    const { hlc } = this.#sessions;
+    const own = { hlc, filledForMs: this.#filling.filledForMs, upgrade: NEUTRAL };
+    this.#input(() => this.#membership.linkOpened(link, address, own));
   }
 
   linkClosed(link: LinkId, reason: string): void {
-    if (this.#isStopped) return;
-    this.#upgrade.linkClosed(link);
-    const lost = this.#membership.linkClosed(link, reason);
-    if (!lost) return;
-    this.#peerDown(lost.fact.node);
-    this.#membership.suspectLost(lost, reason);
-    this.#trustChanged();
-    this.#actOnAudits();
-    this.#deciders.review();
+    this.#input(() => {
+      this.#upgrade.linkClosed(link);
+      const lost = this.#membership.linkClosed(link, reason);
+      if (!lost) return;
+      this.#peerDown(lost.fact.node);
+      this.#membership.suspectLost(lost, reason);
+      this.#trustChanged();
+    });
   }
 
   dialFailed(address: string, failure: DialFailure): void {
-    if (!this.#isStopped) this.#membership.dialFailed(address, failure);
+    this.#input(() => this.#membership.dialFailed(address, failure));
   }
 
   /** Replaces the seeds. Links and members stay. */
   setSeeds(addresses: readonly string[], mayBeOutdated = false): void {
-    if (!this.#isStopped) this.#membership.setSeeds(addresses, mayBeOutdated);
+    this.#input(() => this.#membership.setSeeds(addresses, mayBeOutdated));
   }
 
   /** Counts a member that is down as gone, without waiting for `goneAfterMs`. */
   giveUp(node: NodeId): void {
-    if (!this.#isStopped) this.#membership.giveUp(node);
+    this.#input(() => this.#membership.giveUp(node));
   }
 
   /** An app on this node signs cookies with the secrets that have these keyed hashes. */
   addCookieSecrets(hashes: readonly string[]): void {
-    if (!this.#isStopped) this.#cookieSecrets.add(hashes);
+    this.#input(() => this.#cookieSecrets.add(hashes));
   }
 
   /** Sends a text to a member through common peers. Returns false if it cannot be sent. */
@@ -455,7 +478,6 @@ export class Replica {
     this.#pusher.peerUp(peer);
     this.#follower.peerUp(peer, writer);
     this.#audits.peerDown(peer);
-    this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
     this.#missed.peerUp(peer);
     this.#pulls.peerUp(peer);
@@ -478,7 +500,6 @@ export class Replica {
     this.#follower.peerDown(peer);
     this.#audits.peerDown(peer);
     this.#local.peerDown(peer);
-    this.#actOnAudits();
     this.#sessions.parts.peerDown(peer);
     for (const end of this.#pulls.peerDown(peer)) this.#freshness.searchEnded(end);
     this.#drain.review();
@@ -502,9 +523,7 @@ export class Replica {
   // Timers
 
   fire(timer: Timer): void {
-    if (this.#isStopped) return;
-    this.#onTimer(timer);
-    this.#actOnAudits();
+    this.#input(() => this.#onTimer(timer));
   }
 
   #onTimer(timer: Timer): void {
@@ -544,6 +563,8 @@ export class Replica {
         return this.#audits.startNext();
       case "persist":
         return this.#persister.fire();
+      default:
+        return timer satisfies never;
     }
   }
 
@@ -557,7 +578,6 @@ export class Replica {
     this.#audits.tick();
     this.#horizon.tick();
     this.#missed.tick();
-    this.#actOnAudits();
     this.#filling.review();
     this.#drain.review();
     this.#deciders.tick();
@@ -589,20 +609,17 @@ export class Replica {
 
   /** Reads a session for a request. If the result says `mustAsk`, call `ask` and open it again. */
   open(session: SessionId, reader: Reader, answers?: Answers): Opened {
-    this.#persister.load(session);
-    return this.#opener.open(session, reader, answers);
+    return this.#loaded(session).opener.open(session, reader, answers);
   }
 
   /** Asks the peers for what `open` lacked, and settles `ticket` with their answers. */
   ask(ticket: Ticket, session: SessionId, reader: Reader): void {
-    this.#persister.load(session);
-    this.#opener.ask(ticket, session, reader);
+    this.#loaded(session).opener.ask(ticket, session, reader);
   }
 
   /** This node's copy of a session, however old. `read`, `look` and `describe` only convert its result. */
   get(session: SessionId, depth: ReadDepth): SessionLookup {
-    this.#persister.load(session);
-    return this.#local.get(session, depth);
+    return this.#loaded(session).local.get(session, depth);
   }
 
   /** A copy of a live session, for the application to change. */
@@ -625,10 +642,10 @@ export class Replica {
 
   /** Commits a local change and pushes it. */
   commit(session: SessionId, change: LocalCommit): CommitResult {
-    this.#persister.load(session);
+    const { local } = this.#loaded(session);
     const isNew = change.birth !== undefined && !this.#sessions.table.has(session);
     if (isNew && change.birth?.isStandIn !== true) this.#missed.created(session);
-    return this.#local.commit(session, change);
+    return local.commit(session, change);
   }
 
   /** The limit that leaves no space for a session in place of another. Ask before destroying that. */
@@ -643,14 +660,12 @@ export class Replica {
 
   /** Marks a session as used. This is a write only once in each quantum of its idle time. */
   touch(session: SessionId): CommitResult {
-    this.#persister.load(session);
-    return this.#local.touch(session);
+    return this.#loaded(session).local.touch(session);
   }
 
   /** Destroys a session for good (M9). */
   destroy(session: SessionId, options: LocalDestroy = {}): CommitResult {
-    this.#persister.load(session);
-    return this.#local.destroy(session, options);
+    return this.#loaded(session).local.destroy(session, options);
   }
 
   /** The outcome of a wait that would end at once; otherwise undefined. */
@@ -665,14 +680,16 @@ export class Replica {
 
   /** Asks the peers for a session that is missing here, or that seems to have expired. */
   pull(ticket: Ticket, session: SessionId, options: PullOptions = {}): void {
-    this.#persister.load(session);
-    this.#pulls.pull(session, options, ({ outcome }) => this.#context.settle(ticket, outcome));
+    this.#loaded(session).pulls.pull(session, options, ({ outcome }) =>
+      this.#context.settle(ticket, outcome),
+    );
   }
 
   /** Settles `ticket` when these revisions are here, no reachable peer has them, or time is up (P5). */
   awaitRevisions(ticket: Ticket, session: SessionId, wanted: WantedRevisions): void {
-    this.#persister.load(session);
-    this.#freshness.wait(ticket, session, wanted, (end) => this.#context.settle(ticket, end));
+    this.#loaded(session).freshness.wait(ticket, session, wanted, (end) =>
+      this.#context.settle(ticket, end),
+    );
   }
 
   /** Which of these revisions of a session some member may lack (P5). */
@@ -716,7 +733,7 @@ export class Replica {
 
   /** This node's host can run exclusive commands from now on, or wants others to take over. */
   offerToDecide(offer: "offered" | "withdrawn"): void {
-    if (!this.#isStopped) this.#deciders.offer(offer);
+    this.#input(() => this.#deciders.offer(offer));
   }
 
   /** The id of a decision that the host may make at once; undefined if it has to ask for one. */
@@ -730,7 +747,7 @@ export class Replica {
   }
 
   finishDecision(id: number, answer: Uint8Array): void {
-    if (!this.#isStopped) this.#deciders.finish(id, answer);
+    this.#input(() => this.#deciders.finish(id, answer));
   }
 
   // Start, disk and stop
@@ -773,15 +790,16 @@ export class Replica {
 
   /** The last batch is on disk. */
   persisted(): void {
-    if (this.#isStopped) return;
-    this.#persister.persisted();
-    this.#follower.sendDueAcks();
-    this.#acks.stored();
+    this.#input(() => {
+      this.#persister.persisted();
+      this.#follower.sendDueAcks();
+      this.#acks.stored();
+    });
   }
 
   /** The last batch failed, in whole or in part. It will be written again. */
   persistFailed(reason: string): void {
-    if (!this.#isStopped) this.#persister.failed(reason);
+    this.#input(() => this.#persister.failed(reason));
   }
 
   /** Whether the local change of this number is on disk, or need not be. */
@@ -796,9 +814,7 @@ export class Replica {
 
   /** Announces that this node will leave, and settles `ticket` when it may. */
   drain(ticket: Ticket, deadlineMs: Millis): void {
-    this.#drain.start(ticket, deadlineMs);
-    this.#deciders.review();
-    this.#actOnAudits();
+    this.#input(() => this.#drain.start(ticket, deadlineMs));
   }
 
   /** Leaves the cluster. Later inputs are ignored. */

@@ -353,7 +353,7 @@ export function decodeFrame(frame: Uint8Array): Message | DecodeError {
   try {
     const wire = readArray(frameUnpackr.unpack(bytes), "message");
     const [code] = wire;
-    const decode = typeof code === "number" ? DECODERS.get(code) : undefined;
+    const decode = typeof code === "number" ? DECODERS_BY_CODE.get(code) : undefined;
     if (decode) return decode(wire);
     if (!isCount(code)) return failure("a message must begin with its type's number");
     return { type: "decode-error", reason: `unknown message type ${code}`, unknownType: code };
@@ -366,111 +366,81 @@ function failure(reason: string): DecodeError {
   return { type: "decode-error", reason, unknownType: undefined };
 }
 
-const DECODERS: ReadonlyMap<number, (wire: readonly unknown[]) => Message> = new Map([
-  [MESSAGE_CODES.hello, readHello],
-  [
-    MESSAGE_CODES.history,
-    (w) => ({
-      type: "history",
-      history: readHistory(w[1]),
-      step: HISTORY_STEPS[readCount(w[2], "step")] ?? "none",
-    }),
-  ],
-  [MESSAGE_CODES.upgrade, (w) => ({ type: "upgrade", facts: readUpgrade(w[1]) })],
-  [MESSAGE_CODES.standing, readStanding],
-  [MESSAGE_CODES.decide, readDecide],
-  [MESSAGE_CODES.decided, readDecided],
-  [MESSAGE_CODES.resume, (w) => ({ type: "resume", haveSeq: readCount(w[1], "haveSeq") })],
-  [
-    MESSAGE_CODES.members,
-    (w) => ({ type: "members", members: readArray(w[1], "members").map(readMemberFact) }),
-  ],
-  [
-    MESSAGE_CODES.heartbeat,
-    (w) => {
-      const life = { wallMs: readTime(w[1], "wallMs"), haveSeq: readCount(w[2], "haveSeq") };
-      return {
-        type: "heartbeat",
-        ...life,
-        ...(w[3] === true && { isFilled: true }),
-        ...doubtsIn(w[4]),
-      };
-    },
-  ],
-  [MESSAGE_CODES.probe, (w) => ({ type: "probe", node: readNode(w[1]) })],
-  [
-    MESSAGE_CODES["probe-result"],
-    (w) => ({ type: "probe-result", node: readNode(w[1]), isReached: w[2] === true }),
-  ],
-  [MESSAGE_CODES.push, readPush],
-  [MESSAGE_CODES.ack, (w) => ({ type: "ack", seq: readCount(w[1], "seq") })],
-  [MESSAGE_CODES.integrated, (w) => ({ type: "integrated", seq: readCount(w[1], "seq") })],
-  [MESSAGE_CODES.audit, readAudit],
-  [
-    MESSAGE_CODES.cells,
-    (w) => ({ type: "cells", round: readCount(w[1], "round"), cells: readCells(w[2]) }),
-  ],
-  [
-    MESSAGE_CODES.partitions,
-    (w) => ({
-      type: "partitions",
-      round: readCount(w[1], "round"),
-      sums: readCounts(w[2], "sums"),
-      ...(Array.isArray(w[3]) && { sizes: readCounts(w[3], "sizes") }),
-    }),
-  ],
-  [MESSAGE_CODES.compare, readCompare],
-  [
-    MESSAGE_CODES.compared,
-    (w) => ({
-      type: "compared",
-      round: readCount(w[1], "round"),
-      slice: readCount(w[2], "slice"),
-      isEqual: w[3] === true,
-      cells: readCells(w[4]),
-    }),
-  ],
-  [MESSAGE_CODES.list, readList],
-  [
-    MESSAGE_CODES.listed,
-    (w) => ({
-      type: "listed",
-      round: readCount(w[1], "round"),
-      wanted: readArray(w[2], "wanted").map(readSession),
-      lacking: readArray(w[3], "lacking").map(readSession),
-    }),
-  ],
-  [
-    MESSAGE_CODES.sync,
-    (w) => ({ type: "sync", request: readCount(w[1], "request"), items: readWholeItems(w[2]) }),
-  ],
-  [MESSAGE_CODES.synced, (w) => ({ type: "synced", request: readCount(w[1], "request") })],
-  [MESSAGE_CODES.pull, (w) => readPull(w.slice(1))],
-  [MESSAGE_CODES.pulled, (w) => readPulled(w.slice(1))],
-  [MESSAGE_CODES.pulls, (w) => ({ type: "pulls", pulls: readBatch(w[1]).map(readPull) })],
-  [
-    MESSAGE_CODES["pulls-answered"],
-    (w) => ({ type: "pulls-answered", answers: readBatch(w[1]).map(readPulled) }),
-  ],
-  [MESSAGE_CODES.leave, () => ({ type: "leave" })],
-  [MESSAGE_CODES.refuse, readRefuse],
-  [
-    MESSAGE_CODES.signal,
-    (w) => ({
-      type: "signal",
-      from: readNode(w[1]),
-      to: readNode(w[2]),
-      signal: readText(w[3], "signal", SIGNAL_LENGTH_MAX),
-    }),
-  ],
-  [
-    MESSAGE_CODES["cookie-secrets"],
-    (w) => ({
-      type: "cookie-secrets",
-      hashes: readArray(w[1], "hashes").map((hash) => readText(hash, "hash")),
-    }),
-  ],
-] satisfies [number, (wire: readonly unknown[]) => Message][]);
+type Decoder = (wire: Wire) => Message;
+
+const DECODERS: Readonly<Record<Message["type"], Decoder>> = {
+  hello: readHello,
+  history: (w) => ({
+    type: "history",
+    history: readHistory(w[1]),
+    step: HISTORY_STEPS[readCount(w[2], "step")] ?? "none",
+  }),
+  upgrade: (w) => ({ type: "upgrade", facts: readUpgrade(w[1]) }),
+  standing: readStanding,
+  decide: readDecide,
+  decided: readDecided,
+  resume: (w) => ({ type: "resume", haveSeq: readCount(w[1], "haveSeq") }),
+  members: (w) => ({ type: "members", members: readArray(w[1], "members").map(readMemberFact) }),
+  heartbeat: (w) => {
+    const life = { wallMs: readTime(w[1], "wallMs"), haveSeq: readCount(w[2], "haveSeq") };
+    return {
+      type: "heartbeat",
+      ...life,
+      ...(w[3] === true && { isFilled: true }),
+      ...doubtsIn(w[4]),
+    };
+  },
+  probe: (w) => ({ type: "probe", node: readNode(w[1]) }),
+  "probe-result": (w) => ({ type: "probe-result", node: readNode(w[1]), isReached: w[2] === true }),
+  push: readPush,
+  ack: (w) => ({ type: "ack", seq: readCount(w[1], "seq") }),
+  integrated: (w) => ({ type: "integrated", seq: readCount(w[1], "seq") }),
+  audit: readAudit,
+  cells: (w) => ({ type: "cells", round: readCount(w[1], "round"), cells: readCells(w[2]) }),
+  partitions: (w) => ({
+    type: "partitions",
+    round: readCount(w[1], "round"),
+    sums: readCounts(w[2], "sums"),
+    ...(Array.isArray(w[3]) && { sizes: readCounts(w[3], "sizes") }),
+  }),
+  compare: readCompare,
+  compared: (w) => ({
+    type: "compared",
+    round: readCount(w[1], "round"),
+    slice: readCount(w[2], "slice"),
+    isEqual: w[3] === true,
+    cells: readCells(w[4]),
+  }),
+  list: readList,
+  listed: (w) => ({
+    type: "listed",
+    round: readCount(w[1], "round"),
+    wanted: readArray(w[2], "wanted").map(readSession),
+    lacking: readArray(w[3], "lacking").map(readSession),
+  }),
+  sync: (w) => ({ type: "sync", request: readCount(w[1], "request"), items: readWholeItems(w[2]) }),
+  synced: (w) => ({ type: "synced", request: readCount(w[1], "request") }),
+  pull: (w) => readPull(w.slice(1)),
+  pulled: (w) => readPulled(w.slice(1)),
+  pulls: (w) => ({ type: "pulls", pulls: readBatch(w[1]).map(readPull) }),
+  "pulls-answered": (w) => ({ type: "pulls-answered", answers: readBatch(w[1]).map(readPulled) }),
+  leave: () => ({ type: "leave" }),
+  refuse: readRefuse,
+  signal: (w) => ({
+    type: "signal",
+    from: readNode(w[1]),
+    to: readNode(w[2]),
+    signal: readText(w[3], "signal", SIGNAL_LENGTH_MAX),
+  }),
+  "cookie-secrets": (w) => ({
+    type: "cookie-secrets",
+    hashes: readArray(w[1], "hashes").map((hash) => readText(hash, "hash")),
+  }),
+};
+
+const DECODERS_BY_CODE: ReadonlyMap<number, Decoder> = new Map(
+  Object.entries(MESSAGE_CODES).map(([type, code]) => [code, DECODERS[type as Message["type"]]]),
+);
 
 function readHello(w: readonly unknown[]): Message {
   const [zone, doubts] = readArray(w[5], "member").slice(6);

@@ -15,17 +15,43 @@ import {
 } from "@session-mesh/core";
 import type { SystemRuntime } from "./system-runtime.js";
 
-const MAY_OVERTAKE: ReadonlySet<string> = new Set([
-  "heartbeat",
-  "probe",
-  "probe-result",
-  "ack",
-  "integrated",
-  "pull",
-  "pulled",
-  "pulls",
-  "pulls-answered",
-]);
+type Decoded = ReturnType<typeof decodeFrame>;
+
+/** Whether a frame may pass those that wait. Every type is listed, so a new one needs a decision. */
+const MAY_OVERTAKE: Readonly<Record<Decoded["type"], boolean>> = {
+  heartbeat: true,
+  probe: true,
+  "probe-result": true,
+  ack: true,
+  integrated: true,
+  pull: true,
+  pulled: true,
+  pulls: true,
+  "pulls-answered": true,
+  hello: false,
+  refuse: false,
+  leave: false,
+  members: false,
+  history: false,
+  upgrade: false,
+  signal: false,
+  "cookie-secrets": false,
+  push: false,
+  resume: false,
+  audit: false,
+  cells: false,
+  partitions: false,
+  compare: false,
+  compared: false,
+  list: false,
+  listed: false,
+  sync: false,
+  synced: false,
+  standing: false,
+  decide: false,
+  decided: false,
+  "decode-error": false,
+};
 
 export class PeerFrames {
   /**
@@ -65,7 +91,7 @@ export class PeerFrames {
     void blocker?.then(retry, retry);
 
     const ahead = this.#waiting.get(link);
-    if (MAY_OVERTAKE.has(message.type) || (!ahead && !blocker)) return false;
+    if (MAY_OVERTAKE[message.type] || (!ahead && !blocker)) return false;
     const copy = new Uint8Array(frame);
     if (ahead) ahead.push(copy);
     else this.#waiting.set(link, [copy]);
@@ -79,7 +105,7 @@ export class PeerFrames {
   }
 }
 
-function itemsIn(message: ReturnType<typeof decodeFrame>): readonly Item[] {
+function itemsIn(message: Decoded): readonly Item[] {
   if ("items" in message) return message.items;
   if (message.type === "pulls-answered") return message.answers.flatMap(itemsIn);
   return message.type === "pulled" && message.item ? [message.item] : [];
