@@ -46,7 +46,7 @@ export const KEY_CANARIES: readonly Canary[] = [
     replace: "",
   }),
   canary("shared-counter", "a node counts in two generations under one name", ["M8 in a key"], {
-    file: "packages/core/src/local/local-sessions.ts",
+    file: "packages/core/src/local/id-reuse.ts",
     find: "writes.born ?? ",
     replace: "",
   }),

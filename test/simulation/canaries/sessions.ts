@@ -124,7 +124,7 @@ export const SESSION_CANARIES: readonly Canary[] = [
     },
     edits: [
       {
-        file: `${CORE}/local/local-sessions.ts`,
+        file: `${CORE}/local/id-reuse.ts`,
         find: "nextHlc(session.hlcMax, isNewLife);",
         replace: "nextHlc();",
       },

@@ -28,7 +28,7 @@ import { withLazyDigest } from "../session/digests.js";
 import { createEnvelope } from "../session/envelope.js";
 import { expiresAtMs, type Lifetime, lifetimeAt } from "../session/expiry.js";
 import { EXACT_END } from "../session/field-names.js";
-import { type GenerationChange, intoGeneration } from "../session/generation-commit.js";
+import type { GenerationChange } from "../session/generation-commit.js";
 import {
   endedIn,
   generationsIn,
@@ -36,21 +36,12 @@ import {
   hasGenerations,
   isDeleted,
 } from "../session/generations.js";
-import {
-  authorIn,
-  beginningOf,
-  continuationOf,
-  counterWriterIn,
-  hasLifeAfter,
-  hasLives,
-  shownSince,
-  writerIn,
-} from "../session/lives.js";
+import { hasLifeAfter, hasLives, shownSince } from "../session/lives.js";
 import { NO_FIELDS, NO_STAMP, replaced } from "../session/named-fields.js";
 import { type Session, SessionDocument } from "../session/session.js";
-import { versionOf } from "../session/version-vector.js";
 import { readSnapshot, type Snapshot, type View } from "../session/view.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
+import { IdReuse } from "./id-reuse.js";
 
 /** A copy of a live session, or the reason why there is none. */
 export type ReadResult =
@@ -287,6 +278,7 @@ export class LocalSessions {
   readonly #diskQueue: DiskQueue;
   readonly #membership: Membership;
   readonly #absences: Absences;
+  readonly #reuse: IdReuse;
 
   constructor(
     context: Context,
@@ -298,6 +290,7 @@ export class LocalSessions {
   ) {
     this.#context = context;
     this.capacity = new Capacity(context, membership, sessions, pusher, absences);
+    this.#reuse = new IdReuse(context.config.writer, sessions, this.capacity);
     this.#membership = membership;
     this.#absences = absences;
     this.#sessions = sessions;
@@ -319,57 +312,34 @@ export class LocalSessions {
     return new SessionState(session, lifetime, hasContent ? table.use(session).shown : undefined);
   }
 
-  /**
-   * Stamps the operations, applies them to the table, and pushes the delta. The branches for
-   * stand-ins and new authors concern only sessions that had expired here.
-   */
+  /** Stamps the operations, applies them to the table, and pushes the delta. */
   commit(id: SessionId, change: LocalCommit): CommitResult {
     const { table } = this.#sessions;
-    const { limits, writer: own } = this.#context.config;
-    const { operations, birth, generation } = change;
+    const { limits } = this.#context;
+    const { operations, fields, birth, generation } = change;
     const nowMs = this.#sessions.nowMs();
     const known = table.get(id);
-    const lifetime = known && lifetimeAt(known, nowMs);
-    if (known ? lifetime === "over" : !birth || table.tombstone(id)) return { status: "gone" };
+    const isGone = known ? lifetimeAt(known, nowMs) === "over" : !birth || table.tombstone(id);
+    if (isGone) return { status: "gone" };
 
     const idleMs = change.idleMs === undefined ? undefined : lifeMs(change.idleMs, limits.idleMs);
+    const wanted = { operations, idleMs, fields, generation, birth };
     const isIdleChange = idleMs !== undefined && idleMs !== known?.idleMs;
-    const isChange = operations.length > 0 || isIdleChange || change.fields !== undefined;
-    const isStandIn = birth?.isStandIn === true && (lifetime !== "live" || birth.hasEnded === true);
-    if (known && !isChange && !isStandIn && !generation) return this.touch(id);
+    const isChange = operations.length > 0 || isIdleChange || fields !== undefined;
+    if (known && !isChange && !this.#reuse.isChange(known, wanted, nowMs)) return this.touch(id);
     const limit = this.#refuseAtLimit(id, known, change);
     if (limit) return { status: "full", limit };
 
     const session = known ?? this.#create(id, birth ?? {});
-    // A generation hides an expired one by itself.
-    const isNewLife = isStandIn && !generation;
-    const hlc = this.#sessions.nextHlc(session.hlcMax, isNewLife);
-    const seen = known ? known.hlcMax : HLC_ZERO;
-    const wanted = { operations, idleMs, fields: change.fields, generation };
-    const writes = intoGeneration(wanted, session.named, { hlc, seen, nowMs });
-    const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
-    const isNewAuthor = known
-      ? this.#hasForgottenCommits(known)
-      : isStandIn || this.capacity.mayHaveDropped(id);
-    const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
-    let { fields } = writes;
-    if (isNewLife || isNewAuthor) {
-      const newAuthor = isNewAuthor ? author : undefined;
-      const beginning = { since: hlc, nowMs, idleMs: idleMs ?? session.idleMs, newAuthor };
-      const begun = isNewLife ? beginningOf(beginning, known) : continuationOf(beginning, session);
-      fields = new Map([...begun, ...(fields ?? [])]);
-    }
-    const sureMs = this.#membership.clock.earliest(nowMs);
-    const forgot = fieldsToForget(table.use(session).deletedNames, sureMs, limits);
-    if (forgot) fields = new Map([...forgot, ...(fields ?? [])]);
+    const plan = this.#reuse.plan(session, wanted, !known, nowMs);
     const item = table.commit(session, {
-      operations: writes.operations,
+      operations: plan.operations,
       removalsMax: limits.listRemovalsMax,
-      counterWriter: counterWriterIn(life, { author, own }),
-      idleMs: writes.idleMs,
-      fields,
+      counterWriter: plan.counterWriter,
+      idleMs: plan.idleMs,
+      fields: this.#withForgottenNames(session, plan.fields, nowMs),
       nowMs,
-      stamp: { hlc, writer: author },
+      stamp: plan.stamp,
     });
     // Set before the push, which can send at once and checks the change against this number.
     if (session.firstSeq === 0) session.firstSeq = this.#pusher.log.headSeq + 1;
@@ -475,15 +445,16 @@ export class LocalSessions {
     return seq;
   }
 
-  /**
-   * Whether this node wrote to the session, dropped it, and got it back from a peer. Another peer may
-   * have later commits of this node than that copy, so their numbers must not be used again (P1).
-   */
-  #hasForgottenCommits(session: Session): boolean {
-    if (session.firstSeq > 0) return false;
-    if (this.#sessions.replaced.of(session.id)) return true;
-    const author = authorIn(session, this.#context.config.writer);
-    return versionOf(session.revisions, author) > 0 || this.#sessions.table.wasDropped(session);
+  /** A commit also tells all nodes to forget the session's oldest deleted names, if it has many. */
+  #withForgottenNames(
+    session: Session,
+    fields: ShellFields | undefined,
+    nowMs: Millis,
+  ): ShellFields | undefined {
+    const { deletedNames } = this.#sessions.table.use(session);
+    const sureMs = this.#membership.clock.earliest(nowMs);
+    const forgot = fieldsToForget(deletedNames, sureMs, this.#context.limits);
+    return forgot ? new Map([...forgot, ...(fields ?? [])]) : fields;
   }
 
   #missing(session: SessionId): SessionLookup {

@@ -1,0 +1,127 @@
+/**
+ * What a commit must add when its id has been used before. Most commits need none of it.
+ *
+ * Two rules cause this: a destroyed id never returns, and every session has an absolute end. PHP,
+ * Flask and Redis clients use an id again all the same. There are five answers, all in stored data:
+ *
+ * - Lives: a stand-in hides an expired copy that may still be live on another node.
+ * - Replaced copies: a copy that had ended gives way to a later session with the same id.
+ * - Generations: a key is deleted and set again, any number of times.
+ * - Windows: the sidecar moves a key to a new session before the old one reaches its absolute end.
+ * - Reusable keys: `MeshStore` does the same for keys that an app chooses itself.
+ *
+ * This file applies the first three to a commit. Core never sees the last two.
+ */
+import type { Capacity } from "../budgets/capacity.js";
+import { type Hlc, HLC_ZERO, type Millis, type WriterId } from "../ids.js";
+import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
+import { lifetimeAt } from "../session/expiry.js";
+import { intoGeneration, type Writes } from "../session/generation-commit.js";
+import {
+  authorIn,
+  beginningOf,
+  continuationOf,
+  counterWriterIn,
+  shownSince,
+  writerIn,
+} from "../session/lives.js";
+import type { LocalChange, Session } from "../session/session.js";
+import { versionOf } from "../session/version-vector.js";
+
+/** What the application wants to commit. */
+export interface Wanted extends Writes {
+  readonly birth?: { readonly isStandIn?: boolean; readonly hasEnded?: boolean } | undefined;
+}
+
+/** What a commit writes, and under which stamp. */
+export type CommitPlan = Omit<LocalChange, "nowMs" | "removalsMax"> & {
+  readonly counterWriter: WriterId;
+};
+
+/** All that a plan depends on, beside the session and the wanted change. */
+interface Circumstances {
+  readonly own: WriterId;
+  readonly hlc: Hlc;
+  readonly nowMs: Millis;
+  /** The session was created for this commit. */
+  readonly isNew: boolean;
+  readonly isNewLife: boolean;
+  /** Peers may hold commits of this process that it has lost, so it takes another writer id. */
+  readonly isNewAuthor: boolean;
+}
+
+export class IdReuse {
+  readonly #own: WriterId;
+  readonly #sessions: ReplicatedSessions;
+  readonly #capacity: Capacity;
+
+  constructor(own: WriterId, sessions: ReplicatedSessions, capacity: Capacity) {
+    this.#own = own;
+    this.#sessions = sessions;
+    this.#capacity = capacity;
+  }
+
+  /** Whether a commit begins or ends a use of its id. That is a change even without operations. */
+  isChange(known: Session, wanted: Wanted, nowMs: Millis): boolean {
+    return wanted.generation !== undefined || isStandIn(known, wanted, nowMs);
+  }
+
+  /** Takes the next clock and plans a commit. `isNew`: the session was created for it. */
+  plan(session: Session, wanted: Wanted, isNew: boolean, nowMs: Millis): CommitPlan {
+    const standsIn = isStandIn(isNew ? undefined : session, wanted, nowMs);
+    // A generation hides an expired one by itself.
+    const isNewLife = standsIn && !wanted.generation;
+    const hlc = this.#sessions.nextHlc(session.hlcMax, isNewLife);
+    const isNewAuthor = isNew
+      ? standsIn || this.#capacity.mayHaveDropped(session.id)
+      : this.#hasForgottenCommits(session);
+    return planCommit(session, wanted, {
+      own: this.#own,
+      hlc,
+      nowMs,
+      isNew,
+      isNewLife,
+      isNewAuthor,
+    });
+  }
+
+  /**
+   * Whether this node wrote to the session, dropped it, and got it back from a peer. Another peer may
+   * have later commits of this node than that copy, so their numbers must not be used again (P1).
+   */
+  #hasForgottenCommits(session: Session): boolean {
+    if (session.firstSeq > 0) return false;
+    if (this.#sessions.replaced.of(session.id)) return true;
+    const author = authorIn(session, this.#own);
+    return versionOf(session.revisions, author) > 0 || this.#sessions.table.wasDropped(session);
+  }
+}
+
+function isStandIn(known: Session | undefined, { birth }: Wanted, nowMs: Millis): boolean {
+  if (birth?.isStandIn !== true) return false;
+  return !known || birth.hasEnded === true || lifetimeAt(known, nowMs) !== "live";
+}
+
+function planCommit(session: Session, wanted: Wanted, circumstances: Circumstances): CommitPlan {
+  const { own, hlc, nowMs, isNew, isNewLife, isNewAuthor } = circumstances;
+  const seen = isNew ? HLC_ZERO : session.hlcMax;
+  const writes = intoGeneration(wanted, session.named, { hlc, seen, nowMs });
+  const life = writes.born ?? (isNewLife ? hlc : shownSince(session));
+  const author = isNewAuthor ? writerIn(hlc, own) : authorIn(session, own);
+  let { fields } = writes;
+  if (isNewLife || isNewAuthor) {
+    const newAuthor = isNewAuthor ? author : undefined;
+    const beginning = { since: hlc, nowMs, idleMs: wanted.idleMs ?? session.idleMs, newAuthor };
+    const begun = isNewLife
+      ? beginningOf(beginning, isNew ? undefined : session)
+      : continuationOf(beginning, session);
+    fields = new Map([...begun, ...(fields ?? [])]);
+  }
+  return {
+    operations: writes.operations,
+    idleMs: writes.idleMs,
+    fields,
+    counterWriter: counterWriterIn(life, { author, own }),
+    stamp: { hlc, writer: author },
+  };
+}
