@@ -281,13 +281,14 @@ export class Keyspace {
     return inSlices(this.#exclusively(clientId, ids, this.#isolated(work), scope));
   }
 
-  /** Fetches further keys for the client's open work, and reserves them until that is done. */
-  *alsoReserve({ clientId }: Client, wanted: readonly KeyId[]): Steps<void> {
+  /** Fetches further keys for the client's open work, and reserves them, and returns those that are new. */
+  *alsoReserve({ clientId }: Client, wanted: readonly KeyId[]): Steps<Iterable<KeyId>> {
     const added = wanted.filter((id) => this.#reservations.of(id)?.clientId !== clientId);
-    if (added.length === 0) return;
+    if (added.length === 0) return added;
     const { distinct, settled } = yield* this.#pullMissing(added);
     yield* this.#reservations.untilFree(distinct, clientId, "fixed");
     this.#reservations.extend(distinct, settled);
+    return distinct;
   }
 
   *#isolated<T>(work: Steps<T>): Steps<T> {

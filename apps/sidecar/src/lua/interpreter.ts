@@ -1,18 +1,23 @@
 /**
- * Runs Lua scripts, one at a time, in a thread that starts with the first script. A script that runs
- * too long or exhausts its memory loses the thread, and the next script gets a new one.
+ * Runs Lua scripts, one at a time, in a thread that starts with the first script. A script that is
+ * stopped loses the thread, and the next script gets a new one.
  */
 import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import type { Millis } from "session-mesh";
 import { errorMessage } from "session-mesh/records";
-import { error, refusal, type Reply } from "../reply.js";
+import { bulk, error, refusal, type Reply } from "../reply.js";
 import type { Steps } from "../slices.js";
-import { Channel, createEnds, type Job, type Report } from "./channel.js";
+import { readCall, readResult, writeInput, writeReply } from "./conversions.js";
+import { type Kind, Mailbox, MESSAGE_BYTES_MAX } from "./mailbox.js";
+import type { Script } from "./script-cache.js";
 
 /** How long the node blocks for the thread in one step. */
 const WAIT_MS: Millis = 1;
 const START_DEADLINE_MS: Millis = 30_000;
+
+/** With its commands and all waiting, a script may take so many times its deadline. */
+const DEADLINES_MAX = 12;
 
 /** The thread's program: beside this module if it is compiled, else in the build's output. */
 const PROGRAMS = ["./lua-worker.js", "../../dist/lua/lua-worker.js"];
@@ -22,13 +27,24 @@ const WRITES_STAY = "what it has written stays";
 /** Runs a command for a script. */
 export type Call = (args: Buffer[]) => Steps<Reply>;
 
+export interface Input {
+  readonly keys: readonly Buffer[];
+  readonly args: readonly Buffer[];
+}
+
 interface Thread {
   readonly worker: Worker;
-  readonly channel: Channel<Job | Reply, Report>;
+  readonly mailbox: Mailbox;
   readonly startedAtMs: Millis;
   isReady?: boolean;
   /** Why it has ended by itself. */
   failure?: Error;
+}
+
+/** The time that a script has left. */
+interface Budget {
+  processorMs: Millis;
+  readonly endMs: Millis;
 }
 
 export class Interpreter {
@@ -41,25 +57,37 @@ export class Interpreter {
     this.#deadlineMs = deadlineMs;
   }
 
-  /** The caller ensures that no other script is running. */
-  *run(job: Job, call: Call): Steps<Reply> {
+  /**
+   * Without `input`, the script is only compiled, and the reply is its SHA-1. The caller ensures that
+   * no other script is running.
+   */
+  *run({ sha, body }: Script, input: Input | undefined, call: Call): Steps<Reply> {
     let isReusable = false;
     this.#isRunning = true;
     this.#isKilled = false;
     try {
       const thread = yield* this.started();
-      const endMs = performance.now() + this.#deadlineMs;
-      thread.channel.send(job);
-      for (;;) {
-        const report = yield* this.#receive(thread, endMs);
-        if (report?.kind === "call") {
-          thread.channel.send(yield* call(report.args.map((arg) => Buffer.from(arg, "latin1"))));
-          yield;
-        } else if (report?.kind === "done") {
+      const { mailbox } = thread;
+      const endMs = performance.now() + DEADLINES_MAX * this.#deadlineMs;
+      const budget = { processorMs: this.#deadlineMs, endMs };
+      const { keys = [], args = [] } = input ?? {};
+      const strings = [...keys, ...args, body, input ? "run" : "compile"];
+      let length = writeInput(mailbox.space, keys.length, strings);
+      while (length <= MESSAGE_BYTES_MAX) {
+        mailbox.send("input", length);
+        const report = yield* this.#awaitReport(thread, budget);
+        if (typeof report !== "string") return report;
+        if (report === "done") {
           isReusable = true;
-          return report.reply;
-        } else return this.#stopped(report);
+          const reply = readResult(mailbox.message, sha);
+          return input || reply.kind === "error" ? reply : bulk(sha);
+        }
+        const reply = yield* call(readCall(mailbox.message));
+        // The pause comes first, so that the thread does not compute while nobody measures it.
+        yield;
+        length = writeReply(mailbox.space, reply, report === "call-resp3" ? 3 : 2);
       }
+      return outOfMemory(`it was given ${length} bytes at once`);
     } finally {
       this.#isRunning = false;
       if (!isReusable) this.close();
@@ -82,10 +110,10 @@ export class Interpreter {
     for (;;) {
       const thread = (this.#thread ??= startThread());
       if (thread.isReady) return thread;
-      const report = thread.channel.receive(WAIT_MS);
-      thread.isReady = report?.kind === "ready";
-      const isLate = !report && performance.now() - thread.startedAtMs > START_DEADLINE_MS;
-      const crash = report?.kind === "crashed" ? report.reason : thread.failure?.message;
+      const report = thread.mailbox.awaitReport(WAIT_MS);
+      thread.isReady = report === "ready";
+      const isLate = !thread.isReady && performance.now() - thread.startedAtMs > START_DEADLINE_MS;
+      const crash = crashOf(thread, report);
       if (crash !== undefined || isLate) {
         this.close();
         throw new Error(errorMessage("SM_LUA_START", { reason: crash ?? "it took too long" }));
@@ -94,41 +122,53 @@ export class Interpreter {
     }
   }
 
-  /** Undefined if the script has to stop. */
-  *#receive(thread: Thread, endMs: Millis): Steps<Report | undefined> {
+  /**
+   * Returns an error if the script has to stop. Node 20 cannot tell the processor time of a thread.
+   * What the process uses while its main thread is blocked stands in for it.
+   */
+  *#awaitReport(thread: Thread, budget: Budget): Steps<Kind | Reply> {
     while (!this.#isKilled) {
-      if (thread.failure) return { kind: "crashed", reason: thread.failure.message };
-      const report = thread.channel.receive(WAIT_MS);
-      if (report?.kind !== "done" && performance.now() >= endMs) break;
-      if (report) return report;
+      const before = process.cpuUsage();
+      const report = thread.mailbox.awaitReport(WAIT_MS);
+      const { user, system } = process.cpuUsage(before);
+      budget.processorMs -= (user + system) / 1_000;
+      if (report === "done") return report;
+      const crash = crashOf(thread, report);
+      if (crash !== undefined) return outOfMemory(crash.split(".")[0] as string);
+      if (budget.processorMs <= 0) return this.#tooLong("at");
+      if (performance.now() >= budget.endMs) return this.#tooLong(`after ${DEADLINES_MAX} times`);
+      if (report !== "input") return report;
       yield;
     }
-    return undefined;
+    return error("ERR Script killed by user with SCRIPT KILL...");
   }
 
-  #stopped(report: Report | undefined): Reply {
-    if (report?.kind === "crashed") {
-      return refusal(
-        "ERR the script was stopped because it needs more than its 64 MiB of memory, or nests too " +
-          `deeply (${report.reason.split(".")[0]}); ${WRITES_STAY}`,
-      );
-    }
-    if (this.#isKilled) return error("ERR Script killed by user with SCRIPT KILL...");
+  #tooLong(when: string): Reply {
     return refusal(
-      `ERR the script was stopped at \`redis.scriptDeadlineMs\` of ${this.#deadlineMs}; ` +
+      `ERR the script was stopped ${when} \`redis.scriptDeadlineMs\` of ${this.#deadlineMs}; ` +
         `${WRITES_STAY}. Do less in one script, or raise the bound`,
     );
   }
 }
 
+function outOfMemory(reason: string): Reply {
+  return refusal(
+    "ERR the script was stopped because it needs more than its 64 MiB of memory, or nests too " +
+      `deeply (${reason}); ${WRITES_STAY}`,
+  );
+}
+
+function crashOf({ mailbox, failure }: Thread, report: Kind): string | undefined {
+  return report === "crashed" ? mailbox.message.toString() : failure?.message;
+}
+
 function startThread(): Thread {
   const program = PROGRAMS.map((path) => new URL(path, import.meta.url)).find(existsSync);
   if (!program) throw new Error(errorMessage("SM_LUA_START", { reason: "no lua-worker.js" }));
-  const [near, far] = createEnds();
+  const mailbox = new Mailbox();
   // With `stderr`, what the interpreter prints as it crashes stays out of the node's log.
-  const options = { workerData: far, transferList: [far.port], execArgv: [], stderr: true };
-  const worker = new Worker(program, options);
-  const thread: Thread = { worker, channel: new Channel(near), startedAtMs: performance.now() };
+  const worker = new Worker(program, { workerData: mailbox.shared, execArgv: [], stderr: true });
+  const thread: Thread = { worker, mailbox, startedAtMs: performance.now() };
   worker.on("error", (failure) => (thread.failure = failure)).unref();
   return thread;
 }

@@ -1,106 +1,135 @@
 /**
- * The Lua program that compiles and runs each script, which it gets as the last of ARGV. It corrects
- * where lua-redis-wasm differs from Redis: numbers as arguments keep 17 digits, `%d` has 64 bits,
- * tables can be thrown, and replies of RESP3 need no `setresp`.
+ * The Lua program that prepares the interpreter, once. It corrects where lua-redis-wasm differs from
+ * Redis: numbers as arguments keep 17 digits, integers have 64 bits, tables can be thrown, and replies
+ * of RESP3 need no `setresp`.
  *
- * It returns `{protocol, value}`, or `{0, message, line}` if the script failed.
+ * A run gets the script and then `run` or `compile` as the last of ARGV. It returns
+ * `{protocol, value}`, or `{0, message, line}` if the script failed.
  */
+import { WIDE_INTEGERS } from "./wide-integers.js";
 
 /** The node copies and encodes a reply while its other clients wait. */
 const VALUES_MAX = 262_144;
 const DEPTH_MAX = 128;
 
+/** A table cannot hold nil, so a verbatim string of this format stands for a null in a result. */
+export const NULL_FORMAT = "\x01\x01\x01";
+
+/** The read-only tables that the prelude changes. */
+export const PRELUDE_CHANGES: readonly string[] = ["_G", "string", "struct", "math"];
+
+/** The program of one run. Every run starts from the same memory, so it needs a new seed. */
+export function entryOf(seed: number): string {
+  // As a tail call, it leaves no line that could be taken for one of the script.
+  return `return redis(${seed})`;
+}
+
 export const PRELUDE: string = `
-local R, S, body, protocol, line = redis, string, table.remove(ARGV), 2
+local R, format, protocol, line = redis, string.format, 2
+do ${WIDE_INTEGERS} end
 
--- The script before this one may have stopped the collector, or left much garbage.
-collectgarbage(gcinfo() > 4096 and "collect" or "restart")
+local function lineIn(text) return tonumber(text:match("^user_script:(%d+):")) end
+local function lineAt(level) return lineIn(select(2, pcall(error, "", level + 2))) end
 
-local function lineIn(text) return tonumber(S.match(text, "^user_script:(%d+):")) end
-local function callersLine() return lineIn(select(2, pcall(error, "", 4))) end
+-- unpack yields fewer values than a call can have.
+local function spread(args, first, last)
+  if last - first < 7990 then return unpack(args, first, last) end
+  return args[first], spread(args, first + 1, last)
+end
 
 local function send(...)
   local args, count = {...}, select("#", ...)
   for i = 1, count do
     local kind = type(args[i])
-    if kind == "number" then args[i] = S.format("%.17g", args[i])
+    if kind == "number" then args[i] = format("%.17g", args[i])
     elseif kind ~= "string" then
       return {err = "ERR Lua redis lib command arguments must be strings or integers"}
     end
   end
-  local reply = R.pcall(unpack(args, 1, count))
+  local reply = R.pcall(spread(args, 1, count))
   if reply or protocol == 2 then return reply end
   return nil
 end
 
-local own = {pcall = send, setresp = function(version) R.setresp(version) protocol = version end}
+local own = {
+  REDIS_VERSION = "7.0.0", REDIS_VERSION_NUM = 0x070000,
+  REPL_NONE = 0, REPL_AOF = 1, REPL_SLAVE = 2, REPL_REPLICA = 2, REPL_ALL = 3,
+  pcall = send,
+}
+function own.replicate_commands() return true end
+function own.set_repl() end
+function own.setresp(version) R.setresp(version) protocol = tonumber(version) end
 function own.error_reply(text)
-  text = S.gsub(text, "^%-", "")
-  return {err = S.find(text, " ") and text or "ERR " .. text}
+  text = string.gsub(text, "^%-", "")
+  return {err = text:find(" ") and text or "ERR " .. text}
 end
 function own.call(...)
   local reply = send(...)
   if type(reply) ~= "table" or not reply.err then return reply end
-  line = callersLine() or line
   error(reply.err, 0)
 end
 
-local function format(pattern, ...)
-  local args, at = {...}, 0
-  pattern = S.gsub(pattern, "%%([-+ #0]*%d*)(%.?%d*)(.)", function(flags, _, letter)
-    if letter ~= "%" then at = at + 1 end
-    local number = (letter == "d" or letter == "i") and tonumber(args[at])
-    if not number or math.abs(number) < 2^31 then return end
-    args[at] = math.modf(number)
-    return "%" .. flags .. ".0f"
-  end)
-  return S.format(pattern, unpack(args, 1, select("#", ...)))
-end
-
-local function readOnly(index)
-  local function refuse() error("Attempt to modify a readonly table", 2) end
-  return setmetatable({}, {__index = index, __newindex = refuse, __metatable = false})
-end
+local NULL = {verbatim_string = {format = "${NULL_FORMAT}", string = ""}}
+local FIELDS = {
+  err = "string", ok = "string", double = "number", big_number = "string",
+  verbatim_string = "table", map = "table", set = "table",
+}
 
 -- Copies what counts of a result, so that no metamethod runs while it becomes a reply.
 local room = ${VALUES_MAX}
 local function plain(value, depth)
   room = depth > ${DEPTH_MAX} and -1 or room - 1
   if room < 0 then return false end
-  if type(value) ~= "table" then return value end
+  local kind = type(value)
+  if kind == "userdata" or kind == "function" or kind == "thread" then return NULL end
+  if kind ~= "table" then return value end
   local copy = {}
   for name, item in next, value do
-    if (name == "map" or name == "set") and type(item) == "table" then
-      copy[name] = {}
-      for k, v in next, item do copy[name][plain(k, depth + 1)] = plain(v, depth + 1) end
-    elseif type(name) == "number" or type(item) ~= "table" or name == "verbatim_string" then
-      copy[name] = plain(item, depth + 1)
+    if type(name) == "number" then copy[name] = plain(item, depth + 1)
+    elseif FIELDS[name] == type(item) then
+      copy[name] = item
+      if type(item) == "table" then
+        copy[name] = {}
+        for k, v in next, item do copy[name][plain(k, depth + 1)] = plain(v, depth + 1) end
+      end
     end
   end
   return copy
 end
 
-local script, problem = loadstring("local redis, string = ...;" .. body, "@user_script")
-if not script then return {0, "ERR Error compiling script (new function): " .. problem} end
-local isOk, value = pcall(
-  script,
-  -- A tail call leaves no caller, so the line on which the function was named stands in.
-  readOnly(function(_, name) line = callersLine() return own[name] or R[name] end),
-  readOnly(function(_, name) return name == "format" and format or S[name] end))
-if isOk then
+local function failureOf(thrown)
+  if type(thrown) == "table" then thrown = rawget(thrown, "err") or "ERR unknown error" end
+  for level = 3, 10 do
+    local found = lineAt(level)
+    if found then line = found break end
+  end
+  local text = tostring(thrown):gsub("^prelude:%d+:", "user_script:" .. (line or 1) .. ":")
+  return {0, text, lineIn(text) or line or 1}
+end
+
+local meta = {__metatable = false}
+function meta.__newindex() error("Attempt to modify a readonly table", 2) end
+-- A tail call leaves no caller, so the line on which the function was named stands in.
+function meta.__index(_, name)
+  line = lineAt(2)
+  return own[name] or R[name]
+end
+
+function meta.__call(_, seed)
+  meta.__call = nil
+  local task = table.remove(ARGV)
+  local script, problem = loadstring(table.remove(ARGV), "@user_script")
+  if not script then return {0, "ERR Error compiling script (new function): " .. problem} end
+  if task == "compile" then return {2} end
+  math.randomseed(seed)
+  local isOk, value = xpcall(script, failureOf)
+  -- Lua has a message of its own for an error that it cannot pass to a handler.
+  if not isOk then return type(value) == "table" and value or {0, value, line or 1} end
   value = plain(value, 0)
   R.setresp(3)
   if room >= 0 then return {protocol, value} end
   return {0, "ERR the reply of the script has more than ${VALUES_MAX} values or ${DEPTH_MAX} levels; return less"}
 end
-if type(value) == "table" then value = rawget(value, "err") or "ERR unknown error" end
-value = tostring(value)
-return {0, value, lineIn(value) or line or 1}
-`
-  .replace(/^ *(--.*)?/gm, "")
-  .trim();
 
-/** Compiles ARGV[1], and answers like the prelude. */
-export const COMPILE: string = `
-local script, problem = loadstring(ARGV[1], "@user_script")
-return script and {2} or {0, "ERR Error compiling script (new function): " .. problem}`;
+redis = setmetatable({}, meta)
+`;

@@ -22,7 +22,7 @@ export interface RedisSettings {
   readonly fieldsMax: number;
   /** The most commands, and the most keys, of one transaction. @default 20_000 */
   readonly transactionMax: number;
-  /** How long a script may run; then it is stopped. @default 5_000 */
+  /** A script's processor time, without that of its commands; then it is stopped. @default 5_000 */
   readonly scriptDeadlineMs: number;
   /** Replies that a client has not read; beyond, nothing more of it is read. @default 1 MiB */
   readonly replyBacklogBytesMax: number;

@@ -3,11 +3,12 @@
  * for the acknowledgements of its writes.
  */
 import { keyIdOf } from "../keyspace/key.js";
+import type { Input } from "../lua/interpreter.js";
 import { isSyntaxError, type Script } from "../lua/script-cache.js";
 import { inSlices, type Steps, takeOver } from "../slices.js";
 import { type Command, type CommandContext, refusalOf } from "./command.js";
 import { keyIdsOf } from "./command-keys.js";
-import { type Deferred, error, type Outcome, type Reply } from "../reply.js";
+import { type Deferred, error, type Outcome, refusal, type Reply } from "../reply.js";
 import type { Connection } from "./server.js";
 
 const NO_COMMAND = error("ERR Please specify at least one argument for this redis lib call");
@@ -16,12 +17,17 @@ const WRONG_ARITY = error("ERR Wrong number of args calling Redis command from s
 const NOT_ALLOWED = error("ERR This Redis command is not allowed from script");
 const READ_ONLY = error("ERR Write commands are not allowed from read-only scripts.");
 
+/** The keys that a script uses stay reserved until it ends. Each takes its name and `KEY_BYTES`. */
+const RESERVED_BYTES_MAX = 64 * 1024 * 1024;
+const KEY_BYTES = 128;
+const TOO_MANY_KEYS = refusal(
+  "ERR the keys that the script has used take more than 64 MiB; use fewer keys in one script",
+);
+
 /** All that the commands of a script use of a connection. A forwarded command has no more. */
 type Caller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
 
-export interface ScriptInput {
-  readonly keys: readonly Buffer[];
-  readonly args: readonly Buffer[];
+export interface ScriptInput extends Input {
   readonly isReadOnly: boolean;
 }
 
@@ -31,6 +37,7 @@ export class ScriptRun {
   readonly #input: ScriptInput | undefined;
   /** Acknowledgements are cumulative, so the last write stands for all. */
   #lastWrite: Deferred | undefined;
+  #reservedBytes = 0;
 
   /** Without `input`, the script is only compiled. */
   constructor(connection: Caller, script: Script, input?: ScriptInput) {
@@ -54,13 +61,9 @@ export class ScriptRun {
   *#run(): Steps<Reply | Deferred> {
     const connection = this.#connection;
     const { db, door } = connection;
-    const { sha, body } = this.#script;
-    const texts = (all: readonly Buffer[]): string[] => all.map((one) => one.toString("latin1"));
-    const input = this.#input && { keys: texts(this.#input.keys), args: texts(this.#input.args) };
     let reply: Reply;
     try {
-      const job = { sha, body, ...(input && { input }) };
-      reply = yield* door.interpreter.run(job, (args) => this.#call(args));
+      reply = yield* door.interpreter.run(this.#script, this.#input, (args) => this.#call(args));
     } finally {
       // A SELECT lasts until the end of the script.
       connection.db = db;
@@ -77,7 +80,12 @@ export class ScriptRun {
     const found = this.#commandOf(args);
     if ("kind" in found) return found;
     const ids = keyIdsOf(found, args, { db: connection.db, settings: door.settings });
-    yield* keyspace.alsoReserve(connection, ids);
+    if (ids.length > 0 && this.#reservedBytes > RESERVED_BYTES_MAX) {
+      connection.noteRefusal(TOO_MANY_KEYS, "eval");
+      return TOO_MANY_KEYS;
+    }
+    const added = yield* keyspace.alsoReserve(connection, ids);
+    for (const id of added) this.#reservedBytes += id.length + KEY_BYTES;
     door.counts.commandCount++;
     const result = yield* takeOver(found.run(args, connection as Connection));
     if (result.kind !== "deferred") {

@@ -86,10 +86,6 @@ export const LEFT_OUT: readonly LeftOut[] = [
     ],
   },
   {
-    why: "`redis` is a local variable of each script, which it may assign without effect on others",
-    tests: ["Try trick global protection 3"],
-  },
-  {
     why: "CLIENT TRACKING: no keys are kept at clients",
     tests: ["RESET clears client state"],
   },
