@@ -104,6 +104,11 @@ const SCRIPTS: Readonly<Record<string, readonly (readonly string[] | string)[]>>
     "POST / HTTP/1.1\r\nHost: localhost\r\n\r\nECHO hello\r\n",
   ],
   "a header that comes later": ["GET\r\n", "X: y\r\n", "host: localhost\r\n", "ECHO hello\r\n"],
+  "a client that probes for Sentinel and Redis Cluster": [
+    ["SENTINEL", "MASTERS"],
+    ["CLUSTER", "NODES"],
+    ["READONLY"],
+  ],
   "INFO of what there is not": [
     ["INFO", "nosuchsection"],
     ["INFO", "cluster"],

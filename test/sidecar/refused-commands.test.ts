@@ -47,6 +47,8 @@ test("sees refusals within scripts and transactions, and no error that Redis sen
   await send("SET", "k", large);
   await send("CLIENT", "TRACKING", "on");
   await send("GET");
+  await send("SENTINEL", "MASTERS");
+  await send("CLUSTER", "NODES");
   await send("INCRBY", "k", "x");
   expect([...door.server.refused.counts.keys()]).toEqual([
     "zadd",

@@ -210,7 +210,10 @@ test("refuses scripts that need too much memory or reach outside, and runs the n
         "return #redis.call('mget', unpack(t))",
       "it was given 300001805 bytes at once",
     ],
-    ["for i = 1, 2000 do redis.call('exists', ('k'):rep(65000) .. i) end", "use fewer keys"],
+    [
+      "local name = ('k'):rep(65000) for i = 1, 2000 do redis.call('exists', i .. name) end",
+      "use fewer keys",
+    ],
     ["local t = {} t[1] = t return t", "128 levels"],
     ["local t = {} for i = 1, 40 do t = {t, t} end return t", "262144 values"],
     ["return loadstring(string.dump(function() end))()", "attempt to call a nil value"],

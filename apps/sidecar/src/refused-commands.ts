@@ -23,7 +23,7 @@ const SENDERS: readonly (readonly [commands: RegExp, sender: string])[] = [
   [/^x/, "job queues on streams (Symfony Messenger, BullMQ)"],
   [/subscribe$|publish$|^pubsub/, "broadcasts (Socket.IO, Action Cable, Spring's session events)"],
   [/^client\|(tracking|caching)/, "client-side caches"],
-  [/^(cluster|sentinel|readonly|role)/, "clients that are set up for Redis Cluster or Sentinel"],
+  [/^role/, "clients that are set up for Sentinel"],
   [/^(fcall|function)/, "libraries that use Redis functions"],
   [/^(slowlog|latency|monitor|memory|debug|acl)/, "monitoring and administration tools"],
   [/^(pf|geo|bit|[gs]etbit|sort|json\.|ft\.)/, "an app's statistics and searches"],

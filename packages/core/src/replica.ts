@@ -718,6 +718,12 @@ export class Replica {
     return this.#membership.everyExpected((member) => this.#audits.inStep.hasCompared(member));
   }
 
+  /** How many ids `held` lists in all partitions. */
+  get heldCount(): number {
+    const { hot, cold } = this.#sessions.table.counts;
+    return hot + cold;
+  }
+
   /** The ids of all sessions here, or of one partition. Includes expired ones, but no tombstones. */
   held(partition?: number): SessionId[] {
     this.#persister.loadPartition(partition);

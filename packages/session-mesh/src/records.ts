@@ -34,6 +34,7 @@ export { hostPort, parseAddress } from "./values/addresses.js";
 export { KeyedHash } from "./sessions/keyed-hash.js";
 export { logLine } from "./messages/log-lines.js";
 export { packagedPage } from "./observe/page-files.js";
+export { processMemory } from "./runtime/process-memory.js";
 export { VERSION } from "./runtime/version.js";
 export { beginLine, type Finding, finding } from "./messages/finding.js";
 export { RecentMap } from "./sessions/recent-map.js";

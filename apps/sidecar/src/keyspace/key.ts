@@ -33,6 +33,9 @@ export interface End {
   readonly isAtLeast?: boolean;
 }
 
+/** Why a command creates a key: to claim or count something, or to continue an existing session. */
+export type Purpose = "lock" | "successor";
+
 /** A key of the mesh, or a local one. A write is visible to the next command when it returns. */
 export interface Key {
   readonly type: KeyType;
@@ -56,6 +59,8 @@ export interface Key {
   fields(): Iterable<Field>;
   /** Records that the client receives the value, on which its next write may build. */
   noteRead(): void;
+  /** Records why the next write creates the key, so that a full node may let it use its reserve. */
+  notePurpose(purpose: Purpose): void;
   /** Makes it a string, whatever it was. With a tag, an equal value is written too. */
   setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void;
   /** Sets hash fields, and returns how many are new. */

@@ -11,6 +11,7 @@ import { ExclusiveCommands } from "../exclusive/exclusive-commands.js";
 import { inSlices, type Steps } from "../slices.js";
 import { Acknowledgements, Degradations } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
+import { Census } from "./census.js";
 import { dbOf, type Key, type KeyId, keyIdOf, MEMCACHED_DB, RefusedWrite } from "./key.js";
 import { LocalKeys } from "./local-keys.js";
 import { type Clock, MeshKey, MeshKeys, type Validity } from "./mesh-keys.js";
@@ -79,6 +80,7 @@ export class Keyspace {
   /** What the MESH.* commands work on. */
   readonly sessions: Sessions;
   readonly exclusive: ExclusiveCommands;
+  readonly census: Census;
   readonly watches: Watches = new Watches();
   readonly #keys: MeshKeys;
   readonly #local: LocalKeys;
@@ -106,6 +108,7 @@ export class Keyspace {
       cache: options.cache ?? [],
       isReserved: (id) => this.#reservations.of(id) !== undefined,
     });
+    this.census = new Census(this.#keys, this.#local);
     this.#acknowledgements = new Acknowledgements(mesh.records, acks);
     this.#waitsForAll = acks === "all";
     this.#degradations = new Degradations(options.onDegraded ?? "ok");

@@ -149,6 +149,8 @@ class LocalKey implements Key {
 
   noteRead(): void {}
 
+  notePurpose(): void {}
+
   setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void {
     const kept = this.#value?.endMs;
     const endMs = expiry === "keep" ? kept : expiry === "never" ? undefined : expiry.atMs;

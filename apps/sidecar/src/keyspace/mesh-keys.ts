@@ -15,6 +15,7 @@ import {
   type SessionRecords,
   sizeOfView,
 } from "session-mesh/records";
+import { cacheSize } from "../cache-sizes.js";
 import { type BlobFormat, type BlobRule, BlobRules, splitBlob } from "./blobs/blob.js";
 import { type Reader, Readings } from "./blobs/readings.js";
 import { Eviction, type HeldKey } from "./eviction.js";
@@ -30,6 +31,7 @@ import {
   type KeyType,
   NAME_FIELD,
   NO_VALUE,
+  type Purpose,
   rawIdOf,
   RefusedWrite,
   SealedNames,
@@ -46,6 +48,7 @@ import {
   setFieldOperations,
   withTag,
 } from "./layout.js";
+import { type KeyShape, Reserve } from "./reserve.js";
 
 /** How long a miss that all peers confirmed is trusted. */
 const ABSENT_MS: Millis = 1_000;
@@ -54,8 +57,8 @@ const ABSENT_MS: Millis = 1_000;
 const CLUSTER_CACHE_MS: Millis = 20;
 
 /** How many keys are cached. Long names have a bound of their own. */
-const CACHED_MAX = 65_536;
-const LONG_CACHED_MAX = 1_024;
+const CACHED_MAX = cacheSize(65_536);
+const LONG_CACHED_MAX = cacheSize(1_024);
 const LONG_NAME_MIN = 1_024;
 
 /** The size of a hash field beside its name and value. */
@@ -107,6 +110,7 @@ export class MeshKeys {
   readonly names: SealedNames;
   readonly isolation: Isolation;
   readonly eviction: Eviction;
+  readonly reserve: Reserve;
   readonly clock: Clock;
   readonly onWrite: (id: KeyId) => void;
   readonly readings: Readings = new Readings();
@@ -136,6 +140,7 @@ export class MeshKeys {
     this.records = mesh.records;
     this.names = new SealedNames(mesh.records);
     this.isolation = new Isolation(mesh.records);
+    this.reserve = new Reserve(mesh.records, () => clock.elapsedMs());
     this.lifetimeMs = lifetimeMs;
     this.#blobs = new BlobRules(merge);
     this.#isLocal = isLocal;
@@ -259,6 +264,9 @@ export class MeshKey implements Key {
   #wasLive = false;
   #isRevived = false;
   #isMissTrusted = false;
+  #purpose: Purpose | undefined;
+  /** The key that the next commit creates may use the reserve. */
+  #isAdmitted = false;
   /** A write has outdated the copy. Most commands end without reading it again. */
   #isOutdated = false;
 
@@ -360,6 +368,8 @@ export class MeshKey implements Key {
     const untilMs = Math.min(endMs, (window + 1) * lifetimeMs - mesh.limits.clockMarginMs);
     // Every read of a split blob has to be recorded.
     if (untilMs <= nowMs || this.#entry.blobFormat || this.#keys.isBehind) return undefined;
+    // So has every read on a full node, where it lets a successor in.
+    if (this.#mode === "key" && this.#keys.reserve.isNear) return undefined;
     const newer = this.#entry.instances.last(window).session;
     // A live instance hides the window before it.
     const older = this.isLive ? this.session : this.#entry.instances.last(window - 1).session;
@@ -518,11 +528,18 @@ export class MeshKey implements Key {
 
   noteRead(): void {
     if (this.#reader) this.#keys.readings.read(this.#reader, this.#content?.blob);
+    const { reserve } = this.#keys;
+    if (this.#content && reserve.isNear) reserve.noteRead(this.#entry.id, this.#shape);
+  }
+
+  notePurpose(purpose: Purpose): void {
+    this.#purpose = purpose;
   }
 
   setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void {
     if (expiry !== "keep") this.#moveToCurrentWindow();
     this.#refuseAbove(bytes.length);
+    this.#admit(bytes.length, expiry, bytes);
     const split = this.#blobOperations(bytes);
     const operations =
       split ??
@@ -548,6 +565,7 @@ export class MeshKey implements Key {
   addMembers(names: readonly string[]): number {
     const added = names.filter((name) => this.field(name) === undefined);
     if (added.length > 0) this.checkSpace(added.map((name) => [name, NO_VALUE]));
+    this.#admit(Infinity, "never");
     const operations = [...this.#clearExpired(), ...names.map(addMemberOperation)];
     this.#commit(operations, this.#content ? "keep" : "never");
     return added.length;
@@ -589,6 +607,7 @@ export class MeshKey implements Key {
       operations.push(...setFieldOperations(root, name, new Uint8Array(bytes)));
     }
     if (growth > 0) this.#refuseAbove(growth + (root ? sizeOfView(root) : 0));
+    this.#admit(growth, expiry);
     this.#commit(operations, expiry, growth <= 0);
     return isChanged;
   }
@@ -602,6 +621,9 @@ export class MeshKey implements Key {
         ? withTag(setBytesOperations(root, result, undefined), this.tag)
         : setFieldOperations(root, field, result);
     const operations = [...this.#clearExpired(), ...(added ?? set())];
+    // A counter gets its lifetime from a later command. A hash may be a session.
+    if (field === undefined) this.notePurpose("lock");
+    this.#admit(result.length, "never");
     this.#commit(operations, this.#content ? "keep" : "never");
   }
 
@@ -614,6 +636,7 @@ export class MeshKey implements Key {
 
   remove(): boolean {
     const wasThere = this.#content !== undefined;
+    this.#noteDeletion();
     // A deleted key must not return with a missing member (P3).
     this.#startOver(this.mayLiveOn || this.#keys.isAnyoneMissing);
     return wasThere;
@@ -622,6 +645,7 @@ export class MeshKey implements Key {
   /** Like `remove`, but always leaves a tombstone in the current window: a logout is final (P3). */
   logOut({ regenerated, isSettled }: { regenerated: boolean; isSettled: boolean }): void {
     const current = this.#keys.windowOf(this.nowMs);
+    if (!regenerated) this.#noteDeletion();
     const inAllWindows = !isSettled || this.#keys.isAnyoneMissing;
     for (const window of this.#keys.windowsAt(this.nowMs)) {
       const isDue = this.#copyIn(window) || inAllWindows || window === current;
@@ -634,6 +658,25 @@ export class MeshKey implements Key {
     const generation = { kind: "delete", keptUntilMs: this.#keys.nowMs() } as const;
     this.#keys.onWrite(this.#entry.id);
     this.#send(session, { operations: [], generation });
+  }
+
+  // A full node
+
+  get #shape(): KeyShape {
+    const { bytes, copy } = this;
+    const ttlMs = this.expiresAtMs === undefined ? undefined : copy?.idleMs;
+    return { size: bytes?.length ?? Infinity, ttlMs, bytes };
+  }
+
+  #noteDeletion(): void {
+    const { reserve } = this.#keys;
+    if (this.isLive && reserve.isNear) reserve.noteDeletion(this.#entry.id, this.#shape);
+  }
+
+  #admit(size: number, expiry: Expiry, bytes?: Uint8Array): void {
+    const ttlMs = typeof expiry === "object" ? expiry.ttlMs : undefined;
+    this.#isAdmitted =
+      !this.record && this.#keys.reserve.admits({ size, ttlMs, bytes }, this.#purpose);
   }
 
   // Committing
@@ -661,7 +704,11 @@ export class MeshKey implements Key {
         ? noEnd(this.#absoluteEndOf(this.#instance.window) - nowMs)
         : endChange(copy, { expiry, isLive: this.isLive, isWrite, nowMs });
     if (!isWrite && copy && !end) return;
-    const commit: Writable<LocalCommit> = { operations, isShrinking };
+    const commit: Writable<LocalCommit> = {
+      operations,
+      isShrinking,
+      usesReserve: this.#isAdmitted,
+    };
     if (end?.idleMs !== undefined) commit.idleMs = end.idleMs;
     if (end?.fields) commit.fields = end.fields;
     if (begins) commit.generation = { kind: "begin", endsEarlier: !this.mayLiveOn };

@@ -25,6 +25,9 @@ import { RecentChanges } from "./recent-changes.js";
 
 const COOKIE_PREFIX = "mesh-token";
 
+/** A new session with this field continues an existing one, as after a login. */
+const FORMER_IDS = "f";
+
 /** `foreign` is `unknown` for an id that the cluster did not make, and that is never adopted. */
 export type LoadStatus = "found" | "absent" | "unknown" | "foreign" | "destroyed" | "expired";
 
@@ -180,6 +183,7 @@ export class Sessions {
     }
     if (Date.now() > save.beforeMs) throw new RefusedWrite("TOOLATE The deadline has passed");
     if (save.mode !== "adopt") key.revive();
+    if (save.mode !== "create" || save.fields.has(FORMER_IDS)) key.notePurpose("successor");
     const isNew = !key.copy;
     const isUpToDate = namedVersionOf(key) === save.version;
     const isWrite = key.change(save.fields, expiryOf(key, save.ttlMs)) || isNew;

@@ -1,9 +1,10 @@
 /** The scripts that clients have sent, by their SHA-1. */
 import { createHash } from "node:crypto";
+import { cacheSize } from "../cache-sizes.js";
 import { error, type Reply } from "../reply.js";
 
 /** Beyond this the least recently used script goes. Clients send it again after `-NOSCRIPT`. */
-const BYTES_MAX = 32 * 1024 * 1024;
+const BYTES_MAX = cacheSize(32 * 1024 * 1024);
 
 /** The memory of a script beside its text. */
 const SCRIPT_BYTES = 256;

@@ -166,6 +166,7 @@ export class Item {
     }
     if (mode !== "add" && cas !== undefined && status !== "done") return status;
     if (mode === (this.exists ? "add" : "replace")) return "notStored";
+    if (mode === "add") this.#key.notePurpose("lock");
     // PHP tests for a session by adding an expired item, which must not leave a tombstone.
     if (mode !== "add" || this.#expiryOf(write.exptime) !== "passed") this.write(write);
     return "done";

@@ -4,6 +4,7 @@
  */
 import type { Socket } from "node:net";
 import { RecentMap } from "session-mesh/records";
+import { cacheSize } from "../cache-sizes.js";
 import { type Decided, settled } from "../exclusive/exclusive-commands.js";
 import { clientOn, type DoorOptions, type DoorBounds, SocketDoor } from "../door.js";
 import { keyIdOf, MEMCACHED_DB } from "../keyspace/key.js";
@@ -26,7 +27,7 @@ import { textRequests } from "./text.js";
 /** How many pipelined requests have their keys fetched while one waits for the peers. */
 const PREFETCHED_MAX = 64;
 
-const USAGES_MAX = 65_536;
+const USAGES_MAX = cacheSize(65_536);
 /** Within the range of a timer. */
 const FLUSH_DELAY_DAYS_MAX = 24;
 

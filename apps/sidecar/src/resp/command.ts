@@ -145,6 +145,10 @@ export function wrongArity(name: string): Reply {
 
 const SHOWN_BYTES_MAX = 128;
 
+/** Clients probe with these as they connect. A plain Redis refuses them too, so they are no problem. */
+const OF_CLUSTER = /^(cluster|readonly|readwrite|asking)$/i;
+const OF_SENTINEL = /^sentinel$/i;
+
 function unknownCommand(args: readonly Buffer[]): Reply {
   let shown = "";
   for (let index = 1; index < args.length && shown.length < SHOWN_BYTES_MAX; index++) {
@@ -152,7 +156,8 @@ function unknownCommand(args: readonly Buffer[]): Reply {
   }
   const name = beginning(args[0], SHOWN_BYTES_MAX);
   const text = `ERR unknown command '${name}', with args beginning with: ${shown}`;
-  return refusal(text, { unknown: name });
+  if (OF_CLUSTER.test(name)) return error("ERR This instance has cluster support disabled");
+  return OF_SENTINEL.test(name) ? error(text) : refusal(text, { unknown: name });
 }
 
 function unknownSubcommand(name: string, sub: Buffer | undefined): Reply {

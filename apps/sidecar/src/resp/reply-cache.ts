@@ -4,12 +4,13 @@
  */
 import type { Millis } from "session-mesh";
 import { RecentMap } from "session-mesh/records";
+import { cacheSize } from "../cache-sizes.js";
 import type { Keyspace } from "../keyspace/keyspace.js";
 import type { CommandContext } from "./command.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 import type { Outcome, Protocol } from "../reply.js";
 
-const REPLIES_MAX = 32_768;
+const REPLIES_MAX = cacheSize(32_768);
 const REPLY_BYTES_MAX = 1_024;
 
 interface CachedReply {

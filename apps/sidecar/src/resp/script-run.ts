@@ -104,7 +104,9 @@ export class ScriptRun {
     const found = table.lookUp(args);
     if ("kind" in found) {
       this.#connection.noteRefusal(found, "");
-      return found.kind === "error" && found.refusal ? UNKNOWN : WRONG_ARITY;
+      return found.kind === "error" && found.text.startsWith("ERR wrong number")
+        ? WRONG_ARITY
+        : UNKNOWN;
     }
     if (found.flags.includes("noscript") || found.name.startsWith("mesh.")) return NOT_ALLOWED;
     if (this.#input?.isReadOnly && found.flags.includes("write")) return READ_ONLY;

@@ -260,6 +260,8 @@ export interface LocalCommit {
   readonly birth?: Birth | undefined;
   /** The change adds no data, so it is accepted at `sessionsBytesMax` (P14). */
   readonly isShrinking?: boolean;
+  /** A session that it creates serves a user who has one, and may use the reserve (P14). */
+  readonly usesReserve?: boolean;
   /** The change is accepted at every limit. */
   readonly isVital?: boolean;
 }
@@ -470,7 +472,8 @@ export class LocalSessions {
   ): CapacityLimit | undefined {
     const kind = change.generation?.kind;
     if (change.isVital === true || kind === "delete") return undefined;
-    if (!known) return change.birth?.isAdmitted ? undefined : this.capacity.refusal("session", id);
+    if (!known && change.birth?.isAdmitted) return undefined;
+    if (!known) return this.capacity.refusal(change.usesReserve ? "replacement" : "session", id);
     // Users who are logged in take and release their locks.
     if (kind === "begin" && isDeleted(known.named)) return this.capacity.refusal("replacement", id);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;

@@ -156,7 +156,7 @@ export class SessionRecords {
 
   /** How full the limits are that refuse sessions. 1 is the limit. */
   get fill(): Replica["fill"] {
-    return this.#runtime.run((replica) => replica.fill);
+    return this.#runtime.run((replica) => replica.fill, "read");
   }
 
   /** Whether it is certain that no other member holds anything. */
@@ -230,6 +230,11 @@ export class SessionRecords {
   /** Passes a peer's frame to the replica. */
   receive(link: LinkId, frame: Uint8Array): void {
     this.#frames.receive(link, frame);
+  }
+
+  /** How many sessions `held` lists in all partitions. */
+  get heldCount(): number {
+    return this.#runtime.run((replica) => replica.heldCount);
   }
 
   /** The sessions held here in one of `PARTITION_COUNT` partitions, expired ones included. */

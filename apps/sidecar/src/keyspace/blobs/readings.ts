@@ -7,11 +7,12 @@
  * sequentially gets the same results as from Redis.
  */
 import type { Bytes, SessionId } from "session-mesh";
+import { cacheSize } from "../../cache-sizes.js";
 import type { KeyId } from "../key.js";
 import type { BlobFields } from "./blob.js";
 
 /** The bound for all clients together. The oldest client's oldest reading is evicted first. */
-const READINGS_BYTES_MAX: Bytes = 64 * 1024 * 1024;
+const READINGS_BYTES_MAX: Bytes = cacheSize(64 * 1024 * 1024);
 
 /** What a field takes beside its bytes. Measured. */
 const FIELD_BYTES: Bytes = 170;

@@ -4,6 +4,7 @@
  * Only what is true here is told: there is no replication, no persistence of Redis' kind and no
  * memory limit. The mesh's own figures are metrics (door-metrics.ts and session-mesh/admin).
  */
+import { inSlices, type Steps } from "../../slices.js";
 import { type Command, command } from "../command.js";
 import { array, bulk, type Reply } from "../../reply.js";
 import type { Connection } from "../server.js";
@@ -11,7 +12,7 @@ import { REDIS_VERSION } from "./connection-commands.js";
 
 /** INFO and TIME. */
 export const infoCommands: readonly Command<Connection>[] = [
-  command("info", -1, { flags: ["loading", "stale"], run: info }),
+  command("info", -1, { flags: ["loading", "stale"], run: (...given) => inSlices(info(...given)) }),
   command("time", 1, { flags: ["loading", "stale", "fast"], run: time }),
 ];
 
@@ -28,19 +29,20 @@ const SECTIONS: Readonly<Record<string, (context: Connection) => Fields>> = {
   Modules: () => ({}),
   Errorstats: () => ({}),
   Cluster: () => ({ cluster_enabled: 0 }),
-  Keyspace: keyspaceFields,
 };
 
 const EVERYTHING = /^(all|default|everything)$/i;
 
-function info(args: readonly Buffer[], context: Connection): Reply {
+function* info(args: readonly Buffer[], context: Connection): Steps<Reply> {
   const asked = args.slice(1).map((name) => name.toString("latin1").toLowerCase());
   const isAll = asked.length === 0 || asked.some((name) => EVERYTHING.test(name));
-  const text = Object.entries(SECTIONS)
+  const sections = Object.entries(SECTIONS)
     .filter(([name]) => isAll || asked.includes(name.toLowerCase()))
-    .map(([name, fieldsOf]) => sectionText(name, fieldsOf(context)))
-    .join("\r\n");
-  return { kind: "verbatim", text };
+    .map(([name, fieldsOf]) => sectionText(name, fieldsOf(context)));
+  const isNamed = asked.includes("keyspace");
+  if (isAll || isNamed)
+    sections.push(sectionText("Keyspace", yield* keyspaceFields(context, isNamed)));
+  return { kind: "verbatim", text: sections.join("\r\n") };
 }
 
 function sectionText(name: string, fields: Fields): string {
@@ -101,8 +103,15 @@ function processorFields(): Fields {
   return { used_cpu_sys: (system / 1e6).toFixed(6), used_cpu_user: (user / 1e6).toFixed(6) };
 }
 
-function keyspaceFields(): Fields {
-  return {};
+function* keyspaceFields({ door }: Connection, isExact: boolean): Steps<Fields> {
+  const { census } = door.keyspace;
+  const counts = [...(yield* isExact ? census.exact() : census.estimate())];
+  const fields: Record<string, string> = {};
+  for (const [db, { keys, expiring, ttlSumMs }] of counts.sort(([a], [b]) => a - b)) {
+    const [all, some, ttlMs] = [keys, expiring, ttlSumMs / (expiring || 1)].map(Math.round);
+    fields[`db${db}`] = `keys=${all},expires=${some},avg_ttl=${ttlMs}`;
+  }
+  return fields;
 }
 
 function time(): Reply {

@@ -73,6 +73,7 @@ function write(
   if (old?.kind === "error") return old;
   const isThere = key.type !== "none";
   if (options.isNx ? isThere : options.isXx && !isThere) return old ?? miss;
+  if (options.isNx) key.notePurpose("lock");
   if (typeof expiry === "object" && expiry.atMs <= key.nowMs) key.remove();
   else key.setBytes(value, expiry);
   return old ?? hit;

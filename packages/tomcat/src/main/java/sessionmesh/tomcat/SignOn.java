@@ -78,7 +78,10 @@ final class SignOn {
 
   void create(Principal principal, String authType) {
     idleMs = Math.max(0, manager.getContext().getSessionTimeout()) * 60_000L;
-    save(MeshClient.Mode.CREATE, changeOfUser(principal, authType));
+    MeshClient.Change change = changeOfUser(principal, authType);
+    // With this field, a full sidecar takes it from its reserve, like the session after a login.
+    change.set.put(Renames.FORMER_IDS, bytesOf(""));
+    save(MeshClient.Mode.CREATE, change);
   }
 
   void setUser(Principal principal, String authType) {

@@ -1,0 +1,116 @@
+/**
+ * Which new keys may use the reserve of a full node (P14): those of users who have a session.
+ *
+ * The Redis protocol does not say whom a key serves, and PHP even connects again to change an id. So
+ * this goes by what the whole node has just seen. A wrong guess only lets a new visitor in.
+ */
+import type { Bytes, Millis } from "session-mesh";
+import type { SessionRecords } from "session-mesh/records";
+import type { KeyId, Purpose } from "./key.js";
+
+/** Below this share of its limits, a node remembers nothing. */
+const FILL_MIN = 0.95;
+
+/** A key within both bounds is a lock or a counter, and soon gives its room back. */
+const BRIEF_BYTES_MAX: Bytes = 256;
+const BRIEF_MS_MAX: Millis = 300_000;
+
+/** How long after a session was read or deleted its successor may come, and for how many. */
+const AWAITED_MS: Millis = 60_000;
+const AWAITED_MAX = 1_024;
+
+/** A successor has the beginning of the old value near its own. A shorter one would match by chance. */
+const HEAD_BYTES_MIN: Bytes = 16;
+const HEAD_BYTES_MAX: Bytes = 256;
+const SEARCHED_BYTES_MAX: Bytes = 1_024;
+
+/** A key that is created, read or deleted. */
+export interface KeyShape {
+  readonly size: Bytes;
+  /** Undefined if it never expires. */
+  readonly ttlMs: Millis | undefined;
+  /** Of a string. */
+  readonly bytes?: Uint8Array | undefined;
+}
+
+interface Awaited {
+  /** Undefined once the successor has come. */
+  head: Buffer | undefined;
+  readonly untilMs: Millis;
+}
+
+export class Reserve {
+  readonly #records: SessionRecords;
+  readonly #elapsedMs: () => Millis;
+  /** The sessions that were read or deleted, oldest first. */
+  readonly #awaited = new Map<KeyId, Awaited>();
+  /** Until when each deleted session leaves its place to any new key, oldest first. */
+  readonly #places = new Map<KeyId, { readonly untilMs: Millis }>();
+
+  constructor(records: SessionRecords, elapsedMs: () => Millis) {
+    this.#records = records;
+    this.#elapsedMs = elapsedMs;
+  }
+
+  /** Whether reads and deletions have to be noted. */
+  get isNear(): boolean {
+    const { sessionsMax, sessionsBytesMax } = this.#records.fill;
+    return sessionsMax >= FILL_MIN || sessionsBytesMax >= FILL_MIN;
+  }
+
+  /** Django, and PHP by default, copy a session to its new id while the old one exists. */
+  noteRead(id: KeyId, key: KeyShape): void {
+    if (isBrief(key) || !key.bytes || key.size < HEAD_BYTES_MIN) return;
+    const head = Buffer.from(key.bytes.subarray(0, HEAD_BYTES_MAX));
+    keep(this.#awaited, id, { head, untilMs: this.#elapsedMs() + AWAITED_MS });
+  }
+
+  noteDeletion(id: KeyId, key: KeyShape): void {
+    const awaited = this.#awaited.get(id);
+    if (isBrief(key) || (awaited && !awaited.head)) return;
+    // A visitor may take the place first, so the content is awaited too.
+    this.noteRead(id, key);
+    keep(this.#places, id, { untilMs: this.#elapsedMs() + AWAITED_MS });
+  }
+
+  /** Whether a new key may use the reserve. A session lets one successor in. */
+  admits(key: KeyShape, purpose: Purpose | undefined): boolean {
+    if (purpose === "successor" || isBrief(key)) return true;
+    if (purpose === "lock" && isBrief({ ...key, ttlMs: key.ttlMs ?? 0 })) return true;
+    return this.takeSuccessor(key.bytes);
+  }
+
+  /** Whether a new key with these bytes follows a session that was just read or deleted here. */
+  takeSuccessor(bytes: Uint8Array | undefined): boolean {
+    if (this.#awaited.size + this.#places.size === 0) return false;
+    const nowMs = this.#elapsedMs();
+    forgetUntil(this.#awaited, nowMs);
+    forgetUntil(this.#places, nowMs);
+    const searched = Buffer.from(bytes?.subarray(0, SEARCHED_BYTES_MAX) ?? []);
+    for (const [id, awaited] of this.#awaited) {
+      if (!awaited.head || !searched.includes(awaited.head)) continue;
+      awaited.head = undefined;
+      this.#places.delete(id);
+      return true;
+    }
+    const [oldest] = this.#places.keys();
+    return oldest !== undefined && this.#places.delete(oldest);
+  }
+}
+
+function isBrief({ size, ttlMs }: KeyShape): boolean {
+  return size <= BRIEF_BYTES_MAX && ttlMs !== undefined && ttlMs <= BRIEF_MS_MAX;
+}
+
+function keep<V>(recent: Map<KeyId, V>, id: KeyId, value: V): void {
+  recent.delete(id);
+  recent.set(id, value);
+  if (recent.size > AWAITED_MAX) recent.delete(recent.keys().next().value as KeyId);
+}
+
+function forgetUntil(recent: Map<KeyId, { readonly untilMs: Millis }>, nowMs: Millis): void {
+  for (const [id, { untilMs }] of recent) {
+    if (untilMs > nowMs) return;
+    recent.delete(id);
+  }
+}
