@@ -92,7 +92,7 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
   );
 
   test(
-    "report what does not arrive: a shard, a huge value and a long lifetime",
+    "copy all shards, and report a huge value, a long lifetime and a source that lacks keys",
     { timeout: 120_000 },
     async () => {
       const shards = [];
@@ -112,13 +112,18 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
         whenOver(() => server.stop());
         const redis = connect(server.url);
         await redis.call("CLUSTER", "ADDSLOTSRANGE", ...slots);
-        shards.push({ redis, bus, port: new URL(server.url).port });
+        shards.push({ server, redis, bus, port: new URL(server.url).port });
       }
       const [first, second] = shards as [(typeof shards)[0], (typeof shards)[0]];
       await first.redis.call("CLUSTER", "MEET", "127.0.0.1", second.port, second.bus);
-      await until("the cluster has formed", async () =>
-        (await first.redis.cluster("INFO")).includes("cluster_state:ok"),
-      );
+      for (const { redis } of shards) {
+        await redis.config("SET", "cluster-require-full-coverage", "no");
+        await until("the cluster has formed", async () =>
+          /state:ok[^]*slots_ok:16384/.test(await redis.cluster("INFO")),
+        );
+      }
+      // This tag belongs to the last slot.
+      await second.redis.set("{39296}other", "shard");
       await first.redis.set("huge", Buffer.alloc(17 << 20));
       await first.redis.set("year", "1", "EX", 365 * 86_400);
       await first.redis.set("hour", "1", "EX", 3_600);
@@ -126,16 +131,26 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
       const [sidecar] = await startSidecars(1, { redis: { listen: "127.0.0.1:0" } }, BUILT);
       whenOver(() => sidecar!.stop());
       const place = `127.0.0.1:${(sidecar!.address as { port: number }).port}`;
-      const program = runNode([...BUILT, "import", `127.0.0.1:${first.port}`, "--sidecar", place]);
-      expect(await program.exited).toBe(1);
-      for (const said of [
-        "Copied 2 keys",
-        "1 end earlier",
-        "Skipped 1 that are larger",
-        `--force: 127.0.0.1:${second.port}.`,
-      ]) {
-        expect(program.output).toContain(said);
-      }
+      const importFrom = async (port: string): Promise<string> => {
+        const args = ["import", `127.0.0.1:${port}`, "--sidecar", place, "--force"];
+        const program = runNode([...BUILT, ...args]);
+        return `${await program.exited} ${program.output}`;
+      };
+      expect(await importFrom(first.port)).toMatch(
+        /^1 [^]*Copied 3 keys[^]*1 end earlier[^]*Skipped 1 that are larger/,
+      );
+      expect(await connect(place).get("{39296}other")).toBe("shard");
+      await first.redis.del("huge");
+      expect(await importFrom(second.port)).toMatch(/^0 [^]*Copied 3 keys/);
+
+      second.redis.disconnect();
+      await second.server.stop();
+      expect(await importFrom(first.port)).toMatch(
+        new RegExp(`^1 [^]*Copied 2 keys[^]*shard 127.0.0.1:${second.port} .* not copied`),
+      );
+      const replica = (await startRedis("--replicaof", "127.0.0.1", second.port))!;
+      whenOver(() => replica.stop());
+      expect(await importFrom(new URL(replica.url).port)).toMatch(/^1 [^]*cut off from its master/);
     },
   );
 });

@@ -209,7 +209,7 @@ const redis = object({
     .meta(notes("commands of a transaction, and its keys; with more it fails")),
   scriptDeadlineMs: durationMs(10)
     .default(bounds.scriptDeadlineMs)
-    .meta(notes("how long a Lua script may run; then it is stopped")),
+    .meta(notes("processor time of a Lua script, without its commands; with them it may take twelve times as long")),
   replyBacklogBytesMax: count(1_024)
     .default(bounds.replyBacklogBytesMax)
     .meta(

@@ -19,6 +19,8 @@ export interface Ends {
   readonly to: Redis;
   /** A larger value would close the connection. */
   readonly bytesMax: number;
+  /** So would more fields and values, or members. */
+  readonly partsMax: number;
   /** The target may cut a longer lifetime short. */
   readonly sureLifeMs: number;
 }
@@ -59,20 +61,6 @@ export async function countKeys(server: Redis): Promise<Map<number, number>> {
   return counts;
 }
 
-/** The addresses of the other shards, if the server is a node of a Redis Cluster. */
-export async function otherShards(server: Redis): Promise<string[]> {
-  if (!/^cluster_enabled:1/m.test(await server.info("cluster"))) return [];
-  const nodes = String(await server.cluster("NODES"))
-    .trim()
-    .split("\n");
-  // A line has: id, address@bus, flags, its master, three numbers, the state of its link, and its slots.
-  const fields = nodes.map((line) => line.trim().split(" "));
-  const [ownId, , , masterId] = fields.find(([, , flags]) => flags?.includes("myself")) ?? [];
-  return fields
-    .filter(([id, ...rest]) => id !== ownId && id !== masterId && rest.length > 7)
-    .map(([, address = ""]) => address.replace(/@.*/, ""));
-}
-
 /** Copies these databases, and yields after each batch. A key of the same name is replaced. */
 export async function* copyKeys(
   ends: Ends,
@@ -83,6 +71,7 @@ export async function* copyKeys(
   for (const [database, count] of counts) {
     await from.select(database);
     if (!(await select(to, database))) {
+      tally.refused += count;
       tally.skip(`in database ${database}, which the target does not have`, Buffer.alloc(0), count);
       continue;
     }
@@ -99,16 +88,18 @@ export async function* copyKeys(
   }
 }
 
+const NO_DATABASE = /out of range|cluster mode/;
+
 /** False if the server has no such database. */
 function select(server: Redis, database: number): Promise<boolean> {
   return server.select(database).then(
     () => true,
-    (error: Error) => (error.name === "ReplyError" ? false : Promise.reject(error)),
+    (error: Error) => (NO_DATABASE.test(error.message) ? false : Promise.reject(error)),
   );
 }
 
 async function copyKey(
-  { from, to, bytesMax, sureLifeMs }: Ends,
+  { from, to, bytesMax, partsMax, sureLifeMs }: Ends,
   key: Buffer,
   tally: Tally,
 ): Promise<void> {
@@ -125,6 +116,10 @@ async function copyKey(
   if ([value].flat().reduce((sum, part) => sum + part.length, 0) > bytesMax) {
     tally.refused += 1;
     return tally.skip(`that are larger than \`redis.bulkBytesMax\` (${bytesMax} bytes)`, key);
+  }
+  if (Array.isArray(value) && value.length > partsMax) {
+    tally.refused += 1;
+    return tally.skip("with more fields or members than `redis.argumentsMax` allows", key);
   }
   const refusal = await write(to, key, { type, value, lifeMs }).catch((error: Error) => {
     if (error.name !== "ReplyError") throw error;

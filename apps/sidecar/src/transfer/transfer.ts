@@ -8,7 +8,8 @@ import { configError } from "../config/config-error.js";
 import { loadConfig } from "../config/load.js";
 import { CONFIG_FILE } from "../setup/layout.js";
 import { isReadable } from "../setup/system.js";
-import { copyKeys, countKeys, type Ends, otherShards, Tally } from "./copy-keys.js";
+import { copyKeys, countKeys, type Ends, Tally } from "./copy-keys.js";
+import { inspectSource } from "./sources.js";
 
 const PROGRESS_MS = 1_000;
 
@@ -45,10 +46,12 @@ export async function transfer(
         ? {
             from: redis,
             to: sidecar,
-            bytesMax: config.redis.bulkBytesMax,
+            bytesMax: await bulkBytesMaxOf(sidecar),
+            // The command and the key are arguments too.
+            partsMax: config.redis.argumentsMax - 2,
             sureLifeMs: config.keys.lifetimeMs,
           }
-        : { from: sidecar, to: redis, bytesMax: Infinity, sureLifeMs: Infinity };
+        : { from: sidecar, to: redis, bytesMax: Infinity, partsMax: Infinity, sureLifeMs: Infinity };
     const { to } = ends;
     const held = options.force ? 0 : total(await countKeys(to));
     if (held === 0) return await copy(ends, log);
@@ -67,18 +70,25 @@ export async function transfer(
   }
 }
 
+/** The running sidecar may have another configuration than the one that was found here. */
+async function bulkBytesMaxOf(sidecar: Redis): Promise<number> {
+  const [, value] = (await sidecar.config("GET", "proto-max-bulk-len")) as string[];
+  return Number(value);
+}
+
 async function copy(ends: Ends, log: Log): Promise<number> {
-  const { from, to } = ends;
-  const shards = await otherShards(from);
   const startedAtMs = performance.now();
-  const counts = await countKeys(from);
+  const { hasKeys, shards, doubt } = await inspectSource(ends.from);
+  const doubts = doubt === undefined ? [] : [doubt];
   const tally = new Tally();
-  let shownAtMs = startedAtMs;
-  log(`Copying ${total(counts)} keys from ${nameOf(from)} to ${nameOf(to)}.`);
-  for await (const _ of copyKeys(ends, counts, tally)) {
-    if (performance.now() - shownAtMs < PROGRESS_MS) continue;
-    shownAtMs = performance.now();
-    log(`${tally.copied} of ${total(counts)} keys copied`);
+  if (hasKeys) await copyServer(ends, tally, log);
+  for (const shard of shards) {
+    await copyShard(shard, ends, tally, log).catch((error: Error) =>
+      doubts.push(
+        `The shard ${shard} of this Redis Cluster was not copied whole (${error.message}). ` +
+          "Make it reachable from here, and run the command again with --force.",
+      ),
+    );
   }
   const seconds = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
   const lines = [`Copied ${tally.copied} keys in ${seconds} s.`];
@@ -94,12 +104,32 @@ async function copy(ends: Ends, log: Log): Promise<number> {
   for (const [reason, { count, prefix }] of tally.skipped) {
     lines.push(`Skipped ${count} ${plain(reason)}${prefix && `, such as ${prefix}…`}.`);
   }
-  if (shards.length > 0)
-    lines.push(
-      `This was one shard of a Redis Cluster. Import each other shard once, with --force: ${plain(shards.join(", "))}.`,
-    );
-  process.stdout.write(`${lines.join("\n")}\n`);
-  return tally.refused > 0 || shards.length > 0 ? 1 : 0;
+  process.stdout.write(`${[...lines, ...doubts.map(plain)].join("\n")}\n`);
+  return tally.refused > 0 || doubts.length > 0 ? 1 : 0;
+}
+
+/** All shards take the same user, password and TLS settings. */
+async function copyShard(address: string, ends: Ends, tally: Tally, log: Log): Promise<void> {
+  const { username, password, tls } = ends.from.options;
+  const from = client({ username, password, tls, ...placeOf(address) });
+  try {
+    await connect(from);
+    await copyServer({ ...ends, from }, tally, log);
+  } finally {
+    if (from.status !== "end") from.disconnect();
+  }
+}
+
+async function copyServer(ends: Ends, tally: Tally, log: Log): Promise<void> {
+  const counts = await countKeys(ends.from);
+  const earlierCount = tally.copied;
+  let shownAtMs = performance.now();
+  log(`Copying ${total(counts)} keys from ${plain(nameOf(ends.from))} to ${nameOf(ends.to)}.`);
+  for await (const _ of copyKeys(ends, counts, tally)) {
+    if (performance.now() - shownAtMs < PROGRESS_MS) continue;
+    shownAtMs = performance.now();
+    log(`${tally.copied - earlierCount} of ${total(counts)} keys copied`);
+  }
 }
 
 function client(options: RedisOptions): Redis {
