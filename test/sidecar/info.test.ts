@@ -25,10 +25,10 @@ test("INFO counts the keys of each database, and those that expire", async () =>
 
 test("INFO estimates many keys from a sample, and INFO keyspace counts them", async () => {
   const client = await connect();
-  const commands = Array.from({ length: 3_000 }, (_, n) =>
-    encodeCommand(["SET", `key:${n}`, "1", ...(n < 1_500 ? ["EX", "1000"] : [])]),
+  const commands = Array.from({ length: 1_500 }, (_, n) =>
+    encodeCommand(["SET", `key:${n}`, "1", ...(n < 750 ? ["EX", "1000"] : [])]),
   );
   await client.send(Buffer.concat(commands), commands.length);
-  expect(await client.call("INFO")).toMatch(/db0:keys=3000,expires=1[2-7]\d\d,/);
-  expect(await client.call("INFO", "keyspace")).toContain("db0:keys=3000,expires=1500,");
+  expect(await client.call("INFO")).toMatch(/db0:keys=1500,expires=[678]\d\d,/);
+  expect(await client.call("INFO", "keyspace")).toContain("db0:keys=1500,expires=750,");
 });

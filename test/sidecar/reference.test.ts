@@ -1,5 +1,5 @@
 /**
- * docs/guides/SIDECAR.md says what the daemon does: every key with its default, every metric, every
+ * The sidecar's guide and reference say what it does: every key with its default, every metric, every
  * bound.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,9 +14,10 @@ import { openDoor } from "../kit/front-door.js";
 import { ROOT } from "../repo/tidy/sources.js";
 
 const guide = readFileSync(join(ROOT, "docs/guides/SIDECAR.md"), "utf8");
+const reference = readFileSync(join(ROOT, "docs/reference/SIDECAR-SETTINGS.md"), "utf8");
 
 function section(heading: string): string {
-  const found = guide.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
+  const found = reference.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
   if (found === undefined) throw new Error(`there is no heading ${heading}`);
   return found;
 }
@@ -41,7 +42,7 @@ test("every key stands in the reference, with its default and what it means", ()
     ({ name, defaultValue, description }) =>
       `| \`${name}\` | ${defaultValue === undefined ? "" : `\`${JSON.stringify(defaultValue)}\``} | ${description} |`,
   );
-  expect(rows("Reference")).toEqual(expected);
+  expect(rows("Settings")).toEqual(expected);
 });
 
 test("every key has a description", () => {
@@ -69,7 +70,9 @@ describe("the guide's examples", () => {
   });
 
   test("the example variables and flags exist", () => {
-    const variables = [...guide.matchAll(/SESSION_MESH_[A-Z_]+(?==)/g)].map(([name]) => name);
+    const variables = [...(guide + reference).matchAll(/SESSION_MESH_[A-Z_]+(?==)/g)].map(
+      ([name]) => name,
+    );
     const flags = [...guide.matchAll(/--((?:\w+\.)+\w+)/g)].map((match) => match[1]);
     expect(variables.length).toBeGreaterThan(2);
     expect(flags.length).toBeGreaterThan(0);

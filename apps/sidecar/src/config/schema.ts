@@ -1,7 +1,7 @@
 /**
  * Every key of the configuration: its shape, its default, and what it means.
  *
- * The reference in docs/guides/SIDECAR.md and the flags and variables are made of this and checked against
+ * The reference in docs/reference/SIDECAR-SETTINGS.md and the flags and variables are made of this and checked against
  * it. zod, because its schemas can be walked (flags, variables, reference) and its issues name the
  * path; JSON, because every tool writes it.
  */
@@ -209,7 +209,11 @@ const redis = object({
     .meta(notes("commands of a transaction, and its keys; with more it fails")),
   scriptDeadlineMs: durationMs(10)
     .default(bounds.scriptDeadlineMs)
-    .meta(notes("processor time of a Lua script, without its commands; with them it may take twelve times as long")),
+    .meta(
+      notes(
+        "processor time of a Lua script, without its commands; with them it may take twelve times as long",
+      ),
+    ),
   replyBacklogBytesMax: count(1_024)
     .default(bounds.replyBacklogBytesMax)
     .meta(

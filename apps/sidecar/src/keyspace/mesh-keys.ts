@@ -670,6 +670,8 @@ export class MeshKey implements Key {
 
   #noteDeletion(): void {
     const { reserve } = this.#keys;
+    // A key that was renamed has its successor already.
+    if (this.#purpose === "successor") return;
     if (this.isLive && reserve.isNear) reserve.noteDeletion(this.#entry.id, this.#shape);
   }
 

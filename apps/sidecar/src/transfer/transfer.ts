@@ -51,7 +51,13 @@ export async function transfer(
             partsMax: config.redis.argumentsMax - 2,
             sureLifeMs: config.keys.lifetimeMs,
           }
-        : { from: sidecar, to: redis, bytesMax: Infinity, partsMax: Infinity, sureLifeMs: Infinity };
+        : {
+            from: sidecar,
+            to: redis,
+            bytesMax: Infinity,
+            partsMax: Infinity,
+            sureLifeMs: Infinity,
+          };
     const { to } = ends;
     const held = options.force ? 0 : total(await countKeys(to));
     if (held === 0) return await copy(ends, log);

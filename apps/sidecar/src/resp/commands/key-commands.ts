@@ -85,7 +85,7 @@ function rename(args: Args, context: CommandContext): Outcome {
     if (!source || !target || source.type === "none") return error("ERR no such key");
     if (source === target) return isNx ? ZERO : OK;
     if (isNx && target.type !== "none") return ZERO;
-    target.notePurpose("successor");
+    for (const key of [source, target]) key.notePurpose("successor");
     copyTo(target, source);
     source.remove();
     return isNx ? ONE : OK;
