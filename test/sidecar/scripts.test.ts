@@ -26,6 +26,7 @@ function closedAfterTest<Doors extends FrontDoor[]>(...doors: Doors): Doors {
   return doors;
 }
 
+/** One script for each line. An indented line continues the one before it. */
 const SCRIPTS = String.raw`
 return {1.9, -1.9, true, false, 'a\0\255', {ok='x'}, {err='E y'}, nil, 3}
 return {KEYS, ARGV, #ARGV}
@@ -62,12 +63,21 @@ return {redis.sha1hex('a'), redis.replicate_commands(), redis.LOG_WARNING, 10 / 
 return {cjson.decode('[1,null,2]'), cjson.decode('{"a":null}').a, type, {ok = 5}, 3}
 redis.setresp(3) return {cjson.null, false, {map = {a = cjson.null}}}
 return {('%d'):format(1700000000000), loadstring("return string.format('%u', 2^40)")()}
-local all = {} for _, n in ipairs{0, 7, -1, 2^31, -2^31 - 1, 1700000000123.9, -2^53, 2^63, '5000000000'} do for spec in ('d i u x X o #x #o +d 020d -20x 22.18u .0d s g'):gmatch('%S+') do all[#all + 1] = ('%' .. spec .. '|'):format(n) end end return all
-local all = {} for _, text in ipairs{'18bcfe56800', ' 0xFFFFFFFFFF ', '-1', 'ffffffffffffffffff', '1700000000123', 'z', ''} do for _, base in ipairs{8, 10, 16, 36} do all[#all + 1] = ('%.17g'):format(tonumber(text, base) or 0.5) end end return all
-local all = {} for _, n in ipairs{5, -5, 2^31, 1700000000123, -1700000000123, 2^63} do for layout in ('>I8 <i8 >i6 I5 l L T >I4 i2 B >I12 !8xl'):gmatch('%S+') do local bytes = struct.pack('s' .. layout .. 'd', 'ab', n, 1) all[#all + 1] = {bytes, struct.size(layout), ('%s %.17g %g %d'):format(struct.unpack('s' .. layout .. 'd', bytes))} end end return all
+local all = {} for _, n in ipairs{0, 7, -1, 2^31, -2^31 - 1, 1700000000123.9, -2^53, 2^63,
+  '5000000000'} do for spec in ('d i u x X o #x #o +d 020d -20x 22.18u .0d s g'):gmatch('%S+') do
+  all[#all + 1] = ('%' .. spec .. '|'):format(n) end end return all
+local all = {} for _, text in ipairs{'18bcfe56800', ' 0xFFFFFFFFFF ', '-1',
+  'ffffffffffffffffff', '1700000000123', 'z', ''} do for _, base in ipairs{8, 10, 16, 36} do
+  all[#all + 1] = ('%.17g'):format(tonumber(text, base) or 0.5) end end return all
+local all = {} for _, n in ipairs{5, -5, 2^31, 1700000000123, -1700000000123, 2^63} do for
+  layout in ('>I8 <i8 >i6 I5 l L T >I4 i2 B >I12 !8xl'):gmatch('%S+') do local bytes =
+  struct.pack('s' .. layout .. 'd', 'ab', n, 1) all[#all + 1] = {bytes, struct.size(layout), ('%s
+  %.17g %g %d'):format(struct.unpack('s' .. layout .. 'd', bytes))} end end return all
 return {struct.unpack('>I8c0I8', struct.pack('>I8c0I8', 2, 'ab', 2^40))}
-return {cmsgpack.unpack(cmsgpack.pack(-2^40, 2^32 - 1)), cjson.encode{2^40}, redis.call('incrby', 'wide', 2^40)}
-math.randomseed(1700000000001) local a = math.random() math.randomseed(1700000000002) return a ~= math.random()
+return {cmsgpack.unpack(cmsgpack.pack(-2^40, 2^32 - 1)), cjson.encode{2^40},
+  redis.call('incrby', 'wide', 2^40)}
+math.randomseed(1700000000001) local a = math.random() math.randomseed(1700000000002) return a
+  ~= math.random()
 local a = 1⏎local text = string.format('%d', 'x')
 local a = 1⏎local text = struct.unpack('>I8', 'x')
 local a = 1⏎local n = tonumber('1', 99)
@@ -82,6 +92,7 @@ redis.call('select', 3) return redis.call('exists', KEYS[1])
 return redis.call('exists', KEYS[1])
 #!lua flags=no-writes⏎return redis.call('del', KEYS[1])`
   .trim()
+  .replaceAll("\n  ", " ")
   .split("\n")
   .map((script) => script.replaceAll("⏎", "\n"));
 

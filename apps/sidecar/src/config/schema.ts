@@ -1,7 +1,7 @@
 /**
  * Every key of the configuration: its shape, its default, and what it means.
  *
- * The reference in docs/reference/SIDECAR-SETTINGS.md and the flags and variables are made of this and checked against
+ * SIDECAR-SETTINGS.md and the flags and variables are made of this and checked against
  * it. zod, because its schemas can be walked (flags, variables, reference) and its issues name the
  * path; JSON, because every tool writes it.
  */

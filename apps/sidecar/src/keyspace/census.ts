@@ -73,7 +73,7 @@ export class Census {
         yield;
       }
     }
-    for (const id of [...this.#local.ids(nowMs)]) {
+    for (const id of this.#local.ids(nowMs)) {
       add(dbOf(id), this.#local.get(id, nowMs)?.endMs, 1);
       seenCount += 1;
       yield;

@@ -32,7 +32,6 @@ import {
   NAME_FIELD,
   NO_VALUE,
   type Purpose,
-  rawIdOf,
   RefusedWrite,
   SealedNames,
 } from "./key.js";

@@ -1,4 +1,5 @@
 /** The interpreter's thread. All that a script can do beside computing is to send a command. */
+import assert from "node:assert";
 import { workerData } from "node:worker_threads";
 import { Machine } from "./machine.js";
 import { type Kind, Mailbox, MESSAGE_BYTES_MAX } from "./mailbox.js";
@@ -7,7 +8,7 @@ const mailbox = new Mailbox(workerData as SharedArrayBuffer);
 
 /** Returns the node's next message. */
 function report(kind: Kind, message: Buffer): Buffer {
-  if (message.length > MESSAGE_BYTES_MAX) throw new Error(`a message of ${message.length} bytes`);
+  assert(message.length <= MESSAGE_BYTES_MAX, "it passes too much at once");
   mailbox.send(kind, message.copy(mailbox.space));
   return mailbox.awaitInput();
 }

@@ -2,6 +2,7 @@
  * Redis' Lua 5.1 in WebAssembly, with 64 MiB of memory that cannot grow. Each script starts from the
  * same image of that memory, so nothing that one script does or damages reaches the next.
  */
+import assert from "node:assert";
 import { createHash, randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { LuaWasmEngine } from "lua-redis-wasm";
@@ -130,7 +131,7 @@ export class Machine {
     wasm.set_limits(FUEL_MAX, 0, 0);
     // As in Redis 7.0, there is no `print`, `os` or `server`.
     wasm.set_compat(0);
-    if (wasm.init() !== 0) throw new Error("Lua did not start");
+    assert(wasm.init() === 0, "Lua did not start");
     const flags = PRELUDE_CHANGES.map((table) => {
       const address = this.#evaluate(`return tostring(${table}):match("0x%x+")`);
       return Number(address) + READ_ONLY_OFFSET;
@@ -162,11 +163,11 @@ export class Machine {
 
   #returned(out: Address): Buffer {
     const at = this.#memory.readUInt32LE(out);
-    if (at === 0) throw new Error("no memory for the result");
+    assert(at !== 0, "no memory for the result");
     return this.#memory.subarray(at, at + this.#memory.readUInt32LE(out + 4));
   }
 
   #checkStack(): void {
-    if (!this.#guard.equals(GUARD)) throw new Error("stack overflow");
+    assert(this.#guard.equals(GUARD), "stack overflow");
   }
 }
