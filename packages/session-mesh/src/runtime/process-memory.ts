@@ -34,6 +34,7 @@ const MEMORY_LIMITS = Object.keys(SHARES) as MemoryLimit[];
 /** A limit that was set by hand is too high above this multiple of its share. */
 const TOLERANCE = 2;
 
+/** The heap limit of this process, and the memory of its container or machine. */
 export function processMemory(): ProcessMemory {
   // Without a container this is 0, undefined or 2^64, depending on Node and the kernel.
   const containerBytes = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
