@@ -1,27 +1,21 @@
-/** The page's layout, and the selected session and nodes. */
-import { useEffect, useReducer, useRef, useState } from "preact/hooks";
-import { failureSite } from "./model/failure-site.js";
-import type { SessionPicture } from "./model/picture.js";
-import { firstHeld } from "./model/session-scene.js";
-import type { Player } from "./player.js";
+/** The page's layout. It shows one idea, and all panels and controls only with the details. */
+import { useEffect, useReducer, useRef } from "preact/hooks";
 import type { Launcher } from "./launcher.js";
-import { Headline, Stories } from "./views/headline.js";
+import type { Player } from "./player.js";
 import { type Chapter, chapterOf } from "./views/chapter.js";
+import { Headline } from "./views/headline.js";
+import { BuildNote, Ideas } from "./views/ideas.js";
+import { LivePage } from "./views/live-page.js";
 import { Matrix } from "./views/matrix.js";
-import { Members } from "./views/members.js";
 import { MeshPanel } from "./views/mesh-panel.js";
-import { RequestPath } from "./views/request-path.js";
+import { RequestControls, RequestSteps, useRequest } from "./views/request-path.js";
+import { type Selection, useSelection } from "./views/selection.js";
 import { Session } from "./views/session.js";
-import { SessionSearch } from "./views/session-search.js";
 import { listenToKeys } from "./views/shortcuts.js";
-import { around, facing } from "./views/side-by-side.js";
-import { Timeline } from "./views/timeline.js";
-import { TopBar } from "./views/top-bar.js";
 import { TimeBar } from "./views/time-bar.js";
-import { Violation, violationOf } from "./views/violation.js";
-
-/** As in the style sheets. */
-const PHONE_WIDTH_MAX = 860;
+import { Timeline } from "./views/timeline.js";
+import { hasDetails, TopBar } from "./views/top-bar.js";
+import { Violation } from "./views/violation.js";
 
 interface Properties {
   readonly player: Player;
@@ -32,36 +26,9 @@ export function App({ player, launcher }: Properties): preact.JSX.Element {
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   useEffect(() => player.onTell(() => redraw(undefined)), [player]);
   useEffect(() => listenToKeys(player), [player]);
-  const [chosen, open] = useState<string>();
-  const [columns, show] = useState<readonly string[]>([]);
-  const chapter = useRef<Chapter>("whole");
-  const faced = useRef<readonly string[]>([]);
-  const followed = useRef("");
-  const lastSeen = useRef<SessionPicture | undefined>(undefined);
-
-  const { picture, story } = player;
-  // A session that ends stays selected for a while, so that the visitor sees its end.
-  const isKept = player.live ? followed.current !== "" : picture.sessions.has(followed.current);
-  if (!isKept) followed.current = firstHeld(picture) ?? "";
-  const told = story?.session && player.hashOf(story.session);
-  const violation = violationOf(player);
-  const broken = violation && failureSite({ detail: violation.text }).session;
-  const id = chosen ?? told ?? broken ?? followed.current;
-  // On a live page it stays open until the operator chooses another.
-  const ended = player.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
-  const session = picture.sessions.get(id) ?? ended;
-  lastSeen.current = session;
-  const there = columns.filter((node) => picture.nodes.has(node));
-  faced.current = facing(picture, faced.current, player.source.ownNode);
-  const likely = violation ? around(violation, picture) : faced.current;
-  // A phone has room for two columns: one for each side of a cut.
-  const untilChosen =
-    story && window.innerWidth > PHONE_WIDTH_MAX ? [...picture.nodes.keys()].slice(0, 4) : likely;
-  const nodes = there.length > 0 ? there : untilChosen;
-  chapter.current = chapterOf(picture, session, chapter.current);
-  const running = nodes.filter((node) => picture.nodes.get(node)?.state !== "down");
-  const isInviting = chapter.current === "whole" && !story && !player.source.ownNode;
-  if (player.source.kind === "simulated" && picture.nodes.size === 0 && !player.isPast) {
+  const selection = useSelection(player);
+  const { live, source, picture } = player;
+  if (source.kind === "simulated" && picture.nodes.size === 0 && !player.isPast) {
     return (
       <p class="wait" role="status">
         Starting a simulated cluster in this page …
@@ -71,22 +38,57 @@ export function App({ player, launcher }: Properties): preact.JSX.Element {
   return (
     <>
       <TopBar player={player} launcher={launcher} />
-      <Headline player={player} chapter={chapter.current} session={session} nodes={running} />
-      <main data-kind={player.source.kind} data-story={story?.id}>
-        {player.source.kind === "simulated" && <RequestPath player={player} session={session} />}
-        {player.live && (
-          <Members health={player.live.health}>
-            <SessionSearch player={player} open={open} />
-          </Members>
+      {live && (
+        <LivePage player={player} live={live} selection={selection} hasDetails={hasDetails()} />
+      )}
+      {source.kind !== "live" && (
+        <RunPage player={player} launcher={launcher} selection={selection} />
+      )}
+    </>
+  );
+}
+
+/** A simulation, a recording or a room. */
+function RunPage({ player, launcher, selection }: Properties & { readonly selection: Selection }) {
+  const { picture, story, source } = player;
+  const { session, nodes } = selection;
+  const chapter = useRef<Chapter>("whole");
+  chapter.current = chapterOf(picture, session, chapter.current);
+  const request = useRequest(player, session);
+  // A shared run, a recording and a room have no single idea.
+  const isPlain = (story ?? player.idea) !== undefined && !hasDetails();
+  const idea = isPlain ? player.idea : undefined;
+  const isAboutCuts = story ? !story.followsRequests : idea === "cut";
+  const followsRequests = source.kind === "simulated" && !isAboutCuts;
+  const isInviting =
+    chapter.current === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
+  const first = nodes.find((node) => picture.nodes.get(node)?.state !== "down");
+  return (
+    <>
+      {source.kind === "simulated" && <Ideas player={player} launcher={launcher} />}
+      <Headline player={player} chapter={chapter.current} selection={selection} idea={idea}>
+        {followsRequests && !story && session && request && (
+          <RequestControls player={player} session={session} server={request.server} idea={idea} />
         )}
-        <Stories player={player} launcher={launcher} />
+      </Headline>
+      <main data-kind={source.kind} data-story={story?.id} data-plain={isPlain}>
+        <BuildNote player={player} />
         <Violation player={player} />
-        <MeshPanel player={player} inviteAround={isInviting ? running[0] : undefined} />
-        <Session player={player} session={session} nodes={nodes} show={show} />
-        <Matrix player={player} session={id} open={open} />
-        <Timeline player={player} />
+        <MeshPanel
+          player={player}
+          inviteAround={isInviting ? first : undefined}
+          path={followsRequests ? { request } : undefined}
+          isPlain={isPlain}
+        />
+        <Session player={player} selection={selection} isPlain={isPlain}>
+          {followsRequests && <RequestSteps request={request} />}
+        </Session>
+        {!isPlain && <Matrix player={player} session={selection.id} open={selection.open} />}
+        {!isPlain && <Timeline player={player} hasPlots />}
       </main>
-      <TimeBar player={player} />
+      {(!idea || player.isPast || !player.isPlaying) && (
+        <TimeBar player={player} isPlain={isPlain} />
+      )}
     </>
   );
 }

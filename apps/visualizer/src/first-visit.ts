@@ -1,6 +1,16 @@
 /** The default scene: one session, and a few users whose requests go to random nodes. */
 import type { DatedAction } from "./simulation/plan.js";
 
+/** What a visitor can try on this scene, one at a time, with the title of its tab. */
+export const IDEAS = {
+  crash: "A server crashes",
+  deploy: "A deploy",
+  cut: "The network fails",
+} as const;
+
+/** Its name in a URL. */
+export type Idea = keyof typeof IDEAS;
+
 /** When the visitor arrives, in virtual time. */
 export const VISIT_AT_MS = 3_000;
 

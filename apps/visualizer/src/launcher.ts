@@ -2,7 +2,7 @@
  * Opens one source at a time: a simulation, a story, a recording, a live cluster.
  */
 import type { Millis } from "@session-mesh/core";
-import { FIRST_VISIT, VISIT_AT_MS } from "./first-visit.js";
+import { FIRST_VISIT, type Idea, VISIT_AT_MS } from "./first-visit.js";
 import type { Room } from "./room/pass.js";
 import type { Plan } from "./simulation/plan.js";
 import { planIn } from "./simulation/run-address.js";
@@ -35,15 +35,15 @@ export class Launcher {
   }
 
   /** The default scene, for a first visit. */
-  visit(plan: Omit<Plan, "actions">, atMs: Millis = VISIT_AT_MS): void {
-    this.simulate({ ...plan, actions: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs));
+  visit(plan: Omit<Plan, "actions">, idea: Idea, atMs: Millis = VISIT_AT_MS): void {
+    this.simulate({ ...plan, actions: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs), { idea });
   }
 
   openStory(story: Story): void {
     this.simulate(planOf(story), 0, { story });
   }
 
-  simulate(plan: Plan, atMs: Millis, told: Pick<Play, "story" | "madeWith"> = {}): void {
+  simulate(plan: Plan, atMs: Millis, told: Pick<Play, "story" | "idea" | "madeWith"> = {}): void {
     const source = simulated(plan, atMs);
     this.open({
       source,
@@ -54,7 +54,11 @@ export class Launcher {
         const done = planIn(new URL(source.address(atMs) ?? "", window.location.href)).plan;
         const before = done.actions.filter((each) => each.atMs <= fromMs);
         const now = actions.map((action) => ({ atMs, action }));
-        this.simulate({ ...done, actions: [...before, ...now] }, atMs);
+        this.simulate(
+          { ...done, actions: [...before, ...now] },
+          atMs,
+          told.idea && { idea: told.idea },
+        );
       },
     });
   }

@@ -1,6 +1,7 @@
 /** The page's entry point: opens the source that the URL names. */
 import { render } from "preact";
 import { App } from "./app.js";
+import { type Idea, IDEAS } from "./first-visit.js";
 import { addressOfRoom, roomIn } from "./room/room-address.js";
 import { planIn } from "./simulation/run-address.js";
 import { liveAddress } from "./sources/live-address.js";
@@ -27,8 +28,9 @@ const launcher = new Launcher((player) => {
 
 followTheme(() => launcher.repaint());
 
-const storyId = new URLSearchParams(window.location.search).get("story");
-const story = STORIES.find(({ id }) => id === storyId);
+const query = new URLSearchParams(window.location.search);
+const story = STORIES.find(({ id }) => id === query.get("story"));
+const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea")) ?? "crash";
 const { plan, atMs, build } = planIn(window.location);
 const suiteRun = suiteRunIn(window.location.search);
 const room = roomIn(window.location);
@@ -47,4 +49,4 @@ else if (suiteRun) {
   );
   void launcher.rerun(suiteRun);
 } else if (story) launcher.openStory(story);
-else launcher.visit(plan, atMs);
+else launcher.visit(plan, idea, atMs);

@@ -1,5 +1,6 @@
 /** Connects a source to the views: the moment shown, the speed, and one redraw for each frame. */
 import type { Millis } from "@session-mesh/core";
+import type { Idea } from "./first-visit.js";
 import type { Fact } from "./model/fact.js";
 import { History, type Landmark } from "./model/history.js";
 import type { Picture } from "./model/picture.js";
@@ -21,6 +22,8 @@ export interface Play {
   /** The source's scripted actions, if known. */
   readonly actions?: readonly DatedAction[];
   readonly story?: Story;
+  /** The one thing that the visitor is invited to try. */
+  readonly idea?: Idea;
   /** Starts a new run from a moment of this one, with other actions, if the source supports it. */
   readonly fork?: ((atMs: Millis, actions: readonly Action[]) => void) | undefined;
   /** The build that made the run, if known. */
@@ -30,6 +33,7 @@ export interface Play {
 export class Player {
   readonly source: Source;
   readonly story: Story | undefined;
+  readonly idea: Idea | undefined;
   readonly madeWith: string | undefined;
   /** What is shown now. */
   picture: Picture;
@@ -52,11 +56,12 @@ export class Player {
   /** Listeners that have not yet been notified of a text change. */
   #untold: (() => void)[] = [];
 
-  constructor({ source, actions = [], story, fork, madeWith }: Play) {
+  constructor({ source, actions = [], story, idea, fork, madeWith }: Play) {
     this.source = source;
     // A recording is in memory anyway, so all of it is kept.
     this.#history = new History(source.kind === "replay" ? EVERYTHING : {});
     this.story = story;
+    this.idea = idea;
     this.madeWith = madeWith;
     this.#fork = fork;
     this.#actions = [...actions];
@@ -113,6 +118,11 @@ export class Player {
     return [...this.#names].find(([, each]) => each === name)?.[0];
   }
 
+  /** The actions until the shown moment, oldest first. */
+  get done(): readonly DatedAction[] {
+    return this.#actions.filter(({ atMs }) => atMs <= this.picture.nowMs);
+  }
+
   /** The last action of a kind before the shown moment. Sliders show its value. */
   lastAction<Name extends Action["do"]>(name: Name): Extract<Action, { do: Name }> | undefined {
     const done = ({ atMs, action }: DatedAction): boolean =>
@@ -120,12 +130,10 @@ export class Player {
     return this.#actions.findLast(done)?.action as Extract<Action, { do: Name }> | undefined;
   }
 
-  /** How far a node's clock is ahead at the shown moment. */
-  clockAheadMs(node: string): Millis {
+  /** How far a node's clock is ahead at a moment. */
+  clockAheadMs(node: string, whenMs: Millis = this.picture.nowMs): Millis {
     const set = this.#actions.flatMap(({ atMs, action }) =>
-      action.do === "clock" && action.node === node && atMs <= this.picture.nowMs
-        ? action.aheadMs
-        : [],
+      action.do === "clock" && action.node === node && atMs <= whenMs ? action.aheadMs : [],
     );
     return set.at(-1) ?? 0;
   }

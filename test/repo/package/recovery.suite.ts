@@ -112,7 +112,7 @@ async function rebuild(first: Server, second: Server, tomcatKey: string): Promis
   await restart(second);
   await untilHas(second, "user", "ada");
   expect(second.read("/etc/session-mesh/tomcat-key")).toBe(tomcatKey);
-  const isWell = async () => /^No problem found: 2 /.test(await statusOf(first));
+  const isWell = async () => (await statusOf(first)).startsWith("No problem found: 2 ");
   await until("the lost machines are no alarm", isWell, PATIENCE_MS);
 }
 

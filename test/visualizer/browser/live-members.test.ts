@@ -31,9 +31,13 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
   const admins = [await serve(mesh, createAdmin), await serve(old, release!.createAdmin)];
   const page = await browser.newPage();
   const textOf = (selector: string) => expect.poll(() => page.locator(selector).innerText(), SOON);
-  await page.goto(`${url}#live=${admins.join()}&token=${token}`);
-  await textOf(".member-table").toMatch(/new\trunning.* MiB.*none\s+old\trunning\t\S+\t–\t0\t–/);
+  await page.goto(`${url}#live=${admins[1]}&token=${token}`);
+  await textOf(".member-table").toMatch(/old\trunning\t\S+\t-\t0\t-/);
   await textOf(".members header").toContain("Oldest undelivered write: unknown");
+  expect(await page.locator(".headline").getAttribute("data-mood")).toBe("unknown");
+  await page.goto("about:blank");
+  await page.goto(`${url}#live=${admins.join()}&token=${token}`);
+  await textOf(".member-table").toMatch(/new\tup.* MiB/);
 
   const sessions = Array.from({ length: 9 }, () => mesh.sessions.create());
   for (const [index, session] of sessions.entries()) {
@@ -51,7 +55,7 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
     await textOf(".session-search ul").toMatch(/live until[^]*old: .*too old to search/);
   }
 
-  await textOf(".sentence").toContain("Alarms on new");
+  await textOf(".alarms").toContain("sessionsMax");
   const link = await page.getByRole("link", { name: "limit-near" }).getAttribute("href");
   await page.goto(new URL(link!, url).href);
   await textOf(":target").toMatch(/limit.near/i);

@@ -52,10 +52,11 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     // Users cross the cut, so alarms about stale reads and degraded writes may join this line.
     const events = async () => (await lines(page)).filter((line) => !line.includes("has recently"));
     await expect.poll(events, SOON).toEqual(["parted: app-1 | app-2, app-3"]);
+    await page.getByLabel("Details").check();
     const selected = await page.locator("#session-title").innerText();
     await act({ do: "heal" });
     await headline(page).not.toContain("Parted");
-    await headline(page, AFTER_ALARMS).toContain("All 3 nodes run");
+    await headline(page, AFTER_ALARMS).toContain("No problem found: 3");
     await expect
       .poll(printed, SOON)
       .toMatch(/audit of [1-9].*: 0 sessions and 0 writes lost so far, 0 res/);
@@ -67,7 +68,7 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
   test("reports a deploy and a kill once each, and the audit finds a real loss", async () => {
     const { address, page, faults, act, printed } = await startDemo();
     await page.goto(address);
-    await headline(page).toContain("All 3 nodes run");
+    await headline(page).toContain("No problem found: 3");
     await act({ do: "deploy", node: "app-2" });
     const deploy = [expect.stringMatching(/^app-2 is up/), "app-2 has shut down", "app-2 drains"];
     await expect.poll(() => lines(page), SOON).toEqual(deploy);
@@ -77,11 +78,12 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
       .click();
     await page.getByRole("button", { name: "Kill" }).click();
     const killedAtMs = performance.now();
-    await page.getByText("Down: app-1").waitFor();
+    await page.getByRole("button", { name: "app-1, down" }).waitFor();
     expect(performance.now() - killedAtMs).toBeLessThan(2_000);
+    await page.locator('[data-mood="unwell"]', { hasText: "app-1" }).waitFor();
     await expect.poll(() => lines(page), SOON).toEqual(["app-1 is down", ...deploy]);
     await Promise.all(["app-2", "app-3"].map((node) => act({ do: "kill", node })));
-    await headline(page).toContain("No node answers: all are down");
+    await headline(page).toContain("No node answers this page");
     await act({ do: "start", node: "app-2" });
     await expect.poll(printed, SOON).toMatch(/audit of .*: [1-9]\d* sessions and [1-9]/);
     expect((await lines(page)).filter((line) => line.includes("app-1"))).toEqual(["app-1 is down"]);

@@ -39,11 +39,16 @@ describe.skipIf(!hasChromium)("the live page", { timeout: TIMEOUT_MS }, () => {
     const via = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     await page.goto(new URL(`#observe=${via}&node=hidden&token=${TOKEN}`, url).href);
     await page.getByText("All 2 nodes run").waitFor();
+    await page.getByLabel("Details").check();
     const session = hidden.mesh.sessions.create();
     session.value["cart"] = ["tea"];
     await session.commit({ acks: 1 });
     const name = hidden.mesh.sessions.nameOf(session.id);
     await page.getByText(name.slice(0, 4)).first().waitFor();
+
+    for (const { observers } of [hub, hidden]) observers.revoke(TOKEN);
+    await page.getByText("wrong, missing or revoked").waitFor();
+    expect(await page.locator(".members").innerText()).not.toContain("forget");
     expect(faults).toEqual([]);
   });
 });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { AxeResults } from "axe-core";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { CLOCKS } from "../../../apps/visualizer/src/stories/servers.js";
 import { bundleSimulation, type Simulation } from "../../simulation/bundle.js";
 import { CANARIES } from "../../simulation/canaries/list.js";
 import { Recording } from "../../simulation/recording.js";
@@ -48,6 +49,8 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
 
   test("a partition drawn with the mouse shows two states, and one after the heal", async () => {
     const page = await open();
+    await page.getByRole("button", { name: "The network fails" }).click();
+    await page.getByText("What happens if the network fails?").waitFor();
     await isolate(page, "n1");
     await page.getByText("cut off from each other").waitFor();
     await page.getByRole("group", { name: "Change it on n1" }).getByText(/^Add/).click();
@@ -64,8 +67,9 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
   });
 
   test("the focus leads through the steps, and both sides' writes keep their tint", async () => {
-    const page = await open("", { width: 1_024, height: 768 });
+    const page = await open("?idea=cut", { width: 1_024, height: 768 });
     await page.getByText("coffee").first().waitFor();
+    await page.getByLabel("Details").check();
     await page.getByRole("button", { name: "Cut here" }).press("Enter");
     await page.getByRole("button", { name: "n1, cannot reach 3 nodes" }).waitFor();
     expect(await page.locator(".legend li").allInnerTexts()).toEqual([
@@ -82,7 +86,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
       "n1: cart + tea",
       "n2: cart + bread",
     ]);
-    const clipped = await page.evaluate(`[...document.querySelectorAll(".stories, .panel, .chips")]
+    const clipped = await page.evaluate(`[...document.querySelectorAll(".ideas, .panel, .chips")]
       .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight)
       .map((box) => box.className)`);
     expect(clipped).toEqual([]);
@@ -94,12 +98,22 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
   test("a user carries on at another server after a crash, and no headline outlives the nodes", async () => {
     const page = await open();
     await page.getByText("n2 copies the change").waitFor();
+    expect(
+      await page.locator("button, select, input").filter({ visible: true }).count(),
+    ).toBeLessThanOrEqual(12);
     await page.getByRole("button", { name: "Crash the server" }).click();
+    await page
+      .getByText("n2 has crashed. Ada is still logged in: n3 has the session, with coffee")
+      .waitFor();
+    expect(await page.locator(".copies thead th").allInnerTexts()).toEqual(["n1", "n3", "n4"]);
     await page.getByText("Ada's request to n3; the one before went to n2").waitFor();
     await page.getByText(/confirms after \d+ ms/).waitFor();
     expect(await page.locator("main").innerText()).not.toMatch(/\d of n\d|incarnation|M\d/);
     await page.getByLabel("Details").check();
-    await page.getByText(/1 of n3/).waitFor();
+    await page
+      .getByText(/1 of n3/)
+      .first()
+      .waitFor();
     for (const node of ["n1", "n3", "n4"]) {
       await page.getByRole("button", { name: `${node}, ` }).click();
       await page.getByRole("button", { name: "Kill", exact: true }).click();
@@ -109,8 +123,23 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.close();
   });
 
+  test("a deploy ends with the server back, and the story of clocks shows the times that it tells of", async () => {
+    const page = await open("?idea=deploy");
+    await page.getByRole("button", { name: "Redeploy the server" }).click();
+    await page.getByText("n2 runs the new version").waitFor();
+    await page.getByLabel("Stories").selectOption("clocks");
+    await page.getByText("The clock of n2").waitFor();
+    await page.getByLabel("Details").check();
+    await page.getByLabel("Pace").selectOption("4");
+    await page.getByText("The light theme stays").waitFor();
+    const told = CLOCKS.steps.flatMap(({ says = "" }) => says.match(/00:\S+\d/) ?? []);
+    expect(await page.locator(".request-steps [data-wrong]").allInnerTexts()).toEqual(told);
+    expect(told).toEqual(["00:00:47", "00:00:12"]);
+    await page.close();
+  });
+
   test("the headline says so when one side's value lost, and the heal keeps the focus", async () => {
-    const page = await open();
+    const page = await open("?idea=cut");
     await page.getByText("coffee").first().waitFor();
     await page.getByRole("button", { name: "Cut here" }).click();
     await page.getByText("cut off from each other").waitFor();
@@ -129,7 +158,7 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
   });
 
   test("the mesh stands still when the user prefers reduced motion", async () => {
-    const page = await open();
+    const page = await open("?idea=cut");
     await page.getByRole("button", { name: "Cut here" }).waitFor();
     const distinctFrames = () =>
       page.evaluate<number>(`(async () => {

@@ -1,5 +1,5 @@
 /** What needs an operator's attention, and what to do about it. */
-import { cutsText, type Health, type Member, type Problem } from "./health.js";
+import { cutsText, type Health, type Member, type Problem, type Verdict } from "./health.js";
 
 /** One node cannot tell these apart. The page does, from the views of all nodes. */
 const LOST_PEERS: readonly string[] = ["node-down", "link-cut"];
@@ -7,7 +7,10 @@ const LOST_PEERS: readonly string[] = ["node-down", "link-cut"];
 /** All alarms of a cluster, each once however many nodes report it. */
 export function alarmsOf(health: Health): Problem[] {
   const alarms = new Map<string, Problem>();
-  for (const alarm of [...health.members.flatMap(alarmsOfNode), ...lostPeers(health)]) {
+  for (const alarm of [
+    ...health.members.flatMap((member) => alarmsOfNode(member)),
+    ...lostPeers(health),
+  ]) {
     // Both sides of a refusal report it, in different words.
     const key = `${alarm.id} ${alarm.node} ${alarm.id === "node-refused" ? "" : alarm.remedy}`;
     if (!alarms.has(key)) alarms.set(key, alarm);
@@ -34,9 +37,12 @@ function lostPeers(health: Health): Problem[] {
   return alarms;
 }
 
-/** What a node reports, except lost peers. */
-export function alarmsOfNode({ name, state, status }: Member): Problem[] {
-  if (!status) return [];
+/** What a node reports, except lost peers. `verdict` speaks for a node that the page cannot read. */
+export function alarmsOfNode({ name, state, status }: Member, verdict?: Verdict): Problem[] {
+  if (!status)
+    return (
+      verdict?.problems.filter(({ id, node }) => node === name && !LOST_PEERS.includes(id)) ?? []
+    );
   if (status.report) {
     return status.report.problems.filter(
       ({ id }) => !LOST_PEERS.includes(id) && !(id === "node-not-ready" && state === "draining"),

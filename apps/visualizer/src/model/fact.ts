@@ -5,7 +5,13 @@ import type { Happening } from "@session-mesh/sim";
 export type Fact = { readonly atMs: Millis } & StreamEvent;
 
 /** A fact without its time. */
-export type StreamEvent = Happening | Forgetting;
+export type StreamEvent = Happening | Forgetting | Unlisted;
+
+/** A node holds too many sessions to list them, so the page learns only of those that change. */
+interface Unlisted {
+  readonly type: "node-unlisted";
+  readonly node: string;
+}
 
 /** Removes a node that is down and will not return. */
 interface Forgetting {

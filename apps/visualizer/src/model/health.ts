@@ -21,6 +21,16 @@ export interface Problem {
   readonly remedy: string;
 }
 
+/** The answer of `/verdict`: what `session-mesh status` prints. */
+export interface Verdict {
+  readonly node: string;
+  readonly isWell: boolean;
+  readonly headline: string;
+  readonly problems: readonly Problem[];
+  /** The headings, then a row for each node. */
+  readonly table: readonly (readonly string[])[];
+}
+
 /** The part of `/status` that the page shows. */
 export interface Report {
   readonly uptimeMs: Millis;
@@ -121,6 +131,8 @@ export function healthOf(observations: readonly Observation[]): Health {
   const pairs = running.flatMap((a, index) => running.slice(index + 1).map((b) => [a, b] as const));
   const cuts = pairs.filter((pair) => isCut(viewsOf(pair)));
   const sides = sidesOf(running, (a, b) => {
+    // The page may read neither of the two, which is no evidence of a partition.
+    if (cuts.length === 0) return true;
     const views = viewsOf([a, b]);
     return views.length > 0 && views.every(isLinked);
   });

@@ -1,7 +1,7 @@
 /** Turns the states of a live cluster into one line for each thing that happened. */
 import type { Millis } from "@session-mesh/core";
 import { alarmsOfNode } from "./alarms.js";
-import { cutsText, type Health, type Member, sidesText } from "./health.js";
+import { cutsText, type Health, type Member, sidesText, type Verdict } from "./health.js";
 import type { Mark } from "./picture.js";
 
 /** Nodes report one event at slightly different times; a state counts once it lasts this long. */
@@ -29,10 +29,10 @@ export class Incidents {
   #openedAtMs: Millis | undefined;
 
   /** The lines that are new. */
-  update(health: Health, nowMs: Millis): Mark[] {
+  update(health: Health, nowMs: Millis, verdict: Verdict | undefined): Mark[] {
     if (health.members.length === 0) return [];
     this.#openedAtMs ??= nowMs;
-    const states = statesOf(health);
+    const states = statesOf(health, verdict);
     const marks: Mark[] = [];
     for (const [name, state] of states) {
       const subject = this.#subjects.get(name) ?? { state, seenAtMs: nowMs, toldKey: undefined };
@@ -53,7 +53,9 @@ export class Incidents {
       if (states.has(name) || name === "network") continue;
       this.#subjects.delete(name);
       // A node that does not answer has not said that its alarm is over.
-      const isAnswering = health.members.some((each) => each.name === state.key && each.status);
+      const isAnswering =
+        verdict !== undefined ||
+        health.members.some((each) => each.name === state.key && each.status);
       if (state.endText && toldKey !== undefined && isAnswering) {
         marks.push({ atMs: nowMs, kind: "heal", text: state.endText });
       }
@@ -62,12 +64,12 @@ export class Incidents {
   }
 }
 
-function statesOf(health: Health): Map<string, State> {
+function statesOf(health: Health, verdict: Verdict | undefined): Map<string, State> {
   const states = new Map<string, State>();
   if (health.sides.length > 0) states.set("network", networkState(health));
   for (const member of health.members) {
     states.set(`node ${member.name}`, memberState(member));
-    for (const { id, node, text } of alarmsOfNode(member)) {
+    for (const { id, node, text } of alarmsOfNode(member, verdict)) {
       // Starts, drains and refused nodes have their own lines.
       const isRefused = health.members.some(
         (each) => each.name === node && each.state === "refused",

@@ -22,8 +22,7 @@ interface NodeRecord extends NodePicture {
   incarnation: number;
   writers: readonly number[];
   version: string;
-  /** The node has a source of its own. Otherwise only its peers report on it. */
-  isKnown: boolean;
+  known: NodePicture["known"];
 }
 
 interface LinkRecord extends LinkPicture {
@@ -60,6 +59,8 @@ export class MeshScene {
         return this.#end(fact.node);
       case "node-forgotten":
         return this.#forget(fact.node);
+      case "node-unlisted":
+        return this.#know(fact.node, "changed");
       case "node-draining":
         return this.#turn(fact.node, "draining");
       case "node-paused":
@@ -137,7 +138,7 @@ export class MeshScene {
 
   #emit(name: string, event: EventBody): void {
     const node = this.#node(name);
-    node.isKnown = true;
+    if (node.known === "none") this.#know(name, "all");
     switch (event.type) {
       case "started":
         node.id = event.node;
@@ -166,7 +167,7 @@ export class MeshScene {
     if (member.id !== event.member) return;
     member.seenBy.set(by, event.to);
     member.incarnation = Math.max(member.incarnation, event.incarnation);
-    if (member.isKnown) return;
+    if (member.known !== "none") return;
     const states = [...member.seenBy.values()];
     const isThere = states.some((state) => state === "alive" || state === "suspect");
     this.#turn(member.name, isThere ? (event.draining ? "draining" : "running") : "down");
@@ -176,7 +177,7 @@ export class MeshScene {
     const node = this.#node(name);
     this.#forgetViewsOf(name);
     this.#names.set(id, name);
-    node.isKnown = true;
+    this.#know(name, "all");
     node.id = id;
     node.version = version ?? node.version;
     this.#turn(name, "running");
@@ -200,6 +201,11 @@ export class MeshScene {
     const node = this.#node(name);
     if (node.state === state) return;
     node.state = state;
+    this.#countUp();
+  }
+
+  #know(name: string, known: NodePicture["known"]): void {
+    this.#node(name).known = known;
     this.#countUp();
   }
 
@@ -255,7 +261,7 @@ export class MeshScene {
       incarnation: 0,
       writers: [],
       version: "",
-      isKnown: false,
+      known: "none",
     };
     // Sort the nodes, so that the order of arrival does not matter.
     const others = [...this.nodes.values()];

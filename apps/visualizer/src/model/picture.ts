@@ -14,6 +14,8 @@ export interface NodePicture {
   readonly version: string;
   /** The writer ids of the processes that ran there, oldest first. */
   readonly writers: readonly number[];
+  /** Which of its sessions the page knows. Of a node that only its peers report on: none. */
+  readonly known: "all" | "changed" | "none";
 }
 
 /** The link between two nodes; `a` sorts before `b`. */
@@ -33,6 +35,11 @@ export interface LinkPicture {
 
 /** What a node holds of a session: a fingerprint, or how it ended. */
 export type Copy = string | "destroyed" | undefined;
+
+/** Whether the page can tell what a node holds of a session, be it nothing. */
+export function isCopyKnown({ known }: Pick<NodePicture, "known">, copy: Copy): boolean {
+  return known === "all" || copy !== undefined;
+}
 
 /** The fingerprint of a copy with that digest. */
 export function fingerhashOf({ a, b }: SessionDescription["digest"]): string {

@@ -2,7 +2,7 @@
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import { MeshScene, type SavedMesh } from "./mesh-scene.js";
-import type { Picture } from "./picture.js";
+import type { NodePicture, Picture } from "./picture.js";
 import { type SavedSessions, SessionScene } from "./session-scene.js";
 
 /** A checkpoint. */
@@ -39,7 +39,7 @@ export class Scene {
     if (fact.type === "node-forgotten") this.sessions.forget(fact.node);
     if (this.#up !== this.mesh.up) {
       this.#up = this.mesh.up;
-      this.sessions.compareOn(this.#nowMs, this.#up);
+      this.sessions.compareOn(this.#nowMs, this.#running());
     }
     if (fact.type !== "event") return;
     const { atMs, node, event } = fact;
@@ -78,7 +78,11 @@ export class Scene {
     this.#nowMs = nowMs;
     this.mesh.restore(mesh);
     this.#up = this.mesh.up;
-    this.sessions.restore(sessions, this.#up);
+    this.sessions.restore(sessions, this.#running());
     this.#violation = violation;
+  }
+
+  #running(): NodePicture[] {
+    return [...this.mesh.nodes.values()].filter(({ state }) => state !== "down");
   }
 }

@@ -5,7 +5,14 @@
  * changes after it.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import { type Copy, fingerhashOf, type Picture, type SessionPicture } from "./picture.js";
+import {
+  type Copy,
+  fingerhashOf,
+  isCopyKnown,
+  type NodePicture,
+  type Picture,
+  type SessionPicture,
+} from "./picture.js";
 
 /** How many writes, and merges, a session shows; older ones are forgotten. */
 const HISTORY_MAX = 24;
@@ -48,8 +55,8 @@ export class SessionScene {
   #former = new Map<string, Former>();
   /** Nodes that loaded sessions from their disk, in that order. */
   #guessed = new Set<string>();
-  /** The names of the nodes that run. */
-  #up: readonly string[] = [];
+  /** The nodes that run. */
+  #up: readonly NodePicture[] = [];
 
   get sessions(): ReadonlyMap<string, SessionPicture> {
     return this.#records;
@@ -61,7 +68,7 @@ export class SessionScene {
   }
 
   /** Sets the running nodes. Only their copies are compared. */
-  compareOn(atMs: Millis, up: readonly string[]): void {
+  compareOn(atMs: Millis, up: readonly NodePicture[]): void {
     this.#up = up;
     for (const { id } of this.#records.values()) this.#compare(id, atMs);
   }
@@ -140,7 +147,7 @@ export class SessionScene {
     this.#sweptAtMs = nowMs;
     for (const { id, changedAtMs, copies } of this.#records.values()) {
       if (nowMs - changedAtMs < OVER_SHOWN_MS) continue;
-      if (this.#up.every((node) => !isLive(copies.get(node)))) this.#records.delete(id);
+      if (this.#up.every(({ name }) => !isLive(copies.get(name)))) this.#records.delete(id);
     }
   }
 
@@ -155,7 +162,7 @@ export class SessionScene {
     };
   }
 
-  restore(saved: SavedSessions, up: readonly string[]): void {
+  restore(saved: SavedSessions, up: readonly NodePicture[]): void {
     const { records, diverged, former, guessed } = saved;
     // Checkpoints stay unchanged, because each record is copied before a change.
     this.#epoch = {};
@@ -241,12 +248,14 @@ function isLive(copy: Copy): boolean {
   return copy !== undefined && copy !== "destroyed";
 }
 
-/** A missing session and a tombstone look the same to a reader. */
-function differ(copies: ReadonlyMap<string, Copy>, nodes: readonly string[]): boolean {
-  const first = nodes[0] === undefined ? undefined : copies.get(nodes[0]);
+/** A missing session and a tombstone look the same to a reader. An unknown copy differs from none. */
+function differ(copies: ReadonlyMap<string, Copy>, nodes: readonly NodePicture[]): boolean {
+  let first: Copy;
   for (const node of nodes) {
-    const copy = copies.get(node);
-    if (copy !== first && (isLive(copy) || isLive(first))) return true;
+    const copy = copies.get(node.name);
+    if (!isCopyKnown(node, copy)) continue;
+    first ??= copy ?? "destroyed";
+    if (first !== (copy ?? "destroyed")) return true;
   }
   return false;
 }

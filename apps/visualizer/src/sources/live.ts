@@ -5,12 +5,14 @@
  *   page ──events──▶ a     a says: b and c are members, and there are their admins
  *        ──events──▶ b, c  what b holds, only b knows; so a cut shows both of its sides
  *
+ * Where it reaches only one, as through a tunnel, that node asks the others: for the verdict, and for
+ * a search. Their sessions are then unknown.
+ *
  * All times are the page's, when it hears: the nodes' own clocks may differ.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import type { Happening } from "@session-mesh/sim";
-import type { Fact } from "../model/fact.js";
-import { cutsText, healthOf, type NodeStatus } from "../model/health.js";
+import type { Fact, StreamEvent as Happening } from "../model/fact.js";
+import { cutsText, healthOf, type NodeStatus, type Verdict } from "../model/health.js";
 import { Incidents } from "../model/incidents.js";
 import type { Mark } from "../model/picture.js";
 import { ask, type Access, readEvents } from "./event-stream.js";
@@ -19,6 +21,7 @@ import { type Lookup, lookUp, type Query } from "./lookup.js";
 import { observedAt } from "./observed-node.js";
 import { PushedBytes } from "./pushed-bytes.js";
 import type { Batch, CopyLook, Action, Source } from "./source.js";
+import { Verdicts } from "./verdicts.js";
 import { WatchedNode } from "./watched-node.js";
 
 const ACTIONS: readonly Action["do"][] = [
@@ -55,6 +58,7 @@ class Live implements Source {
   readonly #access: Access;
   #receive: (batch: Batch) => void = () => undefined;
   readonly #incidents = new Incidents();
+  readonly #verdicts = new Verdicts();
   #health = healthOf([]);
   #marks: readonly Mark[] = [];
   #timer: ReturnType<typeof setInterval> | undefined;
@@ -96,15 +100,26 @@ class Live implements Source {
     return Promise.all(reached.map((node) => this.#lookAt(node, session)));
   }
 
-  search(query: Query): Promise<readonly Lookup[]> {
-    const members = this.#health.members.filter(({ state }) => state !== "left");
-    const answers = members.map(async ({ name: node }) => {
-      const admin = [...this.#nodes.values()].find(({ status }) => status?.node === node)?.admin;
-      if (admin !== undefined && !this.#address.via)
-        return lookUp({ node, admin }, query, this.#access);
-      return { node, sessions: [], error: "this page cannot reach its admin server" };
-    });
-    return Promise.all(answers);
+  async search(query: Query): Promise<readonly Lookup[]> {
+    const reached = this.#address.via ? [] : [...this.#nodes.values()];
+    const asked = reached.flatMap(({ admin, status }) =>
+      status ? lookUp({ node: status.node, admin }, query, this.#access) : [],
+    );
+    const answers = await Promise.all(asked);
+    const relayed = answers.flatMap(({ peers = [] }) => peers);
+    return this.#health.members
+      .filter(({ state }) => state !== "left")
+      .map(({ name: node }) => {
+        const own = answers.find((answer) => answer.node === node);
+        const sessions = relayed.find((peer) => peer.node === node && peer.sessions)?.sessions;
+        return (
+          own ?? {
+            node,
+            sessions: sessions ?? [],
+            ...(!sessions && { error: "unknown, it does not answer" }),
+          }
+        );
+      });
   }
 
   readonly address = (): undefined => undefined;
@@ -180,6 +195,7 @@ class Live implements Source {
   #refresh(): void {
     this.#assess();
     if (this.#address.via) return;
+    void this.#verdicts.refresh([...this.#nodes.values()], this.#access);
     for (const node of this.#nodes.values()) {
       void node.refresh(this.#access).then(() => this.#followAll(node.status?.members ?? []));
     }
@@ -191,7 +207,13 @@ class Live implements Source {
     if (this.#isOpening) return;
     const before = this.#health;
     this.#health = healthOf([...this.#nodes.values()].map(({ observation }) => observation));
-    for (const mark of this.#incidents.update(this.#health, Date.now())) this.#mark(mark);
+    const verdict = this.#verdict();
+    const marks = this.#incidents.update(
+      this.#health,
+      Date.now(),
+      verdict === "none" ? undefined : verdict,
+    );
+    for (const mark of marks) this.#mark(mark);
     // A supervisor reports the cuts that it makes.
     if (this.#address.supervisor || cutsText(before) === cutsText(this.#health)) return;
     for (const [type, { cuts }] of [
@@ -203,6 +225,10 @@ class Live implements Source {
         this.#emit({ type, from: to, to: from });
       }
     }
+  }
+
+  #verdict(): Verdict | "none" | undefined {
+    return this.#address.via ? "none" : this.#verdicts.of([...this.#nodes.values()]);
   }
 
   #mark(mark: Mark): void {
@@ -244,7 +270,7 @@ class Live implements Source {
       this.#receive({
         nowMs: Date.now(),
         facts,
-        live: { health: this.#health, marks: this.#marks },
+        live: { health: this.#health, verdict: this.#verdict(), marks: this.#marks },
       });
   }
 }

@@ -18,6 +18,8 @@ export interface Lookup {
     readonly expiresAtMs?: Millis;
     readonly bytes?: number;
   }[];
+  /** What the other members answered to it. */
+  readonly peers?: readonly { readonly node: string; readonly sessions?: Lookup["sessions"] }[];
   /** Why the node could not search. */
   readonly error?: string;
 }
@@ -31,7 +33,9 @@ export async function lookUp(
   try {
     const headers = { [`x-session-${by}`]: encodeURIComponent(text) };
     const access = { token, signal: AbortSignal.timeout(ANSWER_MS) };
-    return (await (await ask(new URL("lookup", admin), access, { headers })).json()) as Lookup;
+    return (await (
+      await ask(new URL("lookup?everywhere", admin), access, { headers })
+    ).json()) as Lookup;
   } catch (error) {
     const isExplained = error instanceof Refused && error.status !== 404;
     const reason = isExplained ? error.message : "does not answer, or is too old to search";

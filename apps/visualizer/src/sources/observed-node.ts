@@ -1,6 +1,6 @@
 /** Reads a node's event stream by HTTP, or by WebRTC through another node that relays the offer. */
 import { observe } from "session-mesh/webrtc";
-import { type Access, readEvents, type StreamEvent } from "./event-stream.js";
+import { type Access, readEvents, Refused, type StreamEvent } from "./event-stream.js";
 
 /** The relay for nodes that the page cannot reach. */
 export interface Via {
@@ -32,11 +32,16 @@ export async function readNode(
     const listener = {
       told: ({ status, event }: { readonly status?: unknown; readonly event?: unknown }) =>
         emit(status ? { kind: "status", data: status } : { kind: "message", data: event }),
-      closed: (reason: string) => (signal.aborted ? resolve() : reject(new Error(reason))),
+      closed: (reason: string) => (signal.aborted ? resolve() : reject(errorOf(reason))),
     };
     observe({ ...options, iceServers }, listener).then((stop) => {
       if (signal.aborted) stop();
       else signal.addEventListener("abort", stop, { once: true });
     }, reject);
   });
+}
+
+/** The relay answers 401 to a token that it does not know, and a node closes the channel. */
+function errorOf(reason: string): Error {
+  return /^401:|^the token/.test(reason) ? new Refused(401, reason) : new Error(reason);
 }

@@ -1,7 +1,7 @@
 /** The views' interface to a simulation, a recording, a live cluster or a room. */
 import type { JsonValue, Millis } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
-import type { Health } from "../model/health.js";
+import type { Health, Verdict } from "../model/health.js";
 import type { Mark } from "../model/picture.js";
 import type { Lookup, Query } from "./lookup.js";
 
@@ -40,7 +40,12 @@ export interface Batch {
   readonly nowMs: Millis;
   readonly facts: readonly Fact[];
   /** The present state of a live cluster, and its own lines for the timeline. */
-  readonly live?: { readonly health: Health; readonly marks: readonly Mark[] };
+  readonly live?: {
+    readonly health: Health;
+    /** `none` if the nodes that answer give no verdict, as over WebRTC; undefined while it is unknown. */
+    readonly verdict: Verdict | "none" | undefined;
+    readonly marks: readonly Mark[];
+  };
   /** The moment at which to start showing a finished run. Default: the present. */
   readonly showFromMs?: Millis;
   /** Readable names for the hashes of sessions and paths, if known. */
@@ -50,7 +55,10 @@ export interface Batch {
 /** One node's copy of a session. */
 export interface CopyLook {
   readonly node: string;
-  /** `hidden`: the node does not reveal values. `unseen`: they were not fetched at the time. */
+  /**
+   * `hidden`: the node does not reveal values. `unseen`: they were not fetched at the time.
+   * `unknown`: the page cannot read the node.
+   */
   readonly status:
     | "found"
     | "absent"
@@ -58,7 +66,8 @@ export interface CopyLook {
     | "destroyed"
     | "unreachable"
     | "hidden"
-    | "unseen";
+    | "unseen"
+    | "unknown";
   readonly value?: JsonValue;
   readonly expiresAtMs?: Millis;
   /** The fingerprint of the copy, if the source knows it. */

@@ -6,7 +6,7 @@
  *   the end    tried again at once; without an answer, the process is taken to be gone
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import type { Happening } from "@session-mesh/sim";
+import type { StreamEvent as Happening } from "../model/fact.js";
 import type { NodeStatus, PeerView, Report, Observation } from "../model/health.js";
 import { ask, type Access, Refused, type StreamEvent } from "./event-stream.js";
 import { readNode, type Via } from "./observed-node.js";
@@ -229,6 +229,7 @@ export function* beginning(status: NodeStatus): Iterable<Happening> {
   const { node, writer, members, held = [], version = "" } = status;
   const told = (event: EventBody): Happening => ({ type: "event", node, event });
   yield { type: "node-started", node, as: node, version };
+  if (!status.held) yield { type: "node-unlisted", node };
   yield told({ type: "started", node, writer });
   if (status.isDraining) yield told({ type: "drain-started" });
   for (const { node: member, isSelf, isLinked, address, incarnation, ...other } of members) {

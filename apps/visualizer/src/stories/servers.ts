@@ -15,6 +15,7 @@ export const DEPLOY: Story = {
   title: "A rolling deploy",
   nodes: 4,
   session: "ada",
+  followsRequests: true,
   steps: [
     { atMs: 2_500, action: { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } },
     {
@@ -54,6 +55,7 @@ export const DEATH: Story = {
   title: "A server dies right after answering",
   nodes: 4,
   session: "radia",
+  followsRequests: true,
   steps: [
     {
       atMs: 2_500,
@@ -116,16 +118,16 @@ export const CLOCKS: Story = {
         session: "leslie",
         patch: { user: "leslie", theme: "dark" },
       },
-      says: "Leslie chooses the dark theme at n2, whose clock is still ahead.",
+      says: "Leslie chooses the dark theme at n2, whose clock shows 00:00:47.",
     },
     {
       atMs: 12_500,
       action: { do: "write", node: "n1", session: "leslie", patch: { theme: "light" } },
-      says: "Then he changes his mind, at n1. By the clocks of the two machines this write is the older one.",
+      says: "Then he chooses the light theme at n1, whose clock shows only 00:00:12. Which theme stays?",
     },
     {
       atMs: 18_000,
-      says: "It still wins: writes carry the cluster's time, and always supersede the values they have read.",
+      says: "The light theme stays. A write always replaces the value that it has read, whatever the clocks say.",
     },
   ],
   endsAtMs: 23_000,

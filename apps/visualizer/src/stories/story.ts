@@ -23,6 +23,8 @@ export interface Story {
   readonly nodes: number;
   /** The user whose session it shows. Undefined if it shows many. */
   readonly session?: string;
+  /** Draws the user, the load balancer and each request. */
+  readonly followsRequests?: boolean;
   readonly steps: readonly Step[];
   readonly endsAtMs: Millis;
 }

@@ -7,7 +7,8 @@ import { Field } from "./field.js";
 import type { SideWrites } from "./side-writes.js";
 import { Value } from "./value.js";
 
-type Write = (node: string, patch: Readonly<Record<string, JsonValue>>) => void;
+/** Changes fields of the session on a node. */
+export type Write = (node: string, patch: Readonly<Record<string, JsonValue>>) => void;
 
 interface Properties {
   readonly columns: readonly CopyLook[];
@@ -24,6 +25,7 @@ const STATUS: Readonly<Record<CopyLook["status"], string>> = {
   unreachable: "down",
   hidden: "values are hidden",
   unseen: "values not seen",
+  unknown: "unknown",
 };
 
 /** One row for each field. */
@@ -126,5 +128,5 @@ function isText(value: JsonValue | undefined): value is string | number | undefi
 }
 
 function isUnknown(copy: CopyLook | undefined): boolean {
-  return copy?.status === "unreachable" || copy?.status === "hidden" || copy?.status === "unseen";
+  return ["unreachable", "hidden", "unseen", "unknown"].includes(copy?.status ?? "");
 }

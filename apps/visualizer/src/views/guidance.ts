@@ -1,4 +1,5 @@
 /** The headline of a cluster that the visitor controls: what is true now, and what to try next. */
+import type { Idea } from "../first-visit.js";
 import type { Picture, SessionPicture } from "../model/picture.js";
 import type { Chapter } from "./chapter.js";
 import { BOTH_STAY, LAWS } from "./laws.js";
@@ -8,9 +9,10 @@ interface Subject {
   readonly session: SessionPicture | undefined;
   /** The running nodes whose copies stand side by side. */
   readonly nodes: readonly string[];
+  readonly idea: Idea | undefined;
 }
 
-export function guidance(picture: Picture, { chapter, session, nodes }: Subject): string {
+export function guidance(picture: Picture, { chapter, session, nodes, idea }: Subject): string {
   const running = [...picture.nodes.values()].filter(({ state }) => state !== "down");
   const [first = running[0]?.name, second = "another"] = nodes;
   if (running.length === 0) {
@@ -19,6 +21,8 @@ export function guidance(picture: Picture, { chapter, session, nodes }: Subject)
   if (running.length === 1) return `Only ${first} runs, so its sessions have no second copy.`;
   switch (chapter) {
     case "whole":
+      if (idea === "cut")
+        return `What happens if the network fails? Cut ${first} off from the others.`;
       return `Try to lose a session: crash a server, or cut ${first} off from the others.`;
     case "leaky":
       return "They are still connected through other nodes. Cut those links too.";

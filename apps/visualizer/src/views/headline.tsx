@@ -1,118 +1,65 @@
-/** The headline (a story's caption or a suggestion), the heal button, and the list of stories. */
-import { useRef } from "preact/hooks";
-import { BUILD, isOfAnotherBuild } from "../build.js";
-import type { Health } from "../model/health.js";
-import type { SessionPicture } from "../model/picture.js";
+/** The headline: a story's caption, or what has just happened and what to try next. */
+import type { Idea } from "../first-visit.js";
 import type { Player } from "../player.js";
-import { STORIES } from "../stories/stories.js";
-import { speakingAt, type Story } from "../stories/story.js";
-import type { Launcher } from "../launcher.js";
-import { guidance } from "./guidance.js";
+import { speakingAt } from "../stories/story.js";
 import { type Chapter, isCutLink } from "./chapter.js";
+import { guidance } from "./guidance.js";
 import { useNextStep } from "./next-step.js";
-import { liveSentence } from "./live-sentence.js";
+import { outcomeForUser } from "./outcome.js";
+import type { Selection } from "./selection.js";
 import { violationOf } from "./violation.js";
 
 interface Properties {
   readonly player: Player;
   readonly chapter: Chapter;
-  readonly session: SessionPicture | undefined;
-  /** The nodes whose copies stand side by side. */
-  readonly nodes: readonly string[];
+  readonly selection: Selection;
+  readonly idea: Idea | undefined;
+  /** The buttons that it invites to press. */
+  readonly children: preact.ComponentChildren;
 }
 
 /** Sticky on a phone, where the controls that it mentions are further down. */
-export function Headline({ player, chapter, session, nodes }: Properties): preact.JSX.Element {
-  const element = useRef<HTMLParagraphElement>(null);
-  const { picture, story, source } = player;
+export function Headline(properties: Properties): preact.JSX.Element {
+  const { player, chapter, children } = properties;
+  const { story, source } = player;
   useNextStep(chapter, !story && !player.isPast && source.kind === "simulated");
-  const isEmpty = picture.nodes.size === 0;
-  const isCut = picture.links.some(isCutLink);
-  const told = story
-    ? (speakingAt(story, picture.nowMs)?.says ?? story.title)
-    : isEmpty
-      ? "One moment …"
-      : source.actions.has("write")
-        ? (wordsForTab(player, chapter) ?? guidance(picture, { chapter, session, nodes }))
-        : stateOf(player);
-  const sentence = player.live ? presentOrPast(player, player.live.health) : told;
   return (
-    <div class="headline" data-tells={story !== undefined}>
-      <p ref={element} class="sentence" tabIndex={-1} aria-live="polite">
-        {sentence}
+    <div class="headline" data-tells={source.kind === "simulated"}>
+      <p class="sentence" tabIndex={-1} aria-live="polite">
+        {sentenceOf(properties)}
       </p>
-      {source.actions.has("heal") && (
-        <button
-          type="button"
-          class="heal"
-          // It keeps its space while hidden, so that a cut does not shift the layout.
-          data-hidden={!isCut}
-          disabled={!isCut}
-          aria-keyshortcuts="h"
-          onClick={() => {
-            player.act({ do: "heal" });
-            // The button is about to disappear, and the focus would be lost with it.
-            element.current?.focus({ preventScroll: true });
-          }}
-        >
-          Heal
-        </button>
-      )}
+      {children}
+      {!story && <HealButton player={player} />}
     </div>
   );
 }
 
-/** The list of stories, and a warning if a shared run comes from another build. */
-export function Stories(properties: {
-  readonly player: Player;
-  readonly launcher: Launcher;
-}): preact.JSX.Element {
-  const { player, launcher } = properties;
+/** Shown while a link is cut, where the visitor can mend it. */
+export function HealButton({ player }: { readonly player: Player }): preact.JSX.Element | null {
+  if (!player.source.actions.has("heal") || !player.picture.links.some(isCutLink)) return null;
+  const heal = (): void => {
+    player.act({ do: "heal" });
+    // The button is about to disappear, and the focus would be lost with it.
+    document.querySelector<HTMLElement>(".sentence")?.focus({ preventScroll: true });
+  };
   return (
-    <>
-      {isOfAnotherBuild(player.madeWith) && (
-        <p class="quiet note" role="note">
-          This run was made by build {player.madeWith}. This page is build {BUILD}: the replay may
-          differ.
-        </p>
-      )}
-      {player.source.kind === "simulated" && (
-        <div class="stories" role="group" aria-label="Stories">
-          {STORIES.map((each) => (
-            <StoryButton key={each.id} story={each} player={player} launcher={launcher} />
-          ))}
-        </div>
-      )}
-    </>
-  );
-}
-
-function StoryButton(properties: {
-  readonly story: Story;
-  readonly player: Player;
-  readonly launcher: Launcher;
-}): preact.JSX.Element {
-  const { story, player, launcher } = properties;
-  const isTold = player.story === story;
-  const way = isTold ? Math.min(1, player.picture.nowMs / story.endsAtMs) : 0;
-  return (
-    <button
-      type="button"
-      class="story"
-      aria-pressed={isTold}
-      style={{ "--way": way }}
-      title={isTold ? "End this story" : undefined}
-      onClick={() => (isTold ? launcher.visit({ nodes: 4, seed: 1 }) : launcher.openStory(story))}
-    >
-      {story.title}
+    <button type="button" class="heal primary" aria-keyshortcuts="h" onClick={heal}>
+      Heal
     </button>
   );
 }
 
-function presentOrPast({ isPast, picture }: Player, health: Health): string {
-  return isPast
-    ? "The mesh and the sessions show the past. Members and alarms show the present."
-    : liveSentence(health, picture);
+function sentenceOf({ player, chapter, selection, idea }: Properties): string {
+  const { picture, story, source } = player;
+  if (story) return speakingAt(story, picture.nowMs)?.says ?? story.title;
+  if (picture.nodes.size === 0) return "One moment …";
+  if (!source.actions.has("write")) return stateOf(player);
+  const nodes = selection.nodes.filter((node) => picture.nodes.get(node)?.state !== "down");
+  return (
+    wordsForTab(player, chapter) ??
+    outcomeForUser(player, selection, idea) ??
+    guidance(picture, { chapter, session: selection.session, nodes, idea })
+  );
 }
 
 /** The headline for a room, where this page is a node. */

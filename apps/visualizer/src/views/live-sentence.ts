@@ -3,15 +3,40 @@ import type { Millis } from "@session-mesh/core";
 import { alarmsOf } from "../model/alarms.js";
 import { cutsText, type Health, type Member, sidesText } from "../model/health.js";
 import type { Picture } from "../model/picture.js";
+import { observedAt } from "../sources/observed-node.js";
+import type { Batch } from "../sources/source.js";
 import { secondsOf } from "./time.js";
 
 /** For this long, a node that shut down is expected back. */
 const DEPLOY_MS: Millis = 60_000;
 
-/** Says what is wrong, the worst first. */
-export function liveSentence(health: Health, picture: Pick<Picture, "sessions" | "nowMs">): string {
+type Moment = Pick<Picture, "sessions" | "nowMs">;
+
+/** The answer to "is it well?". */
+export interface LiveAnswer {
+  readonly mood: "well" | "unwell" | "unknown";
+  readonly sentence: string;
+}
+
+/** The verdict of `status`, unless the page sees both sides of a partition, which no node can. */
+export function liveAnswer(
+  { health, verdict }: NonNullable<Batch["live"]>,
+  moment: Moment,
+): LiveAnswer {
+  if (!health.members.some(({ status }) => status))
+    return { mood: "unknown", sentence: silenceText(health) };
+  if (health.sides.length > 1) return { mood: "unwell", sentence: ownSentence(health, moment) };
+  if (verdict === undefined) return { mood: "unknown", sentence: "Asking the nodes …" };
+  if (verdict === "none") {
+    const mood = alarmsOf(health).length > 0 ? "unwell" : "unknown";
+    return { mood, sentence: ownSentence(health, moment) };
+  }
+  return { mood: verdict.isWell ? "well" : "unwell", sentence: verdict.headline };
+}
+
+/** What the page sees itself, the worst first. */
+function ownSentence(health: Health, picture: Moment): string {
   const { members, sides, cuts } = health;
-  if (!members.some(({ status }) => status)) return silenceText(health);
   const inState = (wanted: Member["state"]) => members.filter(({ state }) => state === wanted);
   const parts: string[] = [];
   const list = (title: string, some: readonly Member[]): void => {
@@ -44,12 +69,15 @@ export function liveSentence(health: Health, picture: Pick<Picture, "sessions" |
 
 function silenceText({ members, failed }: Health): string {
   if (failed.some(({ failure }) => failure?.isToken)) {
-    return "The token is wrong or missing. Put the admin token after #token= in the address, and reload.";
+    return "The token is wrong, missing or revoked. Put a valid one after token= in the address, and reload.";
   }
   if (members.length > 0)
-    return "No node answers: all are down, or this page is cut off from them.";
+    return "No node answers this page. Its tunnel may have closed, or the nodes that it reads are down.";
   const [first] = failed;
   if (!first) return "Connecting to the cluster …";
+  if (first.admin.startsWith(observedAt(""))) {
+    return `No WebRTC connection to the node (${first.failure?.text}). Check its name, allow UDP between it and this browser, or add &ice= to the address.`;
+  }
   return `No node answers at ${first.admin} (${first.failure?.text}). Check the address, and that the node runs.`;
 }
 

@@ -29,7 +29,7 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
   const draw = (paper: Paper): void => {
     const all = [...player.picture.sessions.values()];
     const rows = onlyDiverged ? all.filter(({ isDiverged }) => isDiverged) : all;
-    const { nodes } = player.picture;
+    const nodes = new Map([...player.picture.nodes].filter(([, { known }]) => known !== "none"));
     const layout = layoutOf(rows.length, nodes.size, paper.size);
     shown.current = { rows, layout };
     drawing.draw(paper, { rows, nodes, layout, session, nameOf: (id) => player.nameOf(id) });
@@ -78,5 +78,6 @@ function summaryOf({ sessions, nodes, divergedCount }: Picture): string {
   if (running.length === 0) return "no node runs";
   const all = sessions.size === 1 ? "1 session" : `${sessions.size} sessions`;
   if (divergedCount > 0) return `${all}, ${divergedCount} diverged`;
+  if (running.some(({ known }) => known !== "all")) return `${all}; other copies are unknown`;
   return `${all}, equal on ${running.length === nodes.size ? "all" : "the running"} nodes`;
 }

@@ -1,36 +1,25 @@
 /** The alarms and the member table of a live cluster. */
 import type { Millis } from "@session-mesh/core";
 import { alarmsOf } from "../model/alarms.js";
-import type { Health, Member } from "../model/health.js";
+import type { Health, Member, Verdict } from "../model/health.js";
+import type { Batch } from "../sources/source.js";
 import "../style/live.css";
 import { secondsOf } from "./time.js";
 
-const COLUMNS = [
-  "Node",
-  "State",
-  "Version",
-  "Uptime",
-  "Sessions",
-  "Memory",
-  "Clock",
-  "Lag",
-  "Limits above 80 %",
-];
+const COLUMNS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 
-/** Always shows the present. A dash stands for a figure that the node does not report. */
+/** Always shows the present: the verdict of `status`, or without one what the page reads itself. */
 export function Members(properties: {
-  readonly health: Health;
+  readonly live: NonNullable<Batch["live"]>;
   readonly children: preact.ComponentChildren;
 }): preact.JSX.Element {
-  const { health, children } = properties;
+  const { health, verdict } = properties.live;
+  const { problems, table, source } = contentOf(health, verdict);
+  const [headings = [], ...rows] = table;
   return (
     <section class="panel members" aria-labelledby="members-title">
-      <header>
-        <h2 id="members-title">Members</h2>
-        <p class="quiet">Oldest undelivered write: {oldestText(health)}</p>
-      </header>
       <ul class="alarms" aria-label="Alarms">
-        {alarmsOf(health).map(({ id, text, remedy }, index) => (
+        {problems.map(({ id, text, remedy }, index) => (
           <li key={index}>
             <strong>{withCode(text)}</strong> {withCode(remedy)}{" "}
             <a href={`monitoring.html#${id}`} target="_blank" rel="noreferrer">
@@ -39,11 +28,15 @@ export function Members(properties: {
           </li>
         ))}
       </ul>
-      <div class="member-table" tabIndex={0}>
+      <header>
+        <h2 id="members-title">Nodes</h2>
+        <p class="quiet">{source}</p>
+      </header>
+      <div class="member-table">
         <table>
           <thead>
             <tr>
-              {COLUMNS.map((title) => (
+              {headings.map((title) => (
                 <th key={title} scope="col">
                   {title}
                 </th>
@@ -51,24 +44,42 @@ export function Members(properties: {
             </tr>
           </thead>
           <tbody>
-            {health.members.map((member) => (
-              <tr key={member.name} data-state={member.state}>
-                <th scope="row">{member.name}</th>
-                {cellsOf(member).map((text, index) => (
-                  <td key={index}>{text ?? "–"}</td>
+            {rows.map(([name, ...cells]) => (
+              <tr key={name} data-blamed={problems.some(({ node }) => node === name)}>
+                <th scope="row">{name}</th>
+                {headings.slice(1).map((title, index) => (
+                  <td key={title} data-title={title}>
+                    {cells[index] ?? "-"}
+                  </td>
                 ))}
               </tr>
             ))}
           </tbody>
         </table>
       </div>
-      {children}
+      {properties.children}
     </section>
   );
 }
 
+function contentOf(health: Health, verdict: Verdict | "none" | undefined) {
+  // If no node answers, the fault may be the page's own: its tunnel, or its token.
+  if (verdict === undefined || !health.members.some(({ status }) => status)) {
+    const rows = health.members.map(({ name }) => [name, "unknown"]);
+    return { problems: [], table: [COLUMNS.slice(0, 2), ...rows], source: "" };
+  }
+  if (verdict === "none") {
+    const rows = health.members.map((member) => [member.name, ...cellsOf(member)]);
+    const source = `Oldest undelivered write: ${oldestText(health)}`;
+    return { problems: alarmsOf(health), table: [COLUMNS, ...rows], source };
+  }
+  // The node takes those behind a partition for dead.
+  const problems = health.sides.length > 1 ? alarmsOf(health) : verdict.problems;
+  return { problems, table: verdict.table, source: `as ${verdict.node} sees them` };
+}
+
 /** Messages put settings and commands in backticks. */
-function withCode(text: string): preact.ComponentChildren {
+export function withCode(text: string): preact.ComponentChildren {
   return text
     .split("`")
     .map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>));
@@ -77,7 +88,6 @@ function withCode(text: string): preact.ComponentChildren {
 function cellsOf(member: Member): (string | undefined)[] {
   const { status } = member;
   const report = status?.report;
-  const limits = report?.limits.map(({ name, share }) => `${name} ${Math.round(share * 100)} %`);
   const lagMs = lagOf(member);
   return [
     stateText(member),
@@ -87,7 +97,6 @@ function cellsOf(member: Member): (string | undefined)[] {
     report && `${Math.round(report.memoryBytes / 2 ** 20)} MiB`,
     status && clockText(status.clockOffsetMs),
     lagMs === undefined ? undefined : durationText(lagMs),
-    limits && (limits.join(", ") || "none"),
   ];
 }
 

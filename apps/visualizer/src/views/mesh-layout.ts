@@ -28,9 +28,10 @@ const REACH = 14;
 
 /**
  * Places nodes on a ring. The first two are neighbours in the upper half, left and right, as their
- * sessions are on the page.
+ * sessions are on the page. `top` pixels stay free.
  */
-export function ringOf(names: readonly string[], { width, height }: Size): Map<string, Point> {
+export function ringOf(names: readonly string[], size: Size, top = 0): Map<string, Point> {
+  const [width, height] = [size.width, size.height - top];
   const step = (2 * Math.PI) / Math.max(1, names.length);
   const ring = names.map((_, index) => {
     const angle = -Math.PI / 2 - step / 2 + index * step;
@@ -49,7 +50,7 @@ export function ringOf(names: readonly string[], { width, height }: Size): Map<s
         name,
         {
           x: width / 2 + (x - (fromX + toX) / 2) * wide,
-          y: height / 2 + (y - (fromY + toY) / 2) * Math.min(scaleY, scaleX * ASPECT_MAX),
+          y: top + height / 2 + (y - (fromY + toY) / 2) * Math.min(scaleY, scaleX * ASPECT_MAX),
         },
       ];
     }),

@@ -2,7 +2,7 @@
 import type { Player } from "../player.js";
 import { colouredSides } from "./colours.js";
 import { isApart } from "./chapter.js";
-import { Mesh } from "./mesh.js";
+import { Mesh, type Path } from "./mesh.js";
 
 /** In characters. A longer list of names is replaced by a count. */
 const LEGEND_NAMES_MAX = 30;
@@ -10,13 +10,24 @@ const LEGEND_NAMES_MAX = 30;
 interface Properties {
   readonly player: Player;
   /** A node to invite the visitor to cut off. */
-  readonly inviteAround: string | undefined;
+  readonly inviteAround?: string | undefined;
+  readonly path?: Path | undefined;
+  /** Only the drawing. */
+  readonly isPlain?: boolean;
 }
 
 /** The drawing, its legend and its controls. */
-export function MeshPanel({ player, inviteAround }: Properties): preact.JSX.Element {
+export function MeshPanel({ player, inviteAround, path, isPlain }: Properties): preact.JSX.Element {
   const { picture, source } = player;
   const running = [...picture.nodes.values()].filter(({ state }) => state !== "down").length;
+  const mesh = <Mesh player={player} inviteAround={inviteAround} path={path} />;
+  if (isPlain) {
+    return (
+      <section class="panel world" aria-label="The servers">
+        {mesh}
+      </section>
+    );
+  }
   return (
     <section class="panel world" aria-labelledby="mesh-title">
       <header>
@@ -42,7 +53,7 @@ export function MeshPanel({ player, inviteAround }: Properties): preact.JSX.Elem
         )}
         {source.ownNode && <MuteButton player={player} node={source.ownNode} />}
       </header>
-      <Mesh player={player} inviteAround={inviteAround} />
+      {mesh}
       <Legend player={player} />
       <Network player={player} />
     </section>

@@ -3,13 +3,14 @@ import { useMemo, useRef, useState } from "preact/hooks";
 import { failureSite } from "../model/failure-site.js";
 import type { LinkPicture, NodePicture, Picture } from "../model/picture.js";
 import type { Player } from "../player.js";
-import { Canvas } from "./canvas.js";
+import { Canvas, type Paper } from "./canvas.js";
 import { colouredSides, nodeColours } from "./colours.js";
 import { isCutLink } from "./chapter.js";
 import { MeshDrawing } from "./mesh-drawing.js";
 import { lineAround, linkAt, linksAcross, type Point, ringOf, type Size } from "./mesh-layout.js";
 import { NodeClock } from "./node-clock.js";
 import { NodeMenu } from "./node-menu.js";
+import { PATH_HEIGHT, RequestPath, type UsersRequest } from "./request-path.js";
 import { shortName } from "./short-name.js";
 
 /** A line shorter than this is a click. */
@@ -21,25 +22,44 @@ const NODE_ROOM = 70;
 /** Longer names stand below their disc. */
 const DISC_NAME_MAX = 5;
 
+/** Draws a user and a load balancer above the nodes, and this request between them. */
+export interface Path {
+  readonly request: UsersRequest | undefined;
+}
+
 interface Properties {
   readonly player: Player;
   /** A node to invite the visitor to cut off. */
   readonly inviteAround: string | undefined;
+  readonly path: Path | undefined;
 }
 
 /** Nodes have the colour of their side. */
-export function Mesh({ player, inviteAround }: Properties): preact.JSX.Element {
+export function Mesh({ player, inviteAround, path }: Properties): preact.JSX.Element {
   const { picture } = player;
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   const [chosen, choose] = useState<string>();
   const drawing = useMemo(() => new MeshDrawing(), []);
   const names = [...picture.nodes.keys()];
-  const places = useMemo(() => ringOf(names, size), [names.join(" "), size.width, size.height]);
+  const top = path ? PATH_HEIGHT : 0;
+  const places = useMemo(
+    () => ringOf(names, size, top),
+    [names.join(" "), size.width, size.height, top],
+  );
   const knife = useKnife(player, places, () => choose(undefined));
   const canCut = player.source.actions.has("cut");
   const hint = canCut && inviteAround ? lineAround(inviteAround, places) : undefined;
   const colours = nodeColours(colouredSides(picture, player.theme));
   const node = picture.nodes.get(chosen ?? "");
+  const cutAtHint = () => hint && cutAll(player, linksAcross(hint, picture.links, places));
+  const draw = (paper: Paper): void =>
+    drawing.draw(paper, {
+      picture: player.picture,
+      places,
+      hovered: knife.hovered(),
+      knife: knife.line(),
+      hint,
+    });
 
   return (
     <div
@@ -49,19 +69,8 @@ export function Mesh({ player, inviteAround }: Properties): preact.JSX.Element {
       data-cuts={canCut}
       data-long={names.some((name) => name.length > DISC_NAME_MAX)}
     >
-      <Canvas
-        player={player}
-        onSize={setSize}
-        draw={(paper) =>
-          drawing.draw(paper, {
-            picture: player.picture,
-            places,
-            hovered: knife.hovered(),
-            knife: knife.line(),
-            hint,
-          })
-        }
-      />
+      <Canvas player={player} onSize={setSize} draw={draw} />
+      {path && size.width > 0 && <RequestPath request={path.request} places={places} size={size} />}
       {size.width > 0 &&
         [...picture.nodes.values()].map((each) => (
           <NodeButton
@@ -74,12 +83,7 @@ export function Mesh({ player, inviteAround }: Properties): preact.JSX.Element {
             choose={() => choose(each.name === chosen ? undefined : each.name)}
           />
         ))}
-      {hint && size.width > 0 && (
-        <CutHere
-          at={hint[0]}
-          cut={() => cutAll(player, linksAcross(hint, picture.links, places))}
-        />
-      )}
+      {hint && size.width > 0 && <CutHere at={hint[0]} cut={cutAtHint} />}
       {node && (
         <NodeMenu
           player={player}

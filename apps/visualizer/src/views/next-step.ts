@@ -17,7 +17,7 @@ export function useNextStep(chapter: Chapter, isGuided: boolean): void {
       parted: ADD,
       "one-sided": ADD,
       diverged: ".heal",
-      one: ".story",
+      one: ".sentence",
     };
     const selector = steps[chapter];
     if (!selector) return;

@@ -1,56 +1,64 @@
-/** Draws a user's latest request: the load balancer, the server, and the wait for a second copy. */
+/** A user's latest request: its path over the mesh's drawing, its steps in words, and the next one. */
 import { useMemo } from "preact/hooks";
-import type { NodePicture, SessionPicture } from "../model/picture.js";
+import type { Idea } from "../first-visit.js";
+import type { SessionPicture } from "../model/picture.js";
 import { type Request, requestOf, SETTLED_MS } from "../model/request.js";
-import type { Action } from "../sources/source.js";
 import type { Player } from "../player.js";
+import type { Action } from "../sources/source.js";
 import "../style/request-path.css";
+import type { Point, Size } from "./mesh-layout.js";
 
-/** The drawing's own units. */
-const WIDTH = 640;
-const HEIGHT = 132;
-const USER = { x: 44, y: 34 };
-const BALANCER = { x: 186, y: 34 };
-const SERVERS = { fromX: 250, toX: 632, y: 68, height: 34 };
+/** The height above the nodes, for the user and the load balancer. */
+export const PATH_HEIGHT = 64;
 
-/** More servers do not fit. Those of the request are always among the drawn ones. */
-const SERVERS_MAX = 5;
+/** Arrows end this far from the centre of a node. */
+const NODE_RADIUS = 34;
 
 const PAGES = ["/shop", "/cart", "/checkout"];
 
-interface Properties {
-  readonly player: Player;
-  readonly session: SessionPicture | undefined;
-}
+/** A request, and who made it. */
+export type UsersRequest = Request & { readonly user: string };
 
-export function RequestPath({ player, session }: Properties): preact.JSX.Element {
-  const { nowMs, nodes } = player.picture;
-  const write = session?.writes.at(-1);
-  const untilMs = write && Math.min(nowMs, write.atMs + SETTLED_MS);
+/** The latest request of a simulated session. */
+export function useRequest(
+  player: Player,
+  session: SessionPicture | undefined,
+): UsersRequest | undefined {
+  const write = player.source.kind === "simulated" ? session?.writes.at(-1) : undefined;
+  const untilMs = write && Math.min(player.picture.nowMs, write.atMs + SETTLED_MS);
   const request = useMemo(
-    () => session && requestOf(session, (count, isWanted) => player.trail(count, isWanted)),
+    () =>
+      write && session && requestOf(session, (count, isWanted) => player.trail(count, isWanted)),
     [session?.id, write?.atMs, untilMs],
   );
-  const [name = "a user"] = session ? player.nameOf(session.id).split(" ") : [];
-  const user = name.charAt(0).toUpperCase() + name.slice(1);
+  return request && session && { ...request, user: userOf(player, session) };
+}
+
+/** The name of a simulated session's user. */
+export function userOf(player: Player, session: SessionPicture): string {
+  const [name = ""] = player.nameOf(session.id).split(" ");
+  return name.charAt(0).toUpperCase() + name.slice(1);
+}
+
+/** The numbers are those of the drawing. */
+export function RequestSteps({
+  request,
+}: {
+  readonly request: UsersRequest | undefined;
+}): preact.JSX.Element {
   return (
-    <section class="panel request-path" aria-label="The path of a request">
-      <Drawing nodes={[...nodes.values()]} request={request} user={user} />
-      <div class="request-words">
-        <ol>
-          {stepsOf(request, user).map((step) => (
-            <li key={step}>{step}</li>
-          ))}
-        </ol>
-        {session && request && !player.story && (
-          <Controls player={player} session={session} server={request.server} />
-        )}
-      </div>
-    </section>
+    <div class="request-steps">
+      <h3>The latest request</h3>
+      <ol>
+        {stepsOf(request).map((step) => (
+          <li key={step}>{step}</li>
+        ))}
+      </ol>
+    </div>
   );
 }
 
-function stepsOf(request: Request | undefined, user: string): string[] {
+function stepsOf(request: UsersRequest | undefined): string[] {
   if (!request) {
     return [
       "The load balancer sends a request to any server.",
@@ -58,7 +66,7 @@ function stepsOf(request: Request | undefined, user: string): string[] {
       "The response waits until one of them has confirmed.",
     ];
   }
-  const { server, formerServer, copiedTo, answer } = request;
+  const { user, server, formerServer, copiedTo, answer } = request;
   const sent = `The load balancer sends ${user}'s request to ${server}`;
   const steps = [
     formerServer ? `${sent}; the one before went to ${formerServer}.` : `${sent}.`,
@@ -74,31 +82,19 @@ function stepsOf(request: Request | undefined, user: string): string[] {
   ];
 }
 
-function Drawing(properties: {
-  readonly nodes: readonly NodePicture[];
-  readonly request: Request | undefined;
-  readonly user: string;
+/** Lies over the mesh, whose nodes are at `places`. */
+export function RequestPath(properties: {
+  readonly request: UsersRequest | undefined;
+  readonly places: ReadonlyMap<string, Point>;
+  readonly size: Size;
 }): preact.JSX.Element {
-  const { nodes, request, user } = properties;
-  const isUsed = ({ name }: NodePicture): boolean =>
-    name === request?.server || name === request?.copiedTo;
-  const spare = nodes.filter((node) => !isUsed(node)).slice(0, SERVERS_MAX - 2);
-  const drawn =
-    nodes.length <= SERVERS_MAX
-      ? nodes
-      : nodes.filter((node) => isUsed(node) || spare.includes(node));
-  const room = (SERVERS.toX - SERVERS.fromX) / Math.max(1, drawn.length);
-  const xOf = (name: string): number =>
-    SERVERS.fromX + room * (drawn.findIndex((node) => node.name === name) + 0.5);
-  const routeTo = (name: string): string =>
-    `M ${BALANCER.x + 56} ${BALANCER.y} H ${xOf(name) - 10} q 10 0 10 10 V ${SERVERS.y - 3}`;
-  const below = SERVERS.y + SERVERS.height;
+  const { request, places, size } = properties;
+  const balancer = { x: size.width / 2, y: 28 };
+  const user = { x: Math.max(24, balancer.x - 190), y: balancer.y };
+  const [server, copy] = [request?.server, request?.copiedTo].map((name) => places.get(name ?? ""));
+  const [near, far] = [user.x + 22, balancer.x - 66];
   return (
-    <svg
-      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
-      role="img"
-      aria-label="Users, a load balancer and servers"
-    >
+    <svg class="request-path" role="img" aria-label="A user, a load balancer and the servers">
       <marker
         id="arrow"
         viewBox="0 0 8 8"
@@ -110,62 +106,27 @@ function Drawing(properties: {
       >
         <path d="M0 0 8 4 0 8z" />
       </marker>
-      <Person x={USER.x - 22} y={USER.y - 4} isFaint />
-      <Person x={USER.x + 22} y={USER.y - 4} isFaint />
-      <Person x={USER.x} y={USER.y} />
-      <text x={USER.x} y={USER.y + 40}>
-        {user}
+      <g class="person" transform={`translate(${user.x} ${user.y - 4})`}>
+        <circle cy={-9} r={8} />
+        <path d="M -14 20 v -5 a 14 14 0 0 1 28 0 v 5 z" />
+      </g>
+      <text x={user.x} y={user.y + 34}>
+        {request?.user}
       </text>
-      <rect class="box" x={BALANCER.x - 56} y={BALANCER.y - 17} width={112} height={34} rx={17} />
-      <text x={BALANCER.x} y={BALANCER.y + 5}>
+      <rect class="box" x={balancer.x - 62} y={balancer.y - 18} width={124} height={36} rx={18} />
+      <text x={balancer.x} y={balancer.y + 5}>
         load balancer
       </text>
-      {drawn.map(({ name, state }) => (
-        <g key={name} data-state={state} data-serves={name === request?.server}>
-          {state === "running" && <path class="way" d={routeTo(name)} />}
-          <rect
-            class="box"
-            x={xOf(name) - room / 2 + 4}
-            y={SERVERS.y}
-            width={room - 8}
-            height={SERVERS.height}
-            rx={7}
-          />
-          <text x={xOf(name)} y={SERVERS.y + 22}>
-            {state === "running"
-              ? `server ${name}`
-              : `${name} ${state === "draining" ? "leaves" : state}`}
-          </text>
-        </g>
-      ))}
-      <path class="way taken" d={`M ${USER.x + 38} ${USER.y} H ${BALANCER.x - 59}`} />
-      {request && (
+      {request && server && (
         <g key={request.atMs} class="request">
-          <path class="way taken" pathLength={1} d={routeTo(request.server)} />
-          <Step x={USER.x + 58} y={USER.y - 16} number={1} />
-          {request.copiedTo && (
-            <>
-              <path
-                class="way taken copy"
-                pathLength={1}
-                d={`M ${xOf(request.server)} ${below} V ${below + 16} H ${xOf(request.copiedTo)} V ${below + 3}`}
-              />
-              <Step
-                x={(xOf(request.server) + xOf(request.copiedTo)) / 2}
-                y={below + 16}
-                number={2}
-              />
-            </>
-          )}
+          <path class="way" pathLength={1} d={`M ${near} ${user.y - 7} H ${far}`} />
+          <Arrow from={{ ...balancer, y: balancer.y + 18 }} to={server} skip={2} number={1} />
+          {copy && <Arrow from={server} to={copy} skip={NODE_RADIUS} number={2} />}
           {request.answer && (
-            <>
-              <path
-                class="way taken answer"
-                pathLength={1}
-                d={`M ${BALANCER.x - 58} ${USER.y + 11} H ${USER.x + 41}`}
-              />
-              <Step x={USER.x + 64} y={USER.y + 27} number={3} />
-            </>
+            <g data-step={3}>
+              <path class="way" pathLength={1} d={`M ${far} ${user.y + 8} H ${near}`} />
+              <Step at={{ x: (near + far) / 2, y: user.y + 24 }} number={3} />
+            </g>
           )}
         </g>
       )}
@@ -173,19 +134,36 @@ function Drawing(properties: {
   );
 }
 
-function Person({ x, y, isFaint = false }: { x: number; y: number; isFaint?: boolean }) {
+/** Begins `skip` pixels after `from`, and ends at the edge of the node at `to`. */
+function Arrow({
+  from,
+  to,
+  skip,
+  number,
+}: {
+  from: Point;
+  to: Point;
+  skip: number;
+  number: number;
+}) {
+  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
+  const at = (way: number): Point => ({
+    x: from.x + ((to.x - from.x) * way) / length,
+    y: from.y + ((to.y - from.y) * way) / length,
+  });
+  const [start, end] = [at(skip), at(length - NODE_RADIUS)];
   return (
-    <g class="person" data-faint={isFaint} transform={`translate(${x} ${y})`}>
-      <circle cy={-9} r={8} />
-      <path d="M -14 20 v -5 a 14 14 0 0 1 28 0 v 5 z" />
+    <g data-step={number}>
+      <path class="way" pathLength={1} d={`M ${start.x} ${start.y} L ${end.x} ${end.y}`} />
+      <Step at={at(length * 0.4)} number={number} />
     </g>
   );
 }
 
-function Step({ x, y, number }: { x: number; y: number; number: number }) {
+function Step({ at: { x, y }, number }: { at: Point; number: number }) {
   return (
     <g class="step">
-      <circle cx={x} cy={y} r={9} />
+      <circle cx={x} cy={y} r={11} />
       <text x={x} y={y + 4}>
         {number}
       </text>
@@ -193,18 +171,19 @@ function Step({ x, y, number }: { x: number; y: number; number: number }) {
   );
 }
 
-/** Each button ends with a request of the same user, which the balancer sends to another server. */
-function Controls(properties: {
+/** A crash or a deploy ends with a request of the same user, which the balancer sends elsewhere. */
+export function RequestControls(properties: {
   readonly player: Player;
   readonly session: SessionPicture;
   readonly server: string;
+  readonly idea: Idea | undefined;
 }): preact.JSX.Element {
-  const { player, session, server } = properties;
-  const running = [...player.picture.nodes.values()].flatMap(({ name, state }) =>
-    state === "running" ? name : [],
-  );
+  const { player, session, server, idea } = properties;
+  const nodes = [...player.picture.nodes.values()];
+  const running = nodes.flatMap(({ name, state }) => (state === "running" ? name : []));
   const next = running.find((name) => name > server) ?? running.find((name) => name !== server);
   const isOver = [...session.copies.values()].includes("destroyed");
+  const down = nodes.find(({ state }) => state === "down")?.name;
   const button = (text: string, before?: "deploy" | "kill"): preact.JSX.Element => {
     const act = (): void => {
       if (next === undefined) return;
@@ -214,16 +193,27 @@ function Controls(properties: {
     };
     const isPossible = next !== undefined && !isOver && (!before || running.includes(server));
     return (
-      <button type="button" disabled={!isPossible} onClick={act}>
+      <button
+        type="button"
+        class={before && idea && "primary"}
+        disabled={!isPossible}
+        onClick={act}
+      >
         {text}
       </button>
     );
   };
   return (
-    <div class="row">
-      {button("Next request")}
-      {button("Redeploy the server", "deploy")}
-      {button("Crash the server", "kill")}
+    <div class="controls">
+      {idea === "crash" && down !== undefined ? (
+        <button type="button" onClick={() => player.act({ do: "start", node: down })}>
+          Start {down} again
+        </button>
+      ) : (
+        button("Next request")
+      )}
+      {idea !== "crash" && button("Redeploy the server", "deploy")}
+      {idea !== "deploy" && button("Crash the server", "kill")}
     </div>
   );
 }

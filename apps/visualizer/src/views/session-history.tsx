@@ -33,8 +33,9 @@ export function SessionHistory(properties: {
                 <span>
                   <b>{short(write.node)}</b>{" "}
                   {write.operations === 1 ? "1 change" : `${write.operations} changes`}
-                  <span class={player.hasWrongClock ? "quiet clock" : "quiet clock detail"}>
-                    <span class="hidden">clock</span> {clockText(hlcToMillis(write.stamp.hlc))}
+                  <span class="quiet clock detail">
+                    {" "}
+                    cluster's time {clockText(hlcToMillis(write.stamp.hlc))}
                   </span>
                 </span>
               </li>

@@ -1,5 +1,10 @@
 /** The matrix as a table: which nodes have equal copies of each session. */
-import type { SessionPicture } from "../model/picture.js";
+import {
+  isCopyKnown,
+  type NodePicture,
+  type Picture,
+  type SessionPicture,
+} from "../model/picture.js";
 import type { Player } from "../player.js";
 
 /** More rows would slow the page down. */
@@ -34,7 +39,7 @@ export function SessionTable({ player, onlyDiverged, open }: Properties): preact
                   {player.nameOf(row.id)}
                 </button>
               </th>
-              <td>{groupsOf(row)}</td>
+              <td>{groupsOf(row, player.picture)}</td>
             </tr>
           ))}
         </tbody>
@@ -43,8 +48,10 @@ export function SessionTable({ player, onlyDiverged, open }: Properties): preact
   );
 }
 
-function groupsOf({ copies, isDiverged }: SessionPicture): string {
-  if (!isDiverged) return "all nodes";
+function groupsOf({ copies, isDiverged }: SessionPicture, { nodes }: Picture): string {
+  const isUnknown = (node: NodePicture): boolean =>
+    node.state !== "down" && !isCopyKnown(node, copies.get(node.name));
+  if (!isDiverged) return [...nodes.values()].some(isUnknown) ? "unknown" : "all nodes";
   const groups = new Map<string, string[]>();
   for (const [node, copy] of copies) {
     const said = copy ?? "nothing";

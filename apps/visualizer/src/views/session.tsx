@@ -1,10 +1,12 @@
 /** Shows and edits one session on several nodes, side by side. */
-import type { Picture, SessionPicture } from "../model/picture.js";
+import { isCopyKnown, type Picture, type SessionPicture } from "../model/picture.js";
 import type { CopyLook } from "../sources/source.js";
 import type { Player } from "../player.js";
-import { Attributes } from "./attributes.js";
+import { Attributes, type Write } from "./attributes.js";
 import { colouredSides, coloursOf, nodeColours } from "./colours.js";
-import { useCopies } from "./copies.js";
+import { ClockedWrites } from "./node-clock.js";
+import { userOf } from "./request-path.js";
+import type { Selection } from "./selection.js";
 import { spanText } from "./time.js";
 import { SessionEdit } from "./session-edit.js";
 import { SessionHistory } from "./session-history.js";
@@ -14,33 +16,38 @@ import { revisionsText, writersOf } from "./writers.js";
 
 interface Properties {
   readonly player: Player;
-  readonly session: SessionPicture | undefined;
-  /** The nodes whose copies stand side by side. */
-  readonly nodes: readonly string[];
-  readonly show: (nodes: readonly string[]) => void;
+  readonly selection: Selection;
+  /** Only the values, and the buttons that the current idea needs. */
+  readonly isPlain?: boolean;
+  readonly children?: preact.ComponentChildren;
 }
 
 /** The panel of the selected session. */
-export function Session({ player, session, nodes, show }: Properties): preact.JSX.Element {
-  const copies = useCopies(player, session);
+export function Session({
+  player,
+  selection,
+  isPlain = false,
+  children,
+}: Properties): preact.JSX.Element {
+  const { session, copies, nodes, show } = selection;
+  const canWrite = player.source.actions.has("write") && (!isPlain || player.idea === "cut");
   const sideWrites = useSideWrites(player, session, copies);
   const sides = colouredSides(player.picture, player.theme);
   const colours =
     sides.length > 1 ? nodeColours(sides) : coloursOf(session, player.picture.nodes, player.theme);
-  const isDown = (node: string): boolean => player.picture.nodes.get(node)?.state === "down";
-  const columns = nodes.map((node): CopyLook => {
-    if (isDown(node)) return { node, status: "unreachable" };
-    return copies.find((copy) => copy.node === node) ?? { node, status: "absent" };
-  });
-  const name = session ? `Session ${player.nameOf(session.id)}` : "No session yet";
+  const columns = nodes.map((node) => columnOf(node, selection, player.picture));
+  const write: Write | undefined =
+    session && canWrite
+      ? (node, patch) => player.act({ do: "write", node, session: session.id, patch })
+      : undefined;
   return (
     <section class="panel session" aria-labelledby="session-title">
       <header>
-        <h2 id="session-title">{name}</h2>
+        <h2 id="session-title">{titleOf(player, session, isPlain)}</h2>
         <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
           {session && verdictOn(session, player.picture)}
         </p>
-        <Columns player={player} nodes={nodes} colours={colours} show={show} />
+        {!isPlain && <Columns player={player} nodes={nodes} colours={colours} show={show} />}
       </header>
       <div class="scroll">
         <table class="copies" style={{ "--columns": columns.length }}>
@@ -54,20 +61,14 @@ export function Session({ player, session, nodes, show }: Properties): preact.JS
               ))}
             </tr>
           </thead>
-          <Attributes
-            sideWrites={sideWrites}
-            columns={columns}
-            write={
-              session && player.source.actions.has("write")
-                ? (node, patch) => player.act({ do: "write", node, session: session.id, patch })
-                : undefined
-            }
-          />
+          <Attributes sideWrites={sideWrites} columns={columns} write={write} />
           {session && columns.every(({ value }) => value === undefined) && (
             <Fingerprints session={session} columns={columns} />
           )}
-          {session && <Keeping columns={columns} session={session} picture={player.picture} />}
-          {session && player.source.actions.has("write") && (
+          {session && !isPlain && (
+            <Keeping columns={columns} session={session} picture={player.picture} />
+          )}
+          {session && canWrite && (
             <tfoot>
               <tr>
                 <td />
@@ -82,14 +83,29 @@ export function Session({ player, session, nodes, show }: Properties): preact.JS
         </table>
       </div>
       <SideWritesList writes={sideWrites} />
-      {session && <SessionHistory player={player} session={session} />}
+      {children}
+      {player.hasWrongClock && <ClockedWrites player={player} />}
+      {session && !isPlain && <SessionHistory player={player} session={session} />}
     </section>
   );
+}
+
+function columnOf(node: string, { session, copies }: Selection, { nodes }: Picture): CopyLook {
+  const shown = nodes.get(node);
+  if (shown?.state === "down") return { node, status: "unreachable" };
+  if (shown && !isCopyKnown(shown, session?.copies.get(node))) return { node, status: "unknown" };
+  return copies.find((copy) => copy.node === node) ?? { node, status: "absent" };
+}
+
+function titleOf(player: Player, session: SessionPicture | undefined, isPlain: boolean): string {
+  if (!session) return "No session yet";
+  return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
 }
 
 function verdictOn({ isDiverged, copies }: SessionPicture, { nodes }: Picture): string {
   if (isDiverged) return "diverged";
   const running = [...nodes.values()].filter(({ state }) => state !== "down");
+  if (running.some((node) => !isCopyKnown(node, copies.get(node.name)))) return "not compared";
   if (running.every(({ name }) => copies.get(name) === undefined)) return "on no running node";
   return running.length === nodes.size ? "same everywhere" : "same on the running nodes";
 }
@@ -99,7 +115,7 @@ function Columns(properties: {
   readonly player: Player;
   readonly nodes: readonly string[];
   readonly colours: ReadonlyMap<string, string | undefined>;
-  readonly show: Properties["show"];
+  readonly show: Selection["show"];
 }): preact.JSX.Element {
   const { player, nodes, colours, show } = properties;
   const toggle = (node: string): void => {
@@ -139,7 +155,8 @@ function Fingerprints(properties: {
         <th scope="row">hash</th>
         {columns.map((copy) => (
           <td key={copy.node} class="fingerprint">
-            {(isHeld(copy) && session.copies.get(copy.node)) || "nothing"}
+            {(isHeld(copy) && session.copies.get(copy.node)) ||
+              (copy.status === "unknown" ? "unknown" : "nothing")}
           </td>
         ))}
       </tr>

@@ -7,7 +7,7 @@ import { sidesOf } from "./chapter.js";
 const COLUMNS_MAX = 3;
 
 /**
- * One node from each side of a partition. The choice stays until the sides change. `own` is the
+ * One running node from each side of a partition. The choice stays until the sides change. `own` is the
  * node that runs in this page, if any.
  */
 export function facing(
@@ -15,7 +15,8 @@ export function facing(
   before: readonly string[],
   own?: string,
 ): readonly string[] {
-  const all = [...picture.nodes.keys()];
+  const running = [...picture.nodes.values()].filter(({ state }) => state !== "down");
+  const all = (running.length > 0 ? running : [...picture.nodes.values()]).map(({ name }) => name);
   const names = [...all.filter((name) => name === own), ...all.filter((name) => name !== own)];
   const sides = sidesOf(picture);
   const sideOf = (node: string | undefined): number =>

@@ -10,11 +10,17 @@ const PACES = [
   { pace: 4, text: "4 ×" },
 ];
 
-export function TimeBar({ player }: { readonly player: Player }): preact.JSX.Element {
+export function TimeBar({
+  player,
+  isPlain = false,
+}: {
+  readonly player: Player;
+  readonly isPlain?: boolean;
+}): preact.JSX.Element {
   const { picture, isPlaying } = player;
   const hasViolation = picture.marks.some(({ kind }) => kind === "violation");
   return (
-    <nav class="transport" aria-label="Time">
+    <nav class="transport" aria-label="Time" data-plain={isPlain}>
       <button type="button" aria-label="Step back" onClick={() => player.step(-1)}>
         ‹
       </button>

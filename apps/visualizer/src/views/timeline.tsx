@@ -5,17 +5,25 @@ import { secondsOf } from "./time.js";
 
 const MARKS_MAX = 30;
 
-export function Timeline({ player }: { readonly player: Player }): preact.JSX.Element {
+export function Timeline(properties: {
+  readonly player: Player;
+  readonly hasPlots: boolean;
+}): preact.JSX.Element {
+  const { player, hasPlots } = properties;
   const marks = player.picture.marks.slice(-MARKS_MAX).toReversed();
   return (
-    <section class="panel timeline" aria-labelledby="timeline-title">
+    <section class="panel timeline" data-plots={hasPlots} aria-labelledby="timeline-title">
       <header>
         <h2 id="timeline-title">What happened</h2>
       </header>
       <div class="timeline-parts">
-        <Plots player={player} />
+        {hasPlots && <Plots player={player} />}
         <ol class="marks" aria-label="Faults, deploys and violations, the latest first">
-          {marks.length === 0 && <li class="quiet">Nothing yet.</li>}
+          {marks.length === 0 && (
+            <li class="quiet">
+              {player.live ? "Nothing since this page was opened." : "Nothing yet."}
+            </li>
+          )}
           {marks.map((mark) => (
             <li key={`${mark.atMs} ${mark.text}`} data-kind={mark.kind}>
               <button

@@ -11,10 +11,16 @@ const KINDS = {
   room: "A room: each tab is a node",
 };
 
+/** A node serves the page at this path. */
+const isOnNode = window.location.pathname.endsWith("/visualizer/");
+
 interface Properties {
   readonly player: Player;
   readonly launcher: Launcher;
 }
+
+/** Whether the visitor has asked for all panels and controls. The style sheets read it too. */
+export const hasDetails = (): boolean => document.documentElement.hasAttribute("data-details");
 
 export function TopBar({ player, launcher }: Properties): preact.JSX.Element {
   const [said, say] = useState("");
@@ -41,15 +47,23 @@ export function TopBar({ player, launcher }: Properties): preact.JSX.Element {
       <p class={player.source.kind === "simulated" ? "pitch" : "quiet"} role="status">
         {said || KINDS[player.source.kind]}
       </p>
-      <label class="switch" title="Shows clocks, fingerprints and the numbers of merge rules">
+      {isOnNode && player.source.kind === "simulated" && (
+        <a href="?live#live">This is a simulation. Show my cluster</a>
+      )}
+      <label class="switch" title="Shows all sessions, the timeline, and all controls">
         <input
           type="checkbox"
-          defaultChecked={document.documentElement.hasAttribute("data-details")}
-          onChange={() => document.documentElement.toggleAttribute("data-details")}
+          defaultChecked={hasDetails()}
+          onChange={() => {
+            document.documentElement.toggleAttribute("data-details");
+            player.tellSoon();
+          }}
         />
         Details
       </label>
-      <label class="plain button wide">
+      <label
+        class={player.source.kind === "replay" ? "plain button wide" : "plain button wide detail"}
+      >
         Open a recording
         <input
           type="file"
@@ -59,7 +73,7 @@ export function TopBar({ player, launcher }: Properties): preact.JSX.Element {
         />
       </label>
       {player.address !== undefined && (
-        <button type="button" class="plain" onClick={() => void share()}>
+        <button type="button" class="plain detail" onClick={() => void share()}>
           Share
         </button>
       )}
