@@ -77,7 +77,9 @@ test("P4: a session that its user carried through three sides of a cut is whole 
 });
 
 const replacedRecords = (mesh: Scenario): string[] =>
-  [...mesh.cluster.diskOf("n1")!.image().keys()].filter((name) => name.startsWith("?"));
+  [...mesh.cluster.diskOf("n1")!.checkpointed([1, 2]).keys()].filter((name) =>
+    name.startsWith("?"),
+  );
 
 test("P10: an expired copy that gave way to a stand-in survives a restart of its node", () => {
   const mesh = withReplacedCopy({ disks: {} }).crash("n1").restart("n1").run("3s").heal();

@@ -53,6 +53,7 @@ describe("P9: the first nodes to restart after a cluster-wide power cut", () => 
   test("P12: ignore and report a damaged member record", () => {
     const script = begin();
     for (const name of NAMES) script.crash(name, { silent: true });
+    script.cluster.diskOf("n1")!.checkpoint([1, 2]);
     expect(script.cluster.diskOf("n1")!.tear(1)).toBe(1);
     script.run("1s").restart("n1").run("1s");
     expect(script.status("n1").members.map(({ node }) => node)).toEqual(["n1"]);

@@ -82,7 +82,7 @@ test("P8: a node with a failing disk keeps receiving changes beyond the push win
 
 describe("damaged and outdated disks", () => {
   test("records that are torn are left out and counted, and come back from the others", () => {
-    const script = scenario({ nodes: 3, disks: {} });
+    const script = scenario({ nodes: 3, disks: { hasNoJournal: true } });
     for (let i = 0; i < 50; i++) script.write("n2", `s${i}`, { n: i });
     script.run("2s").crash("n1");
     expect(script.cluster.diskOf("n1")!.tear(0.5)).toBeGreaterThan(5);
@@ -96,6 +96,18 @@ describe("damaged and outdated disks", () => {
     for (let i = 0; i < 50; i++) script.expect("n1", `s${i}`, { n: i });
   });
 
+  test("a damaged journal is reported, and its sessions come back from the others", () => {
+    const script = scenario({ nodes: 3, disks: {} });
+    for (let i = 0; i < 100; i++) script.write("n2", `s${i % 50}`, { n: i }).run("20ms");
+    script.run("2s").crash("n1");
+    expect(script.cluster.diskOf("n1")!.tear(0.2)).toBeGreaterThan(1);
+    script.run("1s").restart("n1").run("1s");
+    const restored = script.events.find(({ event }) => event.type === "restored")!.event;
+    expect(restored).toSatisfy(({ sessions, damaged }) => sessions > 30 && damaged > 1);
+    script.settle();
+    for (let i = 50; i < 100; i++) script.expect("n1", `s${i % 50}`, { n: i });
+  });
+
   test("P4: a session whose tombstone was dropped stays dead because it has expired", () => {
     const limits = { absoluteMs: 20_000, idleMs: 20_000, clockMarginMs: 1_000 };
     const script = scenario({ nodes: 3, disks: {}, limits }).write("n1", "s", { user: "ada" });
@@ -105,6 +117,7 @@ describe("damaged and outdated disks", () => {
     script.cluster.diskOf("n1")!.replace(old);
     script.restart("n1").expect("n1", "s", "expired").run("20s");
     script.expectEverywhere("s", "absent");
+    script.crash("n1").cluster.diskOf("n1")!.checkpoint([1, 2]);
     // That of the members.
     expect(script.cluster.diskOf("n1")!.recordCount).toBe(1);
   });
@@ -164,9 +177,12 @@ test("P5: readers get a version cookie for writes restored from disk", () => {
 test("records from a newer version are preserved and reported", () => {
   const script = scenario({ nodes: 1, disks: {} }).write("n1", "s", { user: "ada" }).run("1s");
   const disk = script.cluster.diskOf("n1")!;
-  const [[session, record]] = [...disk.image()] as [[SessionId, Uint8Array]];
-  const newer = sealRecord(record.subarray(9), { version: 2, key: [1, 2] });
   script.crash("n1");
+  disk.checkpoint([1, 2]);
+  const [[session, record]] = [...disk.image()].filter(([name]) => name === sessionIdOf("s")) as [
+    [SessionId, Uint8Array],
+  ];
+  const newer = sealRecord(record.subarray(9), { version: 2, key: [1, 2] });
   disk.replace(new Map([[session, newer]]));
   script.restart("n1").run("10s").expect("n1", "s", "absent");
   expect(script.events.find(({ event }) => event.type === "restored")?.event).toMatchObject({

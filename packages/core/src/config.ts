@@ -104,12 +104,14 @@ export interface Limits {
   readonly rollbackWindowMs: Millis;
   /** How often expired sessions and tombstones are looked for. */
   readonly collectIntervalMs: Millis;
-  /** How long changes gather before they are stored; larger writes less, and confirms later. */
+  /** How long changes gather before they are stored, if no acknowledgement waits for the disk. */
   readonly persistDelayMs: Millis;
   /** How large a batch grows before it is stored. One is under way at a time; the rest waits as names. */
   readonly persistBatchBytesMax: Bytes;
   /** How long after the disk failed it is tried again. */
   readonly persistRetryMs: Millis;
+  /** How large the journal grows before a checkpoint. Larger writes less, and stops more slowly. */
+  readonly journalBytesMax: Bytes;
 }
 
 /** The defaults of {@link Limits}. */
@@ -161,6 +163,7 @@ export const DEFAULT_LIMITS: Limits = {
   persistDelayMs: 2,
   persistBatchBytesMax: 256 * KIB,
   persistRetryMs: 1 * SECOND,
+  journalBytesMax: 16 * MIB,
 };
 
 /**
@@ -201,6 +204,8 @@ export interface ReplicaConfig {
   readonly zone?: string | undefined;
   /** Default: `none`. */
   readonly durability?: Durability;
+  /** The storage keeps a journal, so a batch may have changes in place of whole records. */
+  readonly hasJournal?: boolean;
   /** Where people can watch this node, told to every peer; nothing is dialled there. */
   readonly adminUrl?: string | undefined;
   /** A keyed hash of the key by which sessions are named, and one of the key without blanks and such. */

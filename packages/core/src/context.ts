@@ -117,6 +117,11 @@ export interface StorageBatch {
   readonly puts: readonly StoredRecord[];
   /** Sessions that are not held any more. */
   readonly removals: readonly SessionId[];
+  /**
+   * Only for the built-in storage. An entry replaces what the journal has from the offset `at` on.
+   * `end` removes the journal, in one transaction with the records.
+   */
+  readonly journal?: { readonly at: number; readonly bytes: Uint8Array } | "end";
 }
 
 /** What a replica may ask of the world. No call blocks, throws, or re-enters the replica. */

@@ -274,6 +274,12 @@ export const ERRORS = {
     problem: "A later version wrote the storage in {place} (format {format}, not {known}).",
     remedy: "Start that version again, or choose an empty directory.",
   },
+  SM_STORAGE_JOURNAL_LEFT: {
+    code: "storage",
+    problem:
+      "The storage in {place} has a journal, which only `createLmdbStorage` itself can read.",
+    remedy: "Run `session-mesh checkpoint` on its directory, and start again.",
+  },
   SM_STORAGE_OTHER_CLUSTER: {
     code: "storage",
     problem: "The storage in {place} belongs to the cluster {theirs}, not {ours}.",
@@ -731,6 +737,22 @@ export const ERRORS = {
   SM_CLI_RESTORE_INPUT: {
     problem: "Cannot restore from {file}: {reason}.",
     remedy: "Write the backup to a file, and name that file.",
+  },
+  SM_CLI_DIRECTORY_REQUIRED: {
+    problem: "This verb needs one directory.",
+    remedy: "Follow this example: `{example}`.",
+  },
+  SM_CLI_NO_STORAGE: {
+    problem: "Found no stored sessions in {place} ({reason}).",
+    remedy: "Give the node's `dataDir`, and run the command as the node's user.",
+  },
+  SM_CLI_LMDB_MISSING: {
+    problem: "Cannot load the package `lmdb` ({reason}).",
+    remedy: "Run the command from the installation that the node ran from.",
+  },
+  SM_CLI_CHECKPOINT_FAILED: {
+    problem: "Cannot write to the storage in {place} ({reason}), which stays as it was.",
+    remedy: "Make room on the disk, and run the command again.",
   },
   SM_CLI_BACKUP_WRITE: {
     problem: "Cannot write the backup {file} ({reason}).",

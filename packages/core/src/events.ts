@@ -276,6 +276,8 @@ export type EventBody =
       readonly damaged: number;
       /** Records of a newer version: left out, and left on the disk. */
       readonly newer: number;
+      /** The journal ended in a write that was interrupted, and so never acknowledged. */
+      readonly isTorn?: boolean;
     }
   | {
       readonly type: "persisted";

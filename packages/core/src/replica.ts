@@ -758,14 +758,17 @@ export class Replica {
 
   // Start, disk and stop
 
-  /** Loads stored records, in any number of calls before `start`. Returns the totals so far. */
-  restore(records: Iterable<StoredRecord>): Restored {
-    return this.#persister.restore(records);
+  /**
+   * Loads stored records before `start`: in any number of calls, or in one with the journal that a
+   * crash has left. Returns the totals so far.
+   */
+  restore(records: Iterable<StoredRecord>, journal?: Uint8Array): Restored {
+    return this.#persister.restore(records, journal);
   }
 
   /** In place of `restore`: the node reads its disk through `readStored` while it serves. */
-  restoreGradually(): void {
-    this.#persister.restoreGradually();
+  restoreGradually(journal?: Uint8Array): void {
+    this.#persister.restoreGradually(journal);
     this.#audits.isLoading = true;
   }
 
@@ -813,7 +816,7 @@ export class Replica {
     return this.#diskQueue.isStored(seq);
   }
 
-  /** Settles `ticket` when all changes so far are on disk, or the disk fails. */
+  /** Settles `ticket` when all changes so far are on disk without a journal, or the disk fails. */
   store(ticket: Ticket): void {
     this.#persister.storeAll(ticket);
   }

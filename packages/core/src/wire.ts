@@ -265,7 +265,9 @@ export function packItem(item: Item): Uint8Array {
 
 const EMPTY: Wire = [];
 
-function envelopeToWire(fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>): Wire {
+export function envelopeToWire(
+  fields: DeltaItem["fields"] & Partial<Pick<Envelope, "revisions">>,
+): Wire {
   // Most changes move nothing in the envelope but its revisions, which stand with the commit.
   if (hasNoFields(fields)) return EMPTY;
   return withoutTail([
@@ -294,7 +296,7 @@ function namedToWire(named: Envelope["named"]): Wire {
   return wire;
 }
 
-function commitToWire(commit: Commit): Wire {
+export function commitToWire(commit: Commit): Wire {
   return [commit.author, commit.rev, commit.seen, commit.hlc, commit.update ?? null];
 }
 
@@ -753,7 +755,7 @@ function readEnvelopeFields(value: unknown): DeltaItem["fields"] {
   return fields;
 }
 
-function readWholeEnvelope(value: unknown): Envelope {
+export function readWholeEnvelope(value: unknown): Envelope {
   const w = readArray(value, "envelope");
   return {
     createdAtMs: readTime(w[0], "createdAt"),
@@ -793,7 +795,7 @@ function withOwnBytes(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withOwnBytes(part)]));
 }
 
-function readCommit(value: unknown): Commit {
+export function readCommit(value: unknown): Commit {
   const [author, rev, seen, commitHlc, update] = readArray(value, "commit");
   return {
     author: readWriter(author),
@@ -863,7 +865,7 @@ function readText(value: unknown, what: string, lengthMax: number = TEXT_LENGTH_
   return value;
 }
 
-function readBytes(value: unknown): Uint8Array {
+export function readBytes(value: unknown): Uint8Array {
   if (!(value instanceof Uint8Array)) throw new Malformed("an update must be bytes");
   return value;
 }

@@ -4,6 +4,7 @@ import { AckChecker } from "./checks/acknowledgements.js";
 import { Bounds, Deadlines } from "./checks/bounds.js";
 import { Copies } from "./checks/convergence.js";
 import { ReadinessChecker, HandoverChecker } from "./checks/deploys.js";
+import { checkDisks } from "./checks/disks.js";
 import { DurabilityChecker } from "./checks/durability.js";
 import { ExistenceChecker } from "./checks/existence.js";
 import { Lifetimes } from "./checks/expiry.js";
@@ -29,6 +30,7 @@ export class CheckedWorkload {
   readonly counts: WorkloadCounts = noCounts();
   readonly workload: Workload;
   readonly commits: Commits;
+  readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #history = new History();
   readonly #lifetimes: Lifetimes;
@@ -45,12 +47,14 @@ export class CheckedWorkload {
   readonly #traffic: Traffic;
   readonly #random: Prng;
   readonly #inspectionRate: number;
+  #diskCount = 0;
 
   constructor(
     simulator: Timeline,
     { cluster, network }: { cluster: ClusterPort; network?: Network },
     options: WorkloadOptions,
   ) {
+    this.#simulator = simulator;
     this.#cluster = cluster;
     const { ledger, counts } = this;
     this.#lifetimes = new Lifetimes(simulator, cluster, ledger.excuses);
@@ -98,7 +102,9 @@ export class CheckedWorkload {
   moment(): void {
     this.#bounds.moment();
     this.#deadlines.moment();
-    if (this.#random.chance(this.#inspectionRate)) this.#copies.inspect();
+    if (!this.#random.chance(this.#inspectionRate)) return;
+    this.#copies.inspect();
+    this.#diskCount += checkDisks(this.#simulator, this.#cluster);
   }
 
   /** The cluster was healed just now. */
@@ -115,6 +121,7 @@ export class CheckedWorkload {
   converged(): void {
     this.#traffic.converged();
     this.checkAll();
+    this.#diskCount += checkDisks(this.#simulator, this.#cluster);
   }
 
   /** From now on only heartbeats may be sent. */
@@ -167,6 +174,7 @@ export class CheckedWorkload {
     return {
       modelled: this.#laws.modelCount,
       copies: this.#copies.count,
+      disks: this.#diskCount,
       handovers: this.#handovers?.count ?? 0,
       readiness: this.#readiness?.count ?? 0,
       acks: this.#acks.count,

@@ -91,7 +91,10 @@ export function drawOptions(seed: number): SwarmOptions {
   const random = createPrng(seed * 4_096 + 4_037);
   const drawn = overridden(drawSituation(seed), drawScale(random));
   const isReadGradually = random.chance(0.7) && drawn.workload.accounts === 0;
-  return drawn.disks ? { ...drawn, disks: { ...drawn.disks, isReadGradually } } : drawn;
+  if (!drawn.disks) return drawn;
+  const disks = { ...drawn.disks, isReadGradually, hasNoJournal: random.chance(0.15) };
+  const journal = random.chance(0.7) && { journalBytesMax: random.range(500, 40_000) };
+  return { ...drawn, disks, limits: { ...drawn.limits, ...journal } };
 }
 
 /** Workers that share a computer, and now and then a large difference, which may travel slowly. */

@@ -322,13 +322,18 @@ export class SwarmRun {
     };
   }
 
-  /** Disk failures, counted as faults. */
+  /** Disk failures and checkpoints, counted as faults. */
   #diskCounts(): Record<string, number> {
     const disks = this.cluster.names.flatMap((name) => this.cluster.diskOf(name) ?? []);
     const sum = (what: keyof DiskCounts): number =>
       disks.reduce((total, { counts }) => total + counts[what], 0);
     if (disks.length === 0) return {};
-    return { "lost-batch": sum("lost"), "failed-batch": sum("failures") };
+    return {
+      "lost-batch": sum("lost"),
+      "failed-batch": sum("failures"),
+      "torn-entry": sum("tornEntries"),
+      checkpoint: sum("checkpoints"),
+    };
   }
 
   /** Twice the lifetime of sessions that can end within a run; 0 if none can. */

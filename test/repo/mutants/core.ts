@@ -122,6 +122,27 @@ export const CORE_MUTANTS: readonly Mutant[] = [
     tests: ["test/simulation/storage.test.ts"],
   },
   {
+    name: "a record that the journal names is stored past it",
+    file: "packages/core/src/disk/journal.ts",
+    find: " && !this.#named.has(write.name)",
+    replace: "",
+    tests: ["packages/core/src/disk/journal.property.test.ts"],
+  },
+  {
+    name: "a replay ignores a removal in the journal",
+    file: "packages/core/src/disk/journal-replay.ts",
+    find: "} else if (whole) {",
+    replace: "} else if (whole?.record) {",
+    tests: ["packages/core/src/disk/journal.property.test.ts"],
+  },
+  {
+    name: "a checkpoint stores what the journal does not have yet",
+    file: "packages/core/src/disk/journal.ts",
+    find: "if (taken.has(name) || this.#diskQueue.has(name)) continue;",
+    replace: "",
+    tests: ["packages/core/src/disk/journal.property.test.ts"],
+  },
+  {
     name: "a batch for the disk has no size limit",
     file: "packages/core/src/disk/persister.ts",
     find: "bytes >= this.#context.limits.persistBatchBytesMax",

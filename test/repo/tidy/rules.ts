@@ -42,7 +42,7 @@ const CORE_LAYERS = `
   session
   members/wall-clock members/roster members/dialer members/membership members
   replication/replicated-sessions replication/repair replication/replication replication
-  disk/disk-scan disk
+  disk/disk-scan disk/journal-format disk/journal disk/journal-replay disk
   budgets/inference budgets/absences budgets
   local/id-reuse local/local-sessions local
   reads/pull-batches reads/reads reads/missed-changes reads/open reads

@@ -143,10 +143,10 @@ describe("storage", () => {
   test("is refused when it has a later format or belongs to another program", async () => {
     const storage = createMemoryStorage();
     const open = await storage.open();
-    const later = { format: 2, cluster: "default", key: "?" };
+    const later = { format: 3, cluster: "default", key: "?" };
     await open.setManifest(new TextEncoder().encode(JSON.stringify(later)));
     await open.close();
-    await expect(createMesh({ storage })).rejects.toThrow(/format 2, not 1/);
+    await expect(createMesh({ storage })).rejects.toThrow(/format 3, not 2/);
     await (await storage.open()).setManifest(new TextEncoder().encode("{}"));
     await open.close();
     await expect(createMesh({ storage })).rejects.toThrow(/were not written by session-mesh/);

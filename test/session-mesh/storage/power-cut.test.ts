@@ -56,6 +56,39 @@ test("P10: three nodes are killed at once while they write; all that was acknowl
   }
 }, 60_000);
 
+test("P3, P10: a node is killed again and again during checkpoints, and keeps every write and logout", async () => {
+  const limits = { journalBytesMax: 20_000, persistBatchBytesMax: 2_000 };
+  const options = { dataDir: tempFolder(), node: "a", limits };
+  const owed = new Map<string, string[] | "destroyed">();
+  let count = 0;
+  const visit = async (node: StoredNode, writeCount: number): Promise<void> => {
+    const { id } = await node.write({ key: "k", acks: 0 });
+    const keys = ["k"];
+    owed.set(id, keys);
+    while (keys.length < writeCount) {
+      const key = `k${(count += 1)}`;
+      if (!(await node.write({ id, key, acks: 0 })).degraded) keys.push(key);
+    }
+    if (writeCount % 2 === 0) {
+      owed.delete(id);
+      if (!(await node.destroy(id)).degraded) owed.set(id, "destroyed");
+    }
+    return visit(node, writeCount);
+  };
+  for (let round = 1; round <= 4; round++) {
+    const node = await start(options);
+    for (const [id, keys] of owed) {
+      expect(await node.read(id)).toEqual(
+        keys === "destroyed" ? keys : expect.arrayContaining(keys),
+      );
+    }
+    for (let user = 2; user < 14; user++) void visit(node, user);
+    await vi.waitFor(() => expect(count).toBeGreaterThan(round * 300), { timeout: 30_000 });
+    await node.kill();
+  }
+  expect([...owed.values()]).toContain("destroyed");
+}, 90_000);
+
 test("P9, P10: the first node to restart asks non-seed members before reporting a session absent", async () => {
   const directory = tempFolder();
   const begin = (node: string, options: Partial<Parameters<typeof start>[0]> = {}) =>

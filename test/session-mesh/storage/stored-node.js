@@ -25,8 +25,13 @@ async function read({ id }) {
   return opened.status === "found" ? Object.keys(opened.session.value) : opened.status;
 }
 
+function destroy({ id }) {
+  return mesh.sessions.destroy(id);
+}
+
 process.on("message", async ({ ask, ...question }) => {
-  const answer = question.key === undefined ? await read(question) : await write(question);
+  const act = question.isLogout ? destroy : question.key === undefined ? read : write;
+  const answer = await act(question);
   process.send({ ask, answer });
 });
 process.send({ address: mesh.address });

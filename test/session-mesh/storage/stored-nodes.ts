@@ -12,6 +12,7 @@ export interface StoredNodeOptions {
   readonly dataDir: string;
   readonly node: string;
   readonly seeds?: readonly string[];
+  readonly limits?: { readonly journalBytesMax: number; readonly persistBatchBytesMax: number };
   /** By default the system picks one. */
   readonly listen?: { readonly port: number };
 }
@@ -43,6 +44,11 @@ export class StoredNode {
   /** Resolves when it is acknowledged; never, where the node is killed before. */
   write(write: { id?: string | undefined; key: string; acks?: number }): Promise<WriteAnswer> {
     return this.#ask(write) as Promise<WriteAnswer>;
+  }
+
+  /** Resolves like `write`. */
+  destroy(id: string): Promise<{ degraded: boolean }> {
+    return this.#ask({ id, isLogout: true }) as Promise<{ degraded: boolean }>;
   }
 
   /** The keys of a session, or how it ended. */

@@ -54,6 +54,20 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "journal-gap",
+    says: "after a failed write, the journal goes on with later changes",
+    checkers: ["P10 disks", "P1", "P10"],
+    seedsMax: 60,
+    override: { disks: { durability: "disk", latencyMs: 10, jitterMs: 50, failureRate: 0.05 } },
+    edits: [
+      {
+        file: `${CORE}/disk/disk-queue.ts`,
+        find: "for (const name of this.#inFlight.names) this.takeChanges(name);",
+        replace: "",
+      },
+    ],
+  },
+  {
     name: "forgotten-members",
     says: "a node that restarts from its disk expects none of its former members",
     checkers: ["P9"],

@@ -97,10 +97,10 @@ const RECORD_BYTES = (() => {
 })();
 
 describe("writing to storage", () => {
-  test("changes are collected into one batch", () => {
+  test("the changes of one turn make one batch, which waits for no timer", () => {
     const bench = new Bench();
     for (const name of ["a", "b", "a"]) bench.change(name);
-    expect(bench.delays).toEqual([DEFAULT_LIMITS.persistDelayMs]);
+    expect(bench.delays).toEqual([0]);
     bench.fire();
     expect(bench.writing).toEqual(["a", "b"]);
   });

@@ -1,10 +1,11 @@
 /**
  * Decides what goes to the disk next, and knows what is durable (P10).
  *
- *   changed ──▶ urgent, or background ──persistDelayMs──▶ a batch ──▶ the disk
+ *   changed ──▶ urgent, or background ──▶ a batch ──▶ the disk
  *
- * Only names are queued, so a slow disk costs no memory. One batch is written at a time while the
- * next one gathers. Records that an acknowledgement waits for are urgent and go first.
+ * Names are queued, with a bounded number of their changes, so a slow disk costs little memory. One
+ * batch is written at a time while the next one gathers. Records that an acknowledgement waits for are
+ * urgent and go first.
  *
  * A *point* numbers "everything that was urgent by then". A sweep takes all urgent records and
  * closes a point, so at most two points are open, and waiting for one is comparing numbers.
@@ -16,6 +17,26 @@ import type { Durability } from "../config.js";
 import type { Context, StorageBatch } from "../context.js";
 import { assert } from "../errors.js";
 import type { Bytes, Millis, SessionId } from "../ids.js";
+import type { Commit, Envelope } from "../messages.js";
+
+/** A change to a session. It has the resulting envelope, so its replay depends on no clock. */
+export interface Change {
+  readonly envelope: Envelope;
+  readonly commit: Commit | undefined;
+}
+
+/** Changes that wait may fill this many batches. Beyond it, whole records are written. */
+const CHANGE_BATCHES_MAX = 8;
+
+/** About what a change takes beside its update. */
+const CHANGE_OVERHEAD_BYTES: Bytes = 160;
+
+/** What changes count for in a batch. */
+export function bytesOfChanges(changes: readonly Change[]): Bytes {
+  let bytes = 0;
+  for (const { commit } of changes) bytes += CHANGE_OVERHEAD_BYTES + (commit?.update?.length ?? 0);
+  return bytes;
+}
 
 export interface StorageStatus {
   /** Sessions that changed since they were stored. */
@@ -38,6 +59,9 @@ export class DiskQueue {
   /** What was urgent when `#sweepPoint` was closed. */
   #sweep = new Set<SessionId>();
   #sweepPoint = 0;
+  /** The queued sessions that differ from the disk only by these changes. */
+  readonly #changes = new Map<SessionId, Change[]>();
+  #changeBytes: Bytes = 0;
   #durablePoint = 0;
   #inFlight: { names: readonly SessionId[]; bytes: Bytes; startedAtMs: Millis } | undefined;
   #isScheduled = false;
@@ -58,11 +82,41 @@ export class DiskQueue {
     this.#isRestoring = false;
   }
 
-  /** A record changed or was removed. */
-  changed(name: SessionId): void {
+  /** A record changed or was removed. Without `change`, it is written whole. */
+  changed(name: SessionId, change?: Change): void {
     if (this.#durability === "none" || this.#isRestoring) return;
+    if (this.keepsChanges) this.#keep(name, change);
     if (!this.#urgent.has(name)) this.#background.add(name);
     this.#schedule();
+  }
+
+  get keepsChanges(): boolean {
+    return this.#context.config.hasJournal === true;
+  }
+
+  #keep(name: SessionId, change: Change | undefined): void {
+    const hasRoom =
+      this.#changeBytes < CHANGE_BATCHES_MAX * this.#context.limits.persistBatchBytesMax;
+    if (!change || !hasRoom) return void this.takeChanges(name);
+    const earlier = this.#changes.get(name);
+    if (earlier) earlier.push(change);
+    else if (this.has(name)) return;
+    else this.#changes.set(name, [change]);
+    this.#changeBytes += bytesOfChanges([change]);
+  }
+
+  /** What can be written in place of the record of a name that was taken. */
+  takeChanges(name: SessionId): readonly Change[] | undefined {
+    const changes = this.#changes.get(name);
+    if (!changes) return undefined;
+    this.#changes.delete(name);
+    this.#changeBytes -= bytesOfChanges(changes);
+    return changes;
+  }
+
+  /** Whether a record waits for a batch. */
+  has(name: SessionId): boolean {
+    return this.#urgent.has(name) || this.#background.has(name) || this.#sweep.has(name);
   }
 
   /** Moves a changed record to the front. */
@@ -147,9 +201,9 @@ export class DiskQueue {
   }
 
   /** Hands the records of the names that were taken to the disk. */
-  write(batch: StorageBatch, bytes: Bytes): void {
-    const names = [...batch.puts.map(({ session }) => session), ...batch.removals];
-    if (names.length === 0) return this.#endSweep();
+  write(batch: StorageBatch, names: readonly SessionId[], bytes: Bytes): void {
+    const isEmpty = batch.puts.length + batch.removals.length === 0 && !batch.journal;
+    if (isEmpty) return this.#endSweep();
     this.#inFlight = { names, bytes, startedAtMs: this.#context.elapsedMs() };
     this.#context.persist(batch);
   }
@@ -170,6 +224,8 @@ export class DiskQueue {
 
   failed(reason: string): void {
     assert(this.#inFlight !== undefined, "nothing was being written");
+    // Later changes would build on the ones that the disk did not take.
+    for (const name of this.#inFlight.names) this.takeChanges(name);
     this.#sweep = new Set([...this.#inFlight.names, ...this.#sweep]);
     this.#inFlight = undefined;
     this.#isFailing = true;
@@ -187,7 +243,9 @@ export class DiskQueue {
   #schedule(): void {
     if (this.#isScheduled || this.#inFlight || this.status.waiting === 0) return;
     this.#isScheduled = true;
-    this.#context.schedule({ kind: "persist" }, this.#context.limits.persistDelayMs);
+    // If replies wait for the disk, changes gather only while it is busy.
+    const delayMs = this.#durability === "disk" ? 0 : this.#context.limits.persistDelayMs;
+    this.#context.schedule({ kind: "persist" }, delayMs);
   }
 
   #endSweep(): void {

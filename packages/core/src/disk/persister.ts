@@ -11,7 +11,10 @@ import { BASE64URL, type Millis, type SessionId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
 import type { Item, MemberFact } from "../messages.js";
 import type { ReplicatedSessions } from "../replication/replicated-sessions.js";
-import type { DiskQueue } from "./disk-queue.js";
+import { bytesOfChanges, type DiskQueue } from "./disk-queue.js";
+import type { WholeWrite, Write } from "./journal-format.js";
+import { JournalReplay } from "./journal-replay.js";
+import { bytesOf, Journal } from "./journal.js";
 import {
   decodeMembers,
   decodeRecord,
@@ -43,7 +46,11 @@ export interface Restored {
   readonly damaged: number;
   /** Of a newer version: skipped, and left on the disk. */
   readonly newer: number;
+  /** The journal ended in a write that was interrupted, and so never acknowledged. */
+  readonly isTorn?: boolean;
 }
+
+type RecordKind = Exclude<keyof Restored, "isTorn">;
 
 const NOTHING_RESTORED: Restored = { sessions: 0, tombstones: 0, damaged: 0, newer: 0 };
 
@@ -60,12 +67,13 @@ export class Persister {
   readonly #membership: Membership;
   readonly #sessions: ReplicatedSessions;
   readonly #diskQueue: DiskQueue;
+  readonly #journal: Journal;
   readonly #waits: Wait[] = [];
   #restored: Restored | undefined;
   #restoredMembers: readonly MemberFact[] = [];
   #scan: DiskScan | undefined;
   #hasRecords = false;
-  /** Records of unreadable copies that this version can read. */
+  /** Records of unreadable copies that this version can read, and those of their sessions. */
   #outdatedRecords: SessionId[] = [];
 
   constructor(
@@ -78,6 +86,7 @@ export class Persister {
     this.#membership = membership;
     this.#sessions = sessions;
     this.#diskQueue = diskQueue;
+    this.#journal = new Journal(context, diskQueue, (name) => this.#wholeOf(name));
   }
 
   // Writing
@@ -89,7 +98,8 @@ export class Persister {
   }
 
   persisted(): void {
-    if (this.#diskQueue.persisted()) this.#writeBatch();
+    this.#journal.persisted();
+    if (this.#diskQueue.persisted() || this.#journal.hasWork) this.#writeBatch();
     this.#settleWaits();
   }
 
@@ -98,9 +108,13 @@ export class Persister {
     this.#settleWaits();
   }
 
-  /** Settles `ticket` when all changes so far and the local ones meanwhile are durable, or cannot be. */
+  /**
+   * Settles `ticket` when all changes so far and the local ones meanwhile are stored as whole records,
+   * or cannot be.
+   */
   storeAll(ticket: Ticket, round = 1): void {
     const diskQueue = this.#diskQueue;
+    this.#journal.close();
     diskQueue.urgeAll();
     if (!diskQueue.status.isFailing) this.#writeBatch();
     this.#waits.push({ ticket, round, point: diskQueue.point, seq: diskQueue.committedSeq });
@@ -109,17 +123,17 @@ export class Persister {
 
   #writeBatch(): void {
     if (this.#diskQueue.isWriting) return;
-    const puts: StoredRecord[] = [];
-    const removals: SessionId[] = [];
+    const writes: Write[] = [];
     let bytes = 0;
     for (const name of this.#diskQueue.takeNames()) {
-      const record = this.#recordOf(name);
-      if (record) puts.push({ session: name, bytes: record });
-      else removals.push(name);
-      bytes += name.length + (record?.length ?? 0);
+      const changes = this.#diskQueue.takeChanges(name);
+      const write = changes ? { name, changes } : this.#wholeOf(name);
+      writes.push(write);
+      bytes += "record" in write ? bytesOf([write]) : bytesOfChanges(write.changes);
       if (bytes >= this.#context.limits.persistBatchBytesMax) break;
     }
-    this.#diskQueue.write({ puts, removals }, bytes);
+    const names = writes.map(({ name }) => name);
+    this.#diskQueue.write(this.#journal.plan(writes), names, bytes);
   }
 
   #settleWaits(): void {
@@ -127,12 +141,17 @@ export class Persister {
     for (const wait of this.#waits.splice(0)) {
       const { ticket, round, point, seq } = wait;
       const isOutdated = diskQueue.committedSeq > seq;
-      if (diskQueue.status.isFailing)
-        this.#context.settle(ticket, { kind: "stored", isStored: false });
-      else if (!diskQueue.isDurable(point)) this.#waits.push(wait);
+      const { isFailing, waiting } = diskQueue.status;
+      // If only a checkpoint fails, the journal has everything.
+      if (isFailing) this.#context.settle(ticket, { kind: "stored", isStored: waiting === 0 });
+      else if (!diskQueue.isDurable(point) || this.#journal.exists) this.#waits.push(wait);
       else if (isOutdated && round < STORE_ROUNDS_MAX) this.storeAll(ticket, round + 1);
       else this.#context.settle(ticket, { kind: "stored", isStored: !isOutdated });
     }
+  }
+
+  #wholeOf(name: SessionId): WholeWrite {
+    return { name, record: this.#recordOf(name) };
   }
 
   /** The current bytes of a record; undefined if it should be removed. */
@@ -153,13 +172,42 @@ export class Persister {
       const copy = this.#sessions.replaced.of(standIn);
       return copy && encodeReplaced(copy, key);
     }
-    const item = this.#sessions.table.toStoredItem(name);
+    const { table } = this.#sessions;
+    const item = this.#diskQueue.keepsChanges ? table.toItem(name) : table.toStoredItem(name);
     return item && encodeRecord(item, key);
   }
 
   // Loading
 
-  restore(records: Iterable<StoredRecord>): Restored {
+  /** Loads the stored records, and the journal if a crash has left one. */
+  restore(records: Iterable<StoredRecord>, journal?: Uint8Array): Restored {
+    if (!journal) return this.#restoreAll(records);
+    const replay = new JournalReplay(journal, this.#context.config.digestKey);
+    const bases = new Map<SessionId, StoredRecord>();
+    for (const record of records) {
+      if (replay.has(record.session)) bases.set(record.session, record);
+      else this.#restoreAll([record]);
+    }
+    this.#replay(replay, (name) => bases.get(name)?.bytes);
+    const unreadable = [...bases.values()].filter(({ session }) => !this.#journal.isAhead(session));
+    return this.#restoreAll(unreadable);
+  }
+
+  #replay(replay: JournalReplay, read: (name: SessionId) => Uint8Array | undefined): SessionId[] {
+    const ahead: SessionId[] = [];
+    for (const { name, record } of replay.records(read)) {
+      ahead.push(name);
+      if (record) this.#restoreAll([{ session: name, bytes: record }]);
+    }
+    this.#journal.resume(replay.length, replay.names, ahead);
+    const counts = this.#restored ?? NOTHING_RESTORED;
+    const damaged = counts.damaged + replay.damagedCount;
+    this.#restored = { ...counts, damaged, ...(replay.isTorn && { isTorn: true }) };
+    if (damaged > 0) this.#sessions.history.distrust();
+    return ahead;
+  }
+
+  #restoreAll(records: Iterable<StoredRecord>): Restored {
     const counts = { ...(this.#restored ?? NOTHING_RESTORED) };
     this.#diskQueue.whileRestoring(() => {
       for (const record of records) {
@@ -174,12 +222,26 @@ export class Persister {
     return counts;
   }
 
-  /** Loads only what belongs to no single session. The rest follows after the start. */
-  restoreGradually(): void {
+  /** Loads only the journal, and what belongs to no single session. The rest follows after the start. */
+  restoreGradually(journal?: Uint8Array): void {
     const scan = new DiskScan(this.#context, RECORD_MARKS);
     this.#scan = scan;
-    this.restore(scan.readOne(MEMBERS_RECORD));
-    for (const mark of RECORD_MARKS) this.restore(scan.readRest(mark, LOAD_SLICE_COUNT));
+    if (journal) {
+      const replay = new JournalReplay(journal, this.#context.config.digestKey);
+      const names = this.#replay(replay, (name) => scan.readOne(name)[0]?.bytes);
+      this.#context.loaded?.(names.filter((name) => this.#holds(name)));
+    }
+    const records = scan.readOne(MEMBERS_RECORD);
+    for (const mark of RECORD_MARKS) {
+      for (const record of scan.readRest(mark, LOAD_SLICE_COUNT)) {
+        // Copies that have become readable are merged with the session's own record.
+        const session = sessionOfUnreadable(record.session);
+        if (session !== undefined) this.load(session);
+        records.push(record);
+      }
+    }
+    this.#restoreAll(records.filter(({ session }) => !this.#journal.isAhead(session)));
+    if (this.#restored?.damaged) this.#sessions.history.distrust();
   }
 
   get isLoading(): boolean {
@@ -224,11 +286,12 @@ export class Persister {
   /** What this node holds already is as new as its record, or newer. */
   #loadRecords(records: readonly StoredRecord[]): void {
     const unread = records.filter(
-      ({ session }) => session !== MEMBERS_RECORD && !this.#holds(session),
+      ({ session }) =>
+        session !== MEMBERS_RECORD && !this.#holds(session) && !this.#journal.isAhead(session),
     );
     if (this.#scan?.hasFailed) this.#sessions.history.distrust();
     if (unread.length === 0) return;
-    this.restore(unread);
+    this.#restoreAll(unread);
     this.#context.loaded?.(unread.map(({ session }) => session));
   }
 
@@ -257,7 +320,7 @@ export class Persister {
     if (this.#restored.damaged > 0) this.#sessions.history.distrust();
   }
 
-  #restoreRecord({ session: name, bytes }: StoredRecord): keyof Restored | "other" {
+  #restoreRecord({ session: name, bytes }: StoredRecord): RecordKind | "other" {
     const key = this.#context.config.digestKey;
     if (name === MEMBERS_RECORD) {
       const cluster = decodeMembers(bytes, key);
@@ -290,12 +353,15 @@ export class Persister {
     return "sessions";
   }
 
-  #restoreCopies(name: SessionId, copies: readonly Item[]): keyof Restored {
+  #restoreCopies(name: SessionId, copies: readonly Item[]): RecordKind {
     for (const copy of copies) {
       if (copy.kind === "state") this.#sessions.table.mergeState(copy);
       else if (copy.kind === "tombstone") this.#sessions.table.destroy(copy.session, copy);
       else if (copy.kind === "unreadable") this.#sessions.unreadable.keep(undefined, copy);
     }
+    // A change in the journal must build on a stored record.
+    const readable = copies.find(({ kind }) => kind !== "unreadable");
+    if (readable) this.#outdatedRecords.push(readable.session);
     if (copies.some(({ kind }) => kind === "unreadable")) return "newer";
     this.#outdatedRecords.push(name);
     return "sessions";

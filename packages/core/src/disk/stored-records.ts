@@ -85,7 +85,7 @@ export function decodeRecord(
 }
 
 /** Checks a record and passes its body to `read`. If that throws, the record is damaged. */
-function openRecord<T>(
+export function openRecord<T>(
   record: Uint8Array,
   key: RecordKey,
   read: (body: unknown) => T | RecordProblem,
@@ -123,7 +123,8 @@ function checksum(record: Uint8Array, key: RecordKey): readonly [number, number]
   return [scramble(a) >>> 0, scramble(b ^ a) >>> 0];
 }
 
-function scramble(x: number): number {
+/** Mixes the bits of a number. */
+export function scramble(x: number): number {
   let z = x | 0;
   z = Math.imul(z ^ (z >>> 16), 0x85ebca6b);
   z = Math.imul(z ^ (z >>> 13), 0xc2b2ae35);

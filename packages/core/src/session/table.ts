@@ -232,7 +232,7 @@ export class SessionTable {
   /** Commits a local change and returns the delta to push. */
   commit(session: Session, change: LocalChange): DeltaItem {
     const item = this.use(session).write(change);
-    this.#changed(session);
+    this.#changed(session, item);
     const event = {
       type: "session-committed",
       session: session.id,
@@ -256,7 +256,7 @@ export class SessionTable {
   touch(session: Session, nowMs: Millis): DeltaItem | undefined {
     const item = session.touch(nowMs);
     if (!item) return undefined;
-    this.#changed(session);
+    this.#changed(session, item);
     const { id, touchedAtMs } = session;
     const event = { type: "session-touched", session: id, touchedAtMs } as const;
     this.#context.emit(session.withDigest(event, this.#context));
@@ -314,7 +314,8 @@ export class SessionTable {
     session.advance(envelope);
     if (isNewCommit) session.heardAtMs = Math.floor(this.#context.elapsedMs());
     // A new session is confirmed sooner if its record is written later. A burst is packed at once.
-    this.#changed(session, known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX);
+    const expectsMore = known !== undefined || this.#dirty.size < BUSY_SESSIONS_MAX;
+    this.#changed(session, known && { commit: isNewCommit ? commit : undefined }, expectsMore);
     if (!known && session.isDirty) this.#records.set(id, PLACEHOLDER);
     if (isInHotList(session) || session.shouldTurnHot(coldDeltasMax)) this.use(session);
     return { verdict: "applied", merges: result.merges, changed: session };
@@ -377,7 +378,7 @@ export class SessionTable {
   }
 
   /**
-   * Like `toItem`, for the disk, which takes a copy after every change. So a session that has to be
+   * Like `toItem`, for a disk that takes a copy after every change. So a session that has to be
    * opened for it counts as used (bench: storage).
    */
   toStoredItem(id: SessionId): StateItem | TombstoneItem | undefined {
@@ -611,10 +612,19 @@ export class SessionTable {
     this.#packIdle();
   }
 
-  /** Ends every change. The flush is put off if more changes are likely. */
-  #changed(session: Session, expectsMore = isInHotList(session)): void {
+  /**
+   * Ends every change. `delta` is given if the session existed, and only its envelope and that commit
+   * are new. The flush is put off if more changes are likely.
+   */
+  #changed(
+    session: Session,
+    delta?: Pick<DeltaItem, "commit">,
+    expectsMore = isInHotList(session),
+  ): void {
     session.markChanged(this.#context.elapsedMs());
-    this.#diskQueue.changed(session.id);
+    const isKept = delta !== undefined && this.#diskQueue.keepsChanges;
+    const change = isKept ? { envelope: session.envelope, commit: delta.commit } : undefined;
+    this.#diskQueue.changed(session.id, change);
     this.#count(session);
     if (isInHotList(session)) this.#weigh(session);
     if (expectsMore && session.isDirty) return;

@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import type { MeshOptions } from "../settings/options.js";
 import { backUp, restore } from "./backup.js";
+import { checkpointDirectory } from "./checkpoint.js";
 import { doctor } from "./doctor.js";
 import { drain } from "./drain.js";
 import { forget } from "./forget.js";
@@ -21,6 +22,7 @@ const ARGUMENTS = {
   address: ["ADDRESS", "an admin endpoint, with SESSION_MESH_ADMIN_TOKEN; default: a local node"],
   name: ["NODE", "the name of a node, or the address of a seed"],
   file: ["FILE", "the backup; `-` is standard output or input"],
+  directory: ["DIRECTORY", "the `dataDir` of a node that is not running"],
   stdin: ["--stdin", "asks for the cookie or id; not needed after a pipe"],
   user: ["--user U", "all sessions of this user"],
   node: ["--node NAME", "one of several nodes on this machine"],
@@ -81,6 +83,12 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
       example: "session-mesh restore sessions.backup",
       exits: "0 merged, 1 merged in part, 2 not confirmed by all",
     },
+    checkpoint: {
+      summary: "makes the data directory of a crashed node readable for 0.6 and 0.7",
+      takes: ["directory", "json"],
+      example: "session-mesh checkpoint /var/lib/session-mesh/data",
+      exits: "0 readable, 1 readable without a damaged part",
+    },
     doctor: {
       summary: "checks a configuration, and the network to its seeds",
       takes: ["config", "wait", "json"],
@@ -126,7 +134,9 @@ export async function runCommand(
 }
 
 type Given = {
-  [Name in "address" | "name" | "file" | "user" | "node" | "config" | "wait"]?: string | undefined;
+  [Name in "address" | "name" | "file" | "directory" | "user" | "node" | "config" | "wait"]?:
+    | string
+    | undefined;
 } & {
   stdin?: boolean;
 };
@@ -151,6 +161,10 @@ function parse({ takes, example }: Verb, args: string[]): Given {
     if (positionals.length !== 1) throw usageError("SM_CLI_FILE_REQUIRED", { example });
     return { ...values, file: positionals[0] };
   }
+  if (takes.includes("directory")) {
+    if (positionals.length !== 1) throw usageError("SM_CLI_DIRECTORY_REQUIRED", { example });
+    return { ...values, directory: positionals[0] };
+  }
   if (takes.includes("name")) {
     if (positionals.length !== 1) throw usageError("SM_CLI_FORGET_NAME", {});
     return { ...values, name: positionals[0] };
@@ -173,6 +187,7 @@ async function run(name: string, given: Given, readJson: ReadConfig): Promise<Ou
   if (name === "drain") return drain(await target(), millisOf(given.wait) ?? DRAIN_SECONDS * 1_000);
   if (given.file !== undefined)
     return (name === "backup" ? backUp : restore)(await target(), given.file);
+  if (given.directory !== undefined) return checkpointDirectory(given.directory);
   if (name === "forget") return forget(await target(), given.name ?? "");
   if (name === "doctor") {
     if (!config) throw usageError("SM_CLI_CONFIG_REQUIRED", {});

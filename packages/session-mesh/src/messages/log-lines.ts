@@ -125,6 +125,14 @@ export const LOG_LINES = {
     problem: "Skipped unreadable records in the storage in {place}: {records}.",
     remedy: "Check the disk. Other nodes send these sessions again.",
   },
+  SM_STORAGE_TORN: {
+    problem: "Skipped an unfinished write at the end of the journal in {place}.",
+    remedy: "This is normal after a power failure. The write had not been acknowledged.",
+  },
+  SM_STORAGE_JOURNAL_KEPT: {
+    problem: "Stopped before the journal in {place} was moved into the records.",
+    remedy: "This version reads it. Before you start 0.6 or 0.7, run `session-mesh checkpoint`.",
+  },
   SM_STOPPED_LAST: {
     problem: "Stopped as the last node. Its disk has {sessions}.",
     remedy: "They are back when this node starts again.",

@@ -156,6 +156,7 @@ export class Mesh {
     this.#stored = new StoredSessions({
       storage: options.storage,
       owner: { cluster: config.cluster, idKey },
+      checksumKey: config.digestKey,
       runtime: this.#runtime,
       log: this.#log.say,
       failureChanged: () => this.problems.review(),
@@ -204,7 +205,8 @@ export class Mesh {
     const listening = await this.#stored.openBefore(() => this.#links.listen());
     this.#address = options.advertise ?? listening;
     const seeds = config.seeds.filter((seed) => seed !== this.#address);
-    this.#replica = new Replica({ ...config, seeds, address: this.#address }, this.#runtime);
+    const found = { seeds, address: this.#address, hasJournal: this.#stored.hasJournal };
+    this.#replica = new Replica({ ...config, ...found }, this.#runtime);
     this.#runtime.attach(this.#replica);
     try {
       this.#stored.restore(this.#replica);

@@ -1,5 +1,5 @@
 /**
- * What writes to LMDB: synchronous transactions in a thread of their own.
+ * What writes to LMDB and to the journal: synchronous calls in a thread of their own.
  *
  * The thread, since flushing blocks. Synchronous, since LMDB's own writing in the background does not
  * survive a full disk: after the error it rejects promises with no handler, and then corrupts the heap.
@@ -8,6 +8,10 @@ import type { StorageBatch } from "@session-mesh/core";
 import type * as Lmdb from "lmdb";
 import type * as Fs from "node:fs";
 import type * as Threads from "node:worker_threads";
+import { type JournalFile, journalFile } from "./journal-file.js";
+
+/** The name of the store in a data directory. */
+export const STORE_NAME = "sessions.mdb";
 
 /** How the store is opened, by readers and writer alike. */
 export interface StorePath {
@@ -25,6 +29,8 @@ export interface OpenFile {
   readonly store: StorePath;
   readonly dev: number;
   readonly ino: number;
+  readonly directory: string;
+  readonly journalPath: string;
 }
 
 /** A batch as it goes to the thread: the bytes of all records in one piece, which is handed over. */
@@ -37,10 +43,13 @@ export interface PackedBatch {
 }
 
 /** Something to write; each is answered once, in order. */
-export type Request =
-  | { readonly batch: PackedBatch }
-  | { readonly manifest: Uint8Array }
-  | { readonly close: true };
+export type Request = Writing | { readonly close: true };
+
+interface Writing {
+  readonly batch?: PackedBatch | undefined;
+  readonly journal?: StorageBatch["journal"] | undefined;
+  readonly manifest?: Uint8Array | undefined;
+}
 
 /** Packs a batch: one piece is passed on at no cost, hundreds of small ones are not. */
 export function packBatch({ puts, removals }: StorageBatch): PackedBatch {
@@ -69,9 +78,9 @@ export const TABLES = { sessions: "sessions", meta: "meta" } as const;
 export function writerProgram(lmdbPath: string): string {
   const names = JSON.stringify({ ...TABLES, manifest: MANIFEST_KEY });
   const lmdb = `require(${JSON.stringify(lmdbPath)})`;
-  const modules = `{ ...require("node:worker_threads"), statSync: require("node:fs").statSync }`;
+  const modules = `{ ...require("node:worker_threads"), fs: require("node:fs") }`;
   // Some compilers name functions by a helper, which the text of one does not bring along.
-  return `const __name = (f) => f; (${serve})(${lmdb}, ${modules}, ${names});`;
+  return `const __name = (f) => f; (${serve})(${lmdb}, ${modules}, ${names}, ${journalFile});`;
 }
 
 /** Makes the text of a program that ends well if all of a store can be read. */
@@ -93,29 +102,42 @@ function readAll(lmdb: typeof Lmdb, path: StorePath, names: readonly string[]): 
 /** Refers to nothing outside itself: its text is the program. */
 function serve(
   lmdb: typeof Lmdb,
-  { parentPort, workerData, statSync }: typeof Threads & Pick<typeof Fs, "statSync">,
+  { parentPort, workerData, fs }: typeof Threads & { readonly fs: typeof Fs },
   names: { readonly sessions: string; readonly meta: string; readonly manifest: string },
+  openJournal: (fs: typeof Fs, path: string, directory: string) => JournalFile,
 ): void {
-  const { store, dev, ino } = workerData as OpenFile;
+  const { store, dev, ino, directory, journalPath } = workerData as OpenFile;
   const root = lmdb.open(store);
   const sessions = root.openDB<Uint8Array, string>({ name: names.sessions, encoding: "binary" });
   const meta = root.openDB<Uint8Array, string>({ name: names.meta, encoding: "binary" });
-  const write = (request: Request): void => {
+  const file = openJournal(fs, journalPath, directory);
+  const transact = (batch: PackedBatch | undefined, manifest: Uint8Array | undefined): void => {
+    if (!batch && !manifest) return;
     root.transactionSync(() => {
-      if ("manifest" in request) meta.putSync(names.manifest, request.manifest);
-      if (!("batch" in request)) return;
-      const { bytes, lengths, removals } = request.batch;
+      if (manifest) meta.putSync(names.manifest, manifest);
+      if (!batch) return;
       let at = 0;
-      for (const [i, session] of request.batch.sessions.entries()) {
-        const length = lengths[i] ?? 0;
-        sessions.putSync(session, bytes.subarray(at, at + length));
+      for (const [i, session] of batch.sessions.entries()) {
+        const length = batch.lengths[i] ?? 0;
+        sessions.putSync(session, batch.bytes.subarray(at, at + length));
         at += length;
       }
-      for (const session of removals) sessions.removeSync(session);
+      for (const session of batch.removals) sessions.removeSync(session);
     });
+  };
+  const write = ({ batch, journal, manifest }: Writing): void => {
+    if (typeof journal === "object") {
+      // While records cannot be written, the journal must not grow either.
+      transact(batch, undefined);
+      file.write(journal.bytes, journal.at, manifest !== undefined);
+      transact(undefined, manifest);
+    } else {
+      transact(batch, manifest);
+      if (journal === "end") file.remove();
+    }
     // Writes to a deleted file succeed, but no restart would find them.
-    const file = statSync(store.path, { throwIfNoEntry: false });
-    if (file?.ino !== ino || file.dev !== dev) {
+    const found = fs.statSync(store.path, { throwIfNoEntry: false });
+    if (found?.ino !== ino || found.dev !== dev || !file.isInPlace()) {
       throw new Error("its file was deleted or unmounted; restart this node");
     }
   };
@@ -125,6 +147,7 @@ function serve(
       if ("close" in request) {
         parentPort.close();
         void root.close();
+        file.close();
       } else {
         write(request);
       }

@@ -3,7 +3,8 @@
  * does not install.
  *
  * A batch is one transaction, flushed before it counts, so after a power cut each batch is there or
- * not. The directory can be read by its owner alone; values in it are not encrypted.
+ * not. Small batches are appended to a journal beside the store, which takes a third of the time.
+ * The directory can be read by its owner alone; values in it are not encrypted.
  */
 import { spawn } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
@@ -16,6 +17,7 @@ import { type Database, open, type RootDatabase } from "lmdb";
 import { logLine } from "../messages/log-lines.js";
 import { meshError, MeshError } from "../messages/mesh-error.js";
 import { lockDirectory } from "./directory-lock.js";
+import { JOURNAL_NAME } from "./journal-file.js";
 import {
   type Answer,
   MANIFEST_KEY,
@@ -23,11 +25,14 @@ import {
   packBatch,
   readerProgram,
   type Request,
+  STORE_NAME,
   type StorePath,
   TABLES,
   writerProgram,
 } from "./lmdb-writer.js";
+import { journalKeyIn } from "./manifest.js";
 import type {
+  OpenJournal,
   OpenStorage,
   SessionStorage,
   SortedRecords,
@@ -96,15 +101,26 @@ async function readDirectory(dataDir: string): Promise<StoredContent> {
       bytes: Uint8Array.from(value),
     }));
     const manifest = meta.get(MANIFEST_KEY);
-    return { manifest: manifest && Uint8Array.from(manifest), records };
+    const journal = manifest && journalKeyIn(manifest, dataDir) && readJournal(dataDir);
+    return { manifest: manifest && Uint8Array.from(manifest), records, journal };
   } finally {
     await root.close();
   }
 }
 
+function readJournal(directory: string): Uint8Array {
+  try {
+    const file = readFileSync(join(directory, JOURNAL_NAME));
+    return new Uint8Array(file.buffer, file.byteOffset, file.length);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === "ENOENT") return new Uint8Array();
+    throw unavailable(directory, cause);
+  }
+}
+
 function storeIn(directory: string): StorePath {
   return {
-    path: join(directory, "sessions.mdb"),
+    path: join(directory, STORE_NAME),
     permissionsMode: 0o600,
     noSubdir: true,
     overlappingSync: false,
@@ -243,8 +259,20 @@ class LmdbDirectory implements OpenStorage {
   };
 
   write(batch: StorageBatch): Promise<void> {
-    const packed = packBatch(batch);
-    return this.#writer.ask({ batch: packed }, [packed.bytes.buffer as ArrayBuffer]);
+    return this.#write(batch, undefined);
+  }
+
+  readonly journal: OpenJournal = {
+    of: this,
+    read: () => readJournal(this.#place),
+    write: (batch, manifest) => this.#write(batch, manifest),
+  };
+
+  #write(batch: StorageBatch, manifest: Uint8Array | undefined): Promise<void> {
+    const { puts, removals, journal } = batch;
+    const packed = puts.length + removals.length > 0 ? packBatch(batch) : undefined;
+    const handedOver = packed ? [packed.bytes.buffer as ArrayBuffer] : [];
+    return this.#writer.ask({ batch: packed, journal, manifest }, handedOver);
   }
 
   async close(): Promise<void> {
@@ -266,7 +294,8 @@ class Writer {
 
   constructor(store: StorePath) {
     const { dev, ino } = statSync(store.path);
-    this.#file = { store, dev, ino };
+    const directory = dirname(store.path);
+    this.#file = { store, dev, ino, directory, journalPath: join(directory, JOURNAL_NAME) };
   }
 
   /** Resolves when it is durable. */

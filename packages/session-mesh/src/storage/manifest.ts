@@ -7,8 +7,14 @@
 import { createHmac } from "node:crypto";
 import { meshError } from "../messages/mesh-error.js";
 
-/** The format that this build writes; it reads this one and those before. */
+/** Whole records only. Backups have this format, and so has every place after an orderly stop. */
 const FORMAT = 1;
+
+/** Records, and a journal without which they are out of date. Versions before 0.8 refuse it. */
+const JOURNAL_FORMAT = 2;
+
+/** The key of the checksums in records and in a journal. */
+export type ChecksumKey = readonly [number, number];
 
 /** The owner of the sessions. */
 export interface StorageOwner {
@@ -21,24 +27,51 @@ interface Manifest {
   readonly cluster: string;
   /** Shows whether the `idKey` is the same, without showing the key. */
   readonly key: string;
+  /** Only with a journal, which a command can then read without the node's options. */
+  readonly checksumKey?: ChecksumKey;
 }
 
 /** The manifest of a place that this node begins to use. */
 export function createManifest({ cluster, idKey }: StorageOwner): Uint8Array {
-  const manifest: Manifest = { format: FORMAT, cluster, key: keyCheck(idKey) };
+  return encode({ format: FORMAT, cluster, key: keyCheck(idKey) });
+}
+
+/** The manifest of a place while it has a journal. */
+export function createJournalManifest(owner: StorageOwner, checksumKey: ChecksumKey): Uint8Array {
+  const { cluster, idKey } = owner;
+  return encode({ format: JOURNAL_FORMAT, cluster, key: keyCheck(idKey), checksumKey });
+}
+
+/** A manifest that was read, for the time after its journal. */
+export function withoutJournal(bytes: Uint8Array): Uint8Array {
+  const { cluster, key } = read(bytes, "");
+  return encode({ format: FORMAT, cluster, key });
+}
+
+/** The key of the journal, or undefined if the place has none. Throws a MeshError for other bytes. */
+export function journalKeyIn(bytes: Uint8Array, place: string): ChecksumKey | undefined {
+  const { format, checksumKey } = read(bytes, place);
+  if (format < JOURNAL_FORMAT) return undefined;
+  const isKey = Array.isArray(checksumKey) && checksumKey.filter(Number.isInteger).length === 2;
+  if (!isKey) throw meshError("SM_STORAGE_UNKNOWN", { place });
+  return checksumKey;
+}
+
+function encode(manifest: Manifest): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(manifest));
+}
+
+function read(bytes: Uint8Array, place: string): Manifest {
+  const manifest = parse(bytes);
+  if (!manifest) throw meshError("SM_STORAGE_UNKNOWN", { place });
+  const { format } = manifest;
+  if (format <= JOURNAL_FORMAT) return manifest;
+  throw meshError("SM_STORAGE_TOO_NEW", { place, format, known: JOURNAL_FORMAT });
 }
 
 /** Throws a MeshError where what is stored at `place` is not for this node. */
 export function checkManifest(bytes: Uint8Array, place: string, owner: StorageOwner): void {
-  const manifest = parse(bytes);
-  if (!manifest) {
-    throw meshError("SM_STORAGE_UNKNOWN", { place });
-  }
-  const { format, cluster, key } = manifest;
-  if (format > FORMAT) {
-    throw meshError("SM_STORAGE_TOO_NEW", { place, format, known: FORMAT });
-  }
+  const { cluster, key } = read(bytes, place);
   if (cluster !== owner.cluster) {
     const [theirs, ours] = [JSON.stringify(cluster), JSON.stringify(owner.cluster)];
     throw meshError("SM_STORAGE_OTHER_CLUSTER", { place, theirs, ours });

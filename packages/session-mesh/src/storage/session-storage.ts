@@ -23,6 +23,8 @@ export interface SessionStorage {
 export interface StoredContent {
   readonly manifest: Uint8Array | undefined;
   readonly records: readonly StoredRecord[];
+  /** @internal The journal's file, if the manifest says that there is one. */
+  readonly journal?: Uint8Array | undefined;
 }
 
 /** A storage that a node has opened, with the methods to read and write it. */
@@ -40,8 +42,27 @@ export interface OpenStorage {
    * again. It writes one batch at a time.
    */
   write(batch: StorageBatch): Promise<void>;
+  /** @internal Only `createLmdbStorage` has one. */
+  readonly journal?: OpenJournal;
   /** Finishes the running write, and closes the storage. */
   close(): Promise<void>;
+}
+
+/** @internal Takes changes in place of whole records. */
+export interface OpenJournal {
+  readonly of: OpenStorage;
+  /** Its file; empty if that is missing. Throws a MeshError. */
+  read(): Uint8Array;
+  /**
+   * Writes a batch that has `journal`. A manifest is stored after the entry that begins a journal, and
+   * in one transaction with the batch that ends it.
+   */
+  write(batch: StorageBatch, manifest: Uint8Array | undefined): Promise<void>;
+}
+
+/** @internal Storage that wraps ours, to encrypt for example, must see every record whole. */
+export function journalOf(open: OpenStorage): OpenJournal | undefined {
+  return open.journal?.of === open ? open.journal : undefined;
 }
 
 /** The records of a place in the order of their names, also while batches are written. */

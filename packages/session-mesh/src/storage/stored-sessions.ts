@@ -12,8 +12,15 @@ import type {
 } from "@session-mesh/core";
 import { meshError } from "../messages/mesh-error.js";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
-import { checkManifest, createManifest, type StorageOwner } from "./manifest.js";
-import type { OpenStorage, SessionStorage } from "./session-storage.js";
+import {
+  checkManifest,
+  type ChecksumKey,
+  createJournalManifest,
+  createManifest,
+  journalKeyIn,
+  type StorageOwner,
+} from "./manifest.js";
+import { journalOf, type OpenStorage, type SessionStorage } from "./session-storage.js";
 import { logLine } from "../messages/log-lines.js";
 
 /** How long closing waits for a disk that writes nothing. */
@@ -27,6 +34,7 @@ export interface StoredSessionsParts {
   /** Undefined where nothing is stored: then nothing here does anything. */
   readonly storage: SessionStorage | undefined;
   readonly owner: StorageOwner;
+  readonly checksumKey: ChecksumKey;
   readonly runtime: SystemRuntime;
   log(line: string): void;
   /** The disk has begun or ceased to fail. */
@@ -69,6 +77,10 @@ export class StoredSessions {
   #open: OpenStorage | undefined;
   #failure: string | undefined;
   #needsManifest = false;
+  /** The manifest says that there is a journal. */
+  #isJournalled = false;
+  /** What a crash has left, until the replica has it. */
+  #leftJournal: Uint8Array | undefined;
   #isGradual = false;
   #writtenAtMs: Millis = 0;
 
@@ -79,6 +91,11 @@ export class StoredSessions {
   /** Whether anything is stored. */
   get isOpen(): boolean {
     return this.#open !== undefined;
+  }
+
+  /** Whether the storage takes changes in place of whole records. */
+  get hasJournal(): boolean {
+    return this.#open !== undefined && journalOf(this.#open) !== undefined;
   }
 
   /** Where and why the disk fails; undefined while it works. */
@@ -111,11 +128,27 @@ export class StoredSessions {
       const manifest = open.manifest();
       if (manifest) checkManifest(manifest, storage.place, this.#parts.owner);
       this.#needsManifest = !manifest;
+      this.#findJournal(manifest, () => journalOf(open)?.read());
       return open;
     } catch (error) {
       await this.#release(open);
       throw error;
     }
+  }
+
+  #findJournal(manifest: Uint8Array | undefined, read: () => Uint8Array | undefined): void {
+    const place = this.#place;
+    this.#isJournalled = manifest !== undefined && journalKeyIn(manifest, place) !== undefined;
+    this.#leftJournal = this.#isJournalled ? read() : undefined;
+    if (this.#isJournalled && !this.#leftJournal) {
+      throw meshError("SM_STORAGE_JOURNAL_LEFT", { place });
+    }
+  }
+
+  #takeJournal(): Uint8Array | undefined {
+    const journal = this.#leftJournal;
+    this.#leftJournal = undefined;
+    return journal;
   }
 
   /**
@@ -127,12 +160,15 @@ export class StoredSessions {
     this.#failing(reasonOf(error));
     const content = await storage.read?.().catch(() => undefined);
     if (content?.manifest) checkManifest(content.manifest, storage.place, this.#parts.owner);
+    this.#findJournal(content?.manifest, () => content?.journal);
     return {
       manifest: () => content?.manifest,
       setManifest: () => Promise.resolve(),
       records: () => content?.records ?? [],
       write: async (batch) => {
         await this.#reopen(storage);
+        // The replica made this batch without the journal, whose replay could undo it.
+        if (this.#isJournalled) throw new Error("its journal had to be read first");
         await this.#store(batch);
       },
       close: () => Promise.resolve(),
@@ -146,7 +182,8 @@ export class StoredSessions {
       // Read first: an error inside the replica would stop the node.
       const records = [...open.records()];
       this.#open = open;
-      this.#parts.runtime.feed((replica) => this.#report(replica.restore(records)));
+      const journal = this.#takeJournal();
+      this.#parts.runtime.feed((replica) => this.#report(replica.restore(records, journal)));
     } catch (error) {
       await this.#release(open);
       throw error;
@@ -158,8 +195,8 @@ export class StoredSessions {
     const open = this.#open;
     if (!open) return;
     this.#isGradual = (open.sorted?.count() ?? 0) > READ_AT_ONCE_MAX;
-    if (this.#isGradual) replica.restoreGradually();
-    else this.#report(replica.restore(open.records()));
+    if (this.#isGradual) replica.restoreGradually(this.#takeJournal());
+    else this.#report(replica.restore(open.records(), this.#takeJournal()));
   }
 
   /** Whether the replica reads the records while it serves. */
@@ -181,7 +218,8 @@ export class StoredSessions {
     if (this.#isGradual) this.#report(counts);
   }
 
-  #report({ damaged, newer }: Restored): void {
+  #report({ damaged, newer, isTorn }: Restored): void {
+    if (isTorn) this.#parts.log(logLine("SM_STORAGE_TORN", { place: this.#place }));
     const left = [
       ...(damaged > 0 ? [`${damaged} damaged`] : []),
       ...(newer > 0 ? [`${newer} of a later version`] : []),
@@ -222,6 +260,9 @@ export class StoredSessions {
     const over = new AbortController();
     const outcome = await Promise.race([stored, this.#stalled(over.signal)]).catch(() => undefined);
     over.abort();
+    if (this.#isJournalled) {
+      this.#parts.log(logLine("SM_STORAGE_JOURNAL_KEPT", { place: this.#place }));
+    }
     return outcome?.isStored === true;
   }
 
@@ -244,7 +285,14 @@ export class StoredSessions {
   async #store(batch: StorageBatch): Promise<void> {
     if (this.#needsManifest) await this.#claim();
     if (!this.#open) throw meshError("SM_MESH_CLOSED", {});
-    await this.#open.write(batch);
+    const journal = batch.journal && journalOf(this.#open);
+    if (!journal) return this.#open.write(batch);
+    const { owner, checksumKey } = this.#parts;
+    const isEnd = batch.journal === "end";
+    if (isEnd) await journal.write(batch, createManifest(owner));
+    else if (this.#isJournalled) await journal.write(batch, undefined);
+    else await journal.write(batch, createJournalManifest(owner, checksumKey));
+    this.#isJournalled = !isEnd;
   }
 
   async #stalled(over: AbortSignal): Promise<undefined> {

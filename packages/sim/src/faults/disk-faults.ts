@@ -41,7 +41,7 @@ function restoreOldImage(
   machine: string,
   disk: Disk,
 ): Omit<InjectedFault, "targets"> | undefined {
-  if (disk.recordCount === 0) return undefined;
+  if (disk.isEmpty) return undefined;
   const image = disk.image();
   context.simulator.after(context.durationMs(), () => {
     const { cluster } = context;
@@ -69,12 +69,10 @@ export const DISK_FAULTS: readonly Fault[] = [
     return { undo: () => (disk.problem = undefined) };
   }),
   ofDisk("torn-disk", (context, machine, disk) =>
-    disk.recordCount === 0 ? undefined : crashAnd(context, { machine, disk }, () => disk.tear(0.5)),
+    disk.isEmpty ? undefined : crashAnd(context, { machine, disk }, () => disk.tear(0.5)),
   ),
   ofDisk("empty-disk", (context, machine, disk) =>
-    disk.recordCount === 0
-      ? undefined
-      : crashAnd(context, { machine, disk }, () => disk.replace(new Map())),
+    disk.isEmpty ? undefined : crashAnd(context, { machine, disk }, () => disk.replace(new Map())),
   ),
   ofDisk("old-disk", restoreOldImage),
 ];

@@ -246,6 +246,7 @@ export class Cluster {
         seeds,
         limits,
         durability,
+        hasJournal: machine.disk !== undefined && machine.disk.options.hasNoJournal !== true,
         digestKey,
         idKeyHashes,
         zone: machine.zone,

@@ -1,8 +1,16 @@
 /**
  * A simulated disk. It takes time, fails on request, and loses unfinished writes at a power cut.
- * Each record is then old or new. Torn records and old images occur only as explicit faults.
+ * Each record is then old or new, and so is each sector of the journal. Damage and old images occur
+ * only as explicit faults.
  */
-import type { Millis, Prng, SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
+import {
+  checkpointOf,
+  type Millis,
+  type Prng,
+  type SessionId,
+  type StorageBatch,
+  type StoredRecord,
+} from "@session-mesh/core";
 import type { Simulator } from "./simulator.js";
 
 /** How a disk behaves. */
@@ -15,10 +23,17 @@ export interface DiskOptions {
   readonly failureRate: number;
   /** A node reads it while it serves, as it does a large one. */
   readonly isReadGradually?: boolean;
+  /** It takes only whole records, as a user's own storage does. */
+  readonly hasNoJournal?: boolean;
 }
 
 /** What was on a disk at some time. */
 export type DiskImage = ReadonlyMap<SessionId, Uint8Array>;
+
+/** The name of the journal in an image. */
+const JOURNAL = "journal" as SessionId;
+
+const SECTOR_BYTES = 512;
 
 /** What really happened to disks. */
 export interface DiskCounts {
@@ -28,13 +43,23 @@ export interface DiskCounts {
   /** Batches that a power cut left undone or half done. */
   lost: number;
   torn: number;
+  /** Entries of the journal that were written in part. */
+  tornEntries: number;
+  checkpoints: number;
 }
 
 /** Called when a batch ends, with the problem if it failed. */
 type Done = (problem: string | undefined) => void;
 
 export class Disk {
-  readonly counts: DiskCounts = { batches: 0, failures: 0, lost: 0, torn: 0 };
+  readonly counts: DiskCounts = {
+    batches: 0,
+    failures: 0,
+    lost: 0,
+    torn: 0,
+    tornEntries: 0,
+    checkpoints: 0,
+  };
   /** May be changed at any time. */
   options: DiskOptions;
   /** Every write fails, for this reason, until it is undefined again. */
@@ -42,6 +67,9 @@ export class Disk {
   readonly #simulator: Simulator;
   readonly #random: Prng;
   #records = new Map<SessionId, Uint8Array>();
+  /** Ends with zeros. It counts, and exists here, once its first entry is whole. */
+  #journal: Uint8Array | undefined;
+  #journalEnd: number | undefined;
   #underWay: { readonly batch: StorageBatch } | undefined;
 
   constructor(simulator: Simulator, options: DiskOptions) {
@@ -50,11 +78,36 @@ export class Disk {
     this.options = options;
   }
 
+  /** Without those in the journal. */
   get recordCount(): number {
     return this.#records.size;
   }
 
-  /** All records, ordered by name. */
+  get isEmpty(): boolean {
+    return this.#records.size === 0 && !this.#journal;
+  }
+
+  /** A copy of the journal, if there is one. */
+  journal(): Uint8Array | undefined {
+    return this.#journal?.slice();
+  }
+
+  /** Does what `session-mesh checkpoint` does, while no node runs. */
+  checkpoint(key: readonly [number, number]): void {
+    if (this.#journal) this.replace(this.checkpointed(key));
+  }
+
+  /** The records as a checkpoint would leave them. */
+  checkpointed(key: readonly [number, number]): DiskImage {
+    const records = new Map(this.#records);
+    if (!this.#journal) return records;
+    const { batch } = checkpointOf(this.#journal, key, (name) => records.get(name));
+    for (const { session, bytes } of batch.puts) records.set(session, bytes);
+    for (const session of batch.removals) records.delete(session);
+    return records;
+  }
+
+  /** All records outside the journal, ordered by name. */
   records(): StoredRecord[] {
     return [...this.#records]
       .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -101,24 +154,65 @@ export class Disk {
       this.#records.set(session, this.#torn(bytes, names));
       torn += 1;
     }
+    const length = this.#journal?.findLastIndex((byte) => byte !== 0) ?? 0;
+    for (let at = 0; this.#journal && at < length; at += SECTOR_BYTES) {
+      if (!this.#random.chance(rate)) continue;
+      // Not at the last byte: a zero there would be a torn write.
+      const flipAt = this.#random.range(at, Math.min(at + SECTOR_BYTES, length));
+      this.#journal[flipAt] = ((this.#journal[flipAt] as number) % 255) + 1;
+      torn += 1;
+    }
     this.counts.torn += torn;
     return torn;
   }
 
   /** A copy of what is on it now, as a backup takes. */
   image(): DiskImage {
-    return new Map(this.#records);
+    const image = new Map(this.#records);
+    return this.#journal ? image.set(JOURNAL, this.#journal.slice()) : image;
   }
 
   /** Replaces the content with an old image, or with that of another machine. */
   replace(image: DiskImage): void {
     this.#underWay = undefined;
     this.#records = new Map(image);
+    this.#records.delete(JOURNAL);
+    this.#journal = image.get(JOURNAL)?.slice();
+    this.#journalEnd = undefined;
   }
 
-  #apply({ puts, removals }: StorageBatch, isDone: () => boolean): void {
+  #apply({ puts, removals, journal }: StorageBatch, isPartDone: () => boolean): void {
+    if (journal === "end" && !isPartDone()) return;
+    const isDone = journal === "end" ? () => true : isPartDone;
     for (const { session, bytes } of puts) if (isDone()) this.#records.set(session, bytes);
     for (const session of removals) if (isDone()) this.#records.delete(session);
+    if (journal === "end") {
+      this.#journal = undefined;
+      this.counts.checkpoints += 1;
+    } else if (journal) {
+      this.#append(journal.bytes, journal.at, isDone);
+    }
+  }
+
+  #append(bytes: Uint8Array, at: number, isDone: () => boolean): void {
+    const end = at + bytes.length;
+    let file = this.#journal ?? new Uint8Array();
+    if (this.#journalEnd !== at) file.fill(0, at);
+    if (file.length <= end) {
+      const grown = new Uint8Array(2 * end);
+      grown.set(file);
+      file = grown;
+    }
+    let isWhole = true;
+    for (let from = at; from < end;) {
+      const to = Math.min(end, from - (from % SECTOR_BYTES) + SECTOR_BYTES);
+      if (isDone()) file.set(bytes.subarray(from - at, to - at), from);
+      else isWhole = false;
+      from = to;
+    }
+    if (!isWhole) this.counts.tornEntries += 1;
+    if (isWhole || this.#journal) this.#journal = file;
+    this.#journalEnd = isWhole ? end : undefined;
   }
 
   #torn(bytes: Uint8Array, names: readonly SessionId[]): Uint8Array {

@@ -91,7 +91,7 @@ export class NodeRun implements Endpoint, Runtime {
     this.random = port.random;
     this.#port = port;
     this.replica = new (port.dialect?.Replica ?? Replica)(config, this);
-    const isGradual = port.disk?.options.isReadGradually === true && port.disk.recordCount > 0;
+    const isGradual = port.disk?.options.isReadGradually === true && !port.disk.isEmpty;
     this.isReadingGradually = isGradual && this.replica instanceof Replica;
   }
 
@@ -137,10 +137,12 @@ export class NodeRun implements Endpoint, Runtime {
     this.#startedAtMs = this.elapsedMs();
     this.#port.network.listen(this.config.address, this);
     const { disk } = this.#port;
+    // Before a rollback, the operator runs the command that an earlier version needs.
+    if (!(this.replica instanceof Replica)) disk?.checkpoint(this.config.digestKey);
     if (this.isReadingGradually) {
-      this.input((replica) => replica.restoreGradually());
+      this.input((replica) => replica.restoreGradually(disk?.journal()));
     } else if (disk) {
-      this.input((replica) => replica.restore(disk.records()));
+      this.input((replica) => replica.restore(disk.records(), disk.journal()));
     }
     this.input((replica) => replica.start());
   }

@@ -173,13 +173,14 @@ class Year {
       const { sessions, history } = run.replica.health();
       const { copies, faults } = run.input((replica) => replica.inspect());
       this.mesh.that(`the totals of ${run.machine} are right: ${faults[0]}`, faults.length === 0);
-      const records = this.#disk(run.machine).records();
+      // The journal has a limit of its own.
+      const records = [...this.#disk(run.machine).checkpointed(run.config.digestKey)];
       return {
         sessions: sessions.hot + sessions.cold,
         tombstones: sessions.tombstones,
         memoryBytes: sessions.bytes + history.tombstoneBytes,
         diskBytes: records.reduce(
-          (sum, { session, bytes }) => sum + session.length + bytes.length,
+          (sum, [session, bytes]) => sum + session.length + bytes.length,
           0,
         ),
         oldestSessionBytes: copies.get(sessionIdOf(this.shop.kiosk))?.bytes ?? 0,

@@ -1,0 +1,130 @@
+/**
+ * Turns the journal that a crash has left into whole records.
+ *
+ * A name's last whole record in the journal counts, or else the stored one. The changes after it are
+ * applied in order. A checkpoint may have put some of them into the stored record already.
+ */
+import type { StorageBatch } from "../context.js";
+import type { SessionId } from "../ids.js";
+import type { StateItem } from "../messages.js";
+import { SessionDigester } from "../session/digests.js";
+import { joinEnvelopes } from "../session/envelope.js";
+import { replaced } from "../session/named-fields.js";
+import { Session } from "../session/session.js";
+import { dominates, EMPTY_VECTOR, versionOf, withVersion } from "../session/version-vector.js";
+import type { Change } from "./disk-queue.js";
+import { readJournal, type WholeWrite } from "./journal-format.js";
+import { batchOf } from "./journal.js";
+import {
+  decodeMembers,
+  decodeRecord,
+  encodeMembers,
+  encodeRecord,
+  MEMBERS_RECORD,
+  type RecordKey,
+} from "./stored-records.js";
+
+/** The stored record of a name, without the journal. */
+type ReadRecord = (name: SessionId) => Uint8Array | undefined;
+
+export class JournalReplay {
+  readonly length: number;
+  readonly isTorn: boolean;
+  /** Unreadable stretches, and the sessions so far whose changes did not all apply. */
+  damagedCount: number;
+  readonly #key: RecordKey;
+  readonly #digester: SessionDigester;
+  readonly #histories = new Map<SessionId, { whole?: WholeWrite; readonly changes: Change[] }>();
+
+  constructor(file: Uint8Array, key: RecordKey) {
+    const { writes, length, isTorn, damagedCount } = readJournal(file, key);
+    this.length = length;
+    this.isTorn = isTorn;
+    this.damagedCount = damagedCount;
+    this.#key = key;
+    this.#digester = new SessionDigester(key);
+    for (const write of writes) {
+      const history = this.#histories.get(write.name);
+      if ("record" in write) this.#histories.set(write.name, { whole: write, changes: [] });
+      else if (history) history.changes.push(...write.changes);
+      else this.#histories.set(write.name, { changes: [...write.changes] });
+    }
+  }
+
+  get names(): Iterable<SessionId> {
+    return this.#histories.keys();
+  }
+
+  has(name: SessionId): boolean {
+    return this.#histories.has(name);
+  }
+
+  /** The records that replace stored ones. A stored record that cannot be read is left as it is. */
+  *records(read: ReadRecord): Iterable<WholeWrite> {
+    const key = this.#key;
+    for (const [name, { whole, changes }] of this.#histories) {
+      const record = whole ? whole.record : read(name);
+      const base = record && changes.length > 0 && decodeRecord(record, { session: name, key });
+      if (!record && changes.length > 0) this.damagedCount += 1;
+      if (typeof base === "object" && base.kind === "state") {
+        yield { name, record: encodeRecord(this.#withChanges(base, changes), key) };
+      } else if (whole) {
+        yield whole;
+      }
+    }
+  }
+
+  #withChanges(base: StateItem, changes: readonly Change[]): StateItem {
+    const empty = replaced(base.envelope, { revisions: EMPTY_VECTOR });
+    const session = new Session(base.session, empty, this.#digester);
+    const { verdict } = session.applyState(base);
+    if (verdict === "gap" || verdict === "rejected") return base;
+    session.advance(base.envelope);
+    session.open();
+    if (!changes.every((change) => apply(session, change))) this.damagedCount += 1;
+    return session.toState();
+  }
+}
+
+/** Returns false if the change builds on one that damage has taken. */
+function apply(session: Session, { envelope, commit }: Change): boolean {
+  // The session has this change already, or damage took the record that began its successor.
+  if (envelope.createdAtMs > session.createdAtMs) return true;
+  const { revisions } = session;
+  const isNew = commit !== undefined && commit.rev > versionOf(revisions, commit.author);
+  const reached = isNew ? withVersion(revisions, commit.author, commit.rev) : revisions;
+  if (!dominates(reached, envelope.revisions)) return false;
+  if (isNew && session.applyCommit(commit).verdict !== "applied") return false;
+  session.advance(joinEnvelopes(session, envelope));
+  session.markChanged(0);
+  return true;
+}
+
+/** The end of a journal without a node. */
+export interface Checkpoint {
+  /** Stores all that the journal holds, and ends it. */
+  readonly batch: StorageBatch;
+  readonly isTorn: boolean;
+  readonly damagedCount: number;
+}
+
+/** Makes the batch that ends a journal without a running node. */
+export function checkpointOf(file: Uint8Array, key: RecordKey, read: ReadRecord): Checkpoint {
+  const replay = new JournalReplay(file, key);
+  const writes = new Map(Array.from(replay.records(read), (write) => [write.name, write]));
+  const { isTorn, damagedCount } = replay;
+  if (damagedCount > 0) {
+    const members = writes.get(MEMBERS_RECORD)?.record ?? read(MEMBERS_RECORD);
+    const record = members && withoutProofs(members, key);
+    writes.set(MEMBERS_RECORD, { name: MEMBERS_RECORD, record });
+  }
+  return { batch: { ...batchOf([...writes.values()]), journal: "end" }, isTorn, damagedCount };
+}
+
+/** The next node will not see the damage, and must not take a lost session for a logout. */
+function withoutProofs(members: Uint8Array, key: RecordKey): Uint8Array {
+  const cluster = decodeMembers(members, key);
+  if (typeof cluster === "string" || !cluster.history) return members;
+  const history = { ...cluster.history, horizonMs: 0, deletionHorizonMs: 0, contacts: [] };
+  return encodeMembers({ ...cluster, history }, key);
+}

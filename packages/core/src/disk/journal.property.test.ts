@@ -1,0 +1,175 @@
+/**
+ * P10 with a journal: whenever the power fails, each session comes back as it was when the disk last
+ * confirmed it, or as it was at some time since.
+ */
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import type { Limits } from "../config.js";
+import type { StorageBatch } from "../context.js";
+import type { SessionId } from "../ids.js";
+import { sessionId, TestNode, TestRuntime } from "../model/node.suite.js";
+import { Replica } from "../replica.js";
+import { checkpointOf } from "./journal-replay.js";
+
+/** Applies a batch in the order of the real disk, and may stop after any part of it. */
+class Disk {
+  records = new Map<SessionId, Uint8Array>();
+  journal: Uint8Array | undefined;
+
+  after({ puts, removals, journal }: StorageBatch, parts: "records" | "all"): Disk {
+    const disk = new Disk();
+    disk.records = new Map(this.records);
+    for (const { session, bytes } of puts) disk.records.set(session, bytes);
+    for (const session of removals) disk.records.delete(session);
+    disk.journal = journal === "end" ? undefined : this.journal;
+    if (typeof journal !== "object" || parts === "records") return disk;
+    disk.journal = new Uint8Array(journal.at + journal.bytes.length + 1);
+    disk.journal.set(this.journal?.subarray(0, journal.at) ?? []);
+    disk.journal.set(journal.bytes, journal.at);
+    return disk;
+  }
+
+  /** The digests after a restart, which must be the same after the offline command. */
+  restart(): Map<SessionId, string> {
+    const runtime = new TestRuntime("a");
+    const replica = new Replica(runtime.config, runtime);
+    const records = Array.from(this.records, ([session, bytes]) => ({ session, bytes }));
+    expect(replica.restore(records, this.journal).damaged).toBe(0);
+    const digests = digestsOf(replica);
+    if (!this.journal) return digests;
+    const read = (name: SessionId) => this.records.get(name);
+    const { batch } = checkpointOf(this.journal, runtime.config.digestKey, read);
+    expect(this.after(batch, "all").restart()).toEqual(digests);
+    return digests;
+  }
+}
+
+function digestsOf(replica: Replica): Map<SessionId, string> {
+  return new Map(Array.from(replica.inspect().copies, ([id, { digest }]) => [id, digest]));
+}
+
+const IDS = [0, 1, 2, 3, 4, 5].map(sessionId);
+const LIFE = { idleMs: 2_000, clockMarginMs: 500, collectIntervalMs: 500 };
+
+class Machine {
+  disk = new Disk();
+  readonly node: TestNode;
+  /** Every state of the sessions, oldest first. */
+  readonly #states: Map<SessionId, string>[] = [new Map()];
+  /** The latest state at a moment when the disk had everything. */
+  #storedAt = 0;
+
+  constructor(limits: Partial<Limits>) {
+    this.node = new TestNode("a", { limits, durability: "disk", hasJournal: true });
+  }
+
+  note(): void {
+    this.#states.push(digestsOf(this.node.replica));
+    if (this.node.replica.health().storage.waiting === 0) this.#storedAt = this.#states.length - 1;
+  }
+
+  /** Ends the running batch, and cuts the power on trial before each of its parts. */
+  endBatch(outcome: "stored" | "failed" | "failed though stored" = "stored"): boolean {
+    this.node.pass(0);
+    const batch = this.node.batches.shift();
+    if (!batch) return false;
+    this.note();
+    for (const parts of ["records", "all"] as const) this.#check(this.disk.after(batch, parts));
+    if (outcome !== "failed") this.disk = this.disk.after(batch, "all");
+    if (outcome === "stored") this.node.replica.persisted();
+    else this.node.replica.persistFailed("full");
+    return true;
+  }
+
+  #check(disk: Disk): void {
+    const found = disk.restart();
+    for (const id of IDS) {
+      expect(this.#states.slice(this.#storedAt).map((state) => state.get(id))).toContain(
+        found.get(id),
+      );
+    }
+  }
+
+  stop(): void {
+    while (this.node.replica.health().storage.isFailing) {
+      this.node.pass(1_000);
+      this.endBatch();
+    }
+    const outcome = this.node.wait((ticket) => this.node.replica.store(ticket));
+    while (this.endBatch());
+    expect(outcome()).toEqual({ kind: "stored", isStored: true });
+  }
+}
+
+const step = fc.oneof(
+  { weight: 8, arbitrary: fc.record({ do: fc.constant("write"), n: fc.nat(IDS.length - 1) }) },
+  { weight: 6, arbitrary: fc.record({ do: fc.constant("stored"), n: fc.constant(0) }) },
+  { weight: 2, arbitrary: fc.record({ do: fc.constant("wait"), n: fc.nat(5) }) },
+  fc.record({
+    do: fc.constantFrom("failed", "failed though stored", "touch", "destroy"),
+    n: fc.nat(IDS.length - 1),
+  }),
+);
+
+test("P10: a power cut at any moment loses nothing that the disk had confirmed", () => {
+  const limits = fc.record({
+    journalBytesMax: fc.constantFrom(600, 3_000, 6_000),
+    persistBatchBytesMax: fc.constantFrom(100, 900, 100_000),
+  });
+  const steps = fc.array(step, { minLength: 30, maxLength: 80 });
+  const property = fc.property(limits, steps, (drawn, all) => {
+    const machine = new Machine({ ...LIFE, ...drawn });
+    const { node } = machine;
+    for (const [count, { do: what, n }] of all.entries()) {
+      const isDestroyed = node.replica.get(IDS[n]!, "envelope").status === "destroyed";
+      if (what === "write" && !isDestroyed) node.write(n, { [`k${count % 3}`]: count });
+      else if (what === "touch") node.replica.touch(IDS[n]!);
+      else if (what === "destroy") node.replica.destroy(IDS[n]!);
+      // An expired session is dropped, and its id can then begin another.
+      else if (what === "wait") node.pass(n === 0 ? 700_000 : n * 300);
+      else if (what !== "write") machine.endBatch(what as "stored");
+      machine.note();
+    }
+    machine.stop();
+    expect(machine.disk.journal).toBeUndefined();
+    expect(machine.disk.restart()).toEqual(digestsOf(node.replica));
+  });
+  fc.assert(property, { numRuns: 60 });
+});
+
+test("a write to a large session appends its change, and stores no record", () => {
+  const machine = new Machine({});
+  machine.node.write(0, { text: "x".repeat(10_000) });
+  while (machine.endBatch());
+  machine.node.write(0, { views: 1 });
+  machine.node.pass(0);
+  const [{ puts, journal }] = machine.node.batches as [StorageBatch];
+  expect(puts).toEqual([]);
+  expect(typeof journal === "object" && journal.bytes.length).toBeLessThan(200);
+});
+
+test("the journal stays near its limit while every batch has new changes", () => {
+  const limits = { journalBytesMax: 50_000, persistBatchBytesMax: 2_000 };
+  const node = new TestNode("a", { limits, durability: "disk", hasJournal: true });
+  const lengths: number[] = [];
+  for (let count = 0; count < 3_000; count++) {
+    node.write(count % 40, { count });
+    if (count % 4 > 0) continue;
+    node.pass(0);
+    const { journal } = node.batches.shift()!;
+    lengths.push(typeof journal === "object" ? journal.at : 0);
+    node.replica.persisted();
+  }
+  expect(Math.max(...lengths)).toBeGreaterThan(45_000);
+  expect(Math.max(...lengths)).toBeLessThan(65_000);
+});
+
+test("a checkpoint that fails at a stop still counts as stored, because the journal has all", () => {
+  const machine = new Machine({});
+  machine.node.write(0);
+  while (machine.endBatch());
+  const outcome = machine.node.wait((ticket) => machine.node.replica.store(ticket));
+  machine.endBatch("failed");
+  expect(outcome()).toEqual({ kind: "stored", isStored: true });
+  expect(machine.disk.restart().has(IDS[0]!)).toBe(true);
+});

@@ -1,0 +1,165 @@
+/**
+ * Decides which part of a batch is appended to the journal, and which is stored as records (P10).
+ *
+ *   batches ──▶ journal ──full, or the node stops──▶ checkpoint, in slices ──▶ records, no journal
+ *
+ * A change costs one short append, and a checkpoint stores its session once for all its changes.
+ * The last slice ends the journal in the same transaction.
+ *
+ * Invariants:
+ * 1. Once the journal names a record, it gets every later write of that record. So a replay never
+ *    puts an older state over a newer one.
+ * 2. A slice stores only states that the journal has too. So a replay never applies changes to a
+ *    later session with the same id.
+ */
+import type { Context, StorageBatch } from "../context.js";
+import type { Bytes, SessionId } from "../ids.js";
+import type { DiskQueue } from "./disk-queue.js";
+import { encodeEntry, type WholeWrite, type Write } from "./journal-format.js";
+
+/** A journal names one session for this much of `journalBytesMax`. That bounds a stop and a replay. */
+const BYTES_PER_NAME: Bytes = 1_024;
+
+/** If whole records are this share of a full batch, the journal would only write them twice. */
+const BULK_SHARE = 1 / 4;
+
+export class Journal {
+  /** The disk has a journal, or may have. */
+  exists = false;
+  readonly #context: Context;
+  readonly #diskQueue: DiskQueue;
+  readonly #wholeOf: (name: SessionId) => WholeWrite;
+  #length: Bytes = 0;
+  #named = new Set<SessionId>();
+  /** The names whose stored records lack what the journal has. */
+  #ahead = new Set<SessionId>();
+  /** A failed end may have happened all the same, so only another end may follow it. */
+  #phase: "appending" | "checkpoint" | "ending" = "appending";
+  #mayBegin: boolean;
+  #inFlight: { readonly slice: readonly WholeWrite[]; readonly entryBytes: Bytes } | undefined;
+
+  constructor(context: Context, diskQueue: DiskQueue, wholeOf: (name: SessionId) => WholeWrite) {
+    this.#context = context;
+    this.#diskQueue = diskQueue;
+    this.#wholeOf = wholeOf;
+    this.#mayBegin = context.config.hasJournal === true;
+  }
+
+  /** Takes over the journal of the last process, and begins its checkpoint. */
+  resume(length: Bytes, named: Iterable<SessionId>, ahead: Iterable<SessionId>): void {
+    this.exists = true;
+    this.#length = length;
+    this.#named = new Set(named);
+    this.#ahead = new Set(ahead);
+    this.#beginCheckpoint();
+  }
+
+  /** Ends the journal, and begins no other: earlier versions can then open the storage. */
+  close(): void {
+    this.#mayBegin = false;
+    if (this.exists && this.#phase === "appending") this.#beginCheckpoint();
+  }
+
+  isAhead(name: SessionId): boolean {
+    return this.#ahead.has(name);
+  }
+
+  /** A batch is due even if nothing has changed. */
+  get hasWork(): boolean {
+    return this.#phase !== "appending";
+  }
+
+  /** The batch that stores these writes. */
+  plan(writes: readonly Write[]): StorageBatch {
+    if (!this.exists && !this.#mayBegin) return batchOf(writes.map(this.#toWhole));
+    const slice = this.#phase === "checkpoint" ? this.#nextSlice(writes) : [];
+    if (this.#phase === "ending") return this.#end(writes, slice);
+
+    const isFree = (write: Write): write is WholeWrite =>
+      "record" in write && !this.#named.has(write.name);
+    const free = writes.filter(isFree);
+    const isBulk = bytesOf(free) >= this.#context.limits.persistBatchBytesMax * BULK_SHARE;
+    const isDirect = isBulk || slice.length > 0;
+    const appended = isDirect ? writes.filter((write) => !isFree(write)) : writes;
+    const batch = batchOf(isDirect ? [...free, ...slice] : []);
+    this.#inFlight = { slice, entryBytes: 0 };
+    if (appended.length === 0) return batch;
+
+    for (const { name } of appended) {
+      this.#named.add(name);
+      this.#ahead.add(name);
+    }
+    const bytes = encodeEntry(appended, this.#length, this.#context.config.digestKey);
+    this.exists = true;
+    this.#inFlight = { slice, entryBytes: bytes.length };
+    return { puts: batch.puts, removals: batch.removals, journal: { at: this.#length, bytes } };
+  }
+
+  /** The last batch is on disk. */
+  persisted(): void {
+    const { slice = [], entryBytes = 0 } = this.#inFlight ?? {};
+    this.#inFlight = undefined;
+    if (this.#phase === "ending") {
+      this.exists = false;
+      this.#length = 0;
+      this.#named.clear();
+      this.#ahead.clear();
+      this.#phase = "appending";
+      return;
+    }
+    for (const { name } of slice) this.#ahead.delete(name);
+    this.#length += entryBytes;
+    const usedBytes = Math.max(this.#length, this.#named.size * BYTES_PER_NAME);
+    const isFull = usedBytes >= this.#context.limits.journalBytesMax;
+    if (isFull && this.#phase === "appending") this.#beginCheckpoint();
+  }
+
+  #beginCheckpoint(): void {
+    this.#phase = "checkpoint";
+    // Neighbouring names share the pages of a B-tree.
+    this.#ahead = new Set([...this.#ahead].sort());
+  }
+
+  /** Stores at least twice as many names as the batch can add, so a checkpoint ends under any load. */
+  #nextSlice(writes: readonly Write[]): WholeWrite[] {
+    const taken = new Set(writes.map(({ name }) => name));
+    const slice: WholeWrite[] = [];
+    let bytes = 0;
+    for (const name of this.#ahead) {
+      if (taken.has(name) || this.#diskQueue.has(name)) continue;
+      const isFull = bytes >= this.#context.limits.persistBatchBytesMax;
+      if (isFull && slice.length >= 2 * writes.length) return slice;
+      const whole = this.#wholeOf(name);
+      slice.push(whole);
+      bytes += bytesOf([whole]);
+    }
+    this.#phase = "ending";
+    return slice;
+  }
+
+  #end(writes: readonly Write[], slice: readonly WholeWrite[]): StorageBatch {
+    const wholes = [...writes.map(this.#toWhole), ...slice];
+    const done = new Set(wholes.map(({ name }) => name));
+    for (const name of this.#ahead) if (!done.has(name)) wholes.push(this.#wholeOf(name));
+    return { ...batchOf(wholes), journal: "end" };
+  }
+
+  readonly #toWhole = (write: Write): WholeWrite =>
+    "record" in write ? write : this.#wholeOf(write.name);
+}
+
+/** The batch that stores whole records. */
+export function batchOf(writes: readonly WholeWrite[]): StorageBatch {
+  const puts = [];
+  const removals = [];
+  for (const { name, record } of writes) {
+    if (record) puts.push({ session: name, bytes: record });
+    else removals.push(name);
+  }
+  return { puts, removals };
+}
+
+/** What whole records count for in a batch. */
+export function bytesOf(writes: readonly WholeWrite[]): Bytes {
+  return writes.reduce((sum, { name, record }) => sum + name.length + (record?.length ?? 0), 0);
+}
