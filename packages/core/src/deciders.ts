@@ -14,18 +14,20 @@
  *       │ ◀── standing, confirms 2 ─────── │
  *    decides
  *
- * Every message here takes effect only after the changes that its sender made before it. That hands
- * the state of the keys over with the right to decide them.
+ * Every message here takes effect only after the changes that its sender had made or received. That
+ * hands the state of the keys over with the right to decide them, and the data that a lock guards
+ * with the lock. Changes are not relayed, so only those of peers in reach are waited for.
  *
  * Links are replaced on healthy networks too, whenever two nodes dial each other at once. So an
  * unanswered command is sent again on the next link, and its decider repeats the answer.
  */
 import type { Context, DecisionOutcome, Ticket } from "./context.js";
-import type { Millis, NodeId, SessionId } from "./ids.js";
+import type { Millis, NodeId, SessionId, WriterId } from "./ids.js";
 import type { Filling } from "./replication/lifecycle.js";
 import type { Membership } from "./members/membership.js";
-import type { DecideMessage, DecidedMessage, StandingMessage } from "./messages.js";
+import type { DecideMessage, DecidedMessage, StandingMessage, VersionVector } from "./messages.js";
 import type { Follower, Pusher } from "./replication/replication.js";
+import { EMPTY_VECTOR, versionOf } from "./session/version-vector.js";
 
 /** A node that only passes commands on still decides if no better one is in reach. */
 const STANDING = { none: 0, leaving: 1, filling: 2, filled: 3 } as const;
@@ -70,6 +72,11 @@ interface Pair {
 /** The commands between this node and one process of a peer. It outlives links. */
 interface Exchange {
   readonly peer: NodeId;
+  readonly writer: WriterId;
+  /** When its last link ended. */
+  unlinkedAtMs: Millis;
+  /** Its last change that an earlier decider of this node's keys may have had. */
+  inheritedSeq: number;
   /** Sent and not answered, by their rising numbers. */
   readonly forwarded: Map<number, Request>;
   /** The peer's last command that was taken up. One that is not above it is a repetition. */
@@ -94,6 +101,8 @@ export class Deciders {
   #waiting: Request[] = [];
   /** Redirected twice, and tried again at the next tick. */
   #deferred: Request[] = [];
+  /** Answered, but the decider had changes of other peers that are missing here. */
+  #early: { readonly request: Request; readonly message: DecidedMessage }[] = [];
   #inboxCount = 0;
   #offer: "none" | "offered" | "withdrawn" = "none";
   #standing: number = STANDING.none;
@@ -128,9 +137,13 @@ export class Deciders {
     return this.#lastId;
   }
 
-  /** Has a command decided wherever that belongs, and settles `ticket` with the answer. */
-  request(ticket: Ticket, key: SessionId, command: Uint8Array): void {
-    this.#enqueue({ key, command, origin: ticket });
+  /**
+   * Has a command decided wherever that belongs, and settles `ticket` with the answer. If the host
+   * can do without that, it waits no longer than it takes to suspect a peer.
+   */
+  request(ticket: Ticket, key: SessionId, command: Uint8Array, isOptional: boolean): void {
+    const waitMs = isOptional ? this.#context.limits.suspectFloorMs + DOUBT_MS : Infinity;
+    this.#enqueue({ key, command, origin: ticket }, Math.min(waitMs, DECISION_DEADLINE_MS));
     this.review();
   }
 
@@ -144,9 +157,9 @@ export class Deciders {
 
   // Peers
 
-  peerUp(peer: NodeId): void {
+  peerUp(peer: NodeId, writer: WriterId): void {
     this.peerDown(peer);
-    const exchange = this.#exchanges.get(peer) ?? createExchange(peer);
+    const exchange = this.#exchanges.get(peer) ?? createExchange(peer, writer);
     const blank = { standing: STANDING.none, heardRound: 0, confirmedRound: 0 };
     const pair: Pair = { peer, exchange, ...blank, inbox: [] };
     this.#exchanges.set(peer, exchange);
@@ -160,6 +173,7 @@ export class Deciders {
     if (!pair) return;
     this.#pairs.delete(peer);
     this.#untold.delete(pair);
+    pair.exchange.unlinkedAtMs = this.#context.elapsedMs();
     this.#inboxCount -= pair.inbox.length;
     for (const message of pair.inbox)
       if (message.type === "decided") this.#onDecided(pair.exchange, message);
@@ -185,6 +199,7 @@ export class Deciders {
   review(): void {
     this.#updateStanding();
     if (this.#inboxCount > 0) for (const pair of this.#pairs.values()) this.#readInbox(pair);
+    if (this.#early.length > 0) this.#early = this.#early.filter((each) => !this.#deliver(each));
     if (this.#untold.size > 0 && this.#running.size === 0) this.#tellStanding();
     if (this.#waiting.length > 0 && this.#untold.size === 0) {
       const isSettled = this.#isSettled;
@@ -193,7 +208,8 @@ export class Deciders {
   }
 
   tick(): void {
-    if (this.#round === 0 && this.#waiting.length === 0) return;
+    if (this.#round === 0 && this.#waiting.length + this.#inboxCount + this.#early.length === 0)
+      return;
     const nowMs = this.#context.elapsedMs();
     this.#isMeeting();
     this.#waiting = [...this.#deferred, ...this.#waiting].filter((request) => {
@@ -204,7 +220,7 @@ export class Deciders {
     for (const exchange of this.#exchanges.values()) {
       if (nowMs - exchange.answeredAtMs > DECISION_DEADLINE_MS) exchange.answers.clear();
       for (const [id, request] of exchange.forwarded) {
-        if (nowMs < request.deadlineAtMs && this.#isInReach(exchange)) break;
+        if (nowMs < request.deadlineAtMs && this.#isInReach(exchange)) continue;
         exchange.forwarded.delete(id);
         this.#answer(request, "unknown");
       }
@@ -236,6 +252,7 @@ export class Deciders {
   #readInbox(pair: Pair): void {
     const { peer, exchange, inbox } = pair;
     while (inbox[0] && this.#follower.hasMerged(peer, inbox[0].afterSeq)) {
+      if (inbox[0].type === "decide" && !this.#hasAll(inbox[0].seen)) return;
       const message = inbox.shift() as DeciderMessage;
       this.#inboxCount -= 1;
       if (message.type === "standing") this.#onStanding(pair, message);
@@ -244,7 +261,13 @@ export class Deciders {
     }
   }
 
-  #onStanding(pair: Pair, { standing, round, confirms }: StandingMessage): void {
+  #onStanding(
+    pair: Pair,
+    { standing, round, confirms, seen = EMPTY_VECTOR }: StandingMessage,
+  ): void {
+    for (const other of this.#exchanges.values()) {
+      other.inheritedSeq = Math.max(other.inheritedSeq, versionOf(seen, other.writer));
+    }
     if (round > pair.heardRound) this.#untold.add(pair);
     pair.standing = standing;
     pair.heardRound = round;
@@ -257,7 +280,28 @@ export class Deciders {
     for (const pair of this.#pairs.values()) {
       if (pair.confirmedRound < this.#round && this.#isInReach(pair)) return false;
     }
+    for (const exchange of this.#exchanges.values()) {
+      if (this.#awaits(exchange, exchange.inheritedSeq)) return false;
+    }
     return !this.#isMeeting();
+  }
+
+  #hasAll(seen: VersionVector = EMPTY_VECTOR): boolean {
+    for (const exchange of this.#exchanges.values()) {
+      if (this.#awaits(exchange, versionOf(seen, exchange.writer))) return false;
+    }
+    return true;
+  }
+
+  /** Whether a peer's changes up to `seq` are missing here, and can be expected. */
+  #awaits(exchange: Exchange, seq: number): boolean {
+    const { peer, unlinkedAtMs } = exchange;
+    if (seq === 0 || this.#follower.hasMerged(peer, seq) || !this.#isInReach(exchange))
+      return false;
+    const quietSinceMs = this.#pairs.has(peer)
+      ? this.#membership.silentSinceMs(peer)
+      : unlinkedAtMs;
+    return quietSinceMs === undefined || this.#context.elapsedMs() - quietSinceMs < DOUBT_MS;
   }
 
   #isMeeting(): boolean {
@@ -289,8 +333,8 @@ export class Deciders {
 
   // Requests
 
-  #enqueue(wanted: Omit<Request, "deadlineAtMs">): void {
-    const request = { ...wanted, deadlineAtMs: this.#context.elapsedMs() + DECISION_DEADLINE_MS };
+  #enqueue(wanted: Omit<Request, "deadlineAtMs">, waitMs = DECISION_DEADLINE_MS): void {
+    const request = { ...wanted, deadlineAtMs: this.#context.elapsedMs() + waitMs };
     if (this.#waiting.length < WAITING_MAX) this.#waiting.push(request);
     else this.#answer(request, "not-run");
   }
@@ -333,15 +377,28 @@ export class Deciders {
     this.#enqueue({ key, command, origin: { exchange, message } });
   }
 
-  #onDecided(exchange: Exchange, { request: id, status, answer }: DecidedMessage): void {
+  #onDecided(exchange: Exchange, message: DecidedMessage): void {
+    const { request: id, status, answer } = message;
     const request = exchange.forwarded.get(id);
     if (!request) return;
     exchange.forwarded.delete(id);
+    if (status === "answered") {
+      if (!this.#deliver({ request, message })) this.#early.push({ request, message });
+      return;
+    }
     if (status !== "redirected" || typeof request.origin === "object") {
       return this.#answer(request, status, answer);
     }
     (request.redirectedBy ? this.#deferred : this.#waiting).push(request);
     request.redirectedBy = exchange;
+  }
+
+  /** Returns false if the answer has to wait. */
+  #deliver({ request, message }: { request: Request; message: DecidedMessage }): boolean {
+    if (this.#hasAll(message.seen)) this.#answer(request, "answered", message.answer);
+    else if (this.#context.elapsedMs() >= request.deadlineAtMs) this.#answer(request, "unknown");
+    else return false;
+    return true;
   }
 
   #answer({ origin }: Request, status: DecidedMessage["status"], answer = NOTHING): void {
@@ -360,12 +417,25 @@ export class Deciders {
     const { peer } = exchange;
     if (this.#pairs.get(peer)?.exchange !== exchange) return;
     this.#pusher.flush(peer);
-    this.#membership.send(peer, { ...message, afterSeq: this.#pusher.log.headSeq });
+    this.#membership.send(peer, {
+      ...message,
+      afterSeq: this.#pusher.log.headSeq,
+      seen: this.#follower.received(),
+    });
   }
 }
 
-function createExchange(peer: NodeId): Exchange {
-  return { peer, forwarded: new Map(), lastTaken: 0, answers: new Map(), answeredAtMs: 0 };
+function createExchange(peer: NodeId, writer: WriterId): Exchange {
+  return {
+    peer,
+    writer,
+    unlinkedAtMs: 0,
+    inheritedSeq: 0,
+    forwarded: new Map(),
+    lastTaken: 0,
+    answers: new Map(),
+    answeredAtMs: 0,
+  };
 }
 
 const NOTHING: Uint8Array = new Uint8Array(0);

@@ -329,6 +329,8 @@ export interface RefuseMessage {
 /** It takes effect once the receiver has merged the sender's changes up to this one. */
 interface AfterChanges {
   readonly afterSeq: number;
+  /** How far the sender has the changes of each of its peers. Undefined before version 0.8. */
+  readonly seen?: VersionVector | undefined;
 }
 
 /** How the sender ranks as a decider of exclusive commands. */

@@ -483,7 +483,7 @@ export class Replica {
     this.#pulls.peerUp(peer);
     this.#sharing.peerUp(peer);
     this.#freshness.peerUp();
-    this.#deciders.peerUp(peer);
+    this.#deciders.peerUp(peer, writer);
     this.#cookieSecrets.peerUp(peer);
     this.#sessions.offerUnreadable(peer);
     this.#audits.peerUp(peer);
@@ -748,8 +748,8 @@ export class Replica {
   }
 
   /** Settles `ticket` when the decider of `key` has run a command, or cannot be asked. */
-  requestDecision(ticket: Ticket, key: SessionId, command: Uint8Array): void {
-    this.#deciders.request(ticket, key, command);
+  requestDecision(ticket: Ticket, key: SessionId, command: Uint8Array, isOptional = false): void {
+    this.#deciders.request(ticket, key, command, isOptional);
   }
 
   finishDecision(id: number, answer: Uint8Array): void {

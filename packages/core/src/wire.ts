@@ -123,7 +123,9 @@ export function encodeMessage(message: Message): Uint8Array {
 }
 
 function fieldsOf(message: Exclude<Message, { type: "push" | "ack" }>): Wire {
-  if ("afterSeq" in message) return [message.afterSeq, ...decisionToWire(message)];
+  if ("afterSeq" in message) {
+    return [message.afterSeq, ...decisionToWire(message), ...(message.seen ? [message.seen] : [])];
+  }
   switch (message.type) {
     case "hello":
       return helloToWire(message);
@@ -478,6 +480,7 @@ function readStanding(w: readonly unknown[]): Message {
     standing: readCount(w[2], "standing"),
     round: readCount(w[3], "round"),
     confirms: readCount(w[4], "confirms"),
+    seen: readSeen(w[5]),
   };
 }
 
@@ -490,6 +493,7 @@ function readDecide(w: readonly unknown[]): Message {
     command: readBytes(w[4]),
     mayRelay: w[5] === true,
     firstOpen: readCount(w[6], "firstOpen"),
+    seen: readSeen(w[7]),
   };
 }
 
@@ -500,7 +504,12 @@ function readDecided(w: readonly unknown[]): Message {
     request: readCount(w[2], "request"),
     status: DECISION_STATUSES[readCount(w[3], "status")] ?? "unknown",
     answer: readBytes(w[4]),
+    seen: readSeen(w[5]),
   };
+}
+
+function readSeen(value: unknown): readonly number[] | undefined {
+  return value === undefined ? undefined : readVector(value);
 }
 
 export function readUpgrade(value: unknown): UpgradeFacts {

@@ -680,6 +680,12 @@ export class Membership {
     return hasSuspected;
   }
 
+  /** Since when a peer's link has been silent for too long, even if others still hear the peer. */
+  silentSinceMs(peer: NodeId): Millis | undefined {
+    const link = this.roster.get(peer)?.link;
+    return link === undefined ? undefined : this.#links.get(link)?.silentSinceMs;
+  }
+
   /** Ages members, spreads news and dials. Returns the members that are now forgotten. */
   tick(): { peer: NodeId; writer: WriterId | undefined }[] {
     const { goneAfterMs } = this.#context.limits;

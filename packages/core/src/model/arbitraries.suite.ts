@@ -207,7 +207,7 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     }),
     step: fc.constantFrom("none", "ask", "offered"),
   },
-  standing: { afterSeq: COUNT, standing: COUNT, round: COUNT, confirms: COUNT },
+  standing: { afterSeq: COUNT, standing: COUNT, round: COUNT, confirms: COUNT, seen: VECTOR },
   decide: {
     afterSeq: COUNT,
     request: COUNT,
@@ -215,12 +215,14 @@ const FIELDS_BY_TYPE: { [T in Message["type"]]: FieldsOf<T> } = {
     command: BYTES,
     mayRelay: fc.boolean(),
     firstOpen: COUNT,
+    seen: VECTOR,
   },
   decided: {
     afterSeq: COUNT,
     request: COUNT,
     status: fc.constantFrom("answered", "redirected", "not-run", "unknown"),
     answer: BYTES,
+    seen: VECTOR,
   },
   "cookie-secrets": { hashes: few(TEXT) },
   resume: { haveSeq: COUNT },

@@ -16,7 +16,8 @@ import { deadlineMs } from "../members/deadlines.js";
 import { assert } from "../errors.js";
 import type { Bytes, Millis, NodeId, SessionId, WriterId } from "../ids.js";
 import type { Membership } from "../members/membership.js";
-import { type Item, itemBytes, type PushMessage } from "../messages.js";
+import { type Item, itemBytes, type PushMessage, type VersionVector } from "../messages.js";
+import { EMPTY_VECTOR, withVersion } from "../session/version-vector.js";
 import type { Audits } from "./repair/audits.js";
 import type { ReplicatedSessions } from "./replicated-sessions.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
@@ -537,6 +538,15 @@ export class Follower {
   hasMerged(peer: NodeId, seq: number): boolean {
     const following = this.#followings.get(peer);
     return following !== undefined && mergedSeqOf(following) >= seq;
+  }
+
+  /** The last change of each linked peer that has arrived. An earlier one may still be a gap. */
+  received(): VersionVector {
+    let vector = EMPTY_VECTOR;
+    for (const { writer, receivedSeq } of this.#followings.values()) {
+      vector = withVersion(vector, writer, receivedSeq);
+    }
+    return vector;
   }
 
   /** Asks a peer to send everything again that this node has not acknowledged. */

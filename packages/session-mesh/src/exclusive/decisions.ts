@@ -34,10 +34,10 @@ export class Decisions {
     return id === undefined ? undefined : () => this.#finish(id, NO_ANSWER);
   }
 
-  /** Has a command run by the decider of `key`, at most once. */
-  request(key: SessionId, command: Uint8Array): Promise<DecisionOutcome> {
+  /** Has a command run by the decider of `key`, at most once. An optional one gives up sooner. */
+  request(key: SessionId, command: Uint8Array, isOptional = false): Promise<DecisionOutcome> {
     return this.#runtime.ask<DecisionOutcome>("decision", (replica, ticket) => {
-      replica.requestDecision(ticket, key, command);
+      replica.requestDecision(ticket, key, command, isOptional);
     });
   }
 
