@@ -23,7 +23,7 @@ const ALONE = [
 const NEED_MORE = [
   "test/cluster/demo-tomcat/**",
   "test/cluster/processes/{nat,networks,simulated-users}.test.ts",
-  "test/compat/versions/{released,removal-ranges,sidecar-storage,upgrade,*doors.property}.test.ts",
+  "test/compat/versions/{released,removal-ranges,sidecar-*,upgrade,*doors.property}.test.ts",
   "test/compat/versions/assignments.test.ts",
   "test/repo/package/**",
   "test/session-mesh/admin/{alerts,situations}.test.ts",

@@ -103,7 +103,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   });
   const redis = await open(
     "redis",
-    new RedisServer({ settings, table, keyspace, node: mesh.node, onFailure }),
+    new RedisServer({ settings, table, keyspace, node: mesh.node, onFailure, log }),
   );
   const memcached = config.memcached && (await open("memcached", memcachedDoor));
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));

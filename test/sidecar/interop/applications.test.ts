@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { sharedSetup } from "../../kit/shared-setup.js";
 import { ROOT } from "../../repo/tidy/sources.js";
 import { missing } from "./debian.js";
-import { type Machines, TARGETS } from "./machines.js";
+import { type Machines, sidecarsWith, TARGETS } from "./machines.js";
 
 const PROGRAMS = [
   {
@@ -35,9 +35,17 @@ const PROGRAMS = [
     lacking: "",
     says: { expressRateLimit: 5, flexible: 5, redlock: 1 },
   },
+  {
+    command: ["/usr/bin/ruby", "rack_attack.rb"],
+    lacking: missing("ruby-rack-attack"),
+    says: { admitted: [5] },
+  },
 ] as const;
 
-describe.each(TARGETS)("$name", (target) => {
+const CONFIG = { keys: { exclusive: ["rack::attack:*"] } };
+const SERVERS = [...TARGETS.filter(({ isOne }) => isOne), ...sidecarsWith("two sidecars", CONFIG)];
+
+describe.each(SERVERS)("$name", (target) => {
   let machines: Machines;
   sharedSetup({
     start: async () => {

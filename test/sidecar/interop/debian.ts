@@ -25,6 +25,7 @@ const PROOFS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "python3-pymemcache": ["/usr/bin/python3", "-c", "import pymemcache"],
   "python3-pylibmc": ["/usr/bin/python3", "-c", "import pylibmc"],
   "ruby-dalli": ["/usr/bin/ruby", "-e", "gem 'dalli'; gem 'connection_pool'"],
+  "ruby-rack-attack": ["/usr/bin/ruby", "-e", "gem 'rack-attack'; gem 'redis'"],
   "ruby-webrick": ["/usr/bin/ruby", "-e", "require 'webrick'"],
 };
 

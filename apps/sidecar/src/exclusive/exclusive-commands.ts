@@ -5,12 +5,24 @@
  *   command = door ‖ what the door makes of it
  *   reply   = "+" ‖ encoded reply, or "-" ‖ error, or "!" ‖ refusal
  */
-import type { Mesh } from "session-mesh";
-import type { KeyId } from "../keyspace/key.js";
-import type { AnyReply, Deferred, Failure, Outcome } from "../keyspace/outcome.js";
+import type { Mesh, SessionId } from "session-mesh";
+import { RecentMap } from "session-mesh/records";
+import { matchesGlob } from "../glob.js";
+import { type KeyId, nameOf } from "../keyspace/key.js";
+import type { AnyReply, Deferred, Done, Failure, Outcome } from "../keyspace/outcome.js";
 import { SealedParts } from "./sealed-parts.js";
 
-type DoorName = "redis" | "memcached";
+/** Sidecars before version 0.8 have no door for transactions. */
+type DoorName = "redis" | "redis transaction" | "memcached";
+
+/**
+ * What a command does to its key, which decides where it runs.
+ *
+ *   claims    it must have one winner, so it always runs at the decider
+ *   others    they run there only if the key is listed in `keys.exclusive`
+ *   deletes   it may release a lock, if this sidecar has claimed the key (see `releasing`)
+ */
+export type Effect = "claims" | "deletes" | "writes" | "reads";
 
 /** The reply in the client's protocol, or an error. */
 export type Decided = { readonly kind: "encoded"; readonly bytes: Buffer } | Failure;
@@ -21,15 +33,25 @@ export type Decide = (parts: Buffer[]) => Promise<Decided>;
 export interface ExclusiveCommand<R> {
   readonly door: DoorName;
   readonly id: KeyId;
+  readonly effect: Effect;
   runHere(): Outcome<R>;
   /** The command for the door's `Decide` on another node. */
   parts(): readonly Uint8Array[];
   /** Turns a decider's reply into that of this door. */
   take(decided: Decided): R | Failure;
+  /** Runs instead of an error if the command is too large to pass on, or new to its decider. */
+  runUndecided?(): Outcome<R>;
 }
 
 /** What a message needs beside a command or its reply. */
 const FRAMING_BYTES = 1_024;
+
+/** How many claimed keys are remembered, and how long their names may be. */
+const CLAIMED_MAX = 16_384;
+const CLAIMED_NAME_BYTES_MAX = 512;
+
+/** How many keys of one command are with their deciders at a time. */
+export const AT_ONCE_MAX = 256;
 
 const error = (text: string): Failure => ({ kind: "error", text });
 
@@ -42,15 +64,21 @@ const TOO_LARGE: Failure = {
   text: "ERR an exclusive command or its reply is above `limits.frameBytesMax`; send less, or raise it",
   refusal: "bound",
 };
+/** Also the answer of a sidecar that lacks the door, so this text must stay as it is. */
 const BROKEN = error("ERR internal error, see the log of session-mesh on the other machines");
 
 export class ExclusiveCommands {
   readonly #mesh: Mesh;
   readonly #sealed: SealedParts;
   readonly #doors = new Map<string, Decide>();
+  readonly #patterns: readonly Buffer[];
+  readonly #isLocal: (id: KeyId) => boolean;
+  readonly #claimed = new RecentMap<KeyId, true>(CLAIMED_MAX);
 
-  constructor(mesh: Mesh) {
+  constructor(mesh: Mesh, patterns: readonly string[], isLocal: (id: KeyId) => boolean) {
     this.#mesh = mesh;
+    this.#patterns = patterns.map((pattern) => Buffer.from(pattern));
+    this.#isLocal = isLocal;
     this.#sealed = new SealedParts(mesh.records);
   }
 
@@ -65,17 +93,93 @@ export class ExclusiveCommands {
     return this.#mesh.records.decisions.withdraw();
   }
 
+  /** False if no command with this effect involves a decider now, whatever its key. */
+  mayDecide(effect: Effect): boolean {
+    if (effect === "claims" || this.#patterns.length > 0) return true;
+    return effect === "deletes" && this.#claimed.size > 0;
+  }
+
+  /** Whether a command with this effect on a key runs at the key's decider. */
+  isDecided(id: KeyId, effect: Effect): boolean {
+    return (effect === "claims" || this.#isListed(id)) && !this.#isLocal(id);
+  }
+
+  /** Whether a command with this effect has to run through `releasing`. */
+  mayRelease(id: KeyId, effect: Effect): boolean {
+    return effect === "deletes" && this.#claimed.get(id) === true && !this.#isListed(id);
+  }
+
+  #isListed(id: KeyId): boolean {
+    if (this.#patterns.length === 0) return false;
+    const name = nameOf(id);
+    return this.#patterns.some((pattern) => matchesGlob(pattern, name));
+  }
+
   run<R>(command: ExclusiveCommand<R>): Outcome<R> {
-    const { records } = this.#mesh;
-    const key = records.nameOf(`decider\0${command.id}`);
-    const finish = records.decisions.begin(key);
+    const { decisions } = this.#mesh.records;
+    const { id, effect, runUndecided } = command;
+    if (effect === "claims" && id.length <= CLAIMED_NAME_BYTES_MAX) this.#claimed.set(id, true);
+    const key = this.#keyOf(id);
+    const finish = decisions.begin(key);
     if (finish) return finishing(command, finish);
     const sealed = this.#sealed.seal([Buffer.from(command.door), ...command.parts()]);
-    if (!this.#fits(sealed)) return TOO_LARGE;
-    return records.decisions.request(key, sealed).then(({ status, answer }) => {
-      if (status !== "answered") return FAILURES[status];
-      return command.take(replyOf(this.#sealed.open(answer)));
+    if (!this.#fits(sealed)) return runUndecided?.() ?? TOO_LARGE;
+    // A write that got no answer may still run, so only a read is repeated here.
+    const isRead = effect === "reads";
+    return decisions.request(key, sealed, isRead).then(({ status, answer }) => {
+      if (status !== "answered") return isRead ? command.runHere() : FAILURES[status];
+      const reply = replyOf(this.#sealed.open(answer));
+      const lacksDoor = reply.kind === "error" && reply.text === BROKEN.text;
+      return lacksDoor && runUndecided ? runUndecided() : command.take(reply);
     });
+  }
+
+  /**
+   * Resolves when this node and the deciders of these keys have all that the other has now, or a
+   * decider is silent. Undefined if there is nothing to wait for.
+   */
+  catchUp(ids: readonly KeyId[]): Promise<unknown> | undefined {
+    if (ids.length > AT_ONCE_MAX) return this.#catchUpInParts(ids);
+    const { decisions } = this.#mesh.records;
+    const asked = ids.flatMap((id) => {
+      const key = this.#keyOf(id);
+      const finish = decisions.begin(key);
+      finish?.();
+      // Any answer will do, so the command is empty.
+      return finish ? [] : decisions.request(key, this.#sealed.seal([]), true);
+    });
+    return asked.length > 0 ? Promise.all(asked) : undefined;
+  }
+
+  async #catchUpInParts(ids: readonly KeyId[]): Promise<void> {
+    for (let at = 0; at < ids.length; at += AT_ONCE_MAX) {
+      await this.catchUp(ids.slice(at, at + AT_ONCE_MAX));
+    }
+  }
+
+  /**
+   * Runs a deletion of keys that may be locks. Their deciders first get all that the holder has
+   * written, through whichever node, and the reply waits until they know that the locks are free.
+   * The deletion itself runs here, so that a logout does not fail with a decider (P3).
+   */
+  releasing<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
+    const announce = (done: Done<R>): Done<R> => {
+      const told = this.catchUp(ids);
+      if (!told) return done;
+      return {
+        kind: "deferred",
+        reply: Promise.all([settled(done), told]).then(([reply]) => reply),
+      };
+    };
+    const release = (): Outcome<R> => {
+      const outcome = run();
+      return outcome instanceof Promise ? outcome.then(announce) : announce(outcome);
+    };
+    return this.catchUp(ids)?.then(release) ?? release();
+  }
+
+  #keyOf(id: KeyId): SessionId {
+    return this.#mesh.records.nameOf(`decider\0${id}`);
   }
 
   async #decide(command: Uint8Array): Promise<Uint8Array> {

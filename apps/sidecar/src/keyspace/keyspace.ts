@@ -42,6 +42,8 @@ export interface KeyspaceOptions {
   readonly localKeys?: readonly string[] | undefined;
   /** How many local keys there may be. Default: 100,000. */
   readonly localKeysMax?: number;
+  /** Patterns of keys on which every command runs at the key's decider. Default: none. */
+  readonly exclusive?: readonly string[];
   /** Patterns of keys that are evicted before a session is refused. Default: none. */
   readonly cache?: readonly string[];
   /** How many peers a reply to a write waits for. Default: all that are not suspected. */
@@ -97,7 +99,7 @@ export class Keyspace {
     const isLocal = (id: KeyId): boolean => this.#local.owns(id);
     const onWrite = (id: KeyId): void => this.watches.noteWrite(id);
     this.mesh = mesh;
-    this.exclusive = new ExclusiveCommands(mesh);
+    this.exclusive = new ExclusiveCommands(mesh, options.exclusive ?? [], isLocal);
     this.#local = new LocalKeys(localKeys, localKeysMax, onWrite);
     this.#keys = new MeshKeys(mesh, {
       lifetimeMs,

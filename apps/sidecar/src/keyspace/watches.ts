@@ -10,6 +10,8 @@ import { versionOf } from "./sessions.js";
 export class Watch {
   /** The state of each key when it was first watched. */
   readonly states: Map<KeyId, string> = new Map();
+  /** The same, in the form that another node can compare. */
+  readonly sharedStates: Map<KeyId, string> = new Map();
   isWritten = false;
 
   hasChanged(id: KeyId, key: Key): boolean {
@@ -23,6 +25,7 @@ export class Watches {
   add(watch: Watch, id: KeyId, key: Key): void {
     if (watch.states.has(id)) return;
     watch.states.set(id, stateOf(key));
+    watch.sharedStates.set(id, sharedStateOf(key));
     this.#byKey.set(id, (this.#byKey.get(id) ?? new Set<Watch>()).add(watch));
   }
 
@@ -38,6 +41,11 @@ export class Watches {
     if (this.#byKey.size === 0) return;
     for (const watch of this.#byKey.get(id) ?? []) watch.isWritten = true;
   }
+}
+
+/** Nodes forget an expired or deleted key at different times, so its history is left out. */
+export function sharedStateOf(key: Key): string {
+  return key.type === "none" ? key.type : stateOf(key);
 }
 
 function stateOf(key: Key): string {

@@ -3,13 +3,14 @@
  *
  *   0 magic   1 opcode   2 key length   4 extras length   6 status   8 body length   12 opaque   16 CAS
  */
+import type { Effect } from "../exclusive/exclusive-commands.js";
 import { type Input, NOTHING } from "./input.js";
 import type { Item, Mode } from "./item.js";
 import {
-  asExclusive,
   KEY_BYTES_MAX,
   type Request,
   type Requests,
+  sentAs,
   type Statistics,
   VERSION,
 } from "./request.js";
@@ -97,7 +98,7 @@ export function* binaryRequests(input: Input, valueBytesMax: number): Requests {
       const refused = decode
         ? { name: "write", reason: "above `memcached.valueBytesMax`" }
         : { name: "" };
-      yield (isPlainSet && onItem({ header, key }, drop)) || { kind: "error", answer, refused };
+      yield (isPlainSet && onKey({ header, key }, drop)) || { kind: "error", answer, refused };
       continue;
     }
     const request = decode({
@@ -119,7 +120,7 @@ function retrieval({ isTouch = false, withKey = false, withValue = true }): Deco
     const { header, extras } = packet;
     if (extras.length !== (isTouch ? 4 : 0) || packet.value.length > 0) return undefined;
     const key = withKey ? packet.key : NOTHING;
-    return onItem(packet, (item) => {
+    return onItem(packet, "reads", (item) => {
       if (!item.exists) {
         if (packet.isQuiet) return NOTHING;
         if (withKey) return encode(header, { status: FAILURES.notFound[0], key });
@@ -143,20 +144,18 @@ function storage(mode: Mode): Decoder {
     if (extras.length !== (isJoin ? 0 : 8)) return undefined;
     const flags = isJoin ? 0 : extras.readUInt32BE(0);
     const exptime = isJoin ? 0 : extras.readUInt32BE(4);
-    const request = onItem(packet, (item) => {
+    return onItem(packet, mode === "add" || cas ? "claims" : "writes", (item) => {
       const status = item.store(cas && !isJoin ? "set" : mode, { value, flags, exptime }, cas);
       if (status === "done") return success(packet, { cas: item.cas });
       if (status !== "notStored" || isJoin) return failure(header, status);
       return failure(header, mode === "add" ? "exists" : "notFound");
     });
-    if (!request || (mode !== "add" && !cas)) return request;
-    return asExclusive(request, [header, extras, packet.key, value]);
   };
 }
 
 function deletion(packet: Packet): Request | undefined {
   if (packet.extras.length + packet.value.length > 0) return undefined;
-  return onItem(packet, (item) => {
+  return onItem(packet, packet.cas ? "claims" : "deletes", (item) => {
     const status = item.remove(packet.cas);
     return status === "done" ? success(packet, {}) : failure(packet.header, status);
   });
@@ -167,7 +166,7 @@ function arithmetic(sign: bigint): Decoder {
     const { header, extras } = packet;
     if (extras.length !== 20 || packet.value.length > 0) return undefined;
     const exptime = extras.readUInt32BE(16);
-    return onItem(packet, (item) => {
+    return onItem(packet, packet.cas ? "claims" : "writes", (item) => {
       if (item.exists && item.value.length === 0) return failure(header, "notNumeric");
       const status = item.compare(packet.cas);
       let result: bigint | undefined = extras.readBigUInt64BE(8);
@@ -207,11 +206,20 @@ function stats({ header, key }: Packet): Request {
   return { kind: "stats", group: key.toString("latin1"), run };
 }
 
-function onItem(
+function onItem(packet: Packet, effect: Effect, run: (item: Item) => Buffer): Request | undefined {
+  const request = onKey(packet, run);
+  return (
+    request &&
+    sentAs(request, effect, () => [packet.header, packet.extras, packet.key, packet.value])
+  );
+}
+
+function onKey(
   { header, key }: Pick<Packet, "header" | "key">,
   run: (item: Item) => Buffer,
 ): Request | undefined {
-  return key.length === 0 ? undefined : { kind: "item", key, run, refuse: refusal(header) };
+  if (key.length === 0) return undefined;
+  return { kind: "item", key, run, refuse: refusal(header), sent: undefined };
 }
 
 /** Copies the header, so that a waiting reply does not keep the request's bytes alive. */

@@ -23,7 +23,13 @@ export function serverError(reason: string): string {
 /** A request on the key of that name. */
 export function onItem(name: string, run: (item: Item) => Answer): Request {
   if (name.length > KEY_BYTES_MAX) return BAD_FORMAT;
-  return { kind: "item", key: Buffer.from(name, "latin1"), run, refuse: serverError };
+  return {
+    kind: "item",
+    key: Buffer.from(name, "latin1"),
+    run,
+    refuse: serverError,
+    sent: undefined,
+  };
 }
 
 /** As in memcached, the value that an oversized `set` was to replace is not served any longer. */
@@ -41,6 +47,12 @@ export function exptimeOf(text = ""): number | undefined {
 export function uint32Of(text: string | undefined): number | undefined {
   const value = unsignedOf(text);
   return value === undefined || value > 0xffff_ffffn ? undefined : Number(value);
+}
+
+/** A command as a client sends it. */
+export function commandBytes(words: readonly string[], value?: Buffer): Buffer[] {
+  const line = words.join(" ");
+  return [value ? withBlock(line, value) : Buffer.from(`${line}\r\n`, "latin1")];
 }
 
 /** A line followed by a data block. */

@@ -1,9 +1,11 @@
 /** memcached's meta commands: a key, then flags that are a letter and possibly a token. */
+import type { Effect } from "../exclusive/exclusive-commands.js";
 import { type Input, NOTHING, type Reading } from "./input.js";
 import { type Item, type Mode, type Status, unsignedOf } from "./item.js";
 import {
   BAD_FORMAT,
   clientError,
+  commandBytes,
   exptimeOf,
   NOT_A_NUMBER,
   onItem,
@@ -13,7 +15,7 @@ import {
   uint32Of,
   withBlock,
 } from "./lines.js";
-import { type Answer, asExclusive, type Request } from "./request.js";
+import { type Answer, type Request, sentAs } from "./request.js";
 
 const OPAQUE_BYTES_MAX = 32;
 const LETTERS = "bcfhklqstuvxCDEFIJLMNOPRT";
@@ -77,20 +79,27 @@ export function* metaRequest(
   if (decoded && decoded.toString("base64") !== key) return clientError("error decoding key");
   const keyName = decoded?.toString("latin1") ?? key;
   if (!Buffer.isBuffer(value)) return oversizedSet(keyName);
-  if (name === "mg") return onItem(keyName, (item) => get(item, flags));
-  if (name === "md") return onItem(keyName, (item) => remove(item, flags));
-  if (name === "me") return onItem(keyName, (item) => describe(item, key));
+  const request = (effect: Effect, run: (item: Item) => Answer): Request =>
+    sentAs(onItem(keyName, run), effect, () =>
+      length === undefined
+        ? commandBytes([name, key, ...words])
+        : commandBytes([name, key, length, ...words], value),
+    );
+  const hasCas = flags.has("C");
+  if (name === "mg")
+    return request(flags.has("N") ? "writes" : "reads", (item) => get(item, flags));
+  if (name === "md") return request(hasCas ? "claims" : "deletes", (item) => remove(item, flags));
+  if (name === "me") return request("reads", (item) => describe(item, key));
   if (name === "ms") {
     const mode = MODES.get(flags.get("M") ?? "S");
     if (!mode) return clientError("invalid mode for ms M token");
-    const request = onItem(keyName, (item) => set(item, flags, mode, value));
     // With `I` an outdated write is stored too, and must see this sidecar's claim to recache.
-    if (mode !== "add" && (!flags.has("C") || flags.has("I"))) return request;
-    return asExclusive(request, [withBlock([name, key, length, ...words].join(" "), value)]);
+    const isClaim = mode === "add" || (hasCas && !flags.has("I"));
+    return request(isClaim ? "claims" : "writes", (item) => set(item, flags, mode, value));
   }
   const sign = SIGNS.get(flags.get("M") ?? "I");
   if (!sign) return clientError("invalid mode for ma M token");
-  return onItem(keyName, (item) => count(item, flags, sign));
+  return request(hasCas ? "claims" : "writes", (item) => count(item, flags, sign));
 }
 
 /** The flags, or what is wrong with them. */

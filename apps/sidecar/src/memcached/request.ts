@@ -1,4 +1,5 @@
 /** A decoded command, in the form that all three memcached protocols share. */
+import type { Effect } from "../exclusive/exclusive-commands.js";
 import type { Item } from "./item.js";
 
 /** Dalli 5 asks for at least this version. */
@@ -20,8 +21,8 @@ export type Request =
       key: Buffer;
       run(item: Item): Answer;
       refuse: Refusal;
-      /** Its bytes as the client sent them, if it is `add` or `cas`. */
-      exclusive?: readonly Buffer[];
+      /** Without it, the request never runs at the decider of its key. */
+      sent: { readonly effect: Effect; bytes(): readonly Buffer[] } | undefined;
     }
   | { kind: "flush"; exptime: number; answer: Answer; refuse: Refusal }
   | { kind: "stats"; group: string; run(statistics: Statistics | undefined): Answer }
@@ -33,9 +34,10 @@ export type Request =
       refused?: { name: string; reason?: string };
     };
 
-/** Marks a request that the decider of its key has to run. */
-export function asExclusive(request: Request, bytes: readonly Buffer[]): Request {
-  return request.kind === "item" ? { ...request, exclusive: bytes } : request;
+/** Adds what a request does to its item, and the bytes from which a decider can decode it. */
+export function sentAs(request: Request, effect: Effect, bytes: () => readonly Buffer[]): Request {
+  if (request.kind === "item") request.sent = { effect, bytes };
+  return request;
 }
 
 /** The requests of a connection. Yields undefined while it needs more bytes. */

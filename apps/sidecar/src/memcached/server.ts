@@ -55,7 +55,7 @@ export class MemcachedServer extends SocketDoor<MemcachedConnection, MemcachedSe
     this.keyspace.exclusive.serve("memcached", (parts) => this.#decide(parts));
   }
 
-  /** Runs an `add` or a `cas` that another sidecar has passed to this one. */
+  /** Runs a request that another sidecar has passed to this one. */
   async #decide(parts: readonly Buffer[]): Promise<Decided> {
     const input = new Input();
     input.push(Buffer.concat(parts));
@@ -289,18 +289,20 @@ class MemcachedConnection {
   }
 
   #runOnItem(request: ItemRequest, fill: (answer: Answer) => void): Outcome {
-    const { keyspace } = this.#server;
-    const { exclusive } = request;
+    const { exclusive } = this.#server.keyspace;
+    const { sent } = request;
     const runHere = (): Outcome => this.#server.runOnItem(this, request, fill);
-    if (!exclusive) return runHere();
+    if (!sent || !exclusive.mayDecide(sent.effect)) return runHere();
+    const { effect, bytes: parts } = sent;
     const id = keyIdOf(this.db, request.key);
-    if (keyspace.isLocal(id)) return runHere();
+    if (exclusive.mayRelease(id, effect)) return exclusive.releasing([id], runHere);
+    if (!exclusive.isDecided(id, effect)) return runHere();
     const take = (decided: Decided): Reply => {
       if (decided.kind === "error") return decided;
       fill(decided.bytes);
       return OK;
     };
-    return keyspace.exclusive.run({ door: "memcached", id, runHere, parts: () => exclusive, take });
+    return exclusive.run({ door: "memcached", id, effect, runHere, parts, take });
   }
 
   /** Releases a reply once the keyspace has its verdict, or replaces it with the refusal. */

@@ -4,6 +4,7 @@ import { type Item, type Mode, type Status, unsignedOf } from "./item.js";
 import {
   BAD_FORMAT,
   clientError,
+  commandBytes,
   exptimeOf,
   NOT_A_NUMBER,
   onItem,
@@ -17,10 +18,10 @@ import {
 } from "./lines.js";
 import { metaRequest } from "./meta.js";
 import {
-  asExclusive,
   KEY_BYTES_MAX,
   type Request,
   type Requests,
+  sentAs,
   type Statistics,
   VERSION,
 } from "./request.js";
@@ -60,7 +61,9 @@ export function* textRequests(input: Input, valueBytesMax: number): Requests {
       const isQuiet = args.at(-1) === "noreply" && (name !== "delete" || args.length > 1);
       const request = /^(set|add|replace|append|prepend|cas)$/.test(name)
         ? yield* storage(name as Mode | "cas", args, input, valueBytesMax)
-        : lineRequest(name, args, isQuiet);
+        : sentAs(lineRequest(name, args, isQuiet), name === "delete" ? "deletes" : "writes", () =>
+            commandBytes([name, ...args]),
+          );
       yield isQuiet && !isUnknown(request) && name !== "version" ? silenced(request) : request;
     }
   }
@@ -95,7 +98,7 @@ function* retrievals(line: string): Requests {
   if (isTouch && exptime === undefined) return yield BAD_EXPTIME;
   if (LONG_KEY.test(line)) return yield BAD_FORMAT;
   for (const [key] of words) {
-    yield onItem(key, (item) => {
+    const request = onItem(key, (item) => {
       if (!item.exists) return "";
       item.noteUse();
       return item.fetch(exptime, () => {
@@ -104,6 +107,9 @@ function* retrievals(line: string): Requests {
         return withBlock(`VALUE ${key} ${item.flags} ${value.length}${cas}`, value);
       });
     });
+    yield sentAs(request, "reads", () =>
+      commandBytes(isTouch ? [name, `${exptime}`, key] : [name, key]),
+    );
   }
   yield { kind: "answer", answer: "END\r\n" };
 }
@@ -130,8 +136,8 @@ function* storage(
     args[0] ?? "",
     (item) => STORE_ANSWERS[item.store(mode, { value, flags, exptime }, cas)],
   );
-  if (!isCas && name !== "add") return request;
-  return asExclusive(request, [withBlock([name, ...args].join(" "), value)]);
+  const effect = isCas || name === "add" ? "claims" : "writes";
+  return sentAs(request, effect, () => commandBytes([name, ...args], value));
 }
 
 /** The commands that consist of one line. */

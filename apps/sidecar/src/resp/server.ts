@@ -5,6 +5,7 @@
  * wait.
  */
 import type { Socket } from "node:net";
+import { logLine } from "session-mesh/records";
 import {
   addressOf,
   clientOn,
@@ -21,19 +22,19 @@ import { nextTurn, sliceEndMs } from "../slices.js";
 import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
 import {
   type Command,
-  type CommandContext,
   type CommandTable,
   frameLimitsOf,
   refusalOf,
   refusalOfName,
 } from "./command.js";
-import { decide, exclusiveKeyOf, runExclusive } from "./forwarding.js";
+import { type Call, type Caller, decide, decideCommand } from "./forwarding.js";
 import type { RedisSettings } from "./redis-settings.js";
 import { ReplyCache } from "./reply-cache.js";
 import { ReplyEncoder } from "./reply-encoder.js";
 import { ReplyQueue } from "./reply-queue.js";
 import { error, type Outcome, type Protocol, type Reply } from "../reply.js";
-import type { Transaction } from "./transaction.js";
+import { type Route, routeOf, runRouted } from "./routing.js";
+import { decideTransaction, type Transaction } from "./transaction.js";
 
 /** How much is encoded before it is written to the socket. */
 const FLUSH_BYTES = 256 * 1024;
@@ -54,6 +55,7 @@ export interface RedisServerOptions extends DoorOptions<RedisSettings> {
   readonly table: CommandTable<Connection>;
   /** The node's name. */
   readonly node: string;
+  readonly log?: (line: string) => void;
 }
 
 /** Call `listen` once for each address. */
@@ -67,6 +69,8 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
   readonly replyCache: ReplyCache;
   readonly scripts: ScriptCache = new ScriptCache();
   readonly interpreter: Interpreter;
+  readonly #log: RedisServerOptions["log"];
+  readonly #notExclusive = new Set<string>();
   protected readonly fullReply = "-ERR max number of clients reached\r\n";
 
   constructor(options: RedisServerOptions) {
@@ -75,15 +79,25 @@ export class RedisServer extends SocketDoor<Connection, RedisSettings> {
     this.table = options.table;
     this.node = options.node;
     this.interpreter = new Interpreter(options.settings.scriptDeadlineMs);
-    this.keyspace.exclusive.serve("redis", (parts) => decide(this, parts));
+    this.#log = options.log;
+    const { exclusive } = this.keyspace;
+    exclusive.serve("redis", (parts) => decide(this, parts, decideCommand));
+    exclusive.serve("redis transaction", (parts) => decide(this, parts, decideTransaction));
   }
 
-  /** Runs a command that another sidecar has passed on. These use no more of a connection than this. */
-  runFor(context: CommandContext, args: readonly Buffer[], client: string): Outcome {
-    const found = this.table.lookUp(args);
-    if ("kind" in found) return found;
-    const noteRefusal = (reply: Reply, name: string): void => this.noteRefusal(reply, name, client);
-    return found.run(args, { ...context, door: this, noteRefusal } as unknown as Connection);
+  /** Commands that another sidecar passes on use no more of a connection than a `Caller` has. */
+  callOf(caller: Caller, args: readonly Buffer[]): Call | Reply {
+    const command = this.table.lookUp(args);
+    if ("kind" in command) return command;
+    return { command, args, run: (given) => command.run(given, caller as Connection) };
+  }
+
+  /** Logs the first command of each kind that could be taken for exclusive, and is not. */
+  noteNotExclusive(what: string, caller: Caller): void {
+    if (this.#notExclusive.has(what)) return;
+    this.#notExclusive.add(what);
+    const line = logLine("SM_NOT_EXCLUSIVE", { what, client: caller.description });
+    this.#log?.(`[session-mesh] ${this.node}: ${line}`);
   }
 
   /** Tells the operator, if a reply is a refusal. */
@@ -333,10 +347,11 @@ export class Connection {
     });
     if (queued) this.#replies.add(queued, this.protocol);
     else {
-      const outcome = this.#call(found, args, exclusiveKeyOf(found.name, args));
+      const route = routeOf(this, found, args);
+      const outcome = this.#call(found, args, route);
       this.#isBlocked = this.#replies.take(outcome, this.protocol, found.name);
       if (this.#isBlocked) this.#prefetch();
-      else if (frame !== undefined && found.isCacheable) {
+      else if (frame !== undefined && found.isCacheable && !route) {
         this.door.replyCache.keep(frame, this, { commandName: found.name, outcome });
       }
     }
@@ -366,13 +381,15 @@ export class Connection {
     }
   }
 
-  #call(found: Command<Connection>, args: readonly Buffer[], exclusiveKey?: Buffer): Outcome {
+  #call(found: Command<Connection>, args: readonly Buffer[], route?: Route): Outcome {
     // Other commands wait within the keyspace.
     const isOfSession = found.firstKey === 1 && found.name.startsWith("mesh.");
     const released = isOfSession && this.keyspace.released(this, args[1] as Buffer);
     if (released) return released.then(() => this.#call(found, args));
     try {
-      return exclusiveKey ? runExclusive(this, found, args, exclusiveKey) : found.run(args, this);
+      if (!route) return found.run(args, this);
+      const run = (given: readonly Buffer[]): Outcome => found.run(given, this);
+      return runRouted(this, { command: found, args, run }, route);
     } catch (failure) {
       return this.#broken(failure, found.name);
     }

@@ -1,14 +1,14 @@
 /**
  * The transaction of one connection: the keys it watches, and the commands queued since MULTI.
  *
- * EXEC fetches and reserves all their keys, and then runs the commands in isolation.
+ * EXEC fetches and reserves all their keys, and then runs the commands in isolation. An exclusive
+ * transaction does so at a decider, which compares the watched keys with their states at WATCH.
  */
 import { type KeyId, keyIdOf } from "../keyspace/key.js";
-import { Watch } from "../keyspace/watches.js";
+import { sharedStateOf, Watch } from "../keyspace/watches.js";
 import { type Steps, takeOver } from "../slices.js";
-import { databaseOf, keyIdsOf, type KeyPositions } from "./command-keys.js";
-import type { CommandContext } from "./command.js";
-import type { RedisSettings } from "./redis-settings.js";
+import { databaseOf, keyIdsOf } from "./command-keys.js";
+import { type Call, type Caller, forwardTransaction, type Origin } from "./forwarding.js";
 import {
   array,
   type Deferred,
@@ -20,6 +20,7 @@ import {
   type Reply,
   simple,
 } from "../reply.js";
+import { releasedBy, routeOfTransaction } from "./routing.js";
 
 /** The estimated memory of an argument, a watched key or a reply, beside its bytes. */
 const ITEM_BYTES = 128;
@@ -35,16 +36,23 @@ const REPLY_DROPPED = refusal(
     "read less at a time, or raise it",
 );
 
-type Connection = CommandContext & {
-  readonly door: { readonly settings: RedisSettings };
-  transaction: Transaction | undefined;
-  noteRefusal(reply: Reply, commandName: string): void;
-};
+type Connection = Caller & { transaction?: Transaction | undefined };
 
-interface Queued {
-  readonly command: KeyPositions;
-  readonly run: (args: readonly Buffer[]) => Outcome;
-  readonly args: readonly Buffer[];
+/** Runs a transaction that another sidecar has passed to this one. */
+export function decideTransaction(
+  caller: Caller,
+  words: readonly Buffer[],
+  { watched = [], lengths = [] }: Origin,
+): Outcome {
+  const transaction = new Transaction(caller, new Map(watched));
+  transaction.isOpen = true;
+  let at = 0;
+  for (const length of lengths) {
+    const call = caller.door.callOf(caller, words.slice(at, (at += length)));
+    if ("kind" in call) transaction.abort();
+    else transaction.queue(call);
+  }
+  return transaction.executeHere();
 }
 
 /** EXEC, DISCARD, UNWATCH and RESET end it; the connection then starts another one. */
@@ -52,18 +60,22 @@ export class Transaction {
   /** Whether MULTI was sent. */
   isOpen = false;
   heldBytes = 0;
-  readonly queued: Queued[] = [];
+  readonly queued: Call[] = [];
   readonly #connection: Connection;
   readonly #watch = new Watch();
   /** The keys that are watched or named by a queued command. */
-  readonly #ids = new Set<KeyId>();
+  readonly #ids: Set<KeyId>;
+  /** The states in which another sidecar has watched keys. */
+  readonly #expected: ReadonlyMap<KeyId, string>;
   /** The database after the last queued SELECT. */
   #db: number | undefined;
   #isAborted = false;
   #hasEnded = false;
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, expected: ReadonlyMap<KeyId, string> = new Map()) {
     this.#connection = connection;
+    this.#expected = expected;
+    this.#ids = new Set(expected.keys());
   }
 
   watch(names: readonly Buffer[]): Outcome {
@@ -71,10 +83,17 @@ export class Transaction {
     const ids = names.map((name) => keyIdOf(db, name));
     const added = ids.filter((id) => !this.#ids.has(id));
     const refused = this.#admit(added, sizeOfAll(added));
-    if (!refused) return keyspace.exclusively(this.#connection, added, this.#watchAll(added));
-    // EXEC must not run unguarded if the client overlooks the error.
-    this.#isAborted = true;
-    return refused;
+    if (refused) {
+      // EXEC must not run unguarded if the client overlooks the error.
+      this.#isAborted = true;
+      return refused;
+    }
+    // A write that was answered before WATCH must not make EXEC fail at the decider.
+    const effect = this.#ids.size === 1 ? "claims" : "reads";
+    const decided = added.filter((id) => keyspace.exclusive.isDecided(id, effect));
+    const start = (): Outcome =>
+      keyspace.exclusively(this.#connection, added, this.#watchAll(added));
+    return keyspace.exclusive.catchUp(decided)?.then(start) ?? start();
   }
 
   *#watchAll(ids: readonly KeyId[]): Steps<Reply> {
@@ -88,7 +107,7 @@ export class Transaction {
   }
 
   /** Queues a command and returns its reply. Undefined if the command has to run now. */
-  queue(next: Queued): Reply | undefined {
+  queue(next: Call): Reply | undefined {
     const { command, args } = next;
     if (!this.isOpen || IMMEDIATE.has(command.name)) return undefined;
     if (this.#isAborted) return QUEUED;
@@ -112,6 +131,29 @@ export class Transaction {
   }
 
   execute(): Outcome {
+    if (this.#isAborted) return this.executeHere();
+    const connection = this.#connection;
+    const calls = this.queued;
+    const watched = this.#watch.sharedStates;
+    const content = { calls, ids: [...this.#ids], watched: [...watched.keys()] };
+    const runHere = (): Outcome => this.executeHere();
+    const route = routeOfTransaction(connection, content);
+    if (!route)
+      return connection.keyspace.exclusive.releasing(releasedBy(connection, content), runHere);
+    if (this.#hasChanged(route.id)) return runHere();
+    const outcome = forwardTransaction(connection, route, { calls, watched, runHere });
+    if (outcome instanceof Promise) return outcome.finally(() => this.end());
+    this.end();
+    return outcome;
+  }
+
+  /** This node also notices what leaves no trace at the decider, such as a SET of the same bytes. */
+  #hasChanged(id: KeyId): boolean {
+    const watch = this.#watch;
+    return watch.states.has(id) && watch.hasChanged(id, this.#connection.keyspace.key(id));
+  }
+
+  executeHere(): Outcome {
     const connection = this.#connection;
     if (!this.#isAborted) {
       const hasScript = this.queued.some(({ command }) => /^(eval|script)/.test(command.name));
@@ -155,7 +197,11 @@ export class Transaction {
     for (const id of this.#watch.states.keys()) {
       // A connection that has closed meanwhile no longer hears of writes to its watched keys.
       if (this.#hasEnded) return false;
-      if (this.#watch.hasChanged(id, this.#connection.keyspace.key(id))) return false;
+      if (this.#hasChanged(id)) return false;
+      yield;
+    }
+    for (const [id, state] of this.#expected) {
+      if (sharedStateOf(this.#connection.keyspace.key(id)) !== state) return false;
       yield;
     }
     return true;

@@ -293,6 +293,11 @@ export const LOG_LINES = {
     problem: "Cannot tell systemd that the sidecar serves ({reason}).",
     remedy: "Check that `systemd-notify` is installed, and that the unit has `NotifyAccess=all`.",
   },
+  SM_NOT_EXCLUSIVE: {
+    problem: "{client} sent {what}. That is not exclusive, so it can win on two machines at once.",
+    remedy:
+      "If it is a lock or claims something, list its key in `keys.exclusive`. This is logged only once.",
+  },
   SM_COMMAND_FAILED: {
     problem: "A bug made {command} fail.",
     remedy: "Report this error with its stack trace.",

@@ -1,0 +1,103 @@
+/** P15: the next holder of a lock sees what the last one wrote, whichever link stalls. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { StallingDoors } from "./stalling-doors.js";
+
+/** With this many locks, each node decides some. */
+const KEY_COUNT = 12;
+const STALL_MS = 120;
+const RELEASE = "if(redis.call('get',KEYS[1])==ARGV[1])then\treturn(redis.call('del',KEYS[1]))end";
+const WRITE = "return(redis.call('set',KEYS[1],ARGV[1]))";
+
+interface Way {
+  readonly name: string;
+  readonly take?: string;
+  readonly write?: string;
+  readonly release: readonly string[];
+}
+
+const WAYS: readonly Way[] = [
+  { name: "DEL", release: ["DEL lock#"] },
+  { name: "UNLINK of several keys", release: ["UNLINK other# lock#"] },
+  { name: "a script", release: [`EVAL ${RELEASE} 1 lock# holder`] },
+  { name: "a transaction", release: ["WATCH lock#", "MULTI", "DEL lock#", "EXEC"] },
+  {
+    name: "a transaction with its write",
+    write: "MULTI",
+    release: ["SET data# new", "DEL lock#", "EXEC"],
+  },
+  { name: "HDEL", take: "HSETNX lock# field holder", release: ["HDEL lock# field"] },
+  { name: "SREM of a listed key", take: "SADD listed:# holder", release: ["SREM listed:# holder"] },
+  {
+    name: "DEL after a script's write",
+    write: `EVAL ${WRITE} 1 data# new`,
+    release: ["DEL lock#"],
+  },
+];
+
+/** Passes locks from a to b while a link stalls, and returns what b is told and reads. */
+async function handOver(machines: StallingDoors, way: Way, link: string, stallMs?: number) {
+  const { take = "SET lock# holder NX", write = "SET data# new", release } = way;
+  const pairs = await Promise.all(
+    Array.from({ length: KEY_COUNT }, async (_, n) => {
+      const key = `:${WAYS.indexOf(way)}:${link}:${n}`;
+      const [holder, next] = [await machines.client(0, key), await machines.client(1, key)];
+      await holder("SET data# old", take);
+      await expect.poll(() => next("GET data#"), { timeout: 20_000 }).toBe("old");
+      return { holder, next };
+    }),
+  );
+  machines.stall(link);
+  const healed = stallMs === undefined ? undefined : sleep(stallMs).then(() => machines.heal());
+  const results = pairs.map(async ({ holder, next }) => {
+    await holder(write, ...release);
+    return { isWon: Boolean(await next(take)), data: await next("GET data#") };
+  });
+  return (await Promise.all([Promise.all(results), healed]))[0];
+}
+
+vi.setConfig({ testTimeout: 120_000, hookTimeout: 60_000 });
+
+describe("while one link stalls", () => {
+  const machines = new StallingDoors();
+  beforeAll(() => machines.start(30_000));
+  afterAll(() => machines.stop());
+
+  test.each(WAYS)("a lock released by $name is free at once, and brings its data", async (way) => {
+    for (const link of ["ab", "ac", "ba", "bc", "ca", "cb"]) {
+      const results = await handOver(machines, way, link, STALL_MS);
+      expect(results, link).toEqual(results.map(() => ({ isWon: true, data: "new" })));
+    }
+  });
+
+  test("DEL, SADD, SREM and INCR of other keys do not wait for it", async () => {
+    const send = await machines.client(0, "");
+    const keys = Array.from({ length: KEY_COUNT }, (_, n) => `plain${n}`);
+    for (const key of keys) await send(`SET ${key} 1`, `SADD set${key} x`);
+    machines.stall("ab");
+    onTestFinished(() => machines.heal());
+    for (const key of keys) {
+      expect(await send(`INCR ${key}`, `SADD set${key} y`, `SREM set${key} x`, `DEL ${key}`)).toBe(
+        1,
+      );
+    }
+  });
+});
+
+test("the next holder and the release stop waiting when a link stays silent", async () => {
+  const machines = new StallingDoors();
+  await machines.start(600);
+  onTestFinished(() => machines.stop());
+  const keys = Array.from({ length: KEY_COUNT }, (_, n) => `lock${n}`);
+  const [holder, third] = [await machines.client(0, ""), await machines.client(2, "")];
+  await holder(...keys.map((key) => `SETNX ${key} holder`));
+  machines.stall("ab");
+  await holder("SET data new");
+  expect(await third("GET data")).toBe("new");
+  // Those that a decides stay open, since b does not hear its answers.
+  const taken = keys.map(async (key) => (await machines.client(1, key))("SETNX other# next"));
+  expect(await Promise.any(taken)).toBe(1);
+  expect(await holder(`DEL ${keys.join(" ")}`)).toBe(KEY_COUNT);
+  machines.heal();
+  await Promise.allSettled(taken);
+});
