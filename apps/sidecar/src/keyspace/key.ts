@@ -8,7 +8,7 @@
  * The sealed name travels with the session, so that only members can list keys. It is
  * deterministic, so two nodes that create the same key agree on it, and it is authenticated.
  */
-import { createCipheriv, createDecipheriv } from "node:crypto";
+import { type Cipher, createCipheriv } from "node:crypto";
 import type { Millis } from "session-mesh";
 import { KeyedHash, type SessionRecords, type SessionState } from "session-mesh/records";
 
@@ -122,18 +122,20 @@ export function rawIdOf(id: KeyId, window: number, n: number): Buffer {
 /** Seals and opens the names of keys. */
 export class SealedNames {
   readonly #mac: KeyedHash;
-  readonly #cipherKey: Uint8Array;
+  /** Encrypts the counter's blocks. A cipher for each name would cost a twentieth (bench: sidecar). */
+  readonly #blocks: Cipher;
 
   constructor(records: SessionRecords) {
     this.#mac = new KeyedHash(records.deriveKey("sidecar key names, mac 1", KEY_BYTES));
-    this.#cipherKey = records.deriveKey("sidecar key names, cipher 1", KEY_BYTES);
+    const cipherKey = records.deriveKey("sidecar key names, cipher 1", KEY_BYTES);
+    this.#blocks = createCipheriv("aes-256-ecb", cipherKey, null);
   }
 
   seal(id: KeyId): string {
-    const plain = Buffer.from(id, "latin1");
-    const siv = this.#sivOf(plain);
-    const cipher = createCipheriv("aes-256-ctr", this.#cipherKey, siv);
-    return Buffer.concat([siv, cipher.update(plain)]).toString("base64url");
+    const sealed = Buffer.allocUnsafe(SIV_BYTES + id.length);
+    sealed.write(id, SIV_BYTES, "latin1");
+    sealed.write(this.#sivOf(sealed), "binary");
+    return this.#crypt(sealed).toString("base64url");
   }
 
   /** The key that a session holds. Only the low byte of its database is known. */
@@ -145,13 +147,29 @@ export class SealedNames {
   open(sealed: unknown): KeyId | undefined {
     const bytes = Buffer.from(typeof sealed === "string" ? sealed : "", "base64url");
     if (bytes.length <= SIV_BYTES) return undefined;
-    const siv = bytes.subarray(0, SIV_BYTES);
-    const cipher = createDecipheriv("aes-256-ctr", this.#cipherKey, siv);
-    const plain = cipher.update(bytes.subarray(SIV_BYTES));
-    return this.#sivOf(plain).equals(siv) ? plain.toString("latin1") : undefined;
+    const isAuthentic = this.#sivOf(this.#crypt(bytes)) === bytes.toString("binary", 0, SIV_BYTES);
+    return isAuthentic ? bytes.toString("latin1", SIV_BYTES) : undefined;
   }
 
-  #sivOf(plain: Uint8Array): Buffer {
-    return Buffer.from(this.#mac.of(plain, "binary").slice(0, SIV_BYTES), "binary");
+  /** The SIV of the name that follows the first block. */
+  #sivOf(bytes: Buffer): string {
+    return this.#mac.of(bytes.subarray(SIV_BYTES), "binary").slice(0, SIV_BYTES);
+  }
+
+  /** Applies AES-256-CTR in place to what follows the first block, which starts the counter. */
+  #crypt(bytes: Buffer): Buffer {
+    const length = bytes.length - SIV_BYTES;
+    const counters = Buffer.allocUnsafe(Math.ceil(length / SIV_BYTES) * SIV_BYTES);
+    for (let at = 0; at < counters.length; at += SIV_BYTES) {
+      for (let i = SIV_BYTES - 1, carry = at / SIV_BYTES; i >= 0; i--, carry >>>= 8) {
+        carry += bytes[i] as number;
+        counters[at + i] = carry;
+      }
+    }
+    const stream = this.#blocks.update(counters);
+    for (let i = 0; i < length; i++) {
+      bytes[SIV_BYTES + i] = (bytes[SIV_BYTES + i] as number) ^ (stream[i] as number);
+    }
+    return bytes;
   }
 }

@@ -77,6 +77,12 @@ export interface Client {
   readonly db: number;
 }
 
+/**
+ * A command that `overwrites` a key without reading it need not ask the peers for a missing key: they
+ * confirm their own writes only once this node has them.
+ */
+type Access = "reads" | "overwrites";
+
 export class Keyspace {
   readonly mesh: Mesh;
   /** What the MESH.* commands work on. */
@@ -175,24 +181,19 @@ export class Keyspace {
     return this.#keys.key(id, nowMs, clientId) ?? this.#local.key(id, nowMs);
   }
 
-  /**
-   * Runs a command on one key. A read may build its reply in slices.
-   *
-   * A command that `overwrites` the key without reading it need not ask the peers for a missing key:
-   * they confirm their own writes only once this node has them.
-   */
+  /** Runs a command on one key. A read may build its reply in slices. */
   one<R extends AnyReply>(
     client: Client,
     name: Buffer,
     run: (key: Key) => R | Promise<R>,
-    access: "reads" | "overwrites" = "reads",
+    access: Access = "reads",
   ): Outcome<R> {
     const { clientId, db } = client;
     const id = keyIdOf(db, name);
     const released = this.#reservations.released([id], clientId);
     if (released) return released.then(() => this.one(client, name, run, access));
     const key = this.key(id, this.nowMs(), clientId);
-    if (access === "overwrites" && this.#waitsForAll && key instanceof MeshKey) key.trustMiss();
+    this.#trustsMiss(key, access);
     const pulling = this.#pullIfMissing(id, key);
     if (pulling) {
       return pulling.then(() => this.#whenFree([id], ([pulled]) => run(pulled as Key), clientId));
@@ -215,7 +216,7 @@ export class Keyspace {
   prefetch(db: number, name: Buffer): void {
     const id = keyIdOf(db, name);
     // The command itself reports a failure.
-    this.#pullIfMissing(id, this.key(id))?.catch(() => {});
+    this.#pullIfMissing(id, this.#keys.glance(id))?.catch(() => {});
   }
 
   /** Runs a command on a few keys, all of them at once. */
@@ -248,16 +249,18 @@ export class Keyspace {
     client: Client,
     names: readonly Buffer[],
     work: (keys: Iterable<Key>) => Steps<R>,
+    access: Access = "reads",
   ): Outcome<R> {
-    return inSlices(this.#each(client, names, work));
+    return inSlices(this.#each(client, names, work, access));
   }
 
   *#each<R extends AnyReply>(
     { clientId, db }: Client,
     names: readonly Buffer[],
     work: (keys: Iterable<Key>) => Steps<R>,
+    access: Access,
   ): Steps<Done<R>> {
-    const { ids, release } = yield* this.#reserve(clientId, idsOf(db, names));
+    const { ids, release } = yield* this.#reserve(clientId, idsOf(db, names), "fixed", access);
     const key = (id: KeyId): Key => this.key(id, this.#keys.nowMs(), clientId);
     const keys = {
       *[Symbol.iterator]() {
@@ -317,9 +320,10 @@ export class Keyspace {
   *#reserve(
     clientId: number,
     wanted: Iterable<KeyId>,
-    scope: Scope = "fixed",
+    scope: Scope,
+    access: Access = "reads",
   ): Steps<{ ids: KeyId[]; release(): void }> {
-    const { ids, distinct, settled } = yield* this.#pullMissing(wanted);
+    const { ids, distinct, settled } = yield* this.#pullMissing(wanted, access);
     yield* this.#reservations.untilFree(distinct, clientId, scope);
     return {
       ids,
@@ -327,8 +331,14 @@ export class Keyspace {
     };
   }
 
+  #trustsMiss(key: Key | undefined, access: Access): boolean {
+    return (
+      access === "overwrites" && this.#waitsForAll && key instanceof MeshKey && key.trustMiss()
+    );
+  }
+
   /** A reserved key has been fetched already. */
-  #pullIfMissing(id: KeyId, key: Key): Promise<boolean> | undefined {
+  #pullIfMissing(id: KeyId, key: Key | undefined): Promise<boolean> | undefined {
     if (!(key instanceof MeshKey) || !(key.mayLiveOn || key.mayBeOutdated)) return undefined;
     if (this.#reservations.of(id)) return undefined;
     return key.isLive ? key.refresh() : key.askOnce();
@@ -337,6 +347,7 @@ export class Keyspace {
   /** Fetches the missing keys. `settled` are those for which the answers were conclusive. */
   *#pullMissing(
     wanted: Iterable<KeyId>,
+    access: Access = "reads",
   ): Steps<{ ids: KeyId[]; distinct: Set<KeyId>; settled: Set<KeyId> }> {
     const ids: KeyId[] = [];
     const distinct = new Set<KeyId>();
@@ -345,7 +356,9 @@ export class Keyspace {
     for (const id of wanted) {
       ids.push(id);
       distinct.add(id);
-      const pulling = asking.has(id) ? undefined : this.#pullIfMissing(id, this.key(id));
+      const key = asking.has(id) ? undefined : this.#keys.glance(id);
+      if (this.#trustsMiss(key, access)) settled.add(id);
+      const pulling = this.#pullIfMissing(id, key);
       if (pulling) {
         const asked = pulling.then((isSettled) => isSettled && settled.add(id));
         // The rejection is handled below, possibly in a later slice.

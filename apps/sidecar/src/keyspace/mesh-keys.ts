@@ -88,9 +88,9 @@ export interface Clock {
 
 /**
  * `session` is for MESH.*, which takes an expired copy rather than none and waits for no
- * reservation. Its ids are not used again, so it needs no generations.
+ * reservation. Its ids are not used again, so it needs no generations. `glance` reads no content.
  */
-type Mode = "key" | "session";
+type Mode = "key" | "session" | "glance";
 
 interface MeshKeysOptions {
   readonly clock: Clock;
@@ -174,6 +174,12 @@ export class MeshKeys {
     return new MeshKey(this, entry, "key", clientId).read(nowMs);
   }
 
+  /** Like `key`, but only to find out whether the peers must be asked. Its document stays packed. */
+  glance(id: KeyId): MeshKey | undefined {
+    const entry = this.#entry(id);
+    return entry.isLocal ? undefined : new MeshKey(this, entry, "glance").read(this.nowMs());
+  }
+
   /** Reads a key that holds an app server's session. Such a key is never local. */
   sessionKey(id: KeyId): MeshKey {
     return new MeshKey(this, this.#entry(id), "session").read(this.nowMs());
@@ -199,8 +205,16 @@ export class MeshKeys {
     // A sealed name has only the low byte of its database. The session decides the rest.
     if (opened === undefined || (db !== undefined && dbOf(opened) !== db % 256)) return undefined;
     const id = db === undefined ? opened : String.fromCharCode(db) + opened.slice(1);
-    const key = new MeshKey(this, this.#entry(id), "key");
-    return key.liveSessionAt(nowMs) === session ? id : undefined;
+    const { instances } = this.#entry(id);
+    for (const window of this.windowsAt(nowMs)) {
+      if (instances.last(window).session === session) return id;
+      const current = instances.current(window).session;
+      if (current === session) return id;
+      // A live instance in a newer window hides this one.
+      const other = this.records.get(current, "envelope");
+      if (other.status === "held" && this.isLive(other, nowMs)) return undefined;
+    }
+    return undefined;
   }
 
   /** The key in a session that still has its bytes, in any database. It may have expired. */
@@ -282,26 +296,20 @@ export class MeshKey implements Key {
   read(nowMs: Millis): this {
     this.nowMs = nowMs;
     let expiredIn: number | undefined;
+    let currentRecord: Copy | undefined;
+    const current = this.#keys.windowOf(nowMs);
     for (const window of this.#keys.windowsAt(nowMs)) {
       this.#select(window);
       if (this.#wasLive) return this;
+      if (window === current) currentRecord = this.#lastRecord;
       if (this.#lastCopy && this.#lastCopy.lifetime !== "over") expiredIn ??= window;
     }
-    this.#select(this.#keys.windowOf(nowMs));
+    this.#instance = this.#entry.instances.last(current);
+    this.#take(currentRecord);
     // A copy that expired here may be live elsewhere, and a write has to merge with it.
     const takesExpired = this.#mode === "session" || (!this.#lastCopy && !this.#isSettled);
     if (expiredIn !== undefined && takesExpired) this.#select(expiredIn);
     return this;
-  }
-
-  /** The session that `read` would find live. Its document stays packed. */
-  liveSessionAt(nowMs: Millis): SessionId | undefined {
-    for (const window of this.#keys.windowsAt(nowMs)) {
-      const instance = this.#entry.instances.current(window);
-      const copy = this.#keys.records.get(instance.session, "envelope");
-      if (copy.status === "held" && this.#keys.isLive(copy, nowMs)) return instance.session;
-    }
-    return undefined;
   }
 
   /** Treats an expired copy as live: a request that read it in time continues with it. */
@@ -415,7 +423,7 @@ export class MeshKey implements Key {
     const { isolation, records } = this.#keys;
     if (this.#mode === "session") isolation.finishUsersOf(session);
     isolation.noteUse(session);
-    return records.get(session);
+    return records.get(session, this.#mode === "glance" ? "envelope" : "content");
   }
 
   /**
@@ -445,9 +453,9 @@ export class MeshKey implements Key {
     return !this.read(this.#keys.nowMs()).mayLiveOn || this.askOnce();
   }
 
-  /** Takes a key of which this node has no copy for absent, if the node is up to date. */
-  trustMiss(): void {
-    this.#isMissTrusted = !this.#lastCopy && this.#keys.records.isCaughtUp;
+  /** Takes a key without a copy here for absent if the node is up to date. Returns whether it did. */
+  trustMiss(): boolean {
+    return (this.#isMissTrusted = !this.#lastCopy && this.#keys.records.isCaughtUp);
   }
 
   /** Like `ask`, but concurrent commands share one question. */
@@ -751,7 +759,8 @@ export class MeshKey implements Key {
       this.#endGenerations(window, this.#copyIn(window), isUnsure);
     }
     this.#settle();
-    this.#select(this.#keys.windowOf(this.nowMs));
+    this.#instance = this.#entry.instances.last(this.#keys.windowOf(this.nowMs));
+    this.#isOutdated = true;
   }
 
   /** The proof stays for as long as any copy can live. An old one may have an earlier expiry. */

@@ -1,7 +1,7 @@
 /** Copies strings, hashes and sets with their lifetimes between two servers of the Redis protocol. */
 import type { ChainableCommander, Redis } from "ioredis";
 
-/** How many keys a SCAN is asked for, and how many are in memory at once. */
+/** How many keys a SCAN is asked for, and how many are copied together. */
 const BATCH_KEYS = 200;
 
 /** A lifetime that is shorter by less than this has only run on during the copy. */
@@ -48,12 +48,13 @@ export class Tally {
   }
 }
 
-/** The number of keys in each database that has any. */
+/** The number of keys in each database that has any. A sidecar walks all its keys for each count. */
 export async function countKeys(server: Redis): Promise<Map<number, number>> {
-  const listed = [...(await server.info("keyspace")).matchAll(/^db(\d+):/gm)];
-  const first = Array.from({ length: DATABASE_COUNT }, (_, database) => database);
-  const counts = new Map<number, number>();
-  for (const database of new Set([...first, ...listed.map(([, number]) => Number(number))])) {
+  const listed = [...(await server.info("keyspace")).matchAll(/^db(\d+):keys=(\d+)/gm)];
+  const counts = new Map(listed.map(([, database, count]) => [Number(database), Number(count)]));
+  if (counts.size > 0) return counts;
+  // INFO lists nothing on an empty server, and on a sidecar before version 0.8.
+  for (let database = 0; database < DATABASE_COUNT; database++) {
     if (!(await select(server, database))) continue;
     const count = await server.dbsize();
     if (count > 0) counts.set(database, count);
@@ -75,17 +76,27 @@ export async function* copyKeys(
       tally.skip(`in database ${database}, which the target does not have`, Buffer.alloc(0), count);
       continue;
     }
-    let cursor = "0";
-    do {
-      const [next, keys] = await from.scanBuffer(cursor, "COUNT", BATCH_KEYS);
-      cursor = String(next);
-      for (let start = 0; start < keys.length; start += BATCH_KEYS) {
-        const batch = keys.slice(start, start + BATCH_KEYS);
-        await Promise.all(batch.map((key) => copyKey(ends, key, tally)));
-        yield;
-      }
-    } while (cursor !== "0");
+    // One batch is read while the one before it is written, so both servers are busy.
+    let earlier: Promise<unknown> | undefined;
+    for await (const batch of batchesOf(from)) {
+      const copying = Promise.all(batch.map((key) => copyKey(ends, key, tally)));
+      // The rejection is thrown where the batch is awaited.
+      copying.catch(() => {});
+      await earlier;
+      earlier = copying;
+      yield;
+    }
+    await earlier;
   }
+}
+
+async function* batchesOf(server: Redis): AsyncGenerator<Buffer[]> {
+  let cursor = "0";
+  do {
+    const [next, keys] = await server.scanBuffer(cursor, "COUNT", BATCH_KEYS);
+    cursor = String(next);
+    for (let at = 0; at < keys.length; at += BATCH_KEYS) yield keys.slice(at, at + BATCH_KEYS);
+  } while (cursor !== "0");
 }
 
 const NO_DATABASE = /out of range|cluster mode/;
@@ -103,11 +114,13 @@ async function copyKey(
   key: Buffer,
   tally: Tally,
 ): Promise<void> {
-  const [type, leftMs] = await Promise.all([from.type(key), from.pttl(key)]);
+  gather(from);
+  const [string, leftMs] = await Promise.all([stringAt(from, key), from.pttl(key)]);
   const askedAtMs = performance.now();
+  const type = string === undefined ? await from.type(key) : "string";
   const read = READS[type];
   if (!read && type !== "none") return tally.skip(`of type ${type}`, key);
-  const value = read && ((await from.callBuffer(read, key)) as Buffer | Buffer[] | null);
+  const value = string ?? (read && ((await from.callBuffer(read, key)) as Value["value"] | null));
   const lifeMs = leftMs === -1 ? undefined : Math.ceil(leftMs - (performance.now() - askedAtMs));
   if (!value || (Array.isArray(value) && value.length === 0) || (lifeMs ?? 1) <= 0) {
     tally.expired += 1;
@@ -135,6 +148,22 @@ async function copyKey(
     tally.shortened += 1;
 }
 
+/** Sends the commands of this turn in one write. ioredis' own option for that breaks `call`. */
+function gather({ stream }: Redis): void {
+  if (stream.writableCorked > 0) return;
+  stream.cork();
+  process.nextTick(() => stream.uncork());
+}
+
+/** Most keys are strings, so their type is not asked first. Undefined for another type. */
+function stringAt(server: Redis, key: Buffer): Promise<Buffer | null | undefined> {
+  return server
+    .getBuffer(key)
+    .catch((error: Error) =>
+      error.message.startsWith("WRONGTYPE") ? undefined : Promise.reject(error),
+    );
+}
+
 /** The command that reads a whole value of each type that a sidecar has. */
 const READS: Readonly<Record<string, string>> = { string: "GET", hash: "HGETALL", set: "SMEMBERS" };
 
@@ -151,6 +180,7 @@ async function write(
   key: Buffer,
   { type, value, lifeMs }: Value,
 ): Promise<Error | void> {
+  gather(to);
   if (!Array.isArray(value)) {
     return void (await to.call("SET", [
       key,

@@ -353,6 +353,11 @@ export function parseUints(bytes: Uint8Array): number[] | undefined {
   return new UpdateReader(bytes, HLC_LIMIT, false).readUints();
 }
 
+/** The inverse of `ByteWriter.value`. The result shares no memory with the bytes. */
+export function readValue(bytes: Uint8Array): unknown {
+  return new UpdateReader(bytes, HLC_LIMIT, false).readValue();
+}
+
 /** Arrays nested deeper are malformed. The deepest value that can be shown has 131 levels. */
 const NESTING_MAX = 1_000;
 
@@ -402,6 +407,10 @@ class UpdateReader {
     } catch {
       return undefined;
     }
+  }
+
+  readValue(): unknown {
+    return this.#value(0);
   }
 
   #span(): WriterSpan {

@@ -20,6 +20,7 @@ import {
   type NamedField,
   type VersionVector,
 } from "../messages.js";
+import { Extension } from "./extension.js";
 import { canonical, NO_FIELDS } from "./named-fields.js";
 
 /** Nodes compare digests only if they have the same version. */
@@ -176,13 +177,6 @@ export function withLazyDigest<T extends object>(
   compute: () => Digest,
 ): T & { readonly digest: Digest } {
   return new LazyDigest(target, compute) as unknown as T & { readonly digest: Digest };
-}
-
-/** Makes `target` the `this` of a subclass, which can then add private fields to it. */
-class Extension {
-  constructor(target: object) {
-    return target;
-  }
 }
 
 /**

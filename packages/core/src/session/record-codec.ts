@@ -2,10 +2,10 @@
  * A record is a cold session, with its envelope, in the memory of records.ts. It never leaves the
  * process, so its layout is free to change.
  */
-import * as Y from "yjs";
 import type { Bytes, Hlc, Millis, WriterId } from "../ids.js";
 import type { Envelope, Join, NamedField, VersionVector } from "../messages.js";
-import { ByteWriter, RecordReader, type RecordView } from "./bytes.js";
+import { briefPool, ByteWriter, RecordReader, type RecordView } from "./bytes.js";
+import { readValue } from "./codec.js";
 import type { Digest, FieldsDigest } from "./digests.js";
 import { hasOwnUse, type Lifetimes, usedAtMs } from "./expiry.js";
 import { hasLoneSurrogate } from "./keys.js";
@@ -24,19 +24,20 @@ type RecordContent = { -readonly [Name in keyof Envelope]: Envelope[Name] } & {
   packed: PackedDocument | undefined;
   measuredBytes: Bytes;
   addedBytes: Bytes;
-  fieldsDigest: RecordedFields | undefined;
+  fieldsDigest: FieldsDigest | undefined;
 };
 
 const recordWriter = new ByteWriter();
+const fieldsWriter = new ByteWriter();
 
 /** A record, valid until the next call. Undefined if it would not return a field unchanged. */
 export function packSession(
   session: Readonly<RecordContent>,
   digest: Digest,
-  fields: RecordedFields,
+  fields: FieldsDigest,
 ): Uint8Array | undefined {
   const { idleStamp, revisions, stateVector } = session;
-  const fieldBytes = fields.bytes ?? encodeFields(session.named);
+  const fieldBytes = encodeFields(session.named);
   if (!fieldBytes) return undefined;
 
   const out = recordWriter.reset().uint32(digest.a).uint32(digest.b).float(session.changedAtMs);
@@ -125,11 +126,6 @@ function appended(vector: VersionVector, writer: WriterId, count: number): Versi
   return vector;
 }
 
-/** Named fields with their digest, and with their bytes if they came from a record. */
-export interface RecordedFields extends FieldsDigest {
-  readonly bytes?: Uint8Array;
-}
-
 const JOINS: readonly Join[] = ["max", "min", "or", "last"];
 
 /** Named fields as one flat array in Yjs' encoding, or undefined if that would alter a value. */
@@ -140,19 +136,17 @@ function encodeFields(fields: Envelope["named"]): Uint8Array | undefined {
     if (!isPlain(value)) return undefined;
     flat.push(name, JOINS.indexOf(join), value, stamp.hlc, stamp.writer);
   }
-  const encoder = new Y.UpdateEncoderV1();
-  encoder.writeAny(flat);
-  return encoder.toUint8Array();
+  return fieldsWriter.reset().value(flat).end();
 }
 
-function readFields(reader: RecordReader): RecordedFields | undefined {
+function readFields(reader: RecordReader): FieldsDigest | undefined {
   const length = reader.number();
   if (length === 0) return undefined;
   const a = reader.uint32() | 0;
   const b = reader.uint32() | 0;
-  const bytes = new Uint8Array(length);
+  const bytes = briefPool.take(length);
   reader.copyTo(bytes, 0, length);
-  const flat = new Y.UpdateDecoderV1({ arr: bytes, pos: 0 }).readAny() as unknown[];
+  const flat = readValue(bytes) as unknown[];
   const fields = new Map<string, NamedField>();
   for (let i = 0; i < flat.length; i += 5) {
     fields.set(flat[i] as string, {
@@ -161,7 +155,7 @@ function readFields(reader: RecordReader): RecordedFields | undefined {
       stamp: { hlc: flat[i + 3] as Hlc, writer: flat[i + 4] as WriterId },
     });
   }
-  return { of: fields, a, b, bytes };
+  return { of: fields, a, b };
 }
 
 function isPlain(value: unknown): boolean {

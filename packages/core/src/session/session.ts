@@ -34,10 +34,10 @@ import {
   type UpdateFormat,
 } from "./codec.js";
 import { PackedDocument } from "./packed-document.js";
-import { digestIn, packSession, type RecordedFields, unpackSession } from "./record-codec.js";
+import { digestIn, packSession, unpackSession } from "./record-codec.js";
 import { type DeletedNames, forgottenUpTo } from "./deleted-names.js";
 import type { Operation } from "./diff.js";
-import { type Digest, type SessionDigester, withLazyDigest } from "./digests.js";
+import { type Digest, type FieldsDigest, type SessionDigester, withLazyDigest } from "./digests.js";
 import { counterWriterOf, Entries, type Merge } from "./entries.js";
 import {
   createEnvelope,
@@ -268,9 +268,14 @@ export class SessionDocument {
   /** Drops the entries of generations that have ended since they were added. */
   protected dropEnded(): void {
     const entries = this.#loaded.list();
+    this.dropAll();
+    for (const entry of entries) this.#add(entry, undefined);
+  }
+
+  /** Leaves an open document without entries. The vector and the clock stay. */
+  protected dropAll(): void {
     this.unload();
     this.#entries = new Entries();
-    for (const entry of entries) this.#add(entry, undefined);
   }
 
   #add(entry: StoredEntry, context: UpdateContext | undefined): Merge | undefined {
@@ -444,7 +449,7 @@ export class Session extends SessionDocument {
   /** The last touch that this node itself sent to its peers, or 0. */
   #sentTouchMs: Millis = 0;
   readonly #digester: SessionDigester;
-  fieldsDigest: RecordedFields | undefined;
+  fieldsDigest: FieldsDigest | undefined;
 
   constructor(id: SessionId, envelope: Envelope, digester: SessionDigester) {
     super();
@@ -545,7 +550,9 @@ export class Session extends SessionDocument {
   /** A deletion frees its bytes at once, on every node. */
   #freeEnded(): void {
     const wasHot = this.isHot;
-    this.open().dropEnded();
+    // No entry is later than the document's clock, so a deletion need not decode what it ends.
+    if (this.documentHlcMax <= (this.ended as Hlc)) this.dropAll();
+    else this.open().dropEnded();
     this.packed = undefined;
     this.measuredBytes = PackedDocument.lengthOf(this.encode());
     this.addedBytes = 0;

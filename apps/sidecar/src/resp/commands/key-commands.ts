@@ -1,5 +1,6 @@
 /** Commands about keys, whatever they hold. */
 import { type Field, type Key, keyIdOf } from "../../keyspace/key.js";
+import type { Steps } from "../../slices.js";
 import {
   type Command,
   command,
@@ -49,15 +50,19 @@ function move(args: Args, context: CommandContext): Outcome {
 
 /** Counts the keys that `is` true of, those named twice twice. */
 function counting(name: string, flags: readonly CommandFlag[], is: (key: Key) => boolean): Command {
-  const run = (args: readonly Buffer[], context: CommandContext): Outcome =>
-    context.keyspace.each(context, args.slice(1), function* (keys) {
-      let count = 0;
-      for (const key of keys) {
-        if (is(key)) count++;
-        yield;
-      }
-      return integer(count);
-    });
+  const one = (key: Key): Reply => (is(key) ? ONE : ZERO);
+  function* each(keys: Iterable<Key>): Steps<Reply> {
+    let count = 0;
+    for (const key of keys) {
+      if (is(key)) count++;
+      yield;
+    }
+    return integer(count);
+  }
+  const run = (args: Args, context: CommandContext): Outcome =>
+    args.length === 2
+      ? context.keyspace.one(context, args[1] as Buffer, one)
+      : context.keyspace.each(context, args.slice(1), each);
   return command(name, -2, { flags, keys: [1, -1, 1], run });
 }
 

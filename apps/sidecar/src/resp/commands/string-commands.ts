@@ -1,5 +1,6 @@
 /** Commands about strings: whole values, and parts of them. */
 import type { Expiry, Key } from "../../keyspace/key.js";
+import type { Steps } from "../../slices.js";
 import { type Command, command, type CommandContext } from "../command.js";
 import {
   array,
@@ -181,7 +182,7 @@ function mSet(args: Args, context: CommandContext): Outcome {
     return error(`ERR wrong number of arguments for '${isNx ? "msetnx" : "mset"}' command`);
   }
   const names = args.filter((_, i) => i % 2 === 1);
-  return context.keyspace.each(context, names, function* (keys) {
+  function* work(keys: Iterable<Key>): Steps<Reply> {
     if (isNx) {
       for (const key of keys) {
         if (key.type !== "none") return ZERO;
@@ -195,7 +196,8 @@ function mSet(args: Args, context: CommandContext): Outcome {
       yield;
     }
     return isNx ? ONE : OK;
-  });
+  }
+  return context.keyspace.each(context, names, work, isNx ? "reads" : "overwrites");
 }
 
 function strLen(args: Args, context: CommandContext): Outcome {
