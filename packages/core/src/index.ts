@@ -117,7 +117,7 @@ export { beyond, dominates, joinVectors } from "./session/version-vector.js";
 export { EXACT_END } from "./session/field-names.js";
 export type { GenerationChange } from "./session/generation-commit.js";
 export { fieldKey } from "./session/keys.js";
-export { advance, baseAfter, keepBase } from "./session/advance.js";
+export { baseAfter, keepBase } from "./session/advance.js";
 export type { InspectedCopy, Inspection } from "./session/table.js";
 export {
   asCopyOf,

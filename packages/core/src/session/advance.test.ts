@@ -3,14 +3,14 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../ids.js";
 import { declareCounter, diff, differenceOf, resetCounter } from "./diff.js";
-import { advance, baseAfter, keepBase } from "./advance.js";
+import { baseAfter, keepBase } from "./advance.js";
 import { SessionDocument } from "./session.js";
 import type { Snapshot } from "./view.js";
 
 const LIMITS = { bytesMax: 1_000_000 };
 
 /** The ways to get the next base. */
-const WAYS = ["baseAfter", "advance"] as const;
+const WAYS = ["baseAfter", "keepBase"] as const;
 
 /** One document, and requests that each commit one value repeatedly. */
 class Desk {
@@ -37,7 +37,8 @@ class Desk {
     const base =
       this.way === "baseAfter"
         ? baseAfter(reader.base, difference, root)
-        : (keepBase(reader, operations, root, !touched) ?? advance(reader, root));
+        : (keepBase(reader, operations, root, !touched) ??
+          baseAfter(reader.base, difference, root));
     const advanced = { value: reader.value, base };
     return { reader: advanced, count: operations.length };
   }

@@ -8,7 +8,7 @@
 import type { Difference, Operation, Touched } from "./diff.js";
 import { positionBetween, rankOf } from "./keys.js";
 import { matchItems } from "./list-matching.js";
-import { type Content, contentOf, type CounterIntents } from "./values.js";
+import { type Content, type CounterIntents } from "./values.js";
 import {
   type Base,
   equalsView,
@@ -22,12 +22,9 @@ import {
 
 type ListContent = Extract<Content, { kind: "list" }>;
 
-/** The size was checked before the commit. */
-const NO_LIMITS = { bytesMax: Number.MAX_SAFE_INTEGER };
-
 /**
- * A shortcut for {@link advance} in the common case: the operations only set scalars, and `root`
- * shows exactly the committed value with the same list elements. Otherwise returns undefined.
+ * Spares a commit the rebasing of its value in the common case: the operations only set scalars, and
+ * `root` shows exactly the committed value with the same list elements. Otherwise returns undefined.
  * `isShallow` says that the difference had no `touched`.
  */
 export function keepBase(
@@ -96,17 +93,7 @@ function areKnown(view: View, value: unknown, identities: Base["identities"]): b
   return true;
 }
 
-/** The base for the next diff of a snapshot that was just committed. `root` is the result. */
-export function advance({ base, value }: Snapshot, root: View | undefined): Base {
-  const contents = contentOf(value, NO_LIMITS, undefined).fields;
-  const deleted = base.root?.fields.names.filter((name) => !contents.has(name)) ?? [];
-  const advancing = new Advancing(base.identities);
-  const advanced = advancing.session(base.root, root, { contents, deleted });
-  const { identities } = advancing;
-  return { root: advanced, identities, handedOut: base.handedOut, intents: undefined };
-}
-
-/** Like {@link advance}, but from the difference that was committed, without reading the value again. */
+/** The base for the next diff after `difference` was committed. `root` is the result. */
 export function baseAfter(base: Base, difference: Difference, root: View | undefined): Base {
   return new LazyBase(base, difference, root);
 }

@@ -63,17 +63,9 @@ export function rawClock(raw: unknown): Hlc {
   return isHlc(hlc) ? hlc : HLC_ZERO;
 }
 
-/** Every update that is read or written needs one, and few processes write (bench: scale). */
-const rootNames = new Map<WriterId, string>();
-const ROOT_NAMES_MAX = 1_024;
-
 /** The name of a writer's root array. */
 export function rootName(writer: WriterId): string {
-  let name = rootNames.get(writer);
-  if (name !== undefined) return name;
-  if (rootNames.size === ROOT_NAMES_MAX) rootNames.clear();
-  rootNames.set(writer, (name = writer.toString(36)));
-  return name;
+  return writer.toString(36);
 }
 
 // The info byte of a Yjs item.
