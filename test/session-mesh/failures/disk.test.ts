@@ -22,6 +22,7 @@ import { createLmdbStorage } from "session-mesh/lmdb";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
 import { KnownPeers } from "../../../apps/sidecar/src/known-peers.js";
+import { Machine } from "../../../apps/sidecar/src/lua/machine.js";
 import { readTls } from "../../../apps/sidecar/src/mesh-tls.js";
 import { readLimits } from "../../../apps/sidecar/src/open-files.js";
 import { listenOnPath } from "../../../apps/sidecar/src/socket-file.js";
@@ -206,6 +207,15 @@ test("the sidecar reports a file that it cannot use, and starts at the next atte
     await new Promise((closed) => server.close(closed));
   });
   expect(problems).toEqual([]);
+});
+
+test("the interpreter reports that it cannot read its module, and starts at the next attempt", async () => {
+  const start = () => Machine.start((args) => args);
+  const reasons: string[] = [];
+  const problems = await failEachCall(/lua\/machine/, async () => {
+    await start().catch((error: Error) => (reasons.push(error.message), start()));
+  });
+  expect([problems, reasons]).toEqual([[], ["EIO: i/o error"]]);
 });
 
 test("the tests above made every function fail that a node imports from node:fs", () => {
