@@ -58,6 +58,20 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     ],
   },
   {
+    name: "plain-regeneration",
+    says: "an id that was replaced is reported as logged out",
+    checkers: ["M13"],
+    seedsMax: 40,
+    override: { workload: { regenerateRate: 0.1, oldCookieRate: 0.5 } },
+    edits: [
+      {
+        file: `${CORE}/local/local-sessions.ts`,
+        find: "const regeneratedAtMs = isRegenerated ? nowMs : 0;",
+        replace: "const regeneratedAtMs = 0;",
+      },
+    ],
+  },
+  {
     name: "hasty-verdict",
     says: "a node that was told of no other member yet calls absent what it does not hold",
     checkers: ["no user with a live session is given another id", "P9"],

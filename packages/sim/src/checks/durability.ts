@@ -60,7 +60,13 @@ export class DurabilityChecker {
     if (!record) return;
     // Nothing is sent to a peer that reported the end itself, so only frames show what it confirmed.
     const { seesFrames } = this.#ledger;
-    const isRegenerated = ({ holders }: Regeneration): boolean => seesFrames && holders.has(run);
+    const isEndedAgain = (): boolean =>
+      this.#ledger.excuses.use(
+        "replaced id: it was used and ended again after its first end could be forgotten",
+        record.endCount > 1 && this.#mayBeAnother(run, record),
+      );
+    const isRegenerated = ({ holders }: Regeneration): boolean =>
+      seesFrames && holders.has(run) && !isEndedAgain();
     this.#checkRegenerations(run, { record, result, isOwed: isRegenerated });
     this.#check(run, { record, result, isOwed: (write) => write.holders.has(run) });
   }

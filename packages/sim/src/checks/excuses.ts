@@ -23,6 +23,8 @@ export const EXCUSES = {
   "fingerprints: expired copies are kept while a clock is in doubt": "no-audit",
   "write: the copy that it read has expired since": "forgotten-readers",
   "logout: a session is missing after its user tried to end it": "no-pull",
+  "replaced id: it was used and ended again after its first end could be forgotten":
+    "plain-regeneration",
   "collected: a node has dropped the session as expired": "hasty-collection",
   "stand-in: it shows an expired write, and a clock was beyond the margin": "shown-past",
   "one name: a drain is not checked": "impatient-drain",
