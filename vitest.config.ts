@@ -26,7 +26,7 @@ const NEED_MORE = [
   "test/compat/versions/{released,removal-ranges,sidecar-*,upgrade,*doors.property}.test.ts",
   "test/compat/versions/assignments.test.ts",
   "test/repo/package/**",
-  "test/session-mesh/admin/{alerts,situations}.test.ts",
+  "test/session-mesh/admin/{alerts,situations,situations-of-apps}.test.ts",
   "test/session-mesh/compliance/transport-webrtc-browser.test.ts",
   "test/sidecar/{beside-redis,transfer}.test.ts",
   "test/sidecar/interop/**",

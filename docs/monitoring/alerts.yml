@@ -10,11 +10,18 @@ groups:
           runbook: docs/guides/MONITORING.md#node-down
       - alert: SessionMeshNodeNotScraped
         expr: up{job="session-mesh"} == 0
-        for: 1m
+        for: 5m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           runbook: docs/guides/MONITORING.md#node-not-scraped
+      - alert: SessionMeshNoNodeScraped
+        expr: max(up{job="session-mesh"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No node of session-mesh answers Prometheus"
+          runbook: docs/guides/MONITORING.md#no-node-scraped
       - alert: SessionMeshTargetsVanished
         expr: absent(up{job="session-mesh"})
         for: 2m

@@ -3,22 +3,23 @@
  *
  * commander, because it prints a verb's help from what it parses and has no dependencies.
  * Exit codes: of `serve` 0 and 1 as P7 says (session-mesh's drain-on-signal); 78 where the
- * configuration is wrong, which no restart mends; 1 for everything else.
+ * configuration is wrong or the storage damaged, which no restart mends; 1 for everything else.
  */
 import { existsSync } from "node:fs";
 import { TomcatJarError } from "@session-mesh/tomcat";
 import { Command, CommanderError, Option } from "commander";
-import { MeshError, type MeshOptions } from "session-mesh";
+import { MeshError } from "session-mesh";
 import { runCommand, VERBS } from "session-mesh/command";
-import { beginLine, errorMessage, logLine, VERSION } from "session-mesh/records";
+import { errorMessage, logLine, VERSION } from "session-mesh/records";
 import { CONFIG_KEYS } from "./config/keys.js";
 import { loadConfig } from "./config/load.js";
-import { falsePasswords } from "./config/secrets.js";
 import { ConfigError, configError } from "./config/config-error.js";
 import { openFilesWarning, readLimits } from "./open-files.js";
 import { becomeUser } from "./run-as.js";
-import { meshOptions, serve } from "./serve.js";
+import { serve } from "./serve.js";
+import { examine } from "./setup/examine.js";
 import { CONFIG_FILE } from "./setup/layout.js";
+import { disableIfRetired } from "./setup/machine.js";
 import { SetupError } from "./setup/setup-error.js";
 import { setupVerbs } from "./setup/verbs.js";
 import { isReadable } from "./setup/system.js";
@@ -48,15 +49,12 @@ const given = process.argv.slice(2);
 const args = given[0] === "help" ? [...given.slice(1), "--help"] : given;
 if (args[0] === "doctor" && existsSync(CONFIG_FILE))
   process.env["SESSION_MESH_CONFIG"] ??= CONFIG_FILE;
-if (VERBS.has(args[0] ?? "")) process.exitCode = await runCommand(args, readForDoctor);
-else await program.parseAsync().catch(fail);
+await (VERBS.has(args[0] ?? "") ? operate() : program.parseAsync()).catch(fail);
 
-/** Leaves out the storage, which a running node may have open. */
-async function readForDoctor(file: string): Promise<MeshOptions> {
-  const { config, warnings } = loadConfig({ file, environment: process.env, flags: {} });
-  const guessable = falsePasswords("", config).map(beginLine);
-  for (const warning of [...warnings, ...guessable]) log(`session-mesh: ${warning}`);
-  return meshOptions({ ...config, storage: undefined }, log);
+/** The verbs that the library has too. */
+async function operate(): Promise<void> {
+  process.exitCode = await runCommand(args, (file) => examine(file, log));
+  if (args[0] === "leave" && process.exitCode === 0) disableIfRetired(log);
 }
 
 function serveVerb(): Command {
@@ -129,8 +127,10 @@ function fail(error: unknown): void {
     return;
   }
   log(describe(error as Error));
-  process.exitCode =
-    error instanceof MeshError && error.code === "option" ? WRONG_CONFIGURATION : 1;
+  const isLasting =
+    error instanceof MeshError &&
+    (error.code === "option" || error.message.includes("SM_STORAGE_UNKNOWN"));
+  process.exitCode = isLasting ? WRONG_CONFIGURATION : 1;
 }
 
 /** Only a bug gets a stack trace. */

@@ -8,6 +8,7 @@ import type { Mesh } from "session-mesh";
 import { logLine, parseAddress } from "session-mesh/records";
 import { z } from "zod";
 import type { Config } from "./config/config.js";
+import { MachinesFile, retiredAddresses } from "./machines-file.js";
 import { originOf } from "./setup/origin.js";
 
 const LOOK_MS = 1_000;
@@ -31,6 +32,35 @@ const schema = z.record(
 export function knownPeersOf(config: Config, log: (line: string) => void): KnownPeers | undefined {
   if (config.peersFile === undefined || originOf(config).isCopy) return undefined;
   return new KnownPeers(config.peersFile, log);
+}
+
+/** Undefined wherever {@link knownPeersOf} is: such a sidecar may come and go. */
+export function machinesFileOf(
+  config: Config,
+  log: (line: string) => void,
+): MachinesFile | undefined {
+  if (config.peersFile === undefined || originOf(config).isCopy) return undefined;
+  return new MachinesFile(config.peersFile, log);
+}
+
+/** A seed may be written without its scheme. */
+export function isSameAddress(address: string, seed: string): boolean {
+  return address === seed || address.endsWith(`//${seed}`);
+}
+
+/** Where the other machines should answer: the seeds and the listed machines, unless retired. */
+export function addressesToCheck(config: Config, log: (line: string) => void): string[] {
+  const listed = machinesFileOf(config, log)?.stored ?? [];
+  const machines = listed.filter(({ isMachine, node }) => isMachine && node !== config.node);
+  // Before the first start of this version, there is no list.
+  const known =
+    listed.length > 0
+      ? machines.map(({ address }) => address)
+      : (knownPeersOf(config, log)?.addresses ?? []);
+  const retired = retiredAddresses(listed);
+  const isRetired = (address: string): boolean =>
+    retired.some((each) => isSameAddress(each, address));
+  return [...config.seeds, ...known].filter((address) => address !== "" && !isRetired(address));
 }
 
 /** One node's file. A failure to read or write it is logged, and the node goes on. */
@@ -63,22 +93,29 @@ export class KnownPeers {
       await this.saw(
         linked.map(({ address }) => address),
         Date.now(),
+        retiredAddresses(mesh.problems.machines.all),
       );
       timer.refresh();
     }, LOOK_MS).unref();
   }
 
-  async saw(linked: readonly string[], nowMs: number): Promise<void> {
+  async saw(
+    linked: readonly string[],
+    nowMs: number,
+    retired: readonly string[] = [],
+  ): Promise<void> {
     const isDue = (address: string): boolean =>
       nowMs - (this.#seenAtMs.get(address) ?? 0) > REFRESH_MS;
-    const dialable = linked.filter((address) => parseAddress(address).ok);
-    if (!dialable.some(isDue)) return;
+    const dialable = linked.filter(
+      (address) => parseAddress(address).ok && !retired.includes(address),
+    );
+    if (!dialable.some(isDue) && !retired.some((address) => this.#seenAtMs.has(address))) return;
     // Time in which this node was down or alone does not count against the others.
     const aloneMs = Math.max(0, nowMs - Math.max(0, ...this.#seenAtMs.values()) - 2 * REFRESH_MS);
     const all = new Map([...this.#seenAtMs].map(([address, atMs]) => [address, atMs + aloneMs]));
     for (const address of dialable) all.set(address, nowMs);
     const kept = [...all]
-      .filter(([, atMs]) => nowMs - atMs < FORGET_MS)
+      .filter(([address, atMs]) => nowMs - atMs < FORGET_MS && !retired.includes(address))
       .sort(([, a], [, b]) => b - a)
       .slice(0, PEERS_MAX);
     const times = Object.fromEntries(kept.map(([address, atMs]) => [address, new Date(atMs)]));

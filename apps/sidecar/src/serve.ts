@@ -16,7 +16,7 @@ import { falsePasswords } from "./config/secrets.js";
 import type { DoorAddress, SocketDoor } from "./door.js";
 import { Keyspace } from "./keyspace/keyspace.js";
 import { searchSessions, sessionsOfId } from "./keyspace/session-search.js";
-import { knownPeersOf } from "./known-peers.js";
+import { isSameAddress, knownPeersOf, machinesFileOf } from "./known-peers.js";
 import { MemcachedServer } from "./memcached/server.js";
 import { readTls } from "./mesh-tls.js";
 import { createCommandTable } from "./resp/commands/table.js";
@@ -68,9 +68,15 @@ interface Opening {
 async function openAll(config: Config, { log, opened }: Opening): Promise<ServingPlaces> {
   const origin = originOf(config);
   const peers = knownPeersOf(config, log);
+  const machines = machinesFileOf(config, log);
+  machines?.refuseRetired();
   const seeds = [...config.seeds, ...(peers?.addresses ?? [])];
   const mesh = await createMesh(await meshOptions({ ...config, seeds }, log));
   peers?.follow(mesh);
+  machines?.follow(mesh);
+  mesh.problems.remembered = (peers?.addresses ?? []).filter(
+    (address) => !config.seeds.some((seed) => isSameAddress(address, seed)),
+  );
   markDirectories(config, log);
   const standing = [...falsePasswords(mesh.node, config), ...originProblems(mesh.node, origin)];
   mesh.problems.addSource(() => standing);
@@ -108,6 +114,7 @@ async function openAll(config: Config, { log, opened }: Opening): Promise<Servin
   const memcached = config.memcached && (await open("memcached", memcachedDoor));
   const adminUrl = admin && config.admin && (await admin.listen(config.admin));
   drainOnSignal(mesh, together(doors), { ...config.drain, log });
+  if (machines) mesh.problems.machines.enrol();
   const warmUntilMs = performance.now() + config.warmUpMs;
   // Real writes warm the process up better, and a node that loads many sessions has no time to spare.
   const isCold = (): boolean =>

@@ -246,7 +246,8 @@ export const ERRORS = {
   SM_STORAGE_UNKNOWN: {
     code: "storage",
     problem: "The files in {place} are damaged, or were not written by session-mesh.",
-    remedy: "Choose an empty directory.",
+    remedy:
+      "For a sidecar, run `session-mesh refill`, which sets them aside and fetches the sessions from the other nodes; for an app, choose an empty directory.",
   },
   SM_BACKUP_DAMAGED: {
     code: "storage",
@@ -706,7 +707,45 @@ export const ERRORS = {
   },
   SM_CLI_NODE_STOPPED: {
     problem: "No node is running: {folder} has no socket.",
-    remedy: "Start the node, or run this on another node's machine.",
+    remedy: "Start the node, and run `session-mesh doctor` if it does not start.",
+  },
+  SM_CLI_SERVICE_STOPPED: {
+    problem: "The sidecar of this machine is not running.",
+    remedy: "Run `session-mesh doctor`, which says why it cannot start, and then start it.",
+  },
+  SM_CLI_SERVICE_USER: {
+    problem: "This user cannot ask the sidecar of this machine.",
+    remedy: "Run this as root.",
+  },
+  SM_CLI_NODE_FULL: {
+    problem: "The node in process {pid} closes new connections: it is probably out of descriptors.",
+    remedy:
+      "Raise LimitNOFILE, or find the client that keeps connections open; `status` on another machine shows the cluster.",
+  },
+  SM_CLI_LEAVE_NO_MACHINE: {
+    problem: "{node} is not on the list of machines: it has no `peersFile`, or an older version.",
+    remedy: "Stop it in order, which is all that such a node needs.",
+  },
+  SM_SETUP_PORT_TAKEN: {
+    problem: "The sidecar could not listen on {place}, the port of `{name}` ({reason}).",
+    remedy: "Stop the program that has the port, or configure another address.",
+  },
+  SM_MACHINE_RETIRED: {
+    problem: "This machine has left its cluster, so its sidecar does not start.",
+    remedy: "To bring it back, run `session-mesh join` again, or delete {file}.",
+  },
+  SM_REFILL_NO_STORAGE: {
+    problem: "{file} configures no storage, so there is nothing to set aside.",
+    remedy: "Restart the sidecar, which then fetches all sessions from its peers.",
+  },
+  SM_REFILL_RUNNING: {
+    problem: "A sidecar is using the storage in {place}.",
+    remedy: "Stop it, and run this again.",
+  },
+  SM_REFILL_ALONE: {
+    problem:
+      "No other machine answers, so nothing could refill the storage, and it was not touched.",
+    remedy: "Start another machine, or pass `--alone` to start empty and then restore a backup.",
   },
   SM_CLI_NODE_DEAD: {
     problem: "The node on this machine (process {pid}) was killed or has crashed.",
@@ -728,7 +767,7 @@ export const ERRORS = {
   },
   SM_CLI_FORGET_RUNNING: {
     problem: "{name} is running.",
-    remedy: "Stop it first; a node that shuts down in order needs no `forget`.",
+    remedy: "Run `session-mesh leave` on its machine, or stop it first.",
   },
   SM_CLI_FILE_REQUIRED: {
     problem: "This verb needs one file.",

@@ -37,6 +37,7 @@ export { packagedPage } from "./observe/page-files.js";
 export { processMemory } from "./runtime/process-memory.js";
 export { VERSION } from "./runtime/version.js";
 export { beginLine, type Finding, finding } from "./messages/finding.js";
+export { type Machine, parseMachines } from "./health/machines.js";
 export { RecentMap } from "./sessions/recent-map.js";
 export { type SessionRecords, shownSince } from "./sessions/session-records.js";
 export { falseSecrets, isComment } from "./settings/false-secrets.js";

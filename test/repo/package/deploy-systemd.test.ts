@@ -17,6 +17,7 @@ import { ROOT } from "../tidy/sources.js";
 import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
 import { guide, pack, type Site } from "./machines.js";
 import { openSystemdSite, type SystemdServer, whyNoSystemd } from "./machines-systemd.js";
+import { expectFailedRestartsMended, expectLeaveToLast } from "./troubles.suite.js";
 
 const MINUTES = 60_000;
 const READY = "/META-INF/session-mesh/ready";
@@ -288,6 +289,18 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     await one.run("systemctl restart session-mesh");
     await untilReady(one);
     // Both Apaches must have seen it before the other machine goes.
+    await sleep(2_000);
+  });
+
+  test("learns why a sidecar cannot start, and refills a damaged store", async () => {
+    await expectFailedRestartsMended(one, two);
+    await untilReady(two);
+    await sleep(2_000);
+  });
+
+  slow("retires a machine, and brings it back", async () => {
+    await expectLeaveToLast(one, two);
+    await untilReady(two);
     await sleep(2_000);
   });
 

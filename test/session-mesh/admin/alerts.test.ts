@@ -82,7 +82,10 @@ describe.skipIf(skipped)(`promtool${skipped}`, { timeout: 60_000 }, () => {
 
   test("fires when nodes do not answer, vanish or are too old, and not when all is well", () => {
     expect(alertsFiredBy(healthy)).toEqual([]);
-    expect(alertsFiredBy({ [up]: 0 })).toEqual(["SessionMeshNodeNotScraped"]);
+    expect(alertsFiredBy({ [up]: 0 })).toEqual([
+      "SessionMeshNoNodeScraped",
+      "SessionMeshNodeNotScraped",
+    ]);
     expect(alertsFiredBy({ other: 1 })).toEqual(["SessionMeshTargetsVanished"]);
     expect(alertsFiredBy({ [up]: 1, session_mesh_alive: 1 })).toEqual(["SessionMeshNodeTooOld"]);
   });

@@ -1,40 +1,35 @@
-/** In each kind of trouble, every view of an operator names the same problem and the same node. */
+/** The kinds of trouble of machines that `init` and `join` have set up, in every view. */
+import { closeSync, openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser as Chromium } from "playwright-core";
-import type { Problem } from "session-mesh";
 import { beforeEach, expect, test, vi } from "vitest";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
-import { missing } from "../../sidecar/interop/debian.js";
-import { Browser, whenOver } from "../../kit/index.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
-import { alertOf, alertsFiredBy } from "./alert-rules.js";
-import { GONE_AFTER_MS, TroubledCluster } from "./troubled-cluster.js";
+import {
+  expectInAllViews,
+  expectOnPage,
+  problemsOf,
+  type Situation,
+  SOON,
+  untilHealthy,
+} from "./situation-views.js";
+import { GONE_AFTER_MS, type Name, TroubledCluster } from "./troubled-cluster.js";
 
-interface Situation {
-  readonly name: string;
-  readonly id: Problem["id"];
-  /** The node at fault. */
-  readonly node: string;
-  /** The node that has the problem in its own list. @default "a" */
-  readonly seenOn?: "a" | "c";
-  readonly begin: () => Promise<unknown>;
-  /** Undefined where only time ends it. */
-  readonly end: (() => Promise<unknown>) | undefined;
-  /** The id of its log line. */
-  readonly logged: string;
-  /** What the log says after its last alarm, when it is over. */
-  readonly over?: RegExp;
-  /** The headline and the alarms of the live page. */
-  readonly page: RegExp;
-}
+vi.setConfig({ testTimeout: 120_000 });
 
-const SOON = { timeout: 40_000, interval: 200 };
 let cluster: TroubledCluster;
+let writeCount = 0;
 let chromium: Chromium | undefined;
 const restart = () => cluster.start("c");
 const heal = () => cluster.cut("c", []);
-const visit = (name: "a" | "c", path: string, browser = new Browser()) =>
-  browser.get(`${cluster.app(name)}${path}`);
+const write = (name: Name, key = `cart${++writeCount}`) =>
+  cluster.redis(name, "SET", key, "tea", "EX", "900");
+const status = (name: Name, ...args: string[]) => cluster.command(name, "status", ...args);
+const withConfig = (name: Name, verb: string, ...args: string[]) =>
+  cluster.command(name, verb, "--config", cluster.configFile(name), ...args);
+
+/** By then the protocol has given a silent member up, and has dropped it. */
+const untilGivenUp = () => sleep(2 * GONE_AFTER_MS + 2_000);
 
 const KILLED = {
   id: "node-down",
@@ -43,65 +38,87 @@ const KILLED = {
   end: restart,
   logged: "SM_NODE_DOWN",
   over: /c is (back|connected again)/,
-  page: /^Down: c\.[^]*c answers neither/,
+  status: /^a has not reached c/,
 } as const;
 
 const SITUATIONS: readonly Situation[] = [
-  { ...KILLED, name: "a node is killed" },
-  { ...KILLED, name: "it dies a second time" },
+  { ...KILLED, name: "a machine is killed" },
   {
-    name: "a node has another cookie secret",
-    id: "cookie-secrets-differ",
-    node: "c",
-    begin: () => cluster.start("c", { cookieSecret: "quite another cookie secret" }),
-    end: restart,
-    logged: "SM_COOKIE_SECRETS_DIFFER",
-    page: /^Alarms on c\.[^]*Set the same secret of meshSession/,
+    ...KILLED,
+    name: "it dies again, and stays dead for longer than goneAfterMs, with no seed that names it",
+    begin: () => cluster.kill("c").then(untilGivenUp),
+    status: /^c +missing \d/m,
   },
   {
+    ...KILLED,
     name: "a cut outlasts goneAfterMs",
-    id: "node-down",
-    node: "c",
     begin: async () => {
       await cluster.cut("c", ["a", "b"]);
-      await visit("a", "/count");
-      await sleep(2 * GONE_AFTER_MS + 2_000);
+      await write("a");
+      await untilGivenUp();
     },
     end: heal,
-    logged: "SM_NODE_DOWN",
-    // If it reaches b first, the problem is a missing link for a moment.
-    over: /c is (back|connected again)/,
-    page: /^Down: c\.(?![^]*everywhere)/,
   },
   {
-    name: "two nodes have no link, but both reach the third",
+    name: "two machines have no link, but both reach the third",
     id: "link-cut",
     node: "c",
     begin: () => cluster.cut("c", ["a"]),
     end: heal,
     logged: "SM_LINK_CUT",
     over: /c is connected again/,
-    page: /^No direct link.*a – c/,
+    status: /^c +no link/m,
   },
   {
-    name: "a running node has another secret",
+    name: "a running machine has another secret",
     id: "node-refused",
     node: "c",
     begin: () => cluster.start("c", { secret: "ffeeddccbbaa99887766554433221100" }),
     end: restart,
     logged: "proof",
-    page: /^Running, but refused: c\.[^`\n]*\n[^`\n]*Set the same secret on both[^`\n]*$/,
+    status: /Set the same `secret` on both/,
   },
   {
     name: "a disk is full",
     id: "storage-failing",
     node: "c",
     seenOn: "c",
-    begin: () => cluster.start("c", { isDiskFull: true }),
-    end: () => fetch(`${cluster.app("c")}/repair-disk`, { method: "POST" }),
+    begin: () => cluster.harm("c", { disk: "full" }).then(() => write("a")),
+    end: () => cluster.harm("c", { disk: "well" }),
     logged: "SM_STORAGE_FAILING",
     over: /Can write to the storage/,
-    page: /^Alarms on c\.[^]*ENOSPC/,
+    status: /ENOSPC[^]*^c +disk fails/m,
+  },
+  {
+    name: "a disk hangs",
+    id: "storage-failing",
+    node: "c",
+    seenOn: "c",
+    begin: async () => {
+      await cluster.harm("c", { disk: "hung" });
+      await write("a");
+      await expect
+        .poll(() => cluster.log("b"), SOON)
+        .toMatch(/c reports that it is slow: its disk/);
+    },
+    end: () => cluster.harm("c", { disk: "well" }),
+    logged: "SM_STORAGE_HANGS",
+    over: /keeps up again/,
+    status: /^a +up .*\nb +up .*\nc +disk fails/m,
+  },
+  {
+    name: "a machine is starved",
+    id: "node-starved",
+    node: "c",
+    seenOn: "c",
+    begin: async () => {
+      await cluster.harm("c", { isStarved: true });
+      const named = [{ id: "peer-behind", node: "c" }];
+      await expect.poll(() => problemsOf(cluster, "a"), SOON).toMatchObject(named);
+    },
+    end: restart,
+    logged: "SM_NODE_STARVED",
+    status: /^a +up .*\nb +up .*\nc +starved/m,
   },
   {
     name: "a clock is five minutes ahead",
@@ -111,137 +128,131 @@ const SITUATIONS: readonly Situation[] = [
     begin: () => cluster.start("c", { clockAheadMs: 300_000 }),
     end: restart,
     logged: "SM_CLOCK_OFF",
-    page: /^Alarms on c\.[^]*5 min ahead/,
+    status: /^The clock of c is 5 min ahead/,
+  },
+  {
+    name: "DNS fails for a seed",
+    id: "seed-unreachable",
+    node: expect.stringContaining("a.test"),
+    seenOn: "c",
+    begin: () => cluster.start("c", { seedHost: "a.test", isDnsDown: true }),
+    end: () => cluster.harm("c", { isDnsDown: false }),
+    logged: "SM_NAME_UNRESOLVED",
+    status: /^c cannot dial .* cannot look up a.test \(EAI_AGAIN\)(?![^]*firewall)/,
+  },
+  {
+    name: "one machine has a smaller heap",
+    id: "limits-differ",
+    node: "c",
+    begin: () => cluster.start("c", { heapMiB: 128 }),
+    end: restart,
+    logged: "SM_LIMITS_DIFFER",
+    status: /^The limit sessionsBytesMax is \d+ MiB on c, but/,
   },
   {
     name: "a limit is nearly full",
     id: "limit-near",
     node: "c",
     seenOn: "c",
+    also: "limits-differ",
     begin: async () => {
-      const held = (await json<{ sessions: number }>(`${cluster.admin("a")}/status`)).sessions;
-      for (let count = held; count < 9; count++) await visit("a", "/count");
-      await cluster.start("c", { limits: { sessionsMax: 10 } });
+      await cluster.start("c", { limits: { sessionsMax: 20 } });
+      while ((await problemsOf(cluster, "c"))[0]?.id !== "limit-near") await write("c");
     },
     end: restart,
     logged: "SM_LIMIT_NEAR",
-    page: /^Alarms on c\.[^]*90 % of sessionsMax/,
-  },
-  {
-    name: "a crash has lost a write",
-    id: "stale-reads",
-    node: "a",
-    begin: async () => {
-      const user = new Browser();
-      await visit("a", "/count", user);
-      await cluster.cut("c", ["a", "b"]);
-      await visit("c", "/count", user);
-      await restart();
-      await heal();
-      await untilHealthy();
-      expect((await visit("a", "/read", user)).headers.get("session-mesh-stale")).toBe("1");
-    },
-    end: undefined,
-    logged: "SM_STALE_READS",
-    page: /^Alarms on a\.[^]*stale/,
+    status: /^c is at \d+ % of sessionsMax/,
   },
 ];
 
 sharedSetup({
   start: async () => {
-    cluster = await TroubledCluster.start();
+    cluster = await TroubledCluster.start("machines");
     if (hasChromium) chromium = await launchChromium();
   },
   stop: () => Promise.all([cluster.stop(), chromium?.close()]),
 });
-beforeEach(untilHealthy, 60_000);
+beforeEach(() => untilHealthy(cluster), 60_000);
 
-async function json<Body>(url: string): Promise<Body> {
-  return (await (await fetch(url)).json()) as Body;
-}
+test.each(SITUATIONS)("$name: $id", (situation) => expectInAllViews(cluster, chromium, situation));
 
-async function untilHealthy(): Promise<void> {
-  await vi.waitFor(async () => {
-    const report = await json<{ problems: []; members: { report?: object }[] }>(
-      `${cluster.admin("a")}/cluster`,
-    );
-    expect(report.problems).toEqual([]);
-    expect(report.members.filter((member) => member.report)).toHaveLength(3);
-  }, SOON);
-}
+test("a machine is out of descriptors, and can say so only over the links that it has", async () => {
+  await cluster.harm("c", { isOutOfFiles: true });
+  await expect
+    .poll(async () => (await status("a")).output, SOON)
+    .toMatch(/^c is out of file descriptors[^]*\na +up .*\nb +up .*\nc +out of files/);
+  expect((await status("c")).output).toContain("SM_CLI_NODE_FULL");
+  expect(cluster.log("c")).toContain("SM_OUT_OF_FILES");
+  await expectOnPage(cluster, chromium, "out of file descriptors");
+  await cluster.harm("c", { isOutOfFiles: false });
+});
 
-async function expectOnPage(pattern: RegExp): Promise<void> {
-  // Without Chromium, its helper has said that the page is left out.
-  const page = await chromium?.newPage({ viewport: { width: 1_440, height: 900 } });
-  if (!page) return;
-  whenOver(() => page.close());
-  await page.goto(`${cluster.admin("a")}/visualizer/#live`);
-  const text = async () => (await page.locator(".sentence, .alarms li").allInnerTexts()).join("\n");
-  await expect.poll(text, SOON).toMatch(pattern);
-  const lowestNode = `Math.max(...[...document.querySelectorAll(".node")].map((node) => node.getBoundingClientRect().bottom))`;
-  const timeBar = await page.getByRole("navigation", { name: "Time" }).boundingBox();
-  expect(await page.evaluate(lowestNode)).toBeLessThan(timeBar!.y);
-  await page.close();
-}
+test("a frozen machine is unknown, and never fine", async () => {
+  expect((await cluster.command("a", "forget", "c")).output).toContain("c is running");
+  cluster.program("c").child.kill("SIGSTOP");
+  // A slow test machine may already have given it up.
+  const output = expect.stringMatching(/^c +(unknown|suspect|down|missing)/m);
+  expect(await status("a")).toEqual({ code: 1, output });
+  expect((await status("c")).output).toContain("SM_CLI_NODE_FROZEN");
+  await cluster.kill("c");
+  expect((await status("c")).output).toContain("SM_CLI_NODE_DEAD");
+  await restart();
+});
 
-test(
-  "status on the machine of a frozen or dead node says so, and forget ends the problem",
-  { timeout: 120_000 },
-  async () => {
-    expect(await cluster.command("a", "forget", "c")).toMatchObject({
-      code: 78,
-      output: /is running/,
+test("a restart fails for a damaged store, until refill has set that aside", async () => {
+  await write("a", "kept");
+  const loggedBefore = cluster.log("a").length;
+  expect(await cluster.program("c").stop("SIGTERM")).toBe(0);
+  const waiting = status("b", "--wait");
+  const store = openSync(cluster.file("c", "data/sessions.mdb"), "r+");
+  writeSync(store, Buffer.alloc(8_192));
+  closeSync(store);
+  // With this code, systemd does not try again.
+  expect(await (await cluster.launch("c")).exited).toBe(78);
+  expect(cluster.log("c")).toContain("session-mesh refill");
+  expect(await withConfig("c", "doctor")).toEqual({
+    code: 1,
+    output: expect.stringMatching(/^1 check failed[^]*damaged.*session-mesh refill/),
+  });
+  expect(await status("a", "--wait", "1")).toEqual({
+    code: 1,
+    output: expect.stringMatching(/^c is restarting[^]*\nc +restarting \d/),
+  });
+  await expectOnPage(cluster, chromium, "c is restarting");
+  expect(await problemsOf(cluster, "a")).toEqual([]);
+  expect(cluster.log("a").slice(loggedBefore)).toBe("");
+
+  expect((await withConfig("b", "refill")).output).toContain("SM_REFILL_RUNNING");
+  expect((await withConfig("c", "refill")).code).toBe(0);
+  expect(readdirSync(cluster.file("c", "data")).join()).toContain("aside-");
+  expect((await withConfig("c", "doctor")).code).toBe(0);
+  await restart();
+  expect(await waiting).toEqual({ code: 0, output: expect.stringMatching(/^No problem found: 3/) });
+  expect(String(await cluster.redis("c", "GET", "kept"))).toBe("tea");
+});
+
+test("forget and leave last when the others restart, also for the machine that is their seed", async () => {
+  const expectWell = async (name: Name, headline: RegExp): Promise<void> =>
+    expect(await status(name, "--wait", "40")).toEqual({
+      code: 0,
+      output: expect.stringMatching(headline),
     });
-    cluster.signal("c", "SIGSTOP");
-    expect((await cluster.command("c", "status")).output).toMatch(/frozen.*SM_CLI_NODE_FROZEN/);
-    await cluster.kill("c");
-    expect((await cluster.command("c", "status")).output).toMatch(/killed.*SM_CLI_NODE_DEAD/);
-    await sleep(2 * GONE_AFTER_MS + 2_000);
-    // A node that starts later hears of the vanished one from its peer.
-    await cluster.start("b");
-    const blamed = async () =>
-      (await json<{ problems?: Problem[] }>(`${cluster.admin("b")}/readyz`)).problems;
-    await expect.poll(blamed, SOON).toMatchObject([{ id: "node-down", node: "c" }]);
-    expect((await cluster.command("a", "status")).output).toMatch(/^c +missing \d/m);
-    expect((await cluster.command("a", "forget", "c")).code).toBe(0);
-    await expect
-      .poll(async () => (await cluster.command("b", "status")).output, SOON)
-      .toMatch(/^No problem found: 2 nodes/);
-    expect(cluster.log("a")).toMatch(/c is no longer expected/);
-    await restart();
-  },
-);
+  const peersFile = () =>
+    Object.keys(JSON.parse(readFileSync(cluster.file("b", "peers.json"), "utf8")));
+  await cluster.kill("c");
+  await expect.poll(async () => (await cluster.command("a", "forget", "c")).code, SOON).toBe(0);
+  await expect.poll(peersFile, SOON).toHaveLength(1);
+  await Promise.all([cluster.kill("a"), cluster.kill("b")]);
+  await Promise.all([cluster.start("a"), cluster.start("b")]);
+  await expectWell("b", /^No problem found: 2 nodes run and are connected.\n/);
 
-test.each(SITUATIONS)("$name: $id", { timeout: 120_000 }, async (situation) => {
-  const { id, node, seenOn = "a" } = situation;
-  const admin = cluster.admin(seenOn);
-  const loggedBefore = seenOn === "a" ? cluster.log("a").length : 0;
-  const log = (): string => cluster.log(seenOn).slice(loggedBefore);
-  await situation.begin();
-
-  const own = async () => (await json<{ problems?: Problem[] }>(`${admin}/readyz`)).problems;
-  await expect.poll(own, SOON).toMatchObject([{ id, node, sinceMs: expect.any(Number) }]);
-  await expect.poll(log, SOON).toContain(situation.logged);
-
-  const { remedy } = (await own())![0]!;
-  const status = await cluster.command("a", "status");
-  expect(status.code, status.output).toBe(1);
-  expect(status.output.split("\n")[0]).toContain(remedy);
-
-  const doctor = await cluster.command("a", "doctor", "--config", cluster.configFile("a"));
-  expect(doctor).toEqual({ code: 1, output: expect.stringContaining(remedy) });
-
-  const metrics = await (await fetch(`${admin}/metrics`)).text();
-  const raised = metrics.match(/^session_mesh_problems\S+(?= [1-9])/gm);
-  expect(raised).toEqual([`session_mesh_problems{id="${id}"}`]);
-  if (!missing("prometheus")) {
-    expect(alertsFiredBy({ 'up{job="session-mesh"}': 1, [raised![0]]: 1 })).toEqual([alertOf(id)]);
-  }
-  await expectOnPage(situation.page);
-
-  if (!situation.end) return;
-  await situation.end();
-  await untilHealthy();
-  const sinceLastAlarm = (): string => log().slice(log().lastIndexOf(situation.logged));
-  if (situation.over) await expect.poll(sinceLastAlarm, SOON).toMatch(situation.over);
+  expect((await cluster.command("a", "leave")).output).toMatch(/^a has left the cluster/);
+  expect(await cluster.program("a").exited).toBe(0);
+  expect(await (await cluster.launch("a")).exited).toBe(78);
+  expect(cluster.log("a")).toContain("SM_MACHINE_RETIRED");
+  await cluster.start("b");
+  await sleep(2_000);
+  await expectWell("b", /^1 node runs alone/);
+  expect((await withConfig("b", "doctor")).code).toBe(0);
+  expect((await cluster.command("b", "leave")).code).toBe(1);
 });

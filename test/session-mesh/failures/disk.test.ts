@@ -23,6 +23,7 @@ import { afterAll, afterEach, expect, test, vi } from "vitest";
 import { loadConfig } from "../../../apps/sidecar/src/config/load.js";
 import { KnownPeers } from "../../../apps/sidecar/src/known-peers.js";
 import { Machine } from "../../../apps/sidecar/src/lua/machine.js";
+import { MachinesFile } from "../../../apps/sidecar/src/machines-file.js";
 import { readTls } from "../../../apps/sidecar/src/mesh-tls.js";
 import { readLimits } from "../../../apps/sidecar/src/open-files.js";
 import { listenOnPath } from "../../../apps/sidecar/src/socket-file.js";
@@ -123,6 +124,15 @@ test("a node with lmdb keeps its sessions over a restart when any one call fails
   expect(problems).toEqual([]);
 });
 
+test("the check of a storage reports any one call that fails, and the next check passes", async () => {
+  const storage = createLmdbStorage({ dataDir: newFolder() });
+  await writeAndStop(await start({ storage, durability: "disk" }));
+  const problems = await failEachCall(/storage\/lmdb/, async () => {
+    expect(await retryRefusal(() => storage.check!())).toBeDefined();
+  });
+  expect(problems).toEqual([]);
+});
+
 test("a node starts on a read-only disk when any one read fails as well", async () => {
   const storage = createLmdbStorage({ dataDir: newFolder() });
   await writeAndStop(await start({ storage, durability: "disk" }));
@@ -151,8 +161,8 @@ test("a node in development starts and serves when any one call fails", async ()
   expect(problems).toEqual([]);
 });
 
-test("a node serves when any one call for its control socket fails", async () => {
-  const problems = await failEachCall(/control-socket/, async () => {
+test("a node serves when any one call for its control socket or its probe of descriptors fails", async () => {
+  const problems = await failEachCall(/control-socket|ailments/, async () => {
     vi.stubEnv("SESSION_MESH_CONTROL_DIR", newFolder());
     const before = process.listeners("exit");
     const mesh = await createMesh();
@@ -201,6 +211,7 @@ test("the sidecar reports a file that it cannot use, and starts at the next atte
     await retryRefusal(() => readTls({ keyFile: "secret", certFile: "secret", requestCert: true }));
     readLimits();
     await new KnownPeers("peers.json", () => {}).saw(["127.0.0.1:7946"], Date.now());
+    await new MachinesFile("peers.json", () => {}).store(() => "{}");
     leaveDeadSocket("door");
     const server = createServer();
     await listenOnPath(server, "door", 0o600).catch(() => listenOnPath(server, "door", 0o600));

@@ -30,6 +30,22 @@ test("two nodes connect through a third one, and stay connected without it", asy
   });
 });
 
+test("two nodes whose WebRTC is blocked say so, and advise neither waiting nor forgetting", async () => {
+  // With this policy and no TURN server, there is no candidate.
+  const RTCPeerConnection = function (config: object) {
+    return new wrtc.RTCPeerConnection({ ...config, iceTransportPolicy: "relay" });
+  };
+  const hub = await start("hub");
+  const options = {
+    seeds: [hub.address],
+    webRtc: webRtc({ wrtc: { ...wrtc, RTCPeerConnection } }),
+  };
+  const [, far] = [await start("near", options), await start("far", options)];
+  const blocked = { id: "link-cut", node: "near", remedy: expect.stringContaining("TURN") };
+  await vi.waitFor(() => expect(far.problems.list()).toMatchObject([blocked]), WITHIN_MS);
+  expect(far.readiness().message ?? "").not.toContain("Wait");
+});
+
 test("two nodes find each other although the first channel closes as it opens", async () => {
   const send = vi.spyOn(wrtc.RTCDataChannel.prototype, "send").mockImplementationOnce(() => {
     throw new Error("RTCDataChannel.readyState is not 'open'");

@@ -337,7 +337,7 @@ export const configSchema: z.ZodType<Config> = object({
     .optional()
     .meta(
       notes(
-        "file in which the node keeps the addresses of the nodes that it has met, as further seeds; one that stays away for a week is dropped",
+        "file in which the node keeps the addresses of the nodes that it has met, as further seeds. With it, the node stays on the cluster's list of machines until it is retired",
       ),
     ),
   discovery: discovery.prefault({}),

@@ -67,7 +67,8 @@ export async function requireFreePort(host: string, port: number, flag: string):
   throw setupError("SM_SETUP_PORT", { place: hostPort(host, port), reason, flag });
 }
 
-async function listenProblem(host: string, port: number): Promise<string | undefined> {
+/** The code of the error, if this process cannot listen there. */
+export async function listenProblem(host: string, port: number): Promise<string | undefined> {
   // Members that know this address may dial it at once.
   const server = createServer((socket) => socket.destroy());
   try {

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { hostPort } from "session-mesh/records";
-import { knownPeersOf } from "../known-peers.js";
+import { addressesToCheck, knownPeersOf } from "../known-peers.js";
 import { CONFIG_FILE } from "./layout.js";
 import { readMachineConfig } from "./machine.js";
 import { setupError } from "./setup-error.js";
@@ -45,10 +45,10 @@ function parseMember(given: string, defaultPort: string): Member {
 function clusterHosts(): string[] {
   if (!existsSync(CONFIG_FILE)) throw setupError("SM_SETUP_NO_MACHINES", { file: CONFIG_FILE });
   const config = readMachineConfig();
-  const { advertise, listen, seeds } = config;
+  const { advertise, listen } = config;
   const peers = knownPeersOf(config, log)?.addresses ?? [];
   const own = advertise ?? hostPort(listen.host, listen.port);
-  return [own, ...seeds, ...peers].map((address) => {
+  return [own, ...addressesToCheck(config, () => {}), ...peers].map((address) => {
     const [place = ""] = address.replace(/^wss?:\/\//, "").split("/");
     return place.replace(/:\d+$/, "");
   });

@@ -26,7 +26,7 @@ export function configText(settings: MachineSettings): string {
   "listen": { "host": ${json(host)}, "port": ${port} },
 
   // The machines to contact first. Those met later are kept in peersFile, so adding a machine
-  // needs no change here. Remove a machine from both when it is gone for good.
+  // needs no change here. Retire a machine with \`session-mesh leave\`, or \`forget\` if it is dead.
   "seeds": ${json(seeds)},
   "peersFile": "${STATE_FOLDER}/peers.json",
 

@@ -3,13 +3,14 @@
  * second run changes nothing and completes a first one that was interrupted.
  */
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { checkPaths, errorMessage, hostPort, type PathCheck } from "session-mesh/records";
 import type { Config } from "../config/config.js";
 import { loadConfig } from "../config/load.js";
 import { readSecretFile } from "../config/secrets.js";
+import { machinesFileOf } from "../known-peers.js";
 import { isLoopbackAddress, isLoopbackHost } from "../loopback.js";
 import { requireLmdb } from "../storage.js";
 import { chooseAddress, requireFreePort } from "./address.js";
@@ -17,7 +18,7 @@ import { Changes, say } from "./changes.js";
 import { configText, type MachineSettings } from "./config-text.js";
 import { isTokenRedirected, readToken } from "./input.js";
 import * as layout from "./layout.js";
-import { prepareUser, startService } from "./service.js";
+import { disableService, prepareUser, startService } from "./service.js";
 import { SetupError, setupError } from "./setup-error.js";
 import { requireRoot } from "./system.js";
 import { encodeToken, type Token } from "./token.js";
@@ -73,6 +74,13 @@ export async function join(flags: MachineFlags & { readonly wait: number }): Pro
   if (settings) await checkNetwork(settings, token, flags.wait * 1_000);
   await setUp(token, settings, flags);
   say("\n`session-mesh status` shows the cluster. Delete your copy of the token.");
+}
+
+/** Follows `leave`, which may have meant another sidecar of this machine. */
+export function disableIfRetired(log: (line: string) => void): void {
+  if (process.getuid?.() !== 0 || !existsSync(layout.CONFIG_FILE)) return;
+  if (machinesFileOf(readMachineConfig(), log)?.hasLeft && disableService())
+    log(`Stopped and disabled ${layout.SERVICE}.service.`);
 }
 
 /** The machine's configuration as the service reads it, without the variables of this shell. */
@@ -189,6 +197,11 @@ async function setUp(
     changes.create(layout.CONFIG_FILE, configText(settings), forService);
   }
   const config = readMachineConfig();
+  const list = machinesFileOf(config, say);
+  if (list?.hasLeft) {
+    rmSync(list.path);
+    changes.made(`Removed ${list.path}, because this machine had left the cluster`);
+  }
   const token = encodeToken(tokenOf(config));
   changes.write(layout.TOKEN_FILE, `${token}\n`, ROOT_ONLY);
   if (flags.start) await startService(config, changes);

@@ -10,8 +10,8 @@ import { type Changes, say } from "./changes.js";
 import { CONFIG_FILE, SERVICE, STATE_FOLDER } from "./layout.js";
 import { setupError } from "./setup-error.js";
 import { type Account, findAccount, hasSystemd, query, run } from "./system.js";
+import { UNIT } from "./unit.js";
 
-const UNIT = `${SERVICE}.service`;
 const OWN_UNIT = `/etc/systemd/system/${UNIT}`;
 const PACKAGED_UNIT = `/usr/lib/systemd/system/${UNIT}`;
 const PACKAGED_COMMAND = "/usr/bin/session-mesh";
@@ -76,6 +76,11 @@ export function restartService(): boolean {
   if (!hasSystemd() || query("systemctl", "is-active", UNIT) !== "active") return false;
   run("systemctl", "restart", UNIT);
   return true;
+}
+
+/** After `leave`, the service would fail at every boot. Returns whether it was disabled. */
+export function disableService(): boolean {
+  return hasSystemd() && query("systemctl", "disable", "--now", UNIT) !== undefined;
 }
 
 function sayHowToStart(): void {

@@ -1,10 +1,11 @@
-/** The verbs that set a machine up: `init`, `join`, `confirm`, `tomcat`, `grant` and `apache`. */
+/** The verbs that set a machine up: `init`, `join`, `confirm`, `refill`, `tomcat`, `grant` and `apache`. */
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { errorMessage, withoutUnit } from "session-mesh/records";
 import { printApache } from "./apache.js";
 import { confirm } from "./confirm.js";
 import { grant } from "./grant.js";
 import { init, join } from "./machine.js";
+import { refill } from "./refill.js";
 import { setupError } from "./setup-error.js";
 import { installTomcat, uninstallTomcat } from "./tomcat/install.js";
 
@@ -60,7 +61,16 @@ export function setupVerbs(): Command[] {
     )
     .option("-c, --config <file>", "the sidecar's configuration, if it is not that of `init`")
     .action(confirm);
-  return [initVerb, joinVerb, confirmVerb, tomcat, grantVerb, apache];
+  return [initVerb, joinVerb, confirmVerb, refillVerb(), tomcat, grantVerb, apache];
+}
+
+function refillVerb(): Command {
+  return new Command("refill")
+    .description("sets a damaged storage aside, and fetches the sessions from the other machines")
+    .exitOverride()
+    .option("-c, --config <file>", "the sidecar's configuration, if it is not that of `init`")
+    .option("--alone", "even if no other machine answers; the sidecar then starts empty")
+    .action(refill);
 }
 
 function machineVerb(name: string): Command {

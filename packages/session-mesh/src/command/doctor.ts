@@ -1,11 +1,12 @@
-/** `session-mesh doctor`: checks a node's options and its paths to the seeds, without joining. */
+/** `session-mesh doctor`: checks a node's options, storage and paths to its peers, without joining. */
 import { setTimeout as delay } from "node:timers/promises";
 import { decodeFrame, type Millis } from "@session-mesh/core";
 import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { beginLine, duration } from "../messages/finding.js";
-import type { ClusterReport } from "../health/inspector.js";
+import { lookupFailure } from "../health/peer-problems.js";
+import { checkManifest } from "../storage/manifest.js";
 import {
   type CheckedOptions,
   checkOptions,
@@ -25,31 +26,67 @@ import {
 import { createCredentials } from "../transports/handshake.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import { createWebSocketTransport } from "../transports/ws.js";
-import { ask, findLocalNodes } from "./node-client.js";
+import { findLocalNodes } from "./node-client.js";
 import { counted, EXIT, type Outcome } from "./output.js";
-import { problemLine } from "./status.js";
+import { askCluster, problemLine } from "./status.js";
 
 const RETRY_MS: Millis = 500;
+
+/** Enough to read a large storage. */
+const STORAGE_MS: Millis = 60_000;
 
 /** A doctor on another machine needs this one for its own next attempt. */
 const LINGER_MS: Millis = 2_500;
 
-interface Check {
+/** One line of the result. */
+export interface Check {
   readonly result: "ok" | "failed" | "untested";
   readonly text: string;
 }
 
+/** A node to examine. */
+export interface Patient {
+  readonly options: MeshOptions;
+  /** The checks of the program around the node, which may be running. */
+  checks?(isRunning: boolean): Promise<Check[]>;
+}
+
 /** Waits up to `waitMs` for seeds that do not answer yet. */
-export async function doctor(read: () => Promise<MeshOptions>, waitMs: Millis): Promise<Outcome> {
+export async function doctor(read: () => Promise<Patient>, waitMs: Millis): Promise<Outcome> {
+  let patient: Patient;
   let options: CheckedOptions;
   try {
-    options = checkOptions(await read());
+    patient = await read();
+    options = checkOptions(patient.options);
     checkPlacement(options);
   } catch (error) {
     const lines = (error as Error).message.split("\n");
     return { ...outcomeOf(lines.map((text) => ({ result: "failed", text }))), code: EXIT.usage };
   }
-  return outcomeOf(await new Examination(options).run(waitMs));
+  const examination = new Examination(options);
+  const ofNetwork = await examination.run(waitMs);
+  // A hung disk must not keep the other results back.
+  const hung = { result: "failed", text: "The storage does not answer. Check its disk." } as const;
+  const ofStorage = checkStorage(options);
+  return outcomeOf([
+    { result: "ok", text: "The configuration is valid." },
+    ...(await Promise.race([ofStorage, delay(STORAGE_MS, [hung], { ref: false })])),
+    ...((await patient.checks?.(examination.isRunning)) ?? []),
+    ...ofNetwork,
+  ]);
+}
+
+async function checkStorage({ storage, cluster, idKey }: CheckedOptions): Promise<Check[]> {
+  if (!storage) return [];
+  if (!storage.check) return [{ result: "untested", text: `The storage in ${storage.place}.` }];
+  try {
+    const manifest = await storage.check();
+    const owner = { cluster, idKey: deriveNamingKeys(cluster, idKey, nodeCrypto).idKey };
+    if (manifest) checkManifest(manifest, storage.place, owner);
+    return [{ result: "ok", text: `The storage in ${storage.place} can be read and written.` }];
+  } catch (error) {
+    return [{ result: "failed", text: (error as Error).message.replace("[session-mesh] ", "") }];
+  }
 }
 
 function outcomeOf(checks: readonly Check[]): Outcome {
@@ -60,13 +97,14 @@ function outcomeOf(checks: readonly Check[]): Outcome {
 }
 
 class Examination {
+  /** The node that the options describe. */
+  isRunning = false;
   readonly #options: CheckedOptions;
   readonly #endpoint: Endpoint;
   readonly #idKeyHashes: Identity["idKeyHashes"];
-  readonly #checks: Check[] = [{ result: "ok", text: "The configuration is valid." }];
+  readonly #checks: Check[] = [];
   #address = "";
   #mayBeNeeded = false;
-  #isRunning = false;
 
   constructor(options: CheckedOptions) {
     const { cluster, secrets, idKey, listen, limits, tls } = options;
@@ -116,14 +154,14 @@ class Examination {
 
   /** If the node that this file configures is running, its problems fail the examination. */
   async #problemsOfOwnNode(): Promise<Check[]> {
-    if (!this.#isRunning) return [];
+    if (!this.isRunning) return [];
     const { nodes } = await findLocalNodes();
     const own = nodes.find(({ report }) => report.members[0]?.address === this.#address);
     if (!own) {
       const text = "The problems of the running node: run this as its user, on its machine.";
       return [{ result: "untested", text }];
     }
-    const { problems } = await ask<ClusterReport>(own.target, "/cluster");
+    const { problems } = await askCluster(own.target);
     if (problems.length === 0) return [{ result: "ok", text: "The running node has no problem." }];
     return problems.map((problem) => ({ result: "failed", text: problemLine(problem) }));
   }
@@ -134,8 +172,8 @@ class Examination {
     if (!("port" in listen)) throw error;
     const host = listen.host.includes(":") ? `[${listen.host}]` : listen.host;
     const address = advertise ?? `${listen.tls ? "wss" : "ws"}://${host}:${listen.port}`;
-    this.#isRunning = !(await visit(this.#endpoint, address));
-    this.#check(this.#isRunning, `A node of this cluster runs at ${address}.`, error.message);
+    this.isRunning = !(await visit(this.#endpoint, address));
+    this.#check(this.isRunning, `A node of this cluster runs at ${address}.`, error.message);
     return address;
   }
 
@@ -163,10 +201,10 @@ class Examination {
     if (got.answer?.identity || (failure && failure.code !== "unreachable"))
       this.#mayBeNeeded = true;
     if (failure) {
-      const remedy =
-        failure.code === "unreachable"
-          ? "Start a node or a doctor there, and open the port."
-          : REFUSAL_REMEDIES[failure.code];
+      const ofSilence = lookupFailure(failure.detail)
+        ? "Check the DNS, and the spelling of the name."
+        : "Start a node or a doctor there, and open the port.";
+      const remedy = failure.code === "unreachable" ? ofSilence : REFUSAL_REMEDIES[failure.code];
       this.#checks.push({ result: "failed", text: `${seed}: ${failure.detail}. ${remedy}` });
       return;
     }

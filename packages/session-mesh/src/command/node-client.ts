@@ -5,7 +5,12 @@ import https from "node:https";
 import { pipeline, type Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type { NodeReport } from "../health/node-report.js";
-import { controlFolder, reachableSockets, processOf } from "../node/control-socket.js";
+import {
+  controlFolder,
+  processOf,
+  reachableSockets,
+  serviceAccess,
+} from "../node/control-socket.js";
 import { CommandError, EXIT, unreachableError, usageError } from "./output.js";
 
 const ANSWER_MS = 15_000;
@@ -91,8 +96,15 @@ export async function findLocalNodes(): Promise<{
   nodes: LocalNode[];
   frozen: number[];
   dead: number[];
+  /** These close each connection at once, as Node does when it has no descriptor for it. */
+  full: number[];
 }> {
-  const found = { nodes: [] as LocalNode[], frozen: [] as number[], dead: [] as number[] };
+  const found: Awaited<ReturnType<typeof findLocalNodes>> = {
+    nodes: [],
+    frozen: [],
+    dead: [],
+    full: [],
+  };
   const asked = reachableSockets().map(async (socketPath) => {
     const target = { socketPath };
     try {
@@ -100,8 +112,9 @@ export async function findLocalNodes(): Promise<{
       found.nodes.push({ target, report });
     } catch (error) {
       // The system accepts connections for a process that is stopped or blocked.
-      const isDead = /ECONNREFUSED|ENOENT/.test((error as Error).message);
-      found[isDead ? "dead" : "frozen"].push(processOf(socketPath));
+      const { message } = error as Error;
+      const ofLive = /ECONNRESET|EPIPE/.test(message) ? "full" : "frozen";
+      found[/ECONNREFUSED|ENOENT/.test(message) ? "dead" : ofLive].push(processOf(socketPath));
     }
   });
   await Promise.all(asked);
@@ -112,10 +125,14 @@ export async function findLocalNodes(): Promise<{
 /** The same, but throws with the likely reason if no node answers. */
 export async function localNodes(): ReturnType<typeof findLocalNodes> {
   const found = await findLocalNodes();
-  const { nodes, frozen, dead } = found;
+  const { nodes, frozen, dead, full } = found;
   if (nodes.length > 0) return found;
   if (frozen.length > 0) throw unreachableError("SM_CLI_NODE_FROZEN", { pid: frozen.join(", ") });
+  if (full.length > 0) throw unreachableError("SM_CLI_NODE_FULL", { pid: full.join(", ") });
   if (dead.length > 0) throw unreachableError("SM_CLI_NODE_DEAD", { pid: dead.join(", ") });
+  const access = serviceAccess();
+  if (access === "granted") throw unreachableError("SM_CLI_SERVICE_STOPPED", {});
   const folder = controlFolder();
+  if (access === "denied" && !existsSync(folder)) throw unreachableError("SM_CLI_SERVICE_USER", {});
   throw unreachableError(existsSync(folder) ? "SM_CLI_NODE_STOPPED" : "SM_CLI_NO_NODE", { folder });
 }

@@ -6,17 +6,19 @@ import { parseArgs } from "node:util";
 import type { MeshOptions } from "../settings/options.js";
 import { backUp, restore } from "./backup.js";
 import { checkpointDirectory } from "./checkpoint.js";
-import { doctor } from "./doctor.js";
+import { doctor, type Patient } from "./doctor.js";
 import { drain } from "./drain.js";
-import { forget } from "./forget.js";
+import { forget, leave } from "./forget.js";
 import { localNode, type Target } from "./node-client.js";
 import { plainText } from "@session-mesh/core";
 import { CommandError, EXIT, type Outcome, printable, table, usageError } from "./output.js";
 import { census, logOut, lookUp, readQuery } from "./sessions.js";
-import { localStatus, status } from "./status.js";
+import { awaitWell, localStatus, status } from "./status.js";
 
 const WAIT_SECONDS_MAX = 3_600;
 const DRAIN_SECONDS = 25;
+/** As long as the service may take to start. */
+const STATUS_SECONDS = 600;
 
 const ARGUMENTS = {
   address: ["ADDRESS", "an admin endpoint, with SESSION_MESH_ADMIN_TOKEN; default: a local node"],
@@ -28,6 +30,7 @@ const ARGUMENTS = {
   node: ["--node NAME", "one of several nodes on this machine"],
   config: ["--config FILE", "JSON, or a module that exports the options of createMesh"],
   wait: ["--wait SECONDS", "how long to wait for other nodes"],
+  until: ["--wait [SECONDS]", "blocks until all is well; by default for ten minutes at most"],
   json: ["--json", "prints JSON"],
 } as const;
 
@@ -43,8 +46,8 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
   Object.entries<Verb>({
     status: {
       summary: "shows the members, what is wrong, and what to do",
-      takes: ["address", "node", "json"],
-      example: "watch session-mesh status",
+      takes: ["address", "node", "until", "json"],
+      example: "session-mesh status --wait",
       exits: "0 no problem, 1 a problem",
     },
     sessions: {
@@ -65,8 +68,14 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
       example: "session-mesh drain && systemctl restart shop",
       exits: "0 it may stop, 1 it has no peer, 2 not confirmed by all",
     },
+    leave: {
+      summary: "hands this machine's sessions over, and retires it for good",
+      takes: ["node", "wait", "json"],
+      example: "session-mesh leave",
+      exits: "0 it has left, 1 it has no peer, 2 not confirmed by all",
+    },
     forget: {
-      summary: "tells the cluster that a vanished node will not return",
+      summary: "retires a machine or a seed that is gone and will not return",
       takes: ["name", "node", "json"],
       example: "session-mesh forget app-3",
       exits: "0 forgotten",
@@ -90,7 +99,7 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
       exits: "0 readable, 1 readable without a damaged part",
     },
     doctor: {
-      summary: "checks a configuration, and the network to its seeds",
+      summary: "checks a configuration, its storage, and the network to its peers",
       takes: ["config", "wait", "json"],
       example: "session-mesh doctor --config mesh.json --wait 60",
       exits: "0 no check failed, 1 a check failed",
@@ -98,12 +107,14 @@ export const VERBS: ReadonlyMap<string, Verb> = new Map(
   }),
 );
 
-type ReadConfig = (file: string) => Promise<MeshOptions>;
+export type { Check, Patient } from "./doctor.js";
+
+type ReadConfig = (file: string) => Promise<Patient>;
 
 /** Runs a verb and returns its exit code. `readJson` reads a configuration that is not a module. */
 export async function runCommand(
   args: readonly string[],
-  readJson: ReadConfig = readOptions,
+  readJson: ReadConfig = async (file) => ({ options: await readOptions(file) }),
 ): Promise<number> {
   const [name = "--help", ...rest] = args;
   const verb = VERBS.get(name);
@@ -141,8 +152,13 @@ type Given = {
   stdin?: boolean;
 };
 
-function parse({ takes, example }: Verb, args: string[]): Given {
+function parse({ takes, example }: Verb, given: string[]): Given {
+  // Node's parser knows no flag whose value may be left out.
+  const isBare = (arg: string, i: number): boolean =>
+    arg === "--wait" && takes.includes("until") && !/^-?[\d.]+[a-z]*$/.test(given[i + 1] ?? "");
+  const args = given.map((arg, i) => (isBare(arg, i) ? `--wait=${STATUS_SECONDS}` : arg));
   const flags = takes
+    .map((name) => (name === "until" ? "wait" : name))
     .filter((name) => ARGUMENTS[name][0].startsWith("--"))
     .map(
       (name) => [name, { type: ARGUMENTS[name][0].includes(" ") ? "string" : "boolean" }] as const,
@@ -182,17 +198,25 @@ function parse({ takes, example }: Verb, args: string[]): Given {
 async function run(name: string, given: Given, readJson: ReadConfig): Promise<Outcome> {
   const { address, node, user, config = process.env["SESSION_MESH_CONFIG"] } = given;
   const url = address?.replace(/^(?!https?:\/\/)/, "http://").replace(/\/$/, "");
-  const target = async (): Promise<Target> => (url ? { url } : localNode(node, name === "drain"));
-  if (name === "status") return (url ?? node) ? status(await target()) : localStatus();
-  if (name === "drain") return drain(await target(), millisOf(given.wait) ?? DRAIN_SECONDS * 1_000);
+  const waitMs = millisOf(given.wait);
+  const isDraining = name === "drain" || name === "leave";
+  const target = async (): Promise<Target> => (url ? { url } : localNode(node, isDraining));
+  if (name === "status") {
+    const look = async (): Promise<Outcome> =>
+      (url ?? node) ? status(await target()) : localStatus();
+    return awaitWell(look, waitMs ?? 0);
+  }
+  if (isDraining)
+    return (name === "drain" ? drain : leave)(await target(), waitMs ?? DRAIN_SECONDS * 1_000);
   if (given.file !== undefined)
     return (name === "backup" ? backUp : restore)(await target(), given.file);
   if (given.directory !== undefined) return checkpointDirectory(given.directory);
   if (name === "forget") return forget(await target(), given.name ?? "");
   if (name === "doctor") {
     if (!config) throw usageError("SM_CLI_CONFIG_REQUIRED", {});
-    const read = /\.[cm]?js$/.test(config) ? importOptions : readJson;
-    return doctor(() => read(config), millisOf(given.wait) ?? 0);
+    const read = async (): Promise<Patient> =>
+      /\.[cm]?js$/.test(config) ? { options: await importOptions(config) } : readJson(config);
+    return doctor(read, waitMs ?? 0);
   }
   const needsQuery = name === "logout" || given.stdin === true || user !== undefined;
   // A parent process that leaves its socket open would make a plain count wait forever.

@@ -1,10 +1,45 @@
 /** `session-mesh status`: a verdict, the members, and the other problems. */
-import { errorMessage } from "@session-mesh/core";
-import type { ClusterReport } from "../health/inspector.js";
+import { setTimeout as delay } from "node:timers/promises";
+import { errorMessage, type Millis } from "@session-mesh/core";
+import { type ClusterReport, type Evidence, judgeCluster } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import type { Problem } from "../messages/finding.js";
 import { ask, localNodes, type Target } from "./node-client.js";
-import { EXIT, type Outcome, table } from "./output.js";
+import { CommandError, EXIT, type Outcome, printable, table } from "./output.js";
+
+const RETRY_MS: Millis = 500;
+
+/** Asks until all is well or the time is over. What it waits for goes to standard error. */
+export async function awaitWell(look: () => Promise<Outcome>, waitMs: Millis): Promise<Outcome> {
+  const untilMs = performance.now() + waitMs;
+  let shown = "";
+  for (;;) {
+    const isLast = performance.now() >= untilMs;
+    const outcome = await look().catch((error: unknown) => {
+      // A node that restarts does not answer for a while.
+      const isPassing = error instanceof CommandError && error.exitCode === EXIT.unreachable;
+      if (isLast || !isPassing) throw error;
+      return { code: error.exitCode, json: {}, lines: [error.message] };
+    });
+    if (isLast || outcome.code === EXIT.ok) return outcome;
+    const [headline = ""] = outcome.lines;
+    const kind = headline.replace(/\d+( m?s| min)?/g, "");
+    if (kind !== shown) process.stderr.write(`Waiting: ${printable(headline)}\n`);
+    shown = kind;
+    await delay(RETRY_MS);
+  }
+}
+
+/** The view of a node of any version. A peer that is busy for a moment is asked twice. */
+export async function askCluster(target: Target): Promise<ClusterReport> {
+  const askOnce = async (): Promise<ClusterReport> => {
+    const answer = await ask<Evidence>(target, "/cluster");
+    const isJudged = answer.members.some((member) => "condition" in member);
+    return isJudged ? (answer as ClusterReport) : judgeCluster(answer, Date.now());
+  };
+  const first = await askOnce();
+  return first.problems[0]?.id === "node-unknown" ? askOnce() : first;
+}
 
 /** Asks the first local node, and names local nodes that are frozen or outside its cluster. */
 export async function localStatus(): Promise<Outcome> {
@@ -22,7 +57,7 @@ export async function localStatus(): Promise<Outcome> {
 
 /** The cluster as one node sees it. */
 export async function status(target: Target): Promise<Outcome> {
-  const cluster = await ask<ClusterReport>(target, "/cluster");
+  const cluster = await askCluster(target);
   const members = [...cluster.members].sort((a, b) => a.node.localeCompare(b.node));
   const verdict = verdictOf(cluster);
   const [worst, ...rest] = cluster.problems.map(problemLine);

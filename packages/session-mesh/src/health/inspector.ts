@@ -15,9 +15,9 @@ import type { SessionRecords } from "../sessions/session-records.js";
 import type { Sessions } from "../sessions/sessions.js";
 import type { MeshSignalling } from "../webrtc/mesh-signalling.js";
 import type { Users } from "../sessions/users.js";
-import type { Absence } from "./absences.js";
 import { type Census, SessionCounter } from "./census.js";
-import { byCause, type Problem } from "../messages/finding.js";
+import { type ClusterReport, judgeCluster, type Vitals } from "./cluster-view.js";
+import type { Problem } from "../messages/finding.js";
 import { type NodeReport, type ReportedMesh, reportOf } from "./node-report.js";
 import { PeerQuestions } from "./peer-questions.js";
 import { idsIn, type SessionQuery } from "./session-query.js";
@@ -35,6 +35,7 @@ type Mesh = ReportedMesh & {
   readonly sessions: Sessions;
   readonly signalling: MeshSignalling;
   health(): ReplicaHealth;
+  nowMs(): Millis;
 };
 
 /** A session on one node. */
@@ -56,18 +57,6 @@ export interface Lookup {
   readonly count: number;
   readonly sessions: readonly SessionCopy[];
   readonly peers: readonly { node: string; sessions: readonly SessionCopy[] | undefined }[];
-}
-
-type Vitals = Omit<NodeReport, "members" | "vanished"> & {
-  readonly lags: readonly [string, Millis][];
-};
-
-/** The answer of `/cluster`. A member without `report` did not answer. */
-export interface ClusterReport {
-  readonly node: string;
-  readonly problems: readonly Problem[];
-  readonly members: readonly (NodeReport["members"][number] & { report: Vitals | undefined })[];
-  readonly vanished?: readonly Absence[] | undefined;
 }
 
 /** The operator's view of a mesh. */
@@ -115,7 +104,11 @@ export class Inspector {
   /** The views of all members that answer. A member's lag is the largest that any of them sees. */
   async cluster(): Promise<ClusterReport> {
     const own = this.report();
-    const members = own.members.filter(({ state }) => state !== "left");
+    const { machines } = this.#mesh.problems;
+    const members = own.members.filter(
+      ({ node, state }) =>
+        state !== "left" && !(state === "gone" && machines.get(node)?.state === "retired"),
+    );
     const reports = await Promise.all(
       members.map(async ({ node, isSelf, state }) => {
         if (isSelf) return vitalsOf(own);
@@ -130,15 +123,19 @@ export class Inspector {
       if (!problems.has(key)) problems.set(key, problem);
     }
     const lags = reports.flatMap((report) => report?.lags ?? []);
-    return {
+    const evidence = {
       node: own.node,
-      problems: [...problems.values()].sort(byCause),
+      problems: [...problems.values()],
       members: members.map((member, i) => {
         const seen = lags.filter(([node]) => node === member.node).map(([, lagMs]) => lagMs);
-        return { ...member, lagMs: Math.max(member.lagMs ?? 0, ...seen), report: reports[i] };
+        const listed = machines.get(member.node);
+        const isMachine = listed?.isMachine === true && listed.state !== "retired";
+        const lagMs = Math.max(member.lagMs ?? 0, ...seen);
+        return { ...member, lagMs, isMachine, report: reports[i] };
       }),
       vanished: own.vanished,
     };
+    return judgeCluster(evidence, this.#mesh.nowMs());
   }
 
   /** Finds sessions. Peers are sent only hashes, and never answer with values. */

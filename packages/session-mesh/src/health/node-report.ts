@@ -1,7 +1,7 @@
 /** What a node says about itself: its figures and its problems. */
 import type { Bytes, Limits, Millis, ReplicaStatus } from "@session-mesh/core";
 import type { Readiness } from "./readiness.js";
-import type { Absence } from "./absences.js";
+import type { Absence } from "./machines.js";
 import type { Problem } from "../messages/finding.js";
 import type { ProblemWatch } from "./problem-watch.js";
 import { fullLimits } from "./problems.js";
@@ -21,13 +21,15 @@ export interface NodeReport {
   readonly memoryBytes: Bytes;
   readonly isReady: boolean;
   readonly isDraining: boolean;
+  /** It stays on the cluster's list until it is retired. */
+  readonly isMachine?: boolean;
   /** The median of the cluster's clocks minus its own, as in the metric. */
   readonly clockOffsetMs: Millis;
   readonly fingerprint: string;
   readonly limits: readonly { readonly name: string; readonly share: number }[];
   readonly problems: readonly Problem[];
   readonly members: ReplicaStatus["members"];
-  /** Nodes that no longer count as members, but that neither left nor were forgotten. */
+  /** Nodes that belong to the cluster, but no longer count as members. */
   readonly vanished?: readonly Absence[];
 }
 
@@ -52,9 +54,10 @@ export function reportOf(
     atMs: Date.now(),
     version: VERSION,
     sessionBytes: status.sessions.bytes,
-    memoryBytes: process.memoryUsage.rss(),
+    memoryBytes: residentBytes(),
     isReady: ready,
     isDraining: status.isDraining,
+    isMachine: mesh.problems.machines.isKept,
     clockOffsetMs: status.clockOffsetMs,
     fingerprint: status.fingerprint,
     limits: fullLimits(status, mesh.limits),
@@ -62,4 +65,13 @@ export function reportOf(
     members: status.members,
     vanished: mesh.problems.vanished(),
   };
+}
+
+/** Linux reads this from a file, which a process without descriptors cannot open. */
+function residentBytes(): Bytes {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    return 0;
+  }
 }

@@ -1,8 +1,7 @@
 /** Keeps a node's list of problems current, and logs when each begins and ends. */
-import type { DialFailure, EventBody, Millis } from "@session-mesh/core";
+import type { DialFailure, EventBody, Millis, ReplicaHealth } from "@session-mesh/core";
 import type { Clock } from "../runtime/timers.js";
 import type { Signalling } from "../webrtc/signalling.js";
-import { type Absence, Absences } from "./absences.js";
 import {
   beginLine,
   byCause,
@@ -13,21 +12,38 @@ import {
   type ProblemId,
   problemOf,
 } from "../messages/finding.js";
-import { findProblems, type NodeState, vanishedNodes } from "./problems.js";
+import { Ailments } from "./ailments.js";
+import { type Absence, absenceOf, Machines } from "./machines.js";
+import type { NodeState } from "./node-state.js";
+import { comparedLimits, PeerConditions } from "./peer-conditions.js";
+import { awayNodes } from "./peer-problems.js";
+import { findProblems, slownessOf } from "./problems.js";
 import { Symptoms } from "./symptoms.js";
 
 const REVIEW_MS: Millis = 1_000;
 
 /** While one of these stands, stale reads and degraded writes are to be expected. */
-const CAUSES: readonly ProblemId[] = ["node-down", "link-cut", "peer-behind", "storage-failing"];
+const CAUSES: readonly ProblemId[] = [
+  "node-down",
+  "link-cut",
+  "peer-behind",
+  "storage-failing",
+  "node-starved",
+];
 
 /** What the watch needs of its node. */
 export interface WatchedNode {
   readonly clock: Clock;
-  readonly signalling: Signalling;
+  signalling(topic: string): Signalling;
+  /** False in a test that moves the clock, where samples of the process would mean nothing. */
+  readonly isSampled: boolean;
   readonly membersMax: number;
   readonly joinGraceMs: Millis;
-  state(): Pick<NodeState, "health" | "limits" | "isAlive" | "isLeaving" | "obstacles" | "disk">;
+  health(): ReplicaHealth;
+  state(): Pick<
+    NodeState,
+    "health" | "place" | "limits" | "isAlive" | "isLeaving" | "obstacles" | "disk"
+  >;
   /** Stops waiting for a member that is down. */
   giveUp(node: string): void;
   log(line: string): void;
@@ -42,11 +58,16 @@ interface Standing {
 
 /** The problems of one node. */
 export class ProblemWatch {
+  /** @internal For the sidecar, which stores the list. */
+  readonly machines: Machines;
+  /** @internal The seeds that nobody configured, and that therefore raise no alarm. */
+  remembered: readonly string[] = [];
   readonly #node: WatchedNode;
   readonly #symptoms: Symptoms;
-  readonly #absences: Absences;
+  readonly #ailments: Ailments;
+  readonly #conditions: PeerConditions;
   readonly #sources: (() => readonly Finding[])[] = [];
-  /** Why each seed did not answer. */
+  /** Why each seed or member did not answer. */
   readonly #unreached = new Map<string, string>();
   #standing = new Map<string, Standing>();
   #startedAtMs: Millis | undefined;
@@ -56,15 +77,25 @@ export class ProblemWatch {
   constructor(node: WatchedNode) {
     this.#node = node;
     this.#symptoms = new Symptoms(() => node.clock.elapsedMs());
-    this.#absences = new Absences(node.signalling, node.membersMax, () => this.#giveUpExcused());
+    this.#ailments = new Ailments(node.clock, () => node.health().storage);
+    this.#conditions = new PeerConditions(node.signalling("condition"));
+    this.machines = new Machines({
+      signalling: node.signalling,
+      // Retired machines take space beside a full cluster.
+      countMax: 2 * node.membersMax,
+      nowMs: () => Math.round(node.clock.wallMs()),
+      members: () => node.health().members,
+    });
   }
 
   start(): void {
     this.#startedAtMs = this.#node.clock.elapsedMs();
+    if (this.#node.isSampled) this.#ailments.start();
     this.#reviewRepeatedly();
   }
 
   stop(): void {
+    this.#ailments.stop();
     this.#cancelReview?.();
   }
 
@@ -74,7 +105,11 @@ export class ProblemWatch {
   }
 
   hear(event: EventBody): void {
-    if (event.type === "link-opened") this.#absences.tell(event.peer);
+    if (event.type === "persisted") this.#ailments.persisted(event.tookMs);
+    if (event.type === "link-opened") {
+      this.machines.linkOpened(event.peer);
+      this.#conditions.linkOpened(event.peer);
+    }
     const isNews =
       event.type === "cookie-secrets-differ" ||
       event.type === "clock-offset" ||
@@ -97,9 +132,11 @@ export class ProblemWatch {
       .sort(byCause);
   }
 
-  /** The nodes that are a problem although they no longer count as members. */
+  /** The nodes that belong to the cluster although they no longer count as members. */
   vanished(): Absence[] {
-    return vanishedNodes(this.#node.state().health, this.#absences.all);
+    const { machines, remembered } = this;
+    const health = this.#node.health();
+    return awayNodes({ health, machines: machines.all, remembered }).map(absenceOf);
   }
 
   /**
@@ -112,14 +149,12 @@ export class ProblemWatch {
       node === name || address === name || address.endsWith(`//${name}`);
     if (members.some((member) => isMeant(member) && member.state === "alive")) return "running";
     const meant =
-      members.findLast(isMeant) ?? this.#absences.all.find(isMeant) ?? seeds.find(isMeant);
+      members.findLast(isMeant) ?? this.machines.all.findLast(isMeant) ?? seeds.find(isMeant);
     if (!meant) return "unknown";
     const { address, node = address } = meant;
     const writer = "writer" in meant ? meant.writer : 0;
     this.#node.giveUp(node);
-    this.#absences.excuse({ node, address, writer, sinceMs: this.#node.clock.wallMs() });
-    for (const peer of members)
-      if (peer.state === "alive" && !peer.isSelf) this.#absences.tell(peer.node);
+    this.machines.retire({ node, address, writer });
     this.review();
     return "forgotten";
   }
@@ -146,6 +181,9 @@ export class ProblemWatch {
 
   #reviewRepeatedly(): void {
     this.#cancelReview = this.#node.clock.after(REVIEW_MS, () => this.#reviewRepeatedly());
+    if (this.#node.isSampled) this.#ailments.probeFiles();
+    this.machines.correctOwnEntry();
+    this.#giveUpExcused();
     this.review();
   }
 
@@ -154,19 +192,26 @@ export class ProblemWatch {
     const state = this.#node.state();
     const { members, seeds } = state.health;
     const nowMs = clock.wallMs();
-    this.#absences.update(members, nowMs);
+    this.machines.update(members);
     // A node without a peer degrades every write, and says so in other ways.
     if (!members.some(({ isLinked }) => isLinked)) this.#symptoms.end("acks-settled");
+    const dialled = [...seeds, ...members.filter(({ isLinked }) => !isLinked)];
     for (const address of this.#unreached.keys()) {
-      if (!seeds.some((seed) => seed.address === address)) this.#unreached.delete(address);
+      if (!dialled.some((each) => each.address === address)) this.#unreached.delete(address);
     }
-    const isJoining = clock.elapsedMs() - (this.#startedAtMs ?? 0) < joinGraceMs;
+    const own = { ...state, ailments: this.#ailments.current, symptoms: this.#symptoms.current() };
+    const limits = comparedLimits(state.limits, this.machines.isKept);
+    const condition = { slowness: slownessOf(own), limits };
+    this.#conditions.update(condition, members);
     const found = findProblems({
-      ...state,
-      absences: this.#absences.all,
+      ...own,
+      isJoining: clock.elapsedMs() - (this.#startedAtMs ?? 0) < joinGraceMs,
+      condition,
+      conditions: this.#conditions.ofPeers,
+      machines: this.machines.all,
+      remembered: this.remembered,
       refusals: this.#symptoms.refusals(state.health.refusals),
-      unreached: isJoining ? new Map() : this.#unreached,
-      symptoms: this.#symptoms.current(),
+      unreached: this.#unreached,
       nearLimits: this.#findings.flatMap(({ id, subject }) => (id === "limit-near" ? subject : [])),
       nowMs,
     });
@@ -209,15 +254,17 @@ export class ProblemWatch {
     );
     if (successor?.node === subject && successor.state === "alive") return endLine(found);
     if (successor && successor.node !== subject) return `${subject} is back as ${successor.node}.`;
+    if (this.machines.get(subject)?.state === "stopped") return `${subject} has stopped in order.`;
     const next = this.#findings.find((each) => each.subject === subject);
     return next ? `${subject}: ${id} has become ${next.id}.` : `${subject} is no longer expected.`;
   }
 
+  /** The protocol need not wait for a process that a peer saw leave, or that was forgotten. */
   #giveUpExcused(): void {
-    const { members } = this.#node.state().health;
-    for (const { node, writer, isExcused } of this.#absences.all) {
-      const isMember = members.some((member) => member.node === node && member.writer === writer);
-      if (isExcused && isMember) this.#node.giveUp(node);
+    for (const { node, writer, state } of this.#node.health().members) {
+      const listed = this.machines.get(node);
+      const isExcused = listed?.writer === writer && listed.state !== "running";
+      if (isExcused && (state === "suspect" || state === "down")) this.#node.giveUp(node);
     }
   }
 }

@@ -2,56 +2,42 @@
  * The standing problems of a node. The command, `/readyz`, the log, the metric, the alerts and the
  * page only present this list, so they cannot disagree.
  */
-import type { Limits, Millis, Refusal, ReplicaHealth } from "@session-mesh/core";
+import type { Limits, ReplicaHealth } from "@session-mesh/core";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
-import type { Absence } from "./absences.js";
+import { size } from "../messages/amounts.js";
 import { duration, type Finding, finding } from "../messages/finding.js";
+import type { NodeState } from "./node-state.js";
+import type { Condition } from "./peer-conditions.js";
+import { linkProblems, seedProblems } from "./peer-problems.js";
 import type { Symptom } from "./symptoms.js";
 
 /** A limit is reported above this share, and until it has fallen below the second. */
 const NEAR_SHARE = 0.8;
 const RELIEVED_SHARE = 0.75;
 
-/** How many addresses the problem of a node that is alone names. */
-const ADDRESSES_SHOWN_MAX = 3;
-
-/** Everything from which a node's problems follow. */
-export interface NodeState {
-  readonly health: ReplicaHealth;
-  readonly limits: Limits;
-  readonly isAlive: boolean;
-  readonly isLeaving: boolean;
-  /** Why the node is not ready. Empty when it is. */
-  readonly obstacles: readonly string[];
-  readonly disk: { readonly place: string; readonly reason: string } | undefined;
-  readonly absences: readonly Absence[];
-  readonly refusals: readonly Refusal[];
-  /** Why each address did not answer. Empty during `joinGraceMs`. */
-  readonly unreached: ReadonlyMap<string, string>;
-  readonly symptoms: readonly Symptom[];
-  /** The limits that were reported as near a moment ago. */
-  readonly nearLimits: readonly string[];
-  readonly nowMs: Millis;
-}
-
 /** Finds what needs an operator now. */
 export function findProblems(state: NodeState): Finding[] {
-  const { health, obstacles, isLeaving } = state;
+  const { health, obstacles, isLeaving, ailments } = state;
   const { node } = health;
   const refusals = refusalProblems(state);
   const isExplained = (each: Finding): boolean =>
     each.id !== "peer-behind" && refusals.some((refusal) => refusal.subject === each.subject);
+  // A node that cannot run or dial loses its links, through no fault of its peers.
+  const isBlind = ailments.starvedShare !== undefined || ailments.filesCode !== undefined;
+  const withPeers = isBlind ? [] : [...linkProblems(state), ...seedProblems(state)];
   const found = [
     ...ownProblems(state),
+    ...ailmentProblems(state),
     ...refusals,
-    ...[...linkProblems(state), ...seedProblems(state)].filter((each) => !isExplained(each)),
+    ...withPeers.filter((each) => !isExplained(each)),
     ...cookieSecretProblems(health),
     ...limitProblems(state),
-    ...state.symptoms.map((symptom) => symptomProblem(node, symptom)),
+    ...state.symptoms.map((symptom) => symptomProblem(state, symptom)),
   ];
-  if (found.length > 0 || obstacles.length === 0 || isLeaving) return found;
+  const differing = differingLimits(state);
+  if (found.length > 0 || obstacles.length === 0 || isLeaving) return [...found, ...differing];
   const reasons = obstacles.join("; ").replace(/\.$/, "");
-  return [finding({ id: "node-not-ready", node }, "SM_NOT_READY", { node, reasons })];
+  return [finding({ id: "node-not-ready", node }, "SM_NOT_READY", { node, reasons }), ...differing];
 }
 
 function ownProblems({ health, isAlive, disk }: NodeState): Finding[] {
@@ -78,14 +64,46 @@ function ownProblems({ health, isAlive, disk }: NodeState): Finding[] {
   return found;
 }
 
+/** Why this node is slow, if it is. A disk that only delays acknowledgements counts too. */
+export function slownessOf(
+  state: Pick<NodeState, "ailments" | "symptoms" | "limits">,
+): Condition["slowness"] {
+  const { starvedShare, diskHangMs, lastWriteMs } = state.ailments;
+  if (starvedShare !== undefined) return "starved";
+  const isDegraded = state.symptoms.some(({ event }) => event.type === "acks-settled");
+  const isLate = isDegraded && lastWriteMs > state.limits.ackDeadlineMs;
+  return diskHangMs !== undefined || isLate ? "disk" : undefined;
+}
+
+function ailmentProblems({ health: { node }, ailments, condition, place }: NodeState): Finding[] {
+  const { starvedShare = 0, diskHangMs, lastWriteMs, filesCode: code } = ailments;
+  const found: Finding[] = [];
+  if (condition.slowness === "starved") {
+    const about = { id: "node-starved", node, end: "Has enough processor time again." } as const;
+    found.push(
+      finding(about, "SM_NODE_STARVED", { node, percent: Math.round(starvedShare * 100) }),
+    );
+  }
+  if (condition.slowness === "disk") {
+    const end = `The storage in ${place} keeps up again.`;
+    const values = { node, place, wait: duration(diskHangMs ?? lastWriteMs) };
+    found.push(finding({ id: "storage-failing", node, end }, "SM_STORAGE_HANGS", values));
+  }
+  if (code !== undefined) {
+    const about = { id: "out-of-files", node, end: "Can open files again." } as const;
+    found.push(finding(about, "SM_OUT_OF_FILES", { node, code }));
+  }
+  return found;
+}
+
 /** The node that has no peer is the one at fault, since the others agree with each other. */
-function refusalProblems({ health, refusals, absences }: NodeState): Finding[] {
+function refusalProblems({ health, refusals, machines }: NodeState): Finding[] {
   const hasPeer = health.members.some(({ isLinked }) => isLinked);
   return refusals.map(({ address, code, detail, byPeer }) => {
     const name =
       health.members.findLast((member) => !member.isSelf && member.address === address)?.node ??
       health.seeds.find((seed) => seed.address === address)?.node ??
-      absences.find((absence) => absence.address === address)?.node;
+      machines.findLast((machine) => machine.address === address)?.node;
     const subject = name ?? address;
     const peer = name === undefined ? address || "a peer" : `${name} at ${address}`;
     return finding(
@@ -94,73 +112,6 @@ function refusalProblems({ health, refusals, absences }: NodeState): Finding[] {
       { peer, code, detail, remedy: REFUSAL_REMEDIES[code] },
     );
   });
-}
-
-function linkProblems({ health, absences, nowMs }: NodeState): Finding[] {
-  const found: Finding[] = [];
-  const down = (peer: string, address: string, forMs: Millis): Finding =>
-    finding({ id: "node-down", node: peer, end: `${peer} is back.` }, "SM_NODE_DOWN", {
-      node: health.node,
-      peer,
-      address,
-      age: duration(forMs),
-    });
-  for (const member of health.members) {
-    const { node: peer, state, address } = member;
-    if (member.isSelf || state === "left" || state === "gone") continue;
-    const forMs = member.unlinkedForMs ?? member.stateForMs ?? 0;
-    if (state !== "alive") {
-      found.push(down(peer, address, forMs));
-    } else if (!member.isLinked) {
-      const values = { node: health.node, peer, address, age: duration(forMs) };
-      const end = `${peer} is connected again.`;
-      found.push(finding({ id: "link-cut", node: peer, end }, "SM_LINK_CUT", values));
-    } else if (member.isBehind) {
-      const values = { node: health.node, peer, lag: duration(member.lagMs ?? 0) };
-      const end = `${peer} accepts changes again.`;
-      found.push(finding({ id: "peer-behind", node: peer, end }, "SM_NODE_BEHIND", values));
-    }
-  }
-  for (const { node, address, sinceMs } of vanishedNodes(health, absences)) {
-    found.push(down(node, address, nowMs - sinceMs));
-  }
-  return found;
-}
-
-/** The nodes that no longer count as members, but did not leave, and that the seeds still name. */
-export function vanishedNodes(health: ReplicaHealth, absences: readonly Absence[]): Absence[] {
-  return absences.filter(
-    ({ node, address, isExcused }) =>
-      !isExcused &&
-      health.members.every((member) => member.node !== node || member.state === "gone") &&
-      health.seeds.some((seed) => seed.address === address || seed.node === node),
-  );
-}
-
-/**
- * Seeds at which no node was ever known. While this node has peers, a seed whose machine answers
- * that no node runs there is only a spare entry of the list.
- */
-function seedProblems({ health, unreached, absences, isLeaving }: NodeState): Finding[] {
-  const known = new Set([...health.members, ...absences].map(({ address }) => address));
-  const seeds = health.seeds.filter(
-    ({ address, node }) => node === undefined && unreached.has(address) && !known.has(address),
-  );
-  if (seeds.length === 0 || isLeaving) return [];
-  const failureAt = (address: string): string => `${address}: ${unreached.get(address)}`;
-  if (health.members.length === 1 && absences.length === 0) {
-    const shown = seeds.slice(0, ADDRESSES_SHOWN_MAX).map(({ address }) => failureAt(address));
-    const about = { id: "seed-unreachable", node: health.node, end: "No longer alone." } as const;
-    return [finding(about, "SM_NO_SEED_REACHED", { failures: shown.join("; ") })];
-  }
-  return seeds
-    .filter(({ isEmpty }) => !isEmpty)
-    .map(({ address }) =>
-      finding({ id: "seed-unreachable", node: address }, "SM_SEED_SILENT", {
-        failure: failureAt(address),
-        address,
-      }),
-    );
 }
 
 /** A node that differs from several peers, and agrees with none, is the one at fault. */
@@ -190,6 +141,32 @@ function limitProblems({ health, limits, nearLimits }: NodeState): Finding[] {
     );
 }
 
+/**
+ * Defaults follow a machine's memory, so they are seldom equal. They are too far apart if one node
+ * is full before the other warns.
+ */
+function differingLimits({ health, condition, conditions }: NodeState): Finding[] {
+  const all = [[health.node, condition] as const, ...conditions];
+  return Object.keys(condition.limits).flatMap((name) => {
+    const values = all
+      .map(([node, { limits }]) => ({ node, value: limits[name as keyof Limits] ?? Number.NaN }))
+      .filter(({ value }) => !Number.isNaN(value))
+      .sort((a, b) => a.value - b.value || a.node.localeCompare(b.node));
+    const [low, high] = [values[0], values.at(-1)];
+    if (!low || !high || low.value >= NEAR_SHARE * high.value) return [];
+    return finding({ id: "limits-differ", node: low.node, subject: name }, "SM_LIMITS_DIFFER", {
+      name,
+      low: `${amountOf(name, low.value)} on ${low.node}`,
+      high: `${amountOf(name, high.value)} on ${high.node}`,
+    });
+  });
+}
+
+function amountOf(limit: string, value: number): string {
+  if (limit.endsWith("Ms")) return duration(value);
+  return limit.includes("Bytes") ? size(value) : String(value);
+}
+
 /** Caches, tombstones and the change log are left out, because they are full on a healthy node. */
 function limitShares(health: ReplicaHealth, limits: Limits): { name: string; share: number }[] {
   const used = {
@@ -212,12 +189,28 @@ export function fullLimits(health: ReplicaHealth, limits: Limits): ReturnType<ty
   return limitShares(health, limits).filter(({ share }) => share > NEAR_SHARE);
 }
 
-function symptomProblem(node: string, { event, count }: Symptom): Finding {
+/** The peers that explain degraded writes. Empty if this node is slow itself, or cannot tell. */
+function slowPeers({ health, limits, condition, conditions }: NodeState): string[] {
+  if (condition.slowness) return [];
+  const peers = health.members.filter(({ isLinked }) => isLinked);
+  const admitting = peers.filter(({ node }) => conditions.get(node)?.slowness);
+  const lagging = peers.filter(({ lagMs = 0 }) => lagMs > limits.ackDeadlineMs);
+  const likely = peers.length === 1 ? peers : lagging.length < peers.length ? lagging : [];
+  return (admitting.length > 0 ? admitting : likely).map(({ node }) => node);
+}
+
+function symptomProblem(state: NodeState, { event, count }: Symptom): Finding {
+  const { node } = state.health;
   switch (event.type) {
     case "stale-served":
       return finding({ id: "stale-reads", node }, "SM_STALE_READS", { node, count });
-    case "acks-settled":
-      return finding({ id: "acks-degraded", node }, "SM_ACKS_DEGRADED", { node, count });
+    case "acks-settled": {
+      const [peer] = slowPeers(state);
+      const about = { id: "acks-degraded", node: peer ?? node, subject: node } as const;
+      return peer === undefined
+        ? finding(about, "SM_ACKS_DEGRADED", { node, count })
+        : finding(about, "SM_ACKS_LATE", { node, peer, count });
+    }
     case "limit-refused": {
       const about = { id: "limit-reached", node, subject: event.limit } as const;
       return finding(about, "SM_LIMIT_REACHED", { count, name: event.limit });

@@ -137,12 +137,15 @@ function joinObstacles(
     ];
   }
   const percent = Math.floor(filling.share * 100);
+  const isCutOff = members.some((each) => each.state === "alive" && !each.isSelf && !each.isLinked);
   return [
     {
       reason:
         `${percent} % of the sessions that the other nodes hold are here; ` +
         `ready without the rest if none arrives for ${graceS} s`,
-      remedy: "Wait for the transfer to finish.",
+      remedy: isCutOff
+        ? "A running node has no link to this one: `session-mesh status` says why."
+        : "Wait for the transfer to finish.",
     },
   ];
 }

@@ -1,7 +1,7 @@
 /** Whether a cluster is well, in the words that `session-mesh status` and the live page both show. */
 import { counted, size } from "../messages/amounts.js";
 import { duration, type Problem } from "../messages/finding.js";
-import type { ClusterReport } from "./inspector.js";
+import type { ClusterReport } from "./cluster-view.js";
 
 const HEADINGS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 
@@ -19,7 +19,7 @@ export interface Verdict {
 }
 
 /** Puts one node's view of the cluster into words. */
-export function verdictOf({ node, problems, vanished = [], ...cluster }: ClusterReport): Verdict {
+export function verdictOf({ node, problems, vanished, ...cluster }: ClusterReport): Verdict {
   const members = [...cluster.members].sort((a, b) => a.node.localeCompare(b.node));
   return {
     node,
@@ -28,18 +28,17 @@ export function verdictOf({ node, problems, vanished = [], ...cluster }: Cluster
     problems,
     table: [
       HEADINGS,
-      ...members.filter(({ node }) => !vanished.some((each) => each.node === node)).map(rowOf),
-      ...vanished.map(({ node, sinceMs }) => [node, `missing ${duration(Date.now() - sinceMs)}`]),
+      ...members.map(rowOf),
+      ...vanished.map(({ node, condition }) => [node, condition]),
     ],
   };
 }
 
 function calmHeadline(members: ClusterReport["members"]): string {
   const alive = members.filter(({ state }) => state === "alive");
-  const notes = members.flatMap(({ node, state, isDraining, report }) => {
+  const notes = members.flatMap(({ node, state, isDraining }) => {
     if (state === "gone") return `${node} no longer counts as a member.`;
-    if (isDraining) return `${node} is draining.`;
-    return report ? [] : `${node} gave no details: it is busy, or runs an older version.`;
+    return isDraining ? `${node} is draining.` : [];
   });
   const verdict =
     alive.length === 1
@@ -49,27 +48,18 @@ function calmHeadline(members: ClusterReport["members"]): string {
 }
 
 function rowOf(member: ClusterReport["members"][number]): string[] {
-  const { node, report, lagMs = 0 } = member;
+  const { node, condition, report, lagMs = 0 } = member;
   const aheadMs = report ? -report.clockOffsetMs : member.clockOffsetMs;
+  const memory = report?.memoryBytes ? size(report.memoryBytes) : "-";
   const figures = report
-    ? [report.version, duration(report.uptimeMs), String(report.sessions), size(report.memoryBytes)]
+    ? [report.version, duration(report.uptimeMs), String(report.sessions), memory]
     : ["-", "-", "-", "-"];
   const lag = member.state === "gone" ? "-" : duration(lagMs);
-  return [node, stateOf(member), ...figures, aheadMs === undefined ? "-" : clockOf(aheadMs), lag];
+  return [node, condition, ...figures, aheadMs === undefined ? "-" : clockOf(aheadMs), lag];
 }
 
 function clockOf(aheadMs: number): string {
   return aheadMs === 0
     ? "0 ms"
     : `${duration(Math.abs(aheadMs))} ${aheadMs > 0 ? "ahead" : "behind"}`;
-}
-
-function stateOf(member: ClusterReport["members"][number]): string {
-  const { state, report } = member;
-  if (state !== "alive")
-    return `${state} ${duration(member.unlinkedForMs ?? member.stateForMs ?? 0)}`;
-  if (!member.isSelf && !member.isLinked) return "no link";
-  if (member.isDraining) return "draining";
-  if (report?.problems.some(({ id }) => id === "storage-failing")) return "disk fails";
-  return report?.isReady === false ? "not ready" : "up";
 }

@@ -19,6 +19,8 @@ export const PROBLEM_IDS = [
   "node-name-taken",
   "cookie-secrets-differ",
   "false-secret",
+  "node-starved",
+  "out-of-files",
   "storage-failing",
   "clock-off",
   "future-stamps",
@@ -35,15 +37,22 @@ export const PROBLEM_IDS = [
   "stale-reads",
   "acks-degraded",
   "node-not-ready",
+  "limits-differ",
 ] as const;
 
+/** These appear only in a view of the whole cluster, and in no log, metric or alert. */
+const VIEW_IDS = ["node-restarting", "node-unknown"] as const;
+
+const ORDER: readonly ProblemId[] = [...PROBLEM_IDS, ...VIEW_IDS];
+
 /** What kind of problem it is. */
-export type ProblemId = (typeof PROBLEM_IDS)[number];
+export type ProblemId = (typeof PROBLEM_IDS | typeof VIEW_IDS)[number];
 
 /** How long a problem must last before it is logged. Other kinds are logged at once. */
 export const LOG_AFTER_MS: Readonly<Partial<Record<ProblemId, Millis>>> = {
   // The node logs this one itself, with the stack trace.
   "node-failed": Number.POSITIVE_INFINITY,
+  "node-starved": BLIP_MS,
   "node-down": BLIP_MS,
   "link-cut": BLIP_MS,
   "stale-reads": BLIP_MS,
@@ -120,7 +129,7 @@ export function problemOf(found: Finding, self: string, sinceMs: Millis): Proble
 
 /** Sorts causes before their symptoms. */
 export function byCause(a: Pick<Problem, "id">, b: Pick<Problem, "id">): number {
-  return PROBLEM_IDS.indexOf(a.id) - PROBLEM_IDS.indexOf(b.id);
+  return ORDER.indexOf(a.id) - ORDER.indexOf(b.id);
 }
 
 /** A time span in the largest unit of which it has two. */

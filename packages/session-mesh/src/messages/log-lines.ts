@@ -20,6 +20,55 @@ export const LOG_LINES = {
     remedy:
       "If {peer} has stopped, start it. If it runs, repair the network to {address}. If it is gone for good, run `session-mesh forget {peer}`.",
   },
+  SM_NODE_STAYS_AWAY: {
+    problem: "{peer} stopped {age} ago, and has not come back.",
+    remedy:
+      "Run `session-mesh doctor` on {peer}, and start it. If it is gone for good, run `session-mesh forget {peer}`.",
+  },
+  SM_NODE_RESTARTING: {
+    problem: "{node} is restarting: it was told to stop, and is not back yet.",
+    remedy:
+      "Stop no other machine until `session-mesh status --wait` returns. If this lasts, run `session-mesh doctor` on {node}.",
+  },
+  SM_NODE_UNKNOWN: {
+    problem: "The state of {node} is unknown: it did not answer within a second.",
+    remedy: "Ask again. If this lasts, check its load and run `session-mesh status` there.",
+  },
+  SM_NODE_STARVED: {
+    problem: "{node} is starved: it could not run for {percent} % of the last ten seconds.",
+    remedy:
+      "Look for other busy processes, a CPU quota, swapping, or code that blocks its process.",
+  },
+  SM_NODE_SLOW: {
+    problem: "{peer} reports that it is slow: {reason}.",
+    remedy: "Look at the machine of {peer}, and read its log.",
+  },
+  SM_OUT_OF_FILES: {
+    problem: "{node} is out of file descriptors ({code}), so it accepts no new connections.",
+    remedy: "Raise LimitNOFILE (or ulimit -n), or find the client that keeps connections open.",
+  },
+  SM_STORAGE_HANGS: {
+    problem: "The disk of {node} hangs or is slow: changes have waited {wait} for {place}.",
+    remedy: "Check that disk and the kernel's log. The node serves from memory meanwhile.",
+  },
+  SM_NAME_UNRESOLVED: {
+    problem: "{node} cannot dial {peer}, because it cannot look up {host} ({code}).",
+    remedy: "Check the DNS on {node}, and that {host} is spelt correctly and still exists.",
+  },
+  SM_WEBRTC_BLOCKED: {
+    problem: "{peer} runs, but WebRTC has not linked it to {node} for {age}.",
+    remedy: "Allow UDP between them, or name a TURN server in `iceServers` on both.",
+  },
+  SM_LIMITS_DIFFER: {
+    problem: "The limit {name} is {low}, but {high}: one accepts what the other cannot.",
+    remedy:
+      "Set the same `limits.{name}` on all nodes. The defaults of sizes follow each node's memory.",
+  },
+  SM_ACKS_LATE: {
+    problem: "{peer} confirms writes late, so {node} has recently answered {count} without it.",
+    remedy:
+      "Check the load and the disk of {peer} and the network to it, or raise `ackDeadlineMs`.",
+  },
   SM_LINK_CUT: {
     problem: "{peer} runs and reaches other nodes, but has had no link to {node} for {age}.",
     remedy: "Check the network and the firewall between them, in both directions ({address}).",
@@ -276,6 +325,11 @@ export const LOG_LINES = {
   SM_PEERS_FILE: {
     problem: "Cannot use {file} ({reason}), so the next start knows only `seeds`.",
     remedy: "Let the sidecar write to its directory; a damaged file is replaced by itself.",
+  },
+  SM_MACHINES_FILE: {
+    problem: "Cannot use the list of machines in {file} ({reason}).",
+    remedy:
+      "Check its disk, and let the sidecar write there. A damaged file is replaced by itself.",
   },
   SM_UNKNOWN_VARIABLE: {
     problem: "The variable {name} is ignored: no configuration key has that name.",

@@ -50,6 +50,11 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
       return mesh.backups.restore(request).finally(() => discardRest(request));
     case "POST /forget":
       return forget(mesh, new URLSearchParams(query).get("name") ?? "");
+    case "POST /leave":
+      if (!mesh.problems.machines.isKept)
+        throw new Error(errorMessage("SM_CLI_LEAVE_NO_MACHINE", { node: mesh.node }));
+      await mesh.problems.machines.leave();
+      return {};
     case "POST /drain": {
       const deadlineMs = Number(new URLSearchParams(query).get("deadlineMs"));
       return mesh.drain(Number.isSafeInteger(deadlineMs) && deadlineMs > 0 ? { deadlineMs } : {});

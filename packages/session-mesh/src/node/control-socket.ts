@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readdirSync, unlinkSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { connect } from "node:net";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { errorMessage } from "@session-mesh/core";
 import { ownServer } from "../servers/framework-servers.js";
 
@@ -28,6 +28,14 @@ export function controlFolder(): string {
 
 function serviceUid(): number | undefined {
   return existsSync(SERVICE_FOLDER) ? lstatSync(SERVICE_FOLDER).uid : undefined;
+}
+
+/** Whether this user can ask the sidecar's service; undefined if the machine has none. */
+export function serviceAccess(): "granted" | "denied" | undefined {
+  if (process.env["SESSION_MESH_CONTROL_DIR"] || !existsSync(dirname(SERVICE_FOLDER)))
+    return undefined;
+  if (existsSync(SERVICE_FOLDER)) return "granted";
+  return process.getuid?.() === 0 ? undefined : "denied";
 }
 
 /** The sockets of this user's nodes. Root also gets that of the sidecar's service. */

@@ -327,7 +327,9 @@ export class Mesh {
   #watchProblems(): ProblemWatch {
     return new ProblemWatch({
       clock: this.#parts.clock,
-      signalling: this.signalling.about("absent"),
+      signalling: (topic) => this.signalling.about(topic),
+      isSampled: !this.#parts.options.transport?.isLoopback,
+      health: () => this.health(),
       membersMax: this.limits.membersMax,
       joinGraceMs: this.#parts.options.joinGraceMs,
       state: () => {
@@ -338,6 +340,7 @@ export class Mesh {
           isAlive: this.isAlive,
           isLeaving: this.#isLeaving,
           obstacles: this.#judge(health).reasons,
+          place: this.#parts.options.storage?.place ?? "",
           disk: this.#stored.failure,
         };
       },

@@ -49,7 +49,7 @@ test("a node with a placeholder as its secret starts, and log, status and doctor
   await mesh.close();
   expect(problems).toMatchObject([{ id: "false-secret" }]);
   const { code, lines: checks } = await doctor(
-    async () => ({ secret: "/etc/session-mesh/secret" }),
+    async () => ({ options: { secret: "/etc/session-mesh/secret" } }),
     0,
   );
   expect([code, checks.join()]).toEqual([1, expect.stringContaining("no secret but a path")]);

@@ -95,7 +95,13 @@ function readAll(lmdb: typeof Lmdb, path: StorePath, names: readonly string[]): 
   const root = lmdb.open({ ...path, readOnly: true });
   for (const name of names) {
     const table = root.openDB<Uint8Array, string>({ name, encoding: "binary" });
-    for (const { value } of table.getRange()) Uint8Array.from(value);
+    let leftCount = (table.getStats() as { entryCount: number }).entryCount;
+    for (const { value } of table.getRange()) {
+      Uint8Array.from(value);
+      leftCount -= 1;
+    }
+    // At some damaged pages LMDB ends without a word.
+    if (leftCount > 0) process.exitCode = 1;
   }
 }
 

@@ -7,10 +7,10 @@
  * The directory can be read by its owner alone; values in it are not encrypted.
  */
 import { spawn } from "node:child_process";
-import { readFileSync, statSync } from "node:fs";
-import { mkdir, realpath, stat } from "node:fs/promises";
+import { constants, existsSync, readFileSync, statSync } from "node:fs";
+import { access, mkdir, realpath, stat } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve as absolute } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { SessionId, StorageBatch, StoredRecord } from "@session-mesh/core";
 import { type Database, open, type RootDatabase } from "lmdb";
@@ -52,7 +52,12 @@ export function createLmdbStorage({ dataDir }: LmdbStorageOptions): SessionStora
     throw meshError("SM_INVALID_OPTION", { option: "dataDir", problem });
   }
   warnOfOldLmdb();
-  return { place: dataDir, open: () => openDirectory(dataDir), read: () => readDirectory(dataDir) };
+  return {
+    place: dataDir,
+    open: () => openDirectory(dataDir),
+    read: () => readDirectory(dataDir),
+    check: () => checkDirectory(dataDir),
+  };
 }
 
 /** Before this version lmdb ends the process when a disk is full. */
@@ -115,6 +120,29 @@ function readJournal(directory: string): Uint8Array {
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === "ENOENT") return new Uint8Array();
     throw unavailable(directory, cause);
+  }
+}
+
+/** Another process reads all of the store, because a damaged one can end its reader. */
+async function checkDirectory(dataDir: string): Promise<Uint8Array | undefined> {
+  const store = { ...storeIn(dataDir), readOnly: true } as const;
+  let folder = absolute(dataDir);
+  while (!existsSync(folder)) folder = dirname(folder);
+  let root: RootDatabase | undefined;
+  try {
+    await access(`${folder}/.`, constants.W_OK | constants.X_OK);
+    const files = [store.path, `${store.path}-lock`, join(dataDir, JOURNAL_NAME)];
+    for (const file of files.filter((each) => existsSync(each)))
+      await access(file, constants.R_OK | constants.W_OK);
+    if (!existsSync(store.path) || (await stat(store.path)).size === 0) return undefined;
+    if (!(await canBeRead(store))) throw meshError("SM_STORAGE_UNKNOWN", { place: dataDir });
+    root = open(store);
+    const meta = root.openDB<Uint8Array, string>({ name: TABLES.meta, encoding: "binary" });
+    return meta.get(MANIFEST_KEY);
+  } catch (cause) {
+    throw cause instanceof MeshError ? cause : unavailable(dataDir, cause);
+  } finally {
+    await root?.close().catch(() => {});
   }
 }
 
@@ -185,7 +213,11 @@ async function made(dataDir: string): Promise<string> {
   }
 }
 
+/** How LMDB says that a file is not what it wrote. */
+const DAMAGE = /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|INCOMPATIBLE)/;
+
 function unavailable(place: string, cause: unknown): MeshError {
+  if (DAMAGE.test(String(cause))) return meshError("SM_STORAGE_UNKNOWN", { place }, { cause });
   return meshError("SM_STORAGE_UNAVAILABLE", { place, reason: String(cause) }, { cause });
 }
 

@@ -15,6 +15,11 @@ export interface SessionStorage {
   readonly isCopy?: boolean;
   /** Opens and locks the storage, or rejects with a MeshError that names the remedy. */
   open(): Promise<OpenStorage>;
+  /**
+   * For `doctor`: resolves with the manifest, or rejects as `open` would. It changes nothing, and a
+   * node may have the place open.
+   */
+  check?(): Promise<Uint8Array | undefined>;
   /** Reads the storage once without keeping it open, for a node whose disk cannot be written. */
   read?(): Promise<StoredContent>;
 }

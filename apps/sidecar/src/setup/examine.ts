@@ -1,0 +1,123 @@
+/** The sidecar's part of `doctor`: it meets what the service would meet, as the service's user. */
+import { accessSync, constants, existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import type { Check, Patient } from "session-mesh/command";
+import { beginLine, errorMessage, hostPort } from "session-mesh/records";
+import type { Config } from "../config/config.js";
+import { ConfigError } from "../config/config-error.js";
+import { loadConfig } from "../config/load.js";
+import { falsePasswords } from "../config/secrets.js";
+import { addressesToCheck, machinesFileOf } from "../known-peers.js";
+import { becomeUser } from "../run-as.js";
+import { meshOptions } from "../serve.js";
+import { listenProblem } from "./address.js";
+import { CONFIG_FILE } from "./layout.js";
+import { readUnit, type Unit, UNIT } from "./unit.js";
+
+const ok = (text: string): Check => ({ result: "ok", text });
+const failed = (text: string): Check => ({ result: "failed", text });
+
+/** Reads a configuration. If root calls it, the process becomes the service's user for good. */
+export async function examine(file: string, log: (line: string) => void): Promise<Patient> {
+  const isService = resolve(file) === CONFIG_FILE;
+  const unit = isService ? readUnit() : undefined;
+  const sources = { file, environment: unit?.environment ?? process.env, flags: {} };
+  const first = loadConfig(sources);
+  const user = process.getuid?.() === 0 ? unit?.user || first.config.runAs : undefined;
+  if (user) becomeUser(user);
+  // A sidecar that root starts reads its files first, but the service starts as its user.
+  const { config, warnings } = user && isService ? loadAs(user, () => loadConfig(sources)) : first;
+  const guessable = falsePasswords("", config).map(beginLine);
+  for (const warning of [...warnings, ...guessable]) log(`session-mesh: ${warning}`);
+  machinesFileOf(config, () => {})?.refuseRetired();
+  return {
+    options: await meshOptions({ ...config, seeds: addressesToCheck(config, log) }, log),
+    checks: async (isRunning) => [
+      ...(user ? [ok(`These checks ran as the user ${user}.`)] : []),
+      ...folderChecks(config, unit),
+      ...(unit ? [...sandboxChecks(config, unit), ...unitChecks(unit)] : []),
+      ...(isRunning ? [] : await portChecks(config)),
+    ],
+  };
+}
+
+function loadAs<Loaded>(user: string, load: () => Loaded): Loaded {
+  try {
+    return load();
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    throw new ConfigError(error.problems.map((problem) => `As the user ${user}: ${problem}`));
+  }
+}
+
+function unitChecks({ isActive, failure }: Unit): Check[] {
+  if (isActive) return [ok(`${UNIT} is running.`)];
+  const start = `\`systemctl start ${UNIT}\``;
+  if (failure === undefined) return [{ result: "untested", text: `A start: run ${start}.` }];
+  return [failed(`${UNIT} has failed: ${failure} When that is corrected, run ${start}.`)];
+}
+
+function socketsOf({ redis, memcached }: Config): string[] {
+  const places = [...redis.listen, ...(memcached?.listen ?? [])];
+  return places.flatMap((place) => ("path" in place ? place.path : []));
+}
+
+/** The storage has a check of its own. */
+function folderChecks(config: Config, unit: Unit | undefined): Check[] {
+  const files = [config.peersFile ?? [], socketsOf(config)].flat();
+  return [...new Set(files.map((file) => dirname(file)))].flatMap((folder) => {
+    // The start creates these: systemd its runtime directory, and the sidecar its storage.
+    const isCreated = unit
+      ? folder === "/run/session-mesh"
+      : `${config.storage?.dataDir}/`.startsWith(`${folder}/`);
+    if (isCreated && !existsSync(folder)) return [];
+    try {
+      accessSync(folder, constants.W_OK | constants.X_OK);
+      return [];
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      return failed(`Cannot write to ${folder} (${code}). Create it, or correct its owner.`);
+    }
+  });
+}
+
+function sandboxChecks(config: Config, unit: Unit): Check[] {
+  const { secretFile, idKeyFile, redis, admin, listen, storage, peersFile } = config;
+  const { keyFile, certFile, caFile } = listen.tls ?? {};
+  const secrets = [secretFile, idKeyFile, redis.passwordFile, admin?.tokenFile];
+  const paths = {
+    read: [...secrets, keyFile, certFile, caFile],
+    write: [storage?.dataDir, peersFile, ...socketsOf(config)],
+  };
+  return (["read", "write"] as const).flatMap((access) =>
+    paths[access].flatMap((path) => {
+      const setting = path && unit.obstacle(resolve("/", path), access);
+      const remedy = `Move it, or allow it with \`systemctl edit ${UNIT}\`.`;
+      return setting
+        ? failed(`${setting} does not let the service ${access} ${path}. ${remedy}`)
+        : [];
+    }),
+  );
+}
+
+async function portChecks({ redis, memcached, admin }: Config): Promise<Check[]> {
+  const places = {
+    redis: redis.listen,
+    memcached: memcached?.listen ?? [],
+    admin: admin ? [admin] : [],
+  };
+  const checks: Check[] = [];
+  for (const [name, addresses] of Object.entries(places)) {
+    for (const address of addresses) {
+      if (!("port" in address) || address.port === 0) continue;
+      const place = hostPort(address.host, address.port);
+      const reason = await listenProblem(address.host, address.port);
+      checks.push(
+        reason === undefined
+          ? ok(`The port of \`${name}\`, ${place}, is free.`)
+          : failed(errorMessage("SM_SETUP_PORT_TAKEN", { name, place, reason })),
+      );
+    }
+  }
+  return checks;
+}

@@ -1,0 +1,323 @@
+/**
+ * The list of the machines that belong to the cluster, for views and alarms. The protocol gives a
+ * silent member up after `goneAfterMs`, but a machine stays on this list until it is retired.
+ *
+ *   running ──stops in order──▶ stopped ──`forget`──▶ retired ◀──`leave`, `forget`── running
+ *
+ * Only a machine itself says that it runs, and it corrects a list that says otherwise. Nodes send
+ * their lists when they link and their changes at once, and the later version of an entry wins.
+ * Other nodes, such as pods and workers, are listed only while they are away, because a seed may
+ * name them.
+ */
+import { type MemberStatus, type Millis, SIGNAL_LENGTH_MAX } from "@session-mesh/core";
+import type { Signalling } from "../webrtc/signalling.js";
+
+/** Leaves space for a signal's topic and envelope. */
+const LIST_LENGTH_MAX = SIGNAL_LENGTH_MAX - 128;
+
+/** A peer that has sent no list after this time runs a version that keeps none. */
+const LIST_DEADLINE_MS: Millis = 2_000;
+
+/** Of two entries with one version, the later of these states wins. */
+const STATES = ["running", "stopped", "retired"] as const;
+
+/** An entry of the list. */
+export interface Machine {
+  readonly node: string;
+  readonly address: string;
+  /** Identifies its latest process. */
+  readonly writer: number;
+  /** False for a node that may come and go. */
+  readonly isMachine: boolean;
+  /** A node that crashed, or that is cut off, is still `running`. */
+  readonly state: (typeof STATES)[number];
+  /** The time of the change, or one more than the version before. */
+  readonly version: number;
+  /** When it was last reached, in milliseconds since 1970. */
+  readonly seenAtMs: Millis;
+}
+
+/** A node that is away, as `/status` and versions before 0.8 describe it. */
+export interface Absence {
+  readonly node: string;
+  readonly address: string;
+  readonly writer: number;
+  /** When it was last reached, in milliseconds since 1970. */
+  readonly sinceMs: Millis;
+  /** It stopped in order, or was retired. */
+  readonly isExcused: boolean;
+}
+
+/** What the list needs of its node. */
+export interface ListedNode {
+  signalling(topic: string): Signalling;
+  readonly countMax: number;
+  nowMs(): Millis;
+  members(): readonly MemberStatus[];
+}
+
+/** The process of a machine, which has a disk for the list. */
+export interface MachineKeeper {
+  /** Stores the list as it is now. Never rejects. */
+  store(): Promise<void>;
+  /** Ends the process of a machine that has left. */
+  stop(): void;
+}
+
+/** One node's copy of the list. */
+export class Machines {
+  readonly #node: ListedNode;
+  readonly #signalling: Signalling;
+  readonly #olderSignalling: Signalling;
+  readonly #entries = new Map<string, Machine>();
+  /** The linked peers that have not sent a list, and since when they are linked. */
+  readonly #listless = new Map<string, Millis>();
+  #role: "none" | "starting" | "running" | "retired" = "none";
+  #keeper: MachineKeeper | undefined;
+
+  constructor(node: ListedNode) {
+    this.#node = node;
+    this.#signalling = node.signalling("machines");
+    this.#olderSignalling = node.signalling("absent");
+    this.#signalling.listen((from, text) => {
+      this.#listless.delete(from);
+      const news = parseMachines(jsonOf(text)).filter((entry) => this.#merge(entry));
+      // The operator may have asked a node that does not reach all others.
+      const retired = news.filter(({ isMachine, state }) => isMachine && state === "retired");
+      if (retired.length > 0) this.#tellAll(retired);
+    });
+    this.#olderSignalling.listen((from, text) => {
+      if (this.#listless.has(from))
+        for (const entry of parseAbsences(jsonOf(text))) this.#merge(entry);
+    });
+  }
+
+  get all(): Machine[] {
+    return [...this.#entries.values()];
+  }
+
+  get(node: string): Machine | undefined {
+    return this.#entries.get(node);
+  }
+
+  /** Whether this node is a machine. */
+  get isKept(): boolean {
+    return this.#role !== "none";
+  }
+
+  get hasLeft(): boolean {
+    return this.#role === "retired";
+  }
+
+  /** Makes this node a machine, whose disk had `stored`. */
+  keep(stored: readonly Machine[], keeper: MachineKeeper): void {
+    for (const entry of stored) this.#merge(entry);
+    this.#role = "starting";
+    this.#keeper = keeper;
+  }
+
+  /** This machine serves. A start that fails before does not count as its return. */
+  enrol(): void {
+    this.#role = "running";
+    this.correctOwnEntry();
+  }
+
+  /** This machine will not return. */
+  async leave(): Promise<void> {
+    this.#role = "retired";
+    this.correctOwnEntry();
+    await this.#keeper?.store();
+    this.#keeper?.stop();
+  }
+
+  /** Another node, or a seed, will not return. */
+  retire({ node, address, writer }: Pick<Machine, "node" | "address" | "writer">): void {
+    const { isMachine = false, seenAtMs = this.#node.nowMs() } = this.get(node) ?? {};
+    this.#change({ node, address, writer, isMachine, seenAtMs, state: "retired" });
+  }
+
+  /** Not on every review: two nodes with one name would correct each other without a pause. */
+  correctOwnEntry(): void {
+    const self = this.#node.members().find(({ isSelf }) => isSelf);
+    if (!self || this.#role === "starting") return;
+    const known = this.get(self.node);
+    if (this.#role === "none" && !known?.isMachine) return;
+    const state = this.#role === "running" ? "running" : "retired";
+    const isTrue = known?.state === state && (state === "retired" || known.writer === self.writer);
+    // A node that was mistaken for a machine goes on, so its process must not count as retired.
+    const writer = this.isKept ? self.writer : 0;
+    if (!isTrue) this.#change({ ...this.#entryOf(self), writer, isMachine: true, state });
+  }
+
+  linkOpened(peer: string): void {
+    this.#listless.set(peer, this.#node.nowMs());
+    this.#tell(peer, this.all);
+  }
+
+  /** Notes what the members of the protocol show. */
+  update(members: readonly MemberStatus[]): void {
+    for (const member of members) {
+      if (this.#listless.has(member.node)) this.#speakFor(member);
+      this.#observe(member);
+    }
+    for (const peer of this.#listless.keys()) {
+      if (!members.some(({ node, isLinked }) => node === peer && isLinked))
+        this.#listless.delete(peer);
+    }
+    const alive = members.filter(({ state }) => state === "alive");
+    const here = alive.filter(({ isSelf, isLinked }) => isSelf || isLinked);
+    const names = new Set<string>(alive.map(({ node }) => node));
+    const addresses = new Set(here.map(({ address }) => address).filter(Boolean));
+    for (const entry of this.#entries.values()) {
+      const { node, address, isMachine, state } = entry;
+      if (!isMachine && (addresses.has(address) || here.some((each) => each.node === node))) {
+        this.#entries.delete(node);
+      } else if (isMachine && state !== "retired" && !names.has(node) && addresses.has(address)) {
+        // It was set up again, under a new name.
+        this.retire(entry);
+      }
+    }
+  }
+
+  #observe(member: MemberStatus): void {
+    const known = this.get(member.node);
+    if (!known?.isMachine) {
+      const state = member.state === "left" ? "stopped" : "running";
+      if (member.state === "left" || member.state === "down")
+        this.#merge({ ...this.#entryOf(member), state });
+    } else if (known.state === "running" && known.writer === member.writer) {
+      const seen = { ...known, seenAtMs: this.#node.nowMs() };
+      if (member.state === "alive") this.#entries.set(known.node, seen);
+      else if (member.state === "left") this.#change({ ...seen, state: "stopped" });
+    }
+  }
+
+  /** An older version cannot say that it is a machine, so machines take it for one of them. */
+  #speakFor(member: MemberStatus): void {
+    const { node, writer, isLinked, isDraining } = member;
+    const linkedForMs = this.#node.nowMs() - (this.#listless.get(node) ?? 0);
+    if (isLinked && linkedForMs < LIST_DEADLINE_MS) return;
+    const known = this.get(node);
+    const isMachine = known?.isMachine === true || (this.isKept && !hasGeneratedName(node));
+    const isBack = isLinked && !isDraining && known?.state !== "running";
+    if (isMachine && (!known?.isMachine || known.writer !== writer || isBack))
+      this.#change({ ...this.#entryOf(member), isMachine, state: "running" });
+  }
+
+  #entryOf({ node, address, writer, unlinkedForMs = 0 }: MemberStatus): Omit<Machine, "state"> {
+    const seenAtMs = Math.round(this.#node.nowMs() - unlinkedForMs);
+    return { node, address, writer, isMachine: false, version: seenAtMs, seenAtMs };
+  }
+
+  #change(entry: Omit<Machine, "version">): void {
+    const version = Math.max(this.#node.nowMs(), (this.get(entry.node)?.version ?? 0) + 1);
+    const changed = { ...entry, version };
+    this.#merge(changed);
+    this.#tellAll([changed]);
+  }
+
+  /** Returns whether the entry is news. */
+  #merge(heard: Machine): boolean {
+    const entry = { ...heard, seenAtMs: Math.min(heard.seenAtMs, this.#node.nowMs()) };
+    const known = this.get(entry.node);
+    if (known && !supersedes(entry, known)) {
+      if (entry.version === known.version && entry.seenAtMs > known.seenAtMs)
+        this.#entries.set(known.node, { ...known, seenAtMs: entry.seenAtMs });
+      return false;
+    }
+    if (!entry.isMachine && !this.#takeAddress(entry)) return false;
+    this.#entries.set(entry.node, entry);
+    if (this.#entries.size > this.#node.countMax) this.#dropLeastNeeded();
+    if (entry.isMachine || entry.state === "retired") void this.#keeper?.store();
+    return this.#entries.has(entry.node);
+  }
+
+  /** Of the nodes that came and went at one address, only the latest is listed. */
+  #takeAddress({ node, address, version }: Machine): boolean {
+    const other = this.all.find(
+      (each) => !each.isMachine && each.address === address && each.node !== node,
+    );
+    if (other && other.version >= version) return false;
+    if (other) this.#entries.delete(other.node);
+    return true;
+  }
+
+  #dropLeastNeeded(): void {
+    const need = ({ isMachine, state }: Machine): number =>
+      isMachine ? (state === "retired" ? 2 : 3) : Number(state !== "stopped");
+    const [spare] = this.all.sort((a, b) => need(a) - need(b) || a.version - b.version);
+    if (spare) this.#entries.delete(spare.node);
+  }
+
+  #tellAll(entries: readonly Machine[]): void {
+    for (const { node, isSelf, state } of this.#node.members()) {
+      if (!isSelf && state === "alive") this.#tell(node, entries);
+    }
+  }
+
+  /** Sends even an empty list, which shows that this version keeps one. */
+  #tell(peer: string, entries: readonly Machine[]): void {
+    for (const text of inSignals(entries)) this.#signalling.send(peer, text);
+    const away = entries.filter(({ isMachine, state }) => !isMachine || state !== "running");
+    if (away.length === 0 || !this.#listless.has(peer)) return;
+    for (const text of inSignals(away.map(absenceOf))) this.#olderSignalling.send(peer, text);
+  }
+}
+
+/** Whether the node was given no name, and so has another one after each start. */
+export function hasGeneratedName(node: string): boolean {
+  return /-[\da-f]{8}$/.test(node);
+}
+
+/** An entry in the words of `/status`. */
+export function absenceOf({ node, address, writer, seenAtMs, state }: Machine): Absence {
+  return { node, address, writer, sinceMs: seenAtMs, isExcused: state !== "running" };
+}
+
+function supersedes(entry: Machine, known: Machine): boolean {
+  if (entry.isMachine !== known.isMachine) return entry.isMachine;
+  const isOneEnd = !entry.isMachine && entry.writer === known.writer;
+  if (!isOneEnd && entry.version !== known.version) return entry.version > known.version;
+  return STATES.indexOf(entry.state) > STATES.indexOf(known.state);
+}
+
+function inSignals(list: readonly object[]): string[] {
+  const text = JSON.stringify(list);
+  if (text.length <= LIST_LENGTH_MAX || list.length === 1) return [text];
+  const half = list.length >> 1;
+  return [...inSignals(list.slice(0, half)), ...inSignals(list.slice(half))];
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return [];
+  }
+}
+
+/** Reads a list from a peer or a disk, and skips the entries that this version cannot read. */
+export function parseMachines(list: unknown): Machine[] {
+  return (Array.isArray(list) ? list : []).flatMap((each: Machine | null) => {
+    if (!each) return [];
+    const { node, address, writer, isMachine, state, version, seenAtMs } = each;
+    const isWhole =
+      [node, address].every((text) => typeof text === "string") &&
+      [writer, version, seenAtMs].every(Number.isFinite) &&
+      STATES.includes(state);
+    return isWhole
+      ? { node, address, writer, isMachine: isMachine === true, state, version, seenAtMs }
+      : [];
+  });
+}
+
+function parseAbsences(list: unknown): Machine[] {
+  const entries = (Array.isArray(list) ? list : []).map((each: Absence | null) => ({
+    ...each,
+    state: each?.isExcused === true ? "stopped" : "running",
+    isMachine: false,
+    version: each?.sinceMs,
+    seenAtMs: each?.sinceMs,
+  }));
+  return parseMachines(entries);
+}

@@ -1,0 +1,37 @@
+/** What the command says and does on two machines whose sidecars run under a real systemd. */
+import { expect } from "vitest";
+import type { SystemdServer } from "./machines-systemd.js";
+
+const outcome = (code: number, output: RegExp) => ({ code, output: expect.stringMatching(output) });
+
+/** Restarts that fail on `two`, and their remedies. The cluster is well before and after. */
+export async function expectFailedRestartsMended(one: SystemdServer, two: SystemdServer) {
+  await two.run("session-mesh status --wait 60; chmod 600 /etc/session-mesh/secret");
+  expect((await two.try("systemctl restart session-mesh")).code).not.toBe(0);
+  expect(await one.try("session-mesh status")).toEqual(outcome(1, /^\S+ is restarting/));
+  expect(await two.try("session-mesh status")).toEqual(outcome(69, /SM_CLI_SERVICE_STOPPED/));
+  expect(await two.try("session-mesh doctor")).toEqual(
+    outcome(78, /As the user session-mesh: `secretFile` cannot be read/),
+  );
+
+  await two.run(`chmod 640 /etc/session-mesh/secret
+    dd if=/dev/zero of=/var/lib/session-mesh/data/sessions.mdb bs=8192 count=1 conv=notrunc`);
+  expect((await two.try("systemctl restart session-mesh")).code).not.toBe(0);
+  expect(await two.try("session-mesh doctor")).toEqual(
+    outcome(1, /session-mesh refill[^]*session-mesh.service has failed/),
+  );
+  expect(await two.try("session-mesh refill")).toEqual(outcome(0, /^No problem found: 2 nodes/m));
+  expect(await two.try("session-mesh doctor")).toEqual(outcome(0, /as the user session-mesh/));
+}
+
+/** `two` leaves, stays away, and joins again. */
+export async function expectLeaveToLast(one: SystemdServer, two: SystemdServer) {
+  expect(await two.try("session-mesh leave")).toEqual(outcome(0, /has left the cluster/));
+  expect((await two.try("systemctl is-enabled session-mesh")).output).toBe("disabled\n");
+  expect((await two.try("systemctl start session-mesh")).code).not.toBe(0);
+  expect(await one.try("session-mesh status")).toEqual(outcome(0, /^1 node runs alone/));
+  await two.run("session-mesh join < join-token");
+  expect(await one.try("session-mesh status --wait 60")).toEqual(
+    outcome(0, /^No problem found: 2/),
+  );
+}
