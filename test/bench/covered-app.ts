@@ -9,4 +9,4 @@ process.on("message", async (message) => {
   if (message !== "coverage") return;
   process.send?.((await inspector.post("Profiler.takePreciseCoverage")).result);
 });
-await import("./express-app.js");
+await import("./page-app.js");

@@ -1,41 +1,39 @@
 /**
  * How many of our source files a warm `req.session.views = n` runs through on the node that answers:
- * Express, three nodes, sealed links. The median request counts, which leaves periodic work out.
+ * Express, two nodes, sealed links. The median request counts, which leaves periodic work out.
  */
-import { once } from "node:events";
 import type { Profiler } from "node:inspector";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "../kit/ports.js";
-import { nameAndPair, startApp, stopApps } from "./express.bench.js";
+import { Child } from "./children.js";
 import { atMost, type Result } from "./result.js";
 
 const FILES_MAX = 45;
 const WARM_UP_REQUESTS = 200;
 const REQUESTS = 51;
-/** Lets the second peer's acknowledgement arrive. */
+/** Lets the work that follows a response end. */
 const PAUSE_MS = 5;
 
 /** The count. The files are listed on the standard error stream. */
 export async function filesBench(): Promise<Result[]> {
-  const meshPort = String(await freePort());
-  const app = await startApp("covered-app", "sealed", meshPort);
-  const startPeer = async () =>
-    startApp("express-app", "sealed", String(await freePort()), `127.0.0.1:${meshPort}`);
-  const peers = [await startPeer(), await startPeer()];
-  const cookies = new Map<string, string>();
+  const meshPort = await freePort();
+  const app = new Child("covered-app", JSON.stringify({ kind: "mesh", meshPort, seeds: [] }));
+  const { port } = await app.said<{ port: number }>();
+  const seeds = [`127.0.0.1:${meshPort}`];
+  const other = new Child("page-app", JSON.stringify({ kind: "mesh", meshPort: 0, seeds }));
+  await other.said();
+  await app.ask({ reconnect: "peer" });
+  const [cookie = ""] = await app.ask<string[]>({ logIn: 1 });
   const samples: string[][] = [];
   for (let index = 1; index <= WARM_UP_REQUESTS + REQUESTS; index++) {
-    const headers = { cookie: [...cookies.values()].join("; ") };
-    const response = await fetch(`http://127.0.0.1:${app.port}/write`, { headers });
-    if (Number(await response.text()) !== index) throw new Error("the session was lost");
-    for (const line of response.headers.getSetCookie()) cookies.set(...nameAndPair(line));
+    const response = await fetch(`http://127.0.0.1:${port}/write`, { headers: { cookie } });
+    if (!(await response.text()).startsWith("<p>")) throw new Error("the session was lost");
     await sleep(PAUSE_MS);
     if (index < WARM_UP_REQUESTS) continue;
-    app.process.send("coverage");
-    const [scripts] = (await once(app.process, "message")) as [Profiler.ScriptCoverage[]];
+    const scripts = await app.ask<Profiler.ScriptCoverage[]>("coverage");
     if (index > WARM_UP_REQUESTS) samples.push(filesThatRan(scripts));
   }
-  await stopApps([app, ...peers]);
+  await Promise.all([app.stop(), other.stop()]);
   const files = samples.sort((a, b) => a.length - b.length)[REQUESTS >> 1] ?? [];
   for (const name of ["core/", "session-mesh/"]) {
     const own = files.filter((file) => file.startsWith(name));

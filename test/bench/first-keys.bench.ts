@@ -10,7 +10,7 @@ import type { RedisServer } from "./redis.js";
 import { atMost, informative, median, type Result } from "./result.js";
 
 /** The defaults of a sidecar, in place of those that suit tests. */
-export const AS_USED = { ackDeadlineMs: 100, warmUpMs: 2_000 };
+const AS_USED = { ackDeadlineMs: 100, warmUpMs: 2_000 };
 
 const KEYS = 1_000;
 const KEY_LIFE_MS = 1_000;

@@ -3,10 +3,10 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { againstBench } from "./against.bench.js";
-import { expressBench } from "./express.bench.js";
 import { filesBench } from "./files.bench.js";
 import { firstKeysBench } from "./first-keys.bench.js";
 import { growthBench } from "./growth.bench.js";
+import { headlineBench } from "./headline.bench.js";
 import { latencyBench } from "./latency.bench.js";
 import { loginBench } from "./login.bench.js";
 import { memoryBench } from "./memory.bench.js";
@@ -14,23 +14,18 @@ import { reconcileBench } from "./reconcile.bench.js";
 import { type RedisServer, startRedis } from "./redis.js";
 import { printResults, type Result } from "./result.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
-import { sidecarBench } from "./sidecar.bench.js";
+import { sidecarAgainst, sidecarBench } from "./sidecar.bench.js";
 import { sizesBench } from "./sizes.bench.js";
 import { springBootBench } from "./spring-boot.bench.js";
 import { storageBench } from "./storage.bench.js";
-import { storeBench } from "./store.bench.js";
 import { tomcatBench } from "./tomcat.bench.js";
 import { transferBench } from "./transfer.bench.js";
 import { visualizerBench } from "./visualizer.bench.js";
 import { webRtcBench } from "./webrtc.bench.js";
 
-const benches: Record<
-  string,
-  (redis: RedisServer | undefined, isBrief: boolean) => Promise<Result[]>
-> = {
-  store: async (redis) => (redis ? storeBench(redis) : []),
+const benches: Record<string, (redis: RedisServer | undefined) => Promise<Result[]>> = {
+  headline: async (redis) => (redis ? headlineBench(scale.sessions) : []),
   growth: growthBench,
-  express: expressBench,
   files: filesBench,
   latency: latencyBench,
   scale: async (redis) => [...(await scaleBench(scale)), ...(redis ? await loginBench(redis) : [])],
@@ -39,32 +34,31 @@ const benches: Record<
   memory: memoryBench,
   sizes: sizesBench,
   storage: storageBench,
-  sidecar: (_, isBrief) => sidecarBench(isBrief),
+  sidecar: async (redis) => (redis ? sidecarBench(scale.sessions) : []),
   "first-keys": firstKeysBench,
-  tomcat: (_, isBrief) => tomcatBench(isBrief),
+  tomcat: tomcatBench,
   "spring-boot": springBootBench,
-  transfer: transferBench,
+  transfer: async (redis) => (redis ? transferBench(scale.sessions) : []),
   visualizer: visualizerBench,
   webrtc: webRtcBench,
 };
 
-const BRIEF = ["store", "growth", "express", "files", "memory", "sidecar", "first-keys", "tomcat"];
+const BRIEF = ["headline", "tomcat"];
 
 const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visits N] [--against DIR]
                  [--report FILE]
 
   --only NAME    one part, or several; without it all, which takes half an hour
-  --brief        only the headline figures, which take about six minutes
-  --sessions N   how many sessions the part "scale" has (${DEFAULT_SCALE.sessions}); 1000000 takes eight minutes
-  --visits N     how many visits its returning node gets in a second (${DEFAULT_SCALE.visits})
-  --against DIR  in place of the parts, compares this build with the one in another checkout
+  --brief        only the parts ${BRIEF.join(" and ")}, which take about six minutes
+  --sessions N   the size of headline, scale, sidecar and transfer (${DEFAULT_SCALE.sessions})
+  --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
+  --against DIR  compares the library with that of another checkout; with --only sidecar, the sidecar
   --report FILE  writes the figures as JSON
 
 Parts: ${Object.keys(benches).join(", ")}`;
 
 interface Options {
   readonly only: readonly string[];
-  readonly brief: boolean;
   readonly scale: Scale;
   readonly against: string | undefined;
   readonly report: string | undefined;
@@ -95,7 +89,7 @@ function readOptions(): Options {
     for (const [name, count] of Object.entries(scale)) {
       if (!Number.isInteger(count) || count < 1) throw new Error(`--${name} takes a count from 1`);
     }
-    if (!values.help) return { only, brief, scale, against, report };
+    if (!values.help) return { only, scale, against, report };
     console.log(HELP);
     process.exit(0);
   } catch (error) {
@@ -104,19 +98,29 @@ function readOptions(): Options {
   }
 }
 
-const { only, brief, scale, against, report } = readOptions();
-const isRedisWanted = ["store", "scale", "login", "memory", "first-keys", "transfer"].some((name) =>
-  only.includes(name),
-);
+const { only, scale, against, report } = readOptions();
+const isRedisWanted = [
+  "headline",
+  "sidecar",
+  "scale",
+  "login",
+  "memory",
+  "first-keys",
+  "transfer",
+].some((name) => only.includes(name));
 const redis = isRedisWanted ? await startRedis() : undefined;
 if (isRedisWanted && !redis)
-  console.warn("redis-server is not installed: what compares with connect-redis is left out");
+  console.warn("redis-server is not installed: what compares with it is left out");
 
-const results: Result[] = against ? await againstBench(resolve(against)) : [];
+const results: Result[] = [];
+if (against) {
+  const compare = only.includes("sidecar") ? sidecarAgainst : againstBench;
+  results.push(...(await compare(resolve(against))));
+}
 for (const [name, bench] of Object.entries(benches)) {
-  if (!only.includes(name)) continue;
+  if (against || !only.includes(name)) continue;
   console.warn(`measuring ${name} …`);
-  results.push(...(await bench(redis, brief)));
+  results.push(...(await bench(redis)));
 }
 await redis?.stop();
 printResults(results);

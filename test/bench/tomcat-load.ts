@@ -2,22 +2,27 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { get, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Browser } from "../tomcat/browser.js";
 import type { Tomcat } from "../tomcat/tomcats.js";
 import type { Load } from "./result.js";
 import { cpuMicrosOf } from "./workload.js";
 
 const CONNECTIONS = 8;
-const SESSIONS = 64;
 
-/** Requests with the sessions of many users in turn. */
+export interface Traffic {
+  /** How many of the users are active. */
+  readonly users: number;
+  readonly writeShare: number;
+}
+
+/** Requests of users who are drawn at random. */
 export class TomcatLoad {
   readonly #tomcats: readonly Tomcat[];
   readonly #pids: readonly number[];
   readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-wrk-"));
-  readonly #users: Browser[] = [];
+  readonly #cookies: string[] = [];
 
   /** `pids`: of the processes beside the Tomcats. */
   constructor(tomcats: readonly Tomcat[], pids: readonly number[]) {
@@ -25,20 +30,29 @@ export class TomcatLoad {
     this.#pids = [...tomcats.map(({ child }) => child.pid as number), ...pids];
   }
 
-  /** Logs the users in. */
-  async begin(): Promise<void> {
+  /** Logs so many users in. */
+  async begin(users: number): Promise<void> {
     const [first] = this.#tomcats as [Tomcat];
-    while (this.#users.length < SESSIONS) {
-      const user = new Browser();
-      await user.get(first, "count?name=n");
-      this.#users.push(user);
-    }
-    const ids = this.#users.map(({ id }) => `"JSESSIONID=${id}"`);
-    const script = `local ids = { ${ids.join(", ")} }
-local at = 0
+    let left = users;
+    const logIn = async (): Promise<void> => {
+      while (left-- > 0) {
+        const [response] = (await once(get(`${first.url}/do/count?name=n`), "response")) as [
+          IncomingMessage,
+        ];
+        const cookies = response.resume().headers["set-cookie"] ?? [];
+        this.#cookies.push(/JSESSIONID=[^;]+/.exec(cookies.join(";"))![0]);
+      }
+    };
+    await Promise.all(Array.from({ length: CONNECTIONS }, logIn));
+    const script = `local cookies = { "${this.#cookies.join('", "')}" }
+local users, writeShare
+init = function(args)
+  users, writeShare = tonumber(args[1]), tonumber(args[2])
+  math.randomseed(os.time())
+end
 request = function()
-  at = at % #ids + 1
-  return wrk.format("GET", nil, { ["Cookie"] = ids[at] })
+  local path = math.random() < writeShare and "/do/count?name=n" or "/do/get?name=n"
+  return wrk.format("GET", path, { ["Cookie"] = cookies[math.random(users)] })
 end
 `;
     writeFileSync(join(this.#directory, "ids.lua"), script);
@@ -46,11 +60,13 @@ end
   }
 
   /** Asks for so long; every answer has to be a good one. */
-  async run(path: string, seconds: number): Promise<Load> {
+  async run({ users, writeShare }: Traffic, seconds: number): Promise<Load> {
     const [first] = this.#tomcats as [Tomcat];
     const before = cpuMicrosOf(this.#pids);
     const how = ["-t1", `-c${CONNECTIONS}`, `-d${seconds}s`, "-s", "ids.lua"];
-    const wrk = spawn("wrk", [...how, first.url + path], { cwd: this.#directory });
+    const wrk = spawn("wrk", [...how, first.url, "--", String(users), String(writeShare)], {
+      cwd: this.#directory,
+    });
     let said = "";
     wrk.stdout.on("data", (chunk: Buffer) => (said += chunk.toString()));
     await once(wrk, "close");
@@ -68,9 +84,11 @@ end
 
   /** Tomcats that share nothing would be fast, and no fair comparison. */
   async #checkSharing(): Promise<void> {
-    for (const user of this.#users.slice(0, 5)) {
-      const pages = await Promise.all(this.#tomcats.map((each) => user.get(each, "get?name=n")));
-      const [here, there] = pages.map(({ text }) => text);
+    for (const cookie of this.#cookies.slice(0, 5)) {
+      const pages = this.#tomcats.map(({ url }) =>
+        fetch(`${url}/do/get?name=n`, { headers: { cookie } }),
+      );
+      const [here, there] = await Promise.all(pages.map(async (page) => (await page).text()));
       if (!/^\d+$/.test(here ?? "") || here !== there) {
         throw new Error(`a session says ${here} on one Tomcat and ${there} on the other`);
       }

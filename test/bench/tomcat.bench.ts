@@ -1,45 +1,37 @@
 /**
- * Requests a second of a Tomcat whose sessions are written or read by every request, two Tomcats each,
- * one of them asked: ours, with a sidecar each and one acknowledgement; Tomcat's DeltaManager that waits
- * for one as well; Tomcat's PersistentManager on one Redis, which tells nobody; and ours on a bare store,
- * which shows what of it is the sidecar's.
+ * Requests a second on one of two Tomcats: ours as `init` and `tomcat install` set it up, ours without
+ * storage, and Tomcat's DeltaManager, which waits for its peer as well.
  *
- * wrk asks, because it takes little of the processor, which up to six processes share. Beside the rate
- * stands what a request takes of the processor, in all of them together: that does not depend on what
- * else the machine is doing.
+ * wrk asks, because it takes little of the processor. Beside the rate stands the processor time of a
+ * request, in all servers together.
  */
 import { spawnSync } from "node:child_process";
-import { BUILT, startSidecars } from "../kit/sidecars.js";
-import { portOf } from "../tomcat/cluster.js";
-import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { scratchDirectory } from "../kit/folders.js";
 import { freePort } from "../kit/ports.js";
-import { startBareStore } from "./bare-store-process.js";
-import { startRedis } from "./redis.js";
+import type { SidecarConfig } from "../kit/sidecars.js";
+import { missingFor, type Tomcat, TomcatFactory } from "../tomcat/tomcats.js";
 import { compareLoads, type Load, type Result } from "./result.js";
-import { TomcatLoad } from "./tomcat-load.js";
+import { AS_INIT, PASSWORD, startPair, type Store, WITHOUT_STORAGE } from "./set-ups.js";
+import { TomcatLoad, type Traffic } from "./tomcat-load.js";
 
-const WARM_UP_S = 12;
-const DURATION_S = 4;
+const WARM_UP_S = 15;
+const DURATION_S = 2;
 const ROUNDS = 3;
+/** So few users return within a second, which is the best case for leases. */
+const FEW_USERS = 64;
+const MANY_USERS = 20_000;
 
-const PATHS = [
-  ["written", "/do/count?name=n"],
-  ["read", "/do/get?name=n"],
-  ["not used", "/do/nothing"],
-] as const;
-
-/** Two Tomcats that share their sessions, and what ours should reach beside them. */
-interface Contender {
-  readonly name: string;
-  readonly targets?: Readonly<Record<string, number>>;
-  readonly tomcats: readonly Tomcat[];
-  /** Of the processes beside the Tomcats. */
-  readonly pids: readonly number[];
-  stop?(): Promise<void>;
-}
+const TRAFFIC: readonly Traffic[] = [
+  { users: FEW_USERS, writeShare: 1 },
+  { users: FEW_USERS, writeShare: 0.05 },
+  { users: MANY_USERS, writeShare: 1 },
+  { users: MANY_USERS, writeShare: 0.05 },
+];
 
 /** All figures of this file; none where something is missing, which is said. */
-export async function tomcatBench(isBrief: boolean): Promise<Result[]> {
+export async function tomcatBench(): Promise<Result[]> {
   const wrk = spawnSync("wrk", ["-v"]).error ? "no wrk: install wrk" : undefined;
   const missing = missingFor("10") ?? wrk;
   if (missing !== undefined) {
@@ -47,82 +39,56 @@ export async function tomcatBench(isBrief: boolean): Promise<Result[]> {
     return [];
   }
   const factory = new TomcatFactory("10");
-  const contenders: Contender[] = [];
+  const { path, remove } = scratchDirectory();
+  const manager = {
+    keyFile: join(path, "key"),
+    passwordFile: join(path, "password"),
+    sealed: true,
+  };
+  writeFileSync(manager.keyFile, "a key of thirty-two characters or more", { mode: 0o600 });
+  writeFileSync(manager.passwordFile, PASSWORD, { mode: 0o600 });
+  const pairs: Store[] = [];
+  const withSidecars = async (config: SidecarConfig): Promise<TomcatLoad> => {
+    const pair = await startPair(config);
+    pairs.push(pair);
+    const tomcats = [pair.port, pair.peerPort].map((port) => factory.startFast(port, manager));
+    return new TomcatLoad(await Promise.all(tomcats), pair.pids);
+  };
   try {
-    for (const start of [withSidecars, replicated, ...(isBrief ? [] : [onRedis, onBareStore])]) {
-      const contender = await start(factory);
-      if (contender) contenders.push(contender);
-    }
-    return await measure(contenders, isBrief);
+    const ours = new Map([
+      ["with storage", await withSidecars(AS_INIT)],
+      ["without storage", await withSidecars(WITHOUT_STORAGE)],
+    ]);
+    return await measure(ours, new TomcatLoad(await replicated(factory), []));
   } finally {
     await factory.close();
-    for (const { stop } of contenders) await stop?.();
+    for (const { stop } of pairs) await stop();
+    remove();
   }
 }
 
-async function withSidecars(factory: TomcatFactory): Promise<Contender> {
-  const sidecars = await startSidecars(2, {}, BUILT);
-  const tomcats = await Promise.all(sidecars.map((each) => factory.startFast(portOf(each))));
-  const stop = async (): Promise<void> => {
-    for (const each of sidecars) await each.stop();
-  };
-  return { name: "session-mesh", tomcats, pids: sidecars.map(({ pid }) => pid), stop };
-}
-
-async function replicated(factory: TomcatFactory): Promise<Contender> {
+/** One after the other: a Tomcat that starts waits a minute for a peer that cannot answer yet. */
+async function replicated(factory: TomcatFactory): Promise<Tomcat[]> {
   const [own, peer] = [await freePort(), await freePort()];
-  // One after the other: who starts asks the other for its sessions, and waits a minute where it cannot
-  // answer yet.
-  const tomcats = [
-    await factory.startReplicated(own, peer),
-    await factory.startReplicated(peer, own),
-  ];
-  return {
-    name: "DeltaManager, sync + ack",
-    targets: { written: 0.55, read: 1 },
-    tomcats,
-    pids: [],
-  };
+  return [await factory.startReplicated(own, peer), await factory.startReplicated(peer, own)];
 }
 
-async function onRedis(factory: TomcatFactory): Promise<Contender | undefined> {
-  const redis = await startRedis();
-  if (!redis) return undefined;
-  const port = Number(new URL(redis.url).port);
-  const tomcats = [await factory.startOnRedis(port), await factory.startOnRedis(port)];
-  const name = "PersistentManager on Redis";
-  return {
-    name,
-    targets: { written: 0.95, read: 0.95 },
-    tomcats,
-    pids: [redis.pid],
-    stop: () => redis.stop(),
-  };
-}
-
-async function onBareStore(factory: TomcatFactory): Promise<Contender> {
-  const { port, pids, stop } = await startBareStore();
-  const tomcats = [await factory.startFast(port), await factory.startFast(port)];
-  return { name: "ours on a bare store", tomcats, pids, stop };
-}
-
-async function measure(contenders: readonly Contender[], isBrief: boolean): Promise<Result[]> {
-  const loads = contenders.map(({ tomcats, pids }) => new TomcatLoad(tomcats, pids));
-  for (const load of loads) await load.begin();
+async function measure(ours: ReadonlyMap<string, TomcatLoad>, peer: TomcatLoad): Promise<Result[]> {
+  const loads = [...ours.values(), peer];
+  for (const load of loads) {
+    await load.begin(MANY_USERS);
+    await load.run({ users: FEW_USERS, writeShare: 0.5 }, WARM_UP_S);
+  }
   const results: Result[] = [];
-  for (const [how, path] of PATHS) {
-    if (isBrief && how === "not used") continue;
+  for (const traffic of TRAFFIC) {
     const runs = new Map<TomcatLoad, Load[]>(loads.map((load) => [load, []]));
-    for (const load of loads) await load.run(path, WARM_UP_S);
     for (let round = 0; round < ROUNDS; round += 1) {
-      for (const [load, taken] of runs) taken.push(await load.run(path, DURATION_S));
+      for (const [load, taken] of runs) taken.push(await load.run(traffic, DURATION_S));
     }
-    const [ours = [], ...theirs] = runs.values();
-    const [, ...peers] = contenders;
-    for (const [index, { name: peerName, targets }] of peers.entries()) {
-      const name = `Tomcat 10.1 requests, session ${how}`;
-      const both = { ours, peer: theirs[index] ?? [] };
-      results.push(compareLoads(name, both, { peerName, target: targets?.[how] }));
+    for (const [how, load] of ours) {
+      const name = `Tomcat ${how}, ${traffic.users} users, ${traffic.writeShare * 100} % writes`;
+      const both = { ours: runs.get(load) ?? [], peer: runs.get(peer) ?? [] };
+      results.push(compareLoads(name, both, { peerName: "DeltaManager, sync + ack" }));
     }
   }
   for (const load of loads) await load.end();

@@ -1,62 +1,39 @@
 /** How long the applications are stopped for `session-mesh import`, and for `export`. */
-import { createClient } from "redis";
 import { Program } from "../kit/program.js";
-import { BUILT, startSidecars } from "../kit/sidecars.js";
-import type { RedisServer } from "./redis.js";
-import { informative, type Result } from "./result.js";
+import { BUILT } from "../kit/sidecars.js";
+import { commandText, Lines } from "./lines.js";
+import { atMost, type Result } from "./result.js";
+import { AS_INIT, call, PASSWORD, startPair, startPlainRedis } from "./set-ups.js";
 
-const KEYS = 10_000;
-const BATCH_KEYS = 1_000;
+const SECONDS_MAX = 20;
 const VALUE = "x".repeat(300);
 
-/** The peer is the time that the same keys take to be written into Redis. */
-export async function transferBench(redis: RedisServer | undefined): Promise<Result[]> {
-  if (!redis) return [];
-  const client = await createClient({ url: redis.url }).connect();
-  const sidecars = await startSidecars(2, {}, BUILT);
-  const run = (verb: string): Promise<number> =>
-    secondsOf(async () => {
-      const sidecar = `127.0.0.1:${sidecars[0]?.address.port}`;
-      const program = new Program(process.execPath, [
-        ...BUILT,
-        verb,
-        redis.url,
-        "--sidecar",
-        sidecar,
-      ]);
-      await program.exited;
-      if (!program.stdout.startsWith(`Copied ${KEYS} keys`)) throw new Error(program.output);
-    });
+/** Each time includes the start of the command. */
+export async function transferBench(keys: number): Promise<Result[]> {
+  const redis = await startPlainRedis();
+  const sidecars = await startPair(AS_INIT);
+  const run = async (verb: string): Promise<Result> => {
+    const places = [`127.0.0.1:${redis.port}`, "--sidecar", `127.0.0.1:${sidecars.port}`];
+    const env = { ...process.env, SESSION_MESH_REDIS_PASSWORD: PASSWORD };
+    const startMs = performance.now();
+    const program = new Program(process.execPath, [...BUILT, verb, ...places], { env });
+    await program.exited;
+    const ours = (performance.now() - startMs) / 1_000;
+    if (!program.stdout.startsWith(`Copied ${keys} keys`)) throw new Error(program.output);
+    const aim = { name: "aim", value: SECONDS_MAX };
+    return atMost({ name: `${verb} of ${keys} keys`, unit: "s", ours, peer: aim });
+  };
   try {
-    await client.flushAll();
-    const filling = await secondsOf(async () => {
-      for (let from = 0; from < KEYS; from += BATCH_KEYS) {
-        const names = Array.from({ length: BATCH_KEYS }, (_, at) => `sess:${from + at}`);
-        await Promise.all(names.map((name) => client.setEx(name, 3_600, VALUE)));
-      }
-    });
-    const peer = { name: "filling Redis", value: filling };
+    const lines = await Lines.open(redis.port, 50);
+    await lines.send(keys, (index) => ({
+      text: commandText("SET", `sess:${index}`, VALUE, "EX", "3600"),
+      reply: /^\+OK\r\n$/,
+    }));
+    lines.close();
     const imported = await run("import");
-    await client.flushAll();
-    const exported = await run("export");
-    return [
-      informative({
-        name: "import of 10,000 keys into two sidecars",
-        unit: "s",
-        ours: imported,
-        peer,
-      }),
-      informative({ name: "export of them", unit: "s", ours: exported, peer }),
-    ];
+    await call(redis.port, "FLUSHALL");
+    return [imported, await run("export")];
   } finally {
-    await client.flushAll();
-    client.destroy();
-    for (const { stop } of sidecars) await stop();
+    await Promise.all([redis.stop(), sidecars.stop()]);
   }
-}
-
-async function secondsOf(work: () => Promise<void>): Promise<number> {
-  const startMs = performance.now();
-  await work();
-  return (performance.now() - startMs) / 1_000;
 }

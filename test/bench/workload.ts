@@ -5,6 +5,9 @@ import type { Load } from "./result.js";
 /** The unit of /proc/PID/stat. */
 const MICROS_PER_TICK = 10_000;
 
+/** A node packs a changed session, and computes its digest, about a second later. */
+export const SETTLE_MS = 1_300;
+
 /** About 280 bytes of JSON, as a shop's session has. */
 export function sampleSession(): Record<string, unknown> {
   return {

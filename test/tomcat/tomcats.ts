@@ -134,8 +134,8 @@ export class TomcatFactory {
   }
 
   /** Starts one for measuring, its sidecar at `port`. */
-  startFast(port: number): Promise<Tomcat> {
-    const context = contextOf(port, {}, NO_LOGINS);
+  startFast(port: number, manager: ManagerOptions = {}): Promise<Tomcat> {
+    const context = contextOf(port, manager, NO_LOGINS);
     return this.#start(1, { context, java: FAST, describe: withoutLogins });
   }
 
@@ -144,17 +144,6 @@ export class TomcatFactory {
     const describe = (descriptor: string): string => distributable(withoutLogins(descriptor));
     const context = `<Context>${NO_LOGINS}\n</Context>`;
     return this.#start(1, { context, java: FAST, words: [String(own), String(peer)], describe });
-  }
-
-  /** Starts one for measuring that keeps its sessions whole in the Redis server at `port`. */
-  startOnRedis(port: number): Promise<Tomcat> {
-    const context = `<Context>
-  <Valve className="org.apache.catalina.valves.PersistentValve"/>
-  <Manager className="org.apache.catalina.session.PersistentManager" saveOnRestart="false">
-    <Store className="server.RedisStore" port="${port}"/>
-  </Manager>${NO_LOGINS}
-</Context>`;
-    return this.#start(1, { context, java: FAST, describe: withoutLogins });
   }
 
   async #start(version: AppVersion, how: HowToStart): Promise<Tomcat> {

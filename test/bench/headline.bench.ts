@@ -1,0 +1,255 @@
+/**
+ * The headline table: what users set up, beside plain Redis and beside Redis with the same guarantee.
+ * Every request is for a session that is drawn at random.
+ *
+ * The machines first reach each other through relays that add a network's delay. When those close,
+ * they connect directly, so that one set of sessions serves both measurements.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import { freePort } from "../kit/ports.js";
+import { Child } from "./children.js";
+import { commandText, Lines, type Request } from "./lines.js";
+import { Network } from "./network.js";
+import type { Settings } from "./page-app.js";
+import { informative, median, type Result } from "./result.js";
+import {
+  AS_INIT,
+  AUTH,
+  type Route,
+  startPair,
+  startPlainRedis,
+  startReplicatedRedis,
+  type Store,
+  untilLinked,
+} from "./set-ups.js";
+import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
+
+const CLIENTS = 20;
+const ROUNDS = 3;
+const LATENCY_TURN_MS = 300;
+const VALUE_BYTES = 300;
+const PAGE = /^HTTP\/1.1 200 [^]*<p>Ada Lovelace has a cart of 59.9.<\/p>$/;
+const VALUE = /^\$300\r\n[^]{302}$/;
+
+/** A system that holds its sessions. */
+interface Side {
+  readonly name: string;
+  readonly pids: readonly number[];
+  readonly request: (isWrite: boolean) => Request;
+  lines: Lines;
+  /** Connects its machines directly. */
+  leaveNetwork(): Promise<void>;
+}
+
+interface Workload {
+  readonly name: string;
+  readonly writeShare: number;
+  /** How many requests a turn under load has. Few sessions get two of them. */
+  readonly count: number;
+}
+
+interface Site {
+  readonly sessions: number;
+  readonly route: Route;
+  /** Keeps what has to be stopped in the end. */
+  own<T extends { stop(): Promise<void> }>(started: T): T;
+}
+
+const pages = (sessions: number): Workload[] => [
+  { name: "Express page, 95 % reads", writeShare: 0.05, count: Math.ceil(sessions / 30) },
+  { name: "Express page that writes", writeShare: 1, count: Math.ceil(sessions / 50) },
+];
+const keys = (sessions: number): Workload[] => [
+  { name: "sidecar, GET", writeShare: 0, count: Math.ceil(sessions / 15) },
+  { name: "sidecar, SET with EX", writeShare: 1, count: Math.ceil(sessions / 20) },
+];
+
+export async function headlineBench(sessions: number): Promise<Result[]> {
+  return [
+    ...(await measure(sessions, pages(sessions), [
+      pagesOnMesh,
+      pagesOnRedis(false),
+      pagesOnRedis(true),
+    ])),
+    ...(await measure(sessions, keys(sessions), [
+      keysInSidecars,
+      keysInRedis(false),
+      keysInRedis(true),
+    ])),
+  ];
+}
+
+async function measure(
+  sessions: number,
+  workloads: readonly Workload[],
+  starts: readonly ((site: Site) => Promise<Side>)[],
+): Promise<Result[]> {
+  const network = new Network();
+  const owned: { stop(): Promise<void> }[] = [];
+  const own: Site["own"] = (started) => (owned.push(started), started);
+  const sides: Side[] = [];
+  try {
+    const site: Site = { sessions, route: (port) => network.to(port), own };
+    for (const start of starts) sides.push(await start(site));
+    // Lets V8 compile the code that is measured.
+    for (const workload of workloads) await processorMicros(sides, workload, 1);
+    const roundTripMs = await network.calibrate(own(await startPlainRedis()).port);
+    console.warn(`the network adds ${roundTripMs.toFixed(2)} ms to a round trip`);
+    const results: Result[] = [];
+    const add = async (what: string, unit: string, of: typeof latenciesMs): Promise<void> => {
+      for (const workload of workloads) {
+        const name = `${workload.name}: ${what}`;
+        console.warn(`  ${name}`);
+        const [ours = Number.NaN, ...theirs] = await of(sides, workload);
+        const peers = theirs.map((value, at) => ({ name: sides[at + 1]!.name, value }));
+        results.push(...peers.map((peer) => informative({ name, unit, ours, peer })));
+      }
+    };
+    await add("latency over the network", "ms", latenciesMs);
+    for (const side of sides.slice(1)) await side.leaveNetwork();
+    await network.close();
+    await pause(SETTLE_MS);
+    await sides[0]!.leaveNetwork();
+    await add("processor time", "µs", processorMicros);
+    await add("latency on loopback", "ms", latenciesMs);
+    return results;
+  } finally {
+    for (const { lines } of sides) lines.close();
+    for (const each of owned.toReversed()) await each.stop();
+    await network.close();
+  }
+}
+
+const draw =
+  (side: Side, { writeShare }: Workload) =>
+  () =>
+    side.request(Math.random() < writeShare);
+
+async function latenciesMs(sides: readonly Side[], workload: Workload): Promise<number[]> {
+  const turns = sides.map((): number[] => []);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [at, side] of sides.entries()) {
+      turns[at]!.push(await side.lines.latencyMs(draw(side, workload), LATENCY_TURN_MS));
+    }
+  }
+  return turns.map(median);
+}
+
+/** Of all servers, with the work that they put off until after their replies. */
+async function processorMicros(
+  sides: readonly Side[],
+  workload: Workload,
+  rounds = ROUNDS,
+): Promise<number[]> {
+  const before = sides.map(({ pids }) => cpuMicrosOf(pids));
+  for (let round = 0; round < rounds; round++) {
+    for (const side of sides) await side.lines.send(workload.count, draw(side, workload));
+  }
+  await pause(SETTLE_MS);
+  return sides.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / rounds / workload.count);
+}
+
+// Express
+
+async function startApp(site: Site, settings: Settings): Promise<{ app: Child; port: number }> {
+  const app = site.own(new Child("page-app", JSON.stringify(settings)));
+  return { app, port: (await app.said<{ port: number }>()).port };
+}
+
+async function usersOf(
+  site: Site,
+  app: Child,
+  port: number,
+): Promise<Pick<Side, "request" | "lines">> {
+  const cookies = await app.ask<string[]>({ logIn: site.sessions });
+  const request = (isWrite: boolean): Request => {
+    const cookie = cookies[Math.floor(Math.random() * cookies.length)];
+    const path = isWrite ? "/write" : "/read";
+    return { text: `GET ${path} HTTP/1.1\r\nHost: shop\r\nCookie: ${cookie}\r\n\r\n`, reply: PAGE };
+  };
+  return { request, lines: await Lines.open(port, CLIENTS) };
+}
+
+async function pagesOnMesh(site: Site): Promise<Side> {
+  const meshPort = await freePort();
+  const { app, port } = await startApp(site, { kind: "mesh", meshPort, seeds: [] });
+  const seeds = [`127.0.0.1:${await site.route(meshPort)}`];
+  const peer = await startApp(site, { kind: "mesh", meshPort: await freePort(), seeds });
+  const leaveNetwork = (): Promise<void> => app.ask({ reconnect: "peer" });
+  await leaveNetwork();
+  const pids = [app.pid, peer.app.pid];
+  return { name: "session-mesh", pids, leaveNetwork, ...(await usersOf(site, app, port)) };
+}
+
+function pagesOnRedis(waits: boolean): (site: Site) => Promise<Side> {
+  return async (site) => {
+    const redis = await redisOf(site, waits, false);
+    const redisPort = await site.route(redis.port);
+    const { app, port } = await startApp(site, { kind: "redis", redisPort, waits });
+    const leaveNetwork = async (): Promise<void> => {
+      await redis.leaveNetwork();
+      await app.ask({ reconnect: redis.port });
+    };
+    const pids = [app.pid, ...redis.pids];
+    return { name: redis.name, pids, leaveNetwork, ...(await usersOf(site, app, port)) };
+  };
+}
+
+async function redisOf(
+  site: Site,
+  waits: boolean,
+  isDurable: boolean,
+): Promise<Store & Pick<Side, "name" | "leaveNetwork">> {
+  if (!waits)
+    return { ...site.own(await startPlainRedis()), name: "Redis", leaveNetwork: async () => {} };
+  const redis = site.own(await startReplicatedRedis(isDurable));
+  await redis.follow(site.route);
+  const name = `Redis, WAIT${isDurable ? ", appendfsync always" : ""}`;
+  return { ...redis, name, leaveNetwork: () => redis.follow((port) => port) };
+}
+
+// The Redis protocol
+
+async function keysOf(site: Site, lines: Lines, waits: boolean): Promise<Side["request"]> {
+  let writes = 0;
+  const set = (key: number): string =>
+    commandText("SET", `sess:${key}`, String(++writes).padEnd(VALUE_BYTES, "{}"), "EX", "1800");
+  const batch = 20;
+  await lines.send(Math.ceil(site.sessions / batch), (index) => ({
+    text: Array.from({ length: batch }, (_, at) => set(index * batch + at)).join(""),
+    reply: /^(\+OK\r\n){20}$/,
+  }));
+  return (isWrite) => {
+    const key = Math.floor(Math.random() * site.sessions);
+    if (!isWrite) return { text: commandText("GET", `sess:${key}`), reply: VALUE };
+    if (!waits) return { text: set(key), reply: /^\+OK\r\n$/ };
+    return { text: set(key) + commandText("WAIT", "1", "0"), reply: /^\+OK\r\n:1\r\n$/ };
+  };
+}
+
+/** A sidecar is on its client's machine, so only its peer is across the network. */
+async function keysInSidecars(site: Site): Promise<Side> {
+  const { port, pids } = site.own(await startPair(AS_INIT, { route: site.route }));
+  const lines = await Lines.open(port, CLIENTS, AUTH);
+  const request = await keysOf(site, lines, false);
+  return { name: "session-mesh", pids, lines, request, leaveNetwork: () => untilLinked(port) };
+}
+
+function keysInRedis(waits: boolean): (site: Site) => Promise<Side> {
+  return async (site) => {
+    const redis = await redisOf(site, waits, true);
+    const lines = await Lines.open(await site.route(redis.port), CLIENTS);
+    const side: Side = {
+      name: redis.name,
+      pids: redis.pids,
+      lines,
+      request: await keysOf(site, lines, waits),
+      leaveNetwork: async () => {
+        await redis.leaveNetwork();
+        lines.close();
+        side.lines = await Lines.open(redis.port, CLIENTS);
+      },
+    };
+    return side;
+  };
+}
