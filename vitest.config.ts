@@ -22,7 +22,7 @@ const ALONE = [
 /** Tests that need more than Node: a browser, a server, another language, a registry, root or git. */
 const NEED_MORE = [
   "test/cluster/demo-tomcat/**",
-  "test/cluster/processes/{nat,networks,simulated-users}.test.ts",
+  "test/cluster/processes/{nat,networks}.test.ts",
   "test/compat/versions/{released,removal-ranges,sidecar-*,upgrade,*doors.property}.test.ts",
   "test/compat/versions/assignments.test.ts",
   "test/repo/package/**",
@@ -37,7 +37,7 @@ const NEED_MORE = [
 
 /** Files that take more than about ten seconds, except the main simulation and process tests. */
 const SLOW = [
-  "test/cluster/{blackbox,demo,five}/**",
+  "test/cluster/{blackbox,demo}/**",
   "test/cluster/processes/workers.test.ts",
   "test/cluster/scenarios/processes.test.ts",
   "test/repo/readme.test.ts",

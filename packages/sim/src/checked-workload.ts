@@ -42,8 +42,8 @@ export class CheckedWorkload {
   readonly #bounds: Bounds;
   readonly #deadlines: Deadlines;
   readonly #copies: Copies;
-  readonly #handovers: HandoverChecker | undefined;
-  readonly #readiness: ReadinessChecker | undefined;
+  readonly #handovers: HandoverChecker;
+  readonly #readiness: ReadinessChecker;
   readonly #traffic: Traffic;
   readonly #random: Prng;
   readonly #inspectionRate: number;
@@ -51,7 +51,7 @@ export class CheckedWorkload {
 
   constructor(
     simulator: Timeline,
-    { cluster, network }: { cluster: ClusterPort; network?: Network },
+    { cluster, network }: { cluster: ClusterPort; network: Network },
     options: WorkloadOptions,
   ) {
     this.#simulator = simulator;
@@ -62,19 +62,13 @@ export class CheckedWorkload {
     this.#durability = new DurabilityChecker(simulator, { cluster, ledger, lifetimes });
     this.#laws = new MergeChecker(simulator, this.#history);
     this.#readYourWrites = new ReadYourWritesChecker(simulator, cluster, ledger.excuses);
-    this.#acks = new AckChecker(
-      simulator,
-      { cluster, ledger },
-      { areMembersExact: network !== undefined },
-    );
+    this.#acks = new AckChecker(simulator, { cluster, ledger });
     this.#accounts = new Accounts(simulator, { cluster, ledger });
     this.#bounds = new Bounds(simulator, cluster);
     this.#deadlines = new Deadlines(simulator, cluster);
     this.#copies = new Copies(simulator, cluster);
-    // Two real processes cannot be read at the same moment.
-    this.#handovers = network && new HandoverChecker(simulator, cluster, ledger.excuses);
-    this.#readiness =
-      network && new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
+    this.#handovers = new HandoverChecker(simulator, cluster, ledger.excuses);
+    this.#readiness = new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
     this.#traffic = new Traffic(simulator, cluster, ledger.excuses);
     const checks = {
       durability: this.#durability,
@@ -175,8 +169,8 @@ export class CheckedWorkload {
       modelled: this.#laws.modelCount,
       copies: this.#copies.count,
       disks: this.#diskCount,
-      handovers: this.#handovers?.count ?? 0,
-      readiness: this.#readiness?.count ?? 0,
+      handovers: this.#handovers.count,
+      readiness: this.#readiness.count,
       acks: this.#acks.count,
       repairs: this.#traffic.repairs,
       ...this.#readYourWrites.counts,

@@ -2,8 +2,8 @@
  * @session-mesh/sim: real replicas under virtual time, on a network, machines and clocks that fail.
  *
  * A run is a function of its seed. {@link runSeed} draws a cluster and its faults and checks the
- * promises, and {@link scenario} plays a script. {@link CheckedWorkload} has the users and their
- * checkers. They reach nodes only through {@link NodePort}, so they also run against real processes.
+ * promises, and {@link scenario} plays a script. {@link UserView} sees only
+ * requests, responses and faults, so it also judges real processes.
  */
 export {
   type ComparedNode,
@@ -11,9 +11,6 @@ export {
   type Comparison,
   difference,
 } from "./checks/convergence.js";
-export type { Trace } from "./model/ledger.js";
-export { CheckedWorkload } from "./checked-workload.js";
-export { breachOf, type FilledValue } from "./model/expected-values.js";
 export { Cluster, type ClusterOptions, isSafeEnd } from "./world/cluster.js";
 export type { Dialect } from "./world/dialect.js";
 export { Network, type NetworkOptions } from "./world/network.js";
@@ -34,9 +31,7 @@ export {
 export { ExclusiveCommands, type RaceResult } from "./checks/exclusivity.js";
 export { Scenario, scenario } from "./scenario.js";
 export type { ScenarioOptions } from "./scenario-options.js";
-export type { ClusterPort, Timeline, NodePort, ReplicaPort } from "./users/node-port.js";
 export { sessionIdOf } from "./users/session-id.js";
-export type { WorkloadOptions } from "./users/workload-draw.js";
 export { type Failure, SimulationFailure, Simulator } from "./world/simulator.js";
 export {
   type AppRequest,

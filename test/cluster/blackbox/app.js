@@ -3,11 +3,13 @@
 import { createRequire } from "node:module";
 import net from "node:net";
 import { pathToFileURL } from "node:url";
+import { addRaceRoutes } from "./race-routes.js";
 
 process.on("disconnect", () => process.exit(1));
 
 const options = JSON.parse(process.argv[2] ?? "{}");
-const { project, port, detours, dataDir, isStore, isRolling, idleMs, readinessDelayMs } = options;
+const { project, place, detours = {}, dataDir, idleMs, readinessDelayMs } = options;
+const { isStore, isRolling, freshReads = true, claimedAcks } = options;
 const { resolve } = createRequire(`${project}/test/`);
 const load = (name) => import(pathToFileURL(resolve(name)).href);
 const { default: express } = await load("express");
@@ -21,35 +23,39 @@ const storage = dataDir && (await load("session-mesh/lmdb")).createLmdbStorage({
 const mesh = await createMesh({ ...options.mesh, idleMs, ...(storage && { storage }) });
 const pendingWrites = new Set();
 mesh.on("event", (event) => {
-  if (event.type === "acks-settled") for (const counts of pendingWrites) counts.push(event.got);
+  if (event.type === "acks-settled") for (const settled of pendingWrites) settled.push(event);
 });
-process.send("joining");
+if (options.reportsJoining) process.send("joining");
 const secret = "a secret of the black-box tests";
 const cookie = { sameSite: "strict" };
 const app = express();
 app.get("/readyz", readiness(mesh));
+app.get("/picture", (_req, res) => res.json(picture()));
 app.use(express.json());
 app.use(isStore ? await expressSession() : await ownSession());
 
 app.get("/", (req, res) => show(req, res));
 app.post("/cart", async (req, res) => {
   (req.session.cart ??= {})[req.body.item] = true;
+  req.session.bulk = req.body.bulk;
   show(req, res, await save(req));
 });
 app.post("/login", async (req, res) => {
   await done((callback) => req.session.regenerate(callback));
-  req.session.user = req.body.user;
+  req.session.user = req.body.item;
   show(req, res, await save(req));
 });
 app.post("/logout", async (req, res) => {
+  const page = pageOf(req);
   if (isStore) res.clearCookie("connect.sid");
-  const acks = isStore
+  const { acks, degraded } = isStore
     ? await acksOf((callback) => req.session.destroy(callback))
-    : (await req.session.destroy()).acks;
-  res.json({ id: "", items: [], acks });
+    : await req.session.destroy();
+  res.json({ ...page, acks, degraded });
 });
+addRaceRoutes(app, { isStore });
 
-const server = app.listen(port, "127.0.0.1", () => process.send("listening"));
+const server = app.listen(place, () => process.send("listening"));
 drainOnSignal(mesh, server, { readinessDelayMs });
 
 async function ownSession() {
@@ -60,7 +66,7 @@ async function ownSession() {
 async function expressSession() {
   const { default: session } = await load("express-session");
   const { MeshStore } = await load("session-mesh/express-session");
-  const store = new MeshStore(mesh, { ttl: idleMs / 1_000, freshReads: true });
+  const store = new MeshStore(mesh, { ttl: idleMs / 1_000, freshReads, counters: ["views"] });
   return session({
     store,
     secret,
@@ -71,9 +77,9 @@ async function expressSession() {
   });
 }
 
-/** Returns how many other nodes have the write. */
+/** Returns how many other nodes have the write, and whether that is too few. */
 async function save(req) {
-  if (!isStore) return (await req.session.save()).acks;
+  if (!isStore) return req.session.save();
   return acksOf((callback) => req.session.save(callback));
 }
 
@@ -82,10 +88,12 @@ async function save(req) {
  * so the lowest count among the writes that settled meanwhile stands for this one.
  */
 async function acksOf(write) {
-  const counts = [];
-  pendingWrites.add(counts);
-  await done(write).finally(() => pendingWrites.delete(counts));
-  return counts.length === 0 ? 0 : Math.min(...counts);
+  const settled = [];
+  pendingWrites.add(settled);
+  await done(write).finally(() => pendingWrites.delete(settled));
+  if (settled.length === 0) return { acks: 0, degraded: true };
+  const acks = Math.min(...settled.map(({ got }) => got));
+  return { acks, degraded: settled.some(({ degraded }) => degraded) };
 }
 
 function done(work) {
@@ -94,8 +102,31 @@ function done(work) {
   });
 }
 
-function show(req, res, acks) {
-  const { user, cart = {} } = req.session;
-  const items = [...(user === undefined ? [] : [user]), ...Object.keys(cart)];
-  res.json({ id: req.sessionID, items, acks });
+function pageOf({ session, sessionID }) {
+  const { user, cart = {} } = session;
+  return { id: sessionID, items: [...(user === undefined ? [] : [user]), ...Object.keys(cart)] };
+}
+
+/** With `claimedAcks`, the app lies about a write: a planted defect for the judge to find. */
+function show(req, res, { acks, degraded } = {}) {
+  res.json({ ...pageOf(req), acks: acks === undefined ? acks : (claimedAcks ?? acks), degraded });
+}
+
+/** All that this node holds, to compare it with the others. */
+function picture() {
+  const sessions = mesh.sessions.names().flatMap((name) => {
+    const found = mesh.sessions.peek(name);
+    if (!found) return [];
+    const { status, value, revisions, expiresAtMs, absoluteExpiresAtMs } = found;
+    const read = {
+      status,
+      value,
+      revisions,
+      idleMs: found.idleMs,
+      expiresAtMs,
+      absoluteExpiresAtMs,
+    };
+    return [[name, read]];
+  });
+  return { status: mesh.status(), sessions: Object.fromEntries(sessions) };
 }

@@ -15,7 +15,13 @@ export interface Page {
   readonly items: readonly string[];
   /** How many other nodes confirmed what was written; undefined for a read. */
   readonly acks?: number;
+  readonly degraded?: boolean;
 }
+
+/** Where a server listens: on a loopback port, or on a socket in a directory. */
+export type Place =
+  | { readonly host: string; readonly port: number }
+  | { readonly socketPath: string };
 
 const SESSION_COOKIES = ["sm.sid", "connect.sid"];
 
@@ -43,8 +49,8 @@ export class Browser {
   }
 
   /** Rejects if no whole answer came: the server may have done what it was asked, or not. */
-  async ask(port: number, path: string, form?: object): Promise<Reply> {
-    const { status, headers, body } = await ask(port, path, {
+  async ask(place: Place, path: string, form?: object): Promise<Reply> {
+    const { status, headers, body } = await ask(place, path, {
       cookie: this.#jar.cookieHeader,
       form,
     });
@@ -70,7 +76,7 @@ interface Answer {
 
 /** One request on a connection of its own. */
 export function ask(
-  port: number,
+  place: Place,
   path: string,
   { cookie, form }: { cookie?: string; form?: object | undefined } = {},
 ): Promise<Answer> {
@@ -82,7 +88,7 @@ export function ask(
   const method = form ? "POST" : "GET";
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(PATIENCE_MS);
-    const options = { host: "127.0.0.1", port, path, method, headers, agent: false, signal };
+    const options = { ...place, path, method, headers, agent: false, signal };
     const asked = request(options, (response) => {
       const chunks: Buffer[] = [];
       response.on("data", (chunk: Buffer) => chunks.push(chunk));

@@ -13,6 +13,8 @@ import { exitCodeOf, startChild } from "../../kit/children.js";
 import { PortBlock } from "../../kit/port-block.js";
 import { until } from "../../kit/until.js";
 import { ask } from "./browser.js";
+import type { Server } from "./crowd.js";
+import type { Judge } from "./judge.js";
 import { type CutKind, Network } from "./network.js";
 
 export interface ClusterOptions {
@@ -22,6 +24,12 @@ export interface ClusterOptions {
   readonly hasStorage?: boolean;
   /** express-session with `MeshStore` instead of `meshSession`. */
   readonly isStore?: boolean;
+  /** For `MeshStore`. Default: true. */
+  readonly freshReads?: boolean;
+  /** Further options of each node. */
+  readonly mesh?: object;
+  /** A planted defect: each write is reported with so many acknowledgements. */
+  readonly claimedAcks?: number;
   /** Sends the cookie with every response. */
   readonly isRolling?: boolean;
   /** The checkout whose build the processes run. */
@@ -29,14 +37,9 @@ export interface ClusterOptions {
   readonly log?: (line: string) => void;
 }
 
-/** What a process held: it is gone with the process, or stays on the disk of its machine. */
-export interface Copy {
-  isGone: boolean;
-}
-
 /** Hears what happens to processes. */
 export interface ClusterListener {
-  ready(server: AppServer): void;
+  ready(): void;
   /** `code` is null for a process that was killed. */
   ended(server: AppServer, code: number | null): void;
 }
@@ -48,38 +51,40 @@ const THIS_PROJECT = fileURLToPath(new URL("../../..", import.meta.url));
 const PROBE_INTERVAL_MS = 100;
 const READINESS_DELAY_MS = 800;
 
-interface Place {
-  readonly node: number;
-  readonly port: number;
-  readonly disk: Copy | undefined;
-}
+/** A node that leaves answers whatever reaches it in the time that balancers have to notice. */
+const NOTICE_MS = 300;
 
 /** One process, from its start to its end. */
-export class AppServer {
+export class AppServer implements Server {
   readonly node: number;
-  readonly port: number;
-  readonly memory: Copy = { isGone: false };
-  /** The disk, if there is one. */
-  readonly copy: Copy;
-  readonly startedAtMs = Date.now();
+  readonly place: { readonly host: string; readonly port: number };
   isListening = false;
   /** As its balancer knows it. */
   isReady = false;
   /** When it was told to stop, if it was. */
   leavingSinceMs: number | undefined;
+  /** All others are leaving too, so it need not wait for a balancer. */
+  isLastToLeave = false;
   isKilled = false;
   isEnded = false;
   readonly #child: ChildProcess;
 
-  constructor(child: ChildProcess, { node, port, disk }: Place) {
+  constructor(child: ChildProcess, node: number, place: AppServer["place"]) {
     this.#child = child;
     this.node = node;
-    this.port = port;
-    this.copy = disk ?? this.memory;
+    this.place = place;
   }
 
   get name(): string {
-    return `node ${this.node + 1}`;
+    return nameOf(this.node);
+  }
+
+  mayDrop(sentAtMs: number): boolean {
+    return (
+      this.isKilled ||
+      this.isLastToLeave ||
+      sentAtMs - (this.leavingSinceMs ?? sentAtMs) >= NOTICE_MS
+    );
   }
 
   signal(name: NodeJS.Signals): void {
@@ -98,13 +103,13 @@ export class Cluster {
   /** When something last happened to a node or to the network, and the same without orderly stops. */
   disturbedAtMs = Date.now();
   troubledAtMs = Date.now();
-  healedAtMs = 0;
+  /** Is told of every fault, once the cluster has started. */
+  judge: Judge | undefined;
   listener: ClusterListener | undefined;
   readonly #ports: PortBlock;
   readonly #webPorts: readonly number[];
   readonly #meshPorts: readonly number[];
   readonly #servers = new Map<number, AppServer>();
-  readonly #disks: readonly Copy[];
   readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-blackbox-"));
   readonly #bornAtMs = Date.now();
   #isClosed = false;
@@ -116,7 +121,6 @@ export class Cluster {
     this.#meshPorts = each.map(() => ports.next());
     this.#webPorts = each.map(() => ports.next());
     this.network = new Network(this.#meshPorts, ports);
-    this.#disks = this.nodes.map(() => ({ isGone: false }));
   }
 
   /** Prepares a cluster of which nothing runs yet. */
@@ -156,13 +160,14 @@ export class Cluster {
     const arrow = isOneWay ? "→" : "|";
     const [left, right] = [side, others].map((nodes) => nodes.map((node) => node + 1).join(" "));
     this.happens(`the network ${kind}s: ${left} ${arrow} ${right}`);
+    this.judge?.cut(side.map(nameOf), others.map(nameOf));
     await this.network.cut(side, others, { kind, isOneWay });
   }
 
   async heal({ isFresh }: { isFresh: boolean }): Promise<void> {
     this.happens(`the network heals${isFresh ? ", old connections are gone" : ""}`);
-    this.healedAtMs = Date.now();
     await this.network.heal({ isFresh });
+    this.judge?.healed();
   }
 
   say(line: string): void {
@@ -177,21 +182,27 @@ export class Cluster {
   /** Starts a process; resolves when it accepts requests, ready or not, or has ended. */
   async start(node: number): Promise<AppServer> {
     const { idleMs, isStore = false, isRolling = false, project = THIS_PROJECT } = this.options;
-    const { hasStorage = false } = this.options;
-    const port = this.#webPorts[node] as number;
+    const { hasStorage = false, freshReads, claimedAcks, mesh } = this.options;
+    const place = { host: "127.0.0.1", port: this.#webPorts[node] as number };
     const child = this.#fork({
       project,
-      port,
+      place,
       idleMs,
+      freshReads,
+      claimedAcks,
+      reportsJoining: true,
       isStore,
       isRolling,
       readinessDelayMs: READINESS_DELAY_MS,
-      mesh: { listen: { port: this.#meshPorts[node] }, seeds: [`127.0.0.1:${this.#meshPorts[0]}`] },
+      mesh: {
+        ...mesh,
+        listen: { port: this.#meshPorts[node] },
+        seeds: [`127.0.0.1:${this.#meshPorts[0]}`],
+      },
       detours: this.network.detoursOf(node),
       dataDir: hasStorage ? join(this.#directory, `node-${node + 1}`) : undefined,
     });
-    const disk = hasStorage ? this.#disks[node] : undefined;
-    const server = new AppServer(child, { node, port, disk });
+    const server = new AppServer(child, node, place);
     this.#servers.set(node, server);
     this.happens(`${server.name} starts`);
     this.#hear(server, child);
@@ -205,6 +216,7 @@ export class Cluster {
       if (server.isKilled) return server;
       if (server.isEnded) throw new Error(`${server.name} ended before it listened`);
     }
+    this.judge?.machine(server.name, "started");
     void this.#probe(server);
     return server;
   }
@@ -215,6 +227,7 @@ export class Cluster {
     if (!server) return;
     this.happens(`${server.name} is killed`);
     server.isKilled = true;
+    if (server.isListening) this.judge?.machine(server.name, "crashed");
     server.signal("SIGKILL");
     await server.exitCode();
   }
@@ -225,6 +238,9 @@ export class Cluster {
     if (!server) return null;
     this.happens(`${server.name} is told to stop`, { isOrderly: true });
     server.leavingSinceMs = Date.now();
+    const isAnyStaying = this.servers.some(({ leavingSinceMs }) => leavingSinceMs === undefined);
+    if (!isAnyStaying) for (const each of this.servers) each.isLastToLeave = true;
+    this.judge?.machine(server.name, "draining");
     server.signal("SIGTERM");
     return server.exitCode();
   }
@@ -271,14 +287,14 @@ export class Cluster {
     let said = "";
     while (!server.isEnded) {
       const wasReady = server.isReady;
-      const answer = await ask(server.port, "/readyz").catch(() => undefined);
+      const answer = await ask(server.place, "/readyz").catch(() => undefined);
       if (server.isEnded) return;
       server.isReady = answer?.status === 200;
       const why = server.isReady ? "" : `: ${reasonsIn(answer?.body)}`;
       const saying = `${server.name} is ${server.isReady ? "" : "not "}ready`;
       if (saying !== said) this.say(saying + why);
       said = saying;
-      if (server.isReady && !wasReady) this.listener?.ready(server);
+      if (server.isReady && !wasReady) this.listener?.ready();
       await sleep(PROBE_INTERVAL_MS);
     }
   }
@@ -292,8 +308,13 @@ export class Cluster {
     const isOrderly = server.leavingSinceMs !== undefined && code !== null;
     const how = code === null ? "" : ` with exit code ${code}`;
     this.happens(`${server.name} ended${how}`, { isOrderly });
+    if (!server.isKilled) this.judge?.machine(server.name, code === 0 ? "ended" : "crashed");
     this.listener?.ended(server, code);
   }
+}
+
+function nameOf(node: number): string {
+  return `node ${node + 1}`;
 }
 
 function reasonsIn(body: string | undefined): string {

@@ -39,6 +39,16 @@ export class Network {
     return this.#cuts.size > 0;
   }
 
+  /** How late everything between the nodes is from now on, each way. */
+  set delayMs(delayMs: number) {
+    for (const { link } of this.#ways) link.delayMs = delayMs;
+  }
+
+  /** How much has passed between the nodes. */
+  get chunkCount(): number {
+    return this.#ways.reduce((sum, { link }) => sum + link.chunkCount, 0);
+  }
+
   /** Whether two nodes reach one another. */
   isWhole(one: number, other: number): boolean {
     return !this.#cuts.has(`${one}→${other}`) && !this.#cuts.has(`${other}→${one}`);

@@ -1,55 +1,50 @@
-/** A user and the responses so far, which the checker compares with the next one. */
+/** A user, and what the user remembers of the responses so far. */
 import { Browser } from "./browser.js";
-import type { Fact } from "./facts.js";
 
-/** A session as its user knows it. */
-export interface KnownSession {
-  readonly id: string;
-  /** By item of the page. */
-  readonly items: Map<string, Fact>;
-  /** Its recent uses, and the copies that know of them. */
-  uses: readonly { readonly fact: Fact; readonly atMs: number }[];
-}
-
-/** A session that is over, and the cookies that once led to it. */
+/** A session that its user has logged out of, and the cookies that led to it. */
 export interface EndedSession {
   readonly id: string;
-  readonly items: ReadonlySet<string>;
   readonly cookies: Browser;
-  readonly logout: Fact;
-  /** It ended by a logout, not by a new login. */
-  readonly isLogout: boolean;
-  readonly wasLive: boolean;
 }
 
 const ENDINGS_MAX = 3;
 
 export class Visitor {
-  readonly name: string;
+  readonly number: number;
   browser = new Browser();
-  session: KnownSession | undefined;
-  /** The time of the last request, which may have touched the session. */
-  askedAtMs = 0;
-  /** The latest sessions that the user ended by a logout or a new login. */
+  /** The id of the session that the user last wrote to, and what was written there. */
+  session: { readonly id: string; readonly items: string[] } | undefined;
+  /** When the session was last written; 0 without one. */
+  wroteAtMs = 0;
+  /** The latest sessions that the user logged out of. */
   readonly endings: EndedSession[] = [];
-  /** Items of sessions that are over: no page may show them again. */
-  readonly past = new Set<string>();
-  /** The latest requests and their results, for failure reports. */
-  readonly history: string[] = [];
   #itemCount = 0;
 
-  constructor(name: string) {
-    this.name = name;
+  constructor(number: number) {
+    this.number = number;
   }
 
-  end(session: EndedSession): void {
+  get name(): string {
+    return `user${this.number}`;
+  }
+
+  wrote(id: string, item: string): void {
+    if (this.session?.id !== id) this.session = { id, items: [] };
+    this.session.items.push(item);
+    this.wroteAtMs = Date.now();
+  }
+
+  loggedOut(session: EndedSession): void {
     this.endings.push(session);
     if (this.endings.length > ENDINGS_MAX) this.endings.shift();
+    this.leave();
   }
 
   /** Discards the user's cookies. */
   leave(): void {
     this.browser = new Browser();
+    this.session = undefined;
+    this.wroteAtMs = 0;
   }
 
   nextItem(): string {

@@ -1,15 +1,22 @@
 /**
- * A cluster of processes on a network of its own, with users; and the one test there is: users roam
- * while something breaks, all is mended, and the nodes are held against what was acknowledged.
+ * A cluster of processes on a network of its own. In a trial, users roam while something breaks. Then
+ * all is mended, the nodes must become equal, and the judge reads every session on every node.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createPrng } from "@session-mesh/core";
 import { difference } from "@session-mesh/sim";
 import { bundled } from "../../kit/bundled.js";
 import { until } from "../../kit/until.js";
-import { MachineNodes, type MachineNode, MESH_PORT, type NodeSettings } from "./machine-nodes.js";
+import { Chance } from "../blackbox/chance.js";
+import { Crowd } from "../blackbox/crowd.js";
+import { Judge } from "../blackbox/judge.js";
+import {
+  IDLE_MS,
+  MachineNodes,
+  type MachineNode,
+  MESH_PORT,
+  type NodeSettings,
+} from "./machine-nodes.js";
 import { NamespaceNetwork } from "./namespaces.js";
-import { RoamingUsers } from "./roaming-users.js";
 
 /** Short, so that a cut of some seconds outlasts every suspicion. */
 const LIMITS = {
@@ -24,8 +31,9 @@ const SETTINGS: NodeSettings = { ackDeadlineMs: 1_000, limits: LIMITS };
 /** What a busy machine may take until all nodes are equal; an idle one takes about two seconds. */
 const EQUAL_WITHIN_MS = 40_000;
 const USERS = 8;
-/** So much must have been acknowledged, and as much been read, or nothing was tried. */
-const ACKED_MIN = 30;
+const PAUSE_MS = 160;
+/** A trial with fewer reads or fewer writes has shown nothing. */
+const REQUESTS_MIN = 30;
 
 /** What a lab is like. */
 export interface LabOptions {
@@ -40,7 +48,7 @@ export interface LabOptions {
 export interface Trial {
   /** How much each write overwrites. */
   readonly bulkBytes?: number;
-  readonly fault: (users: RoamingUsers) => Promise<void>;
+  readonly fault: (crowd: Crowd) => Promise<void>;
 }
 
 /** A cluster on a network. */
@@ -50,6 +58,7 @@ export class Lab {
   readonly nodes: MachineNode[] = [];
   readonly #options: LabOptions;
   readonly #processes = new MachineNodes();
+  #judge: Judge | undefined;
 
   private constructor(network: NamespaceNetwork, options: LabOptions) {
     this.network = network;
@@ -74,13 +83,14 @@ export class Lab {
   async start(index: number): Promise<void> {
     const machine = this.network.machines[index];
     if (!machine) throw new Error(`there is no machine ${index}`);
-    const others = this.nodes.filter((node) => node.isAlive);
+    const others = this.nodes.filter((node) => node.isListening);
     this.nodes[index] = await this.#processes.start(machine, {
       ...SETTINGS,
       ...(this.#options.delayMs !== undefined && { advertise: this.#proxied(index) }),
       seeds: others.map(({ seed }) => seed),
       ...this.#options.settingsOf?.(index),
     });
+    this.#judge?.machine(machine.address, "started");
   }
 
   /**
@@ -88,34 +98,50 @@ export class Lab {
    * Rejects when the nodes do not become equal.
    */
   async brokenBy({ fault, bulkBytes = 20 }: Trial): Promise<string[]> {
-    const nodes = (): readonly MachineNode[] => this.nodes;
-    const users = new RoamingUsers({ random: createPrng(1), count: USERS, nodes, bulkBytes });
-    users.start();
+    const names = this.nodes.map(({ name }) => name);
+    const judge = new Judge(names, { idleMs: IDLE_MS });
+    const servers = (): MachineNode[] => this.nodes.filter(({ isListening }) => isListening);
+    const crowd = new Crowd(judge, {
+      servers,
+      chance: new Chance(1),
+      pauseMs: PAUSE_MS,
+      bulkBytes,
+    });
+    this.#judge = judge;
+    crowd.roam(crowd.invite(USERS));
     try {
       await sleep(500);
-      await fault(users);
+      // Loss, a slow line or a paused process can come between any two machines, as a cut does.
+      judge.cut(names, names);
+      await fault(crowd);
       await this.network.heal();
-      const { counts } = users;
-      await until(
-        "the users have written and read enough",
-        () => counts.acked > ACKED_MIN && counts.looks > ACKED_MIN,
-        EQUAL_WITHIN_MS,
-      );
+      const isEnough = (): boolean =>
+        Math.min(crowd.counts.reads, crowd.counts.writes) > REQUESTS_MIN;
+      await until("the users have written and read enough", isEnough, EQUAL_WITHIN_MS);
     } finally {
-      await users.stop();
+      await crowd.end();
       await this.network.heal();
     }
-    await this.untilEqual(users);
-    const pictures = await Promise.all(this.nodes.map((node) => node.picture()));
-    return [...users.breaches, ...users.missingOn(pictures)];
+    await this.untilEqual();
+    judge.healed();
+    judge.skipToCalm();
+    await crowd.lookEverywhere();
+    if (!judge.counts["reads compared with all writes"]) return ["no read was compared"];
+    return judge.violations;
+  }
+
+  async kill(index: number): Promise<void> {
+    const node = this.nodes[index] as MachineNode;
+    this.#judge?.machine(node.name, "crashed");
+    await node.kill();
   }
 
   /** Resolves when all nodes see one another, and hold the same. */
-  async untilEqual(users?: RoamingUsers): Promise<void> {
+  async untilEqual(): Promise<void> {
     let differing: string | undefined;
     const areEqual = async (): Promise<boolean> => {
       const pictures = await Promise.all(this.nodes.map((node) => node.picture()));
-      differing = difference(pictures, users?.sessions ?? []);
+      differing = difference(pictures, new Set(pictures.flatMap(({ sessions }) => sessions)));
       return differing === undefined;
     };
     await until("all nodes are equal", areEqual, EQUAL_WITHIN_MS).catch((error: unknown) => {

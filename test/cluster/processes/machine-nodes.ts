@@ -3,33 +3,16 @@
  * users over a socket in a directory, whatever becomes of the network between them.
  */
 import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { request } from "node:http";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
-import type { MeshOptions, ReplicaStatus } from "session-mesh";
+import type { MeshOptions, ReplicaStatus, SessionId } from "session-mesh";
 import { nextMessage, startChild, stopChild } from "../../kit/children.js";
+import { ask, type Place } from "../blackbox/browser.js";
+import type { Server } from "../blackbox/crowd.js";
 import type { Machine } from "./namespaces.js";
-
-/** What a node answered. */
-export interface Answer<Body> {
-  readonly body: Body;
-  readonly setCookies: readonly string[];
-  /** Marked as perhaps behind what its user has seen. */
-  readonly isStale: boolean;
-}
-
-/** What is asked of a node. */
-export interface Question {
-  readonly path: string;
-  readonly cookie?: string;
-  /** With a body it is a POST. */
-  readonly body?: object;
-  readonly deadlineMs?: number;
-}
 
 /** Everything that a node holds, in plain data. */
 interface Picture {
@@ -43,15 +26,17 @@ export interface NodeSettings extends Pick<MeshOptions, "ackDeadlineMs" | "acks"
   /** Where peers reach it, if not at its machine. */
   readonly advertise?: string;
   readonly seeds?: readonly string[];
-  /** What it says to have been confirmed, whatever was: for a canary. */
+  /** A planted defect: each write is reported with so many acknowledgements. */
   readonly claimedAcks?: number;
 }
 
-/** Of sealed links, as off loopback they must be. */
+/** Links that leave loopback must be sealed with a secret. */
 export const SECRET = "of the tests in networks of their own";
-/** Where each listens for peers. */
+/** Where each node listens for peers. */
 export const MESH_PORT = 7_946;
-const ANSWER_MS = 20_000;
+/** No session expires during a test. */
+export const IDLE_MS = 3_600_000;
+const PROJECT = fileURLToPath(new URL("../../..", import.meta.url));
 
 /** Runs the processes of one test file; its directory goes with them. */
 export class MachineNodes {
@@ -65,10 +50,16 @@ export class MachineNodes {
     const { claimedAcks, ...mesh } = settings;
     const socketPath = join(this.directory, `${(this.#socketCount += 1)}`);
     const listen = { host: machine.address, port: MESH_PORT };
-    const options = { socketPath, claimedAcks, mesh: { ...mesh, listen, secret: SECRET } };
-    const child = await this.run(machine, "app-node.js", options);
+    const options = {
+      project: PROJECT,
+      place: { path: socketPath },
+      idleMs: IDLE_MS,
+      claimedAcks,
+      mesh: { ...mesh, listen, secret: SECRET },
+    };
+    const child = await this.run(machine, "../blackbox/app.js", options);
     const seed = mesh.advertise ?? `ws://${machine.address}:${MESH_PORT}`;
-    return new MachineNode(machine, child, { seed, socketPath });
+    return new MachineNode(machine, child, seed, { socketPath });
   }
 
   /** Runs a script on a machine; resolves when it says that it is up. */
@@ -91,69 +82,54 @@ export class MachineNodes {
 }
 
 /** A running app server. */
-export class MachineNode {
-  readonly machine: Machine;
+export class MachineNode implements Server {
+  readonly name: string;
   /** Where peers dial it. */
   readonly seed: string;
+  readonly place: Place;
+  /** False from the moment at which it is killed. */
+  isListening = true;
   readonly #child: ChildProcess;
-  readonly #socketPath: string;
-  #isAlive = true;
+  #wasPaused = false;
 
-  constructor(
-    machine: Machine,
-    child: ChildProcess,
-    { seed, socketPath }: { readonly seed: string; readonly socketPath: string },
-  ) {
-    this.machine = machine;
+  constructor(machine: Machine, child: ChildProcess, seed: string, place: Place) {
+    this.name = machine.address;
     this.seed = seed;
+    this.place = place;
     this.#child = child;
-    this.#socketPath = socketPath;
   }
 
-  /** False from the moment at which it is killed. */
-  get isAlive(): boolean {
-    return this.#isAlive;
+  get isReady(): boolean {
+    return this.isListening;
+  }
+
+  mayDrop(): boolean {
+    return !this.isListening || this.#wasPaused;
   }
 
   async kill(): Promise<void> {
-    this.#isAlive = false;
+    this.isListening = false;
     await stopChild(this.#child);
   }
 
-  /** Lets it stand still, or go on: SIGSTOP, SIGCONT. */
+  /** Lets it stand still, or go on. */
   signal(name: "SIGSTOP" | "SIGCONT"): void {
+    this.#wasPaused = true;
     this.#child.kill(name);
   }
 
-  /** Rejects when no answer comes in time, or one that is an error. */
-  async ask<Body>({ path, cookie = "", body, deadlineMs }: Question): Promise<Answer<Body>> {
-    const asking = request({
-      socketPath: this.#socketPath,
-      path,
-      method: body ? "POST" : "GET",
-      headers: { cookie, "content-type": "application/json" },
-      signal: AbortSignal.timeout(deadlineMs ?? ANSWER_MS),
-    });
-    asking.end(body && JSON.stringify(body));
-    const [response] = await once(asking, "response");
-    let text = "";
-    for await (const chunk of response) text += String(chunk);
-    if (response.statusCode !== 200) {
-      throw new Error(`${path} on ${this.machine.address}: ${response.statusCode} ${text}`);
-    }
-    return {
-      body: JSON.parse(text),
-      setCookies: response.headers["set-cookie"] ?? [],
-      isStale: response.headers["session-mesh-stale"] === "1",
-    };
-  }
-
-  /** All that it holds, as the simulator's checkers look at a replica. */
-  async picture(): Promise<ComparedNode> {
-    const { status, sessions } = (await this.ask<Picture>({ path: "/picture" })).body;
+  /** All that it holds, as the simulator's comparison looks at a replica. */
+  async picture(): Promise<ComparedNode & { readonly sessions: readonly SessionId[] }> {
+    const { status, sessions } = JSON.parse((await ask(this.place, "/picture")).body) as Picture;
     const read = (session: string): unknown => sessions[session] ?? { status: "absent" };
     const replica = { status: () => status, read } as ComparedReplica;
-    const { node } = status;
-    return { machine: this.machine.address, node, replica, input: (look) => look(replica) };
+    const ids = Object.keys(sessions) as SessionId[];
+    return {
+      machine: this.name,
+      node: status.node,
+      replica,
+      input: (look) => look(replica),
+      sessions: ids,
+    };
   }
 }

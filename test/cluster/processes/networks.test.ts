@@ -1,7 +1,7 @@
 /**
  * What real processes keep of the promises on real networks: each on a machine of its own (a
  * network namespace), cut off, unplugged, lossy and slow, while users roam; then everything is
- * mended, and held against what was acknowledged, by checkers of the simulator.
+ * mended, and the judge of the black-box tests compares what users see with what they were told.
  *
  * Left out, with the reason printed, where the machine lets no test have namespaces.
  */
@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { until } from "../../kit/index.js";
 import { sharedSetup } from "../../kit/shared-setup.js";
+import { Browser } from "../blackbox/browser.js";
 import { Lab } from "./lab.js";
 import { whyNoNamespaces } from "./namespaces.js";
 
@@ -106,10 +107,10 @@ describe.skipIf(reason !== undefined)("five processes on five machines", () => {
     "P1, P3, P5, P8, P9: nothing is lost by kill -9 during a cut",
     async () => {
       const broken = await lab.brokenBy({
-        fault: async (users) => {
+        fault: async () => {
           await cutInHalves();
           await sleep(CUT_MS / 4);
-          await users.kill(lab.nodes[4]!);
+          await lab.kill(4);
           await sleep(CUT_MS / 2);
           await lab.network.heal();
           await lab.start(4);
@@ -129,9 +130,8 @@ describe.skipIf(reason !== undefined)("three processes on three machines", () =>
     "P1, P3, P5, P8, P9: nothing is lost over links with 50 ms of delay",
     async () => {
       lab = await Lab.open({ machines: 3, delayMs: 50 });
-      const [node] = lab.nodes;
       const startedAtMs = performance.now();
-      await node?.ask({ path: "/act", body: { mark: "alone" } });
+      await new Browser().ask(lab.nodes[0]!.place, "/cart", { item: "alone" });
       expect(performance.now() - startedAtMs).toBeGreaterThan(100);
       expect(await lab.brokenBy({ fault: () => sleep(CUT_MS / 2) })).toEqual([]);
     },
@@ -146,18 +146,18 @@ describe.skipIf(reason !== undefined)("three processes on three machines", () =>
       const canary = await Lab.open({ machines: 3, settingsOf });
       lab = canary;
       const broken = await canary.brokenBy({
-        fault: async (users) => {
+        fault: async (crowd) => {
           await canary.network.cut([2], [0, 1]);
           // Else its kernel delivers after the heal what the process wrote before it died.
           await canary.untilSomeoneIsDown();
-          const before = users.counts.acked;
-          await until("30 more writes are acknowledged", () => users.counts.acked > before + 30);
-          await users.kill(canary.nodes[2]!);
+          const before = crowd.counts.writes;
+          await until("30 more writes are acknowledged", () => crowd.counts.writes > before + 30);
+          await canary.kill(2);
           await canary.network.heal();
           await canary.start(2);
         },
       });
-      expect(broken.join("\n")).toContain("(P1)");
+      expect(broken.join("\n")).toContain("a write is lost");
     },
     SLOW_MACHINE_MS,
   );

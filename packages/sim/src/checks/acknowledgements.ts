@@ -26,7 +26,6 @@ export class AckChecker {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #ledger: Ledger;
-  readonly #areMembersExact: boolean;
   /** By origin: its changes in order, and how many of them each acker was asked for. */
   readonly #changes = new Map<NodePort, AwaitedChange[]>();
   readonly #checked = new Map<NodePort, Map<NodePort, number>>();
@@ -34,14 +33,8 @@ export class AckChecker {
   readonly #trustedAtMs = new Map<NodePort, Map<NodeId, Millis>>();
   #count = 0;
 
-  /** `areMembersExact`: the members can be read at the moment when a wait ends. */
-  constructor(
-    simulator: Timeline,
-    { cluster, ledger }: { cluster: ClusterPort; ledger: Ledger },
-    options: { areMembersExact: boolean },
-  ) {
+  constructor(simulator: Timeline, { cluster, ledger }: { cluster: ClusterPort; ledger: Ledger }) {
     this.#simulator = simulator;
-    this.#areMembersExact = options.areMembersExact;
     this.#cluster = cluster;
     this.#ledger = ledger;
     ledger.onAck = (origin, acker, seq) => this.#onAck(origin, acker, seq);
@@ -78,7 +71,7 @@ export class AckChecker {
       const detail = `${session} is said to be kept, with ${acks} acknowledgements of ${wanted}`;
       this.#simulator.fail("P1 acks", `on ${origin.machine}: ${detail}`);
     }
-    if (!degraded && wanted === "all" && this.#areMembersExact) this.#checkAll(origin, change);
+    if (!degraded && wanted === "all") this.#checkAll(origin, change);
     const holding = this.#ledger.ackers({ origin, seq }).filter((acker) => {
       return !this.#ledger.wasSkipped(origin, acker, seq) || this.#isHeld(acker, change);
     });

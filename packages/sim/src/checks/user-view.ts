@@ -7,7 +7,12 @@
  */
 import { type Millis, VERSION_COOKIE_LIFE_MS } from "@session-mesh/core";
 import { type FaultSchedule, type Process, SETTLED_MS } from "../model/fault-schedule.js";
-import type { Timeline } from "../users/node-port.js";
+
+/** The time of a run, simulated or real, and where a broken promise is reported. */
+interface Timeline {
+  readonly nowMs: Millis;
+  fail(harm: string, detail: string): void;
+}
 
 export interface AppRequest {
   readonly action: "login" | "view" | "write" | "logout" | "regenerate" | "revoke";

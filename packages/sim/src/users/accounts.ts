@@ -109,7 +109,6 @@ export class Accounts {
   settle(run: NodePort): void {
     const index = this.#indexOf(run);
     while (index.news.length > 0 && run.isAlive) {
-      // This throws if a real process was paused meanwhile. The news must then stay.
       index.revocations.changed(index.replica, index.news[0] as SessionId);
       index.news.shift();
     }
@@ -171,7 +170,6 @@ function createIndex(run: NodePort): Index {
     get seq() {
       return run.replica.status().seq;
     },
-    // A real process can send a description, but not the reference that `get` returns.
     get(session) {
       const described = run.input((each) => each.describe(session));
       if (!described) return { status: "absent" };

@@ -1,6 +1,5 @@
 /**
- * The interface through which users and checkers reach nodes. The simulator implements it, and so
- * do real processes (test/cluster/processes).
+ * What users and checkers may ask of the simulator and its nodes.
  *
  * A callback of {@link Timeline.after}, of a ticket or of an event is one step. Nothing else happens
  * to the nodes that it reaches until it ends.
