@@ -2,6 +2,7 @@
 import cluster from "node:cluster";
 import { createServer } from "node:http";
 import { describe, expect, test } from "vitest";
+import { handlesOf } from "../../../../test/kit/open-handles.js";
 import { createMesh } from "../node/create-mesh.js";
 import { MeshError } from "../messages/mesh-error.js";
 import { checkOptions, checkPlacement, type MeshOptions } from "./options.js";
@@ -100,7 +101,15 @@ describe("validation of single options", () => {
   });
 
   test("nothing is opened for options that are refused", async () => {
-    await expect(createMesh({ listen: { port: -1 } })).rejects.toThrow(MeshError);
+    const options = { listen: { port: 0 }, seeds: [] };
+    const refused = await handlesOf(() =>
+      expect(createMesh({ ...options, idleMs: -1 })).rejects.toThrow(MeshError),
+    );
+    expect(refused.opened).toEqual([]);
+    const accepted = await handlesOf(async () =>
+      (await createMesh(options)).close({ drain: false }),
+    );
+    expect(accepted.opened).toContain("TCPSERVERWRAP");
   });
 
   test("an undefined option counts as omitted", () => {

@@ -13,6 +13,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { MeshError } from "../messages/mesh-error.js";
 import { listenOnLoopback } from "../../../../test/kit/index.js";
+import { handlesOf } from "../../../../test/kit/open-handles.js";
 import type { Closing, Connection, Transport } from "./transport.js";
 import { createWebSocketTransport } from "./ws.js";
 
@@ -220,9 +221,13 @@ describe("P12: a dedicated mesh port", () => {
 
   test("a taken port is refused with the remedy, and nothing stays open", async () => {
     const { address } = await listenAlone();
-    const second = listen({ host: "127.0.0.1", port: portOf(address) });
-    await expect(second).rejects.toThrow(MeshError);
-    await expect(second).rejects.toThrow(/port is in use.*`listen.port`/);
+    const { opened, open } = await handlesOf(async () => {
+      const second = listen({ host: "127.0.0.1", port: portOf(address) });
+      await expect(second).rejects.toThrow(MeshError);
+      await expect(second).rejects.toThrow(/port is in use.*`listen.port`/);
+    });
+    expect(opened).toContain("TCPSERVERWRAP");
+    expect(open).toEqual([]);
   });
 
   test("an address that the machine does not have is refused with the remedy", async () => {
