@@ -37,7 +37,7 @@ export function dataOf(req: IncomingMessage): Session & TestData {
 /** One app server. */
 export interface App {
   readonly mesh: Mesh;
-  /** Those of its node since the app started. */
+  /** The events of its node since the app started. */
   readonly events: Event[];
   readonly origin: string;
   readonly server: Server;

@@ -9,7 +9,7 @@
 export interface Frame {
   /** `+ - : $ * _ , # ! = ( % ~ > |`; a null of RESP2 keeps its `$` or `*`. */
   readonly type: string;
-  /** Scalars: the bytes of the content as latin1; null where there is none. */
+  /** Scalars: the bytes of the content as latin1; null if there is none. */
   readonly text: string | null;
   /** Aggregates: what is in them, maps as key, value, key, value …; undefined for scalars. */
   readonly items?: readonly Frame[];

@@ -105,7 +105,7 @@ function machineFile(flags: object): string | undefined {
   return undefined;
 }
 
-/** Of two the first would be lost without a word. */
+/** Refuses a flag that is given twice, because the first value would be ignored silently. */
 function refuseSecond(name: string, texts: readonly string[]): never {
   throw configError("SM_CONFIG_FLAG_TWICE", { key: name, list: texts.join(",") });
 }

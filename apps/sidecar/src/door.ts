@@ -196,7 +196,7 @@ export abstract class SocketDoor<
   }
 }
 
-/** As CLIENT LIST shows it; for a unix socket there is no address. */
+/** A client's address in the format of CLIENT LIST. A unix socket has none. */
 export function addressOf(host: string | undefined, port: number | undefined): string {
   if (host === undefined || port === undefined) return "";
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;

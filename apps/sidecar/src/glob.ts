@@ -37,7 +37,7 @@ export function matchesGlob(pattern: Uint8Array, text: Uint8Array): boolean {
   return patternAt >= pattern.length;
 }
 
-/** Where the pattern goes on after it matched one byte; -1 where it did not. */
+/** Matches one byte. Returns the next position in the pattern, or -1 if the byte does not match. */
 function matchOne(pattern: Uint8Array, at: number, byte: number): number {
   const first = pattern[at] ?? 0;
   if (first === QUESTION) return at + 1;

@@ -19,7 +19,9 @@ const REFRESH_MS = 3_600_000;
 /** A peer is dropped once this node has been linked to others for this long without it. */
 const FORGET_MS = 7 * 86_400_000;
 
-/** As many as `limits.membersMax` by default. The longest unseen are dropped. */
+/**
+ * The default of `limits.membersMax`. Beyond it, the peers that were seen longest ago are dropped.
+ */
 const PEERS_MAX = 256;
 
 /** When each address was last linked. */

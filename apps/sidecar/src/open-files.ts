@@ -9,7 +9,7 @@ import { logLine } from "session-mesh/records";
 /** Files beside connections: the mesh's links, storage, logs. */
 const OTHERS = 512;
 
-/** The limits of this process as the kernel tells them; undefined where it does not. */
+/** The kernel's list of this process's limits, or undefined if it cannot be read. */
 export function readLimits(): string | undefined {
   try {
     return readFileSync("/proc/self/limits", "utf8");

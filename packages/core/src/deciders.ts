@@ -79,7 +79,7 @@ interface Exchange {
   inheritedSeq: number;
   /** Sent and not answered, by their rising numbers. */
   readonly forwarded: Map<number, Request>;
-  /** The peer's last command that was taken up. One that is not above it is a repetition. */
+  /** The number of the peer's last accepted command. A command with no higher number is a repeat. */
   lastTaken: number;
   /** The answers that the peer may not have, and when the last one was given. */
   readonly answers: Map<number, Unsent<DecidedMessage>>;
@@ -96,7 +96,7 @@ export class Deciders {
   readonly #exchanges = new Map<NodeId, Exchange>();
   /** The peers that are owed a `standing`. */
   readonly #untold = new Set<Pair>();
-  /** Decisions that the host is making. Those that it began itself have no request. */
+  /** Decisions that the host is making, each with its request unless the host began it itself. */
   readonly #running = new Map<number, Request | undefined>();
   #waiting: Request[] = [];
   /** Redirected twice, and tried again at the next tick. */
@@ -195,7 +195,7 @@ export class Deciders {
     this.#inboxCount += 1;
   }
 
-  /** Does whatever has become possible. It costs little while nothing waits. */
+  /** Delivers the messages and routes the commands that can proceed now. Cheap while none waits. */
   review(): void {
     this.#updateStanding();
     if (this.#inboxCount > 0) for (const pair of this.#pairs.values()) this.#readInbox(pair);
@@ -274,7 +274,10 @@ export class Deciders {
     pair.confirmedRound = confirms;
   }
 
-  /** Whether no peer in reach can think that it ranks higher where this node thinks the opposite. */
+  /**
+   * Whether all peers in reach agree with this node about the ranks, so that no key has two
+   * deciders.
+   */
   get #isSettled(): boolean {
     if (this.#standing === STANDING.none || this.#untold.size > 0) return false;
     for (const pair of this.#pairs.values()) {

@@ -36,7 +36,7 @@ export type RefusalCode =
   | "proof"
   | "id-key";
 
-/** All that a node holds of a session, in 64 bits: nodes that say the same hold the same. */
+/** A 64-bit hash of a node's copy of a session. Nodes with equal digests hold equal copies. */
 export interface SessionDigest {
   readonly a: number;
   readonly b: number;

@@ -6,7 +6,7 @@ export const packr: Packr = new Packr({ useRecords: false, encodeUndefinedAsNil:
 
 // Bytes are copied, or a few of them would keep their whole record alive.
 export const unpackr: Unpackr = new Unpackr({ useRecords: false, copyBuffers: true });
-// Not so in a frame: merging an update copies what it keeps.
+// Frames are unpacked without copying, because merging an update copies what it keeps.
 export const frameUnpackr: Unpackr = new Unpackr({ useRecords: false, copyBuffers: false });
 
 const FRAME_POOL_BYTES: Bytes = 32_768;

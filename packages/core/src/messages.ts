@@ -111,14 +111,14 @@ export interface HelloMessage {
   readonly hlc: Hlc;
   /** Sums over the sender's table of members, by parts; undefined from versions that have none. */
   readonly memberSums?: readonly number[] | undefined;
-  /** Where people can watch the sender; undefined where it says nothing of that. */
+  /** The URL of the sender's admin server, if it announces one. */
   readonly adminUrl?: string | undefined;
   /**
    * For how long the sender has held what the others held when it came; 0 while it does not yet.
    * Undefined from versions that do not say.
    */
   readonly filledForMs?: Millis | undefined;
-  /** Of the key by which the sender names sessions; undefined from versions that do not say. */
+  /** Hashes of the key with which the sender hashes session ids. Older versions omit them. */
   readonly idKeyHashes?: KeyHashes | undefined;
   /** The sender understands ranges of removed list elements, and allows its peers to write them. */
   readonly readsRanges?: true | undefined;

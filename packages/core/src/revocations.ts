@@ -212,7 +212,7 @@ export class UserIndex {
     const cutoff = this.#holders.get(session);
     if (!cutoff) return;
     this.#holders.delete(session);
-    // Whatever an earlier cutoff could end was over before this one's holder.
+    // Every session that an earlier cutoff could end has expired before this cutoff's session did.
     if (this.#cutoffs.get(cutoff.user) === cutoff.atMs) this.#cutoffs.delete(cutoff.user);
   }
 

@@ -136,7 +136,8 @@ export class CheckedWorkload {
   /** The last checks, once the cluster is idle. */
   atRest(): void {
     this.checkAll();
-    // A cutoff's session is none of the users': only equal fingerprints say that it is everywhere.
+    // No user holds the session that stores a cutoff, so only equal fingerprints prove that it has
+    // spread.
     for (const run of this.#cluster.runs()) this.#accounts.checkAll(run);
     this.#bounds.queues();
     this.#lifetimes.clocks();

@@ -10,7 +10,7 @@ import type { Simulator } from "./world/simulator.js";
 export interface Spread {
   /** Until half of the nodes knew it. */
   readonly halfMs: Millis;
-  /** Until all of them knew it; undefined where that did not come. */
+  /** The time until all nodes knew it; undefined if some never did. */
   readonly allMs: Millis | undefined;
   /** Through how many links it came at most: 1 is first hand. */
   readonly hopsMax: number;

@@ -129,9 +129,9 @@ export class Scenario {
   }
 
   /**
-   * A request with this session's id, as a shell serves it: assigns attributes of what a member holds,
-   * or of an empty session under the same id where a missing member may hold it. Of an absent one
-   * nothing is written, for its visitor gets another id.
+   * Serves a request with this session's id, as the library does. It assigns attributes to the
+   * session that a member holds, or to a stand-in if a missing member may hold it. If the session
+   * is absent, it writes nothing, because the visitor would get another id.
    */
   visit(
     node: string,

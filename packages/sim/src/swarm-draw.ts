@@ -55,7 +55,10 @@ const ABSENCE_RATE = 0.06;
 /** How many seeds have cuts that outlast sessions, and users on both sides. */
 const CUT_CROSSING_RATE = 0.08;
 
-/** How many of those whose sessions last have one clock that is wrong from the start, and by how much. */
+/**
+ * The share of runs with long-lived sessions in which one clock is wrong from the start, and its
+ * error.
+ */
 const WRONG_CLOCK_RATE = 0.05;
 const WRONG_MS: Millis = 180_000;
 

@@ -214,9 +214,12 @@ export class SwarmRun {
     this.#checkReadiness();
   }
 
-  /** In a healed cluster every node is ready whose clock is right, and of two clocks one counts as right. */
+  /**
+   * In a healed cluster, every node with a correct clock is ready. Of two differing clocks, one
+   * counts as correct.
+   */
   #checkReadiness(): void {
-    // Of two processes with one name one is refused, and never ready.
+    // If two processes have the same name, one is refused and never becomes ready.
     if (
       this.#checked.ledger.excuses.use(
         "one name: readiness is not checked",

@@ -31,7 +31,7 @@ interface SiteOptions {
 export interface Place {
   readonly machine: Machine;
   readonly tomcat: Tomcat;
-  /** Undefined where Tomcat's own managers share the sessions. */
+  /** Undefined if Tomcat's own managers share the sessions. */
   readonly sidecar: Sidecar | undefined;
   /** Whether it is deliberately out of service. */
   isOut: boolean;

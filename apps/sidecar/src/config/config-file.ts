@@ -1,8 +1,7 @@
 /**
- * The configuration file as people write it: JSON with comments, trailing commas and a byte order mark.
- *
- * It may hold secrets, so a problem is said by its place and never by what stands there.
- * jsonc-parser, because it is what editors read such files with, and it names the place of every error.
+ * Reads the configuration file: JSON with comments, trailing commas and a byte order mark. The file
+ * may hold secrets, so an error names a position and never quotes the text. jsonc-parser is used
+ * because editors read such files with it, and it reports the position of every error.
  */
 import { readFileSync } from "node:fs";
 import {

@@ -18,11 +18,11 @@ export interface ConfigKey {
   readonly description: string;
   /** Refused as a flag: any user of the machine can read command lines. */
   readonly isSecret: boolean;
-  /** What holds where nothing is given; undefined: nothing does. */
+  /** The value that applies if none is given. Undefined means that there is no default. */
   readonly defaultValue: unknown;
   /** The value that a text of a flag or variable stands for; the schema judges it. */
   fromText(text: string): unknown;
-  /** What people mean by a value, wherever it was given: blanks, letter case and units aside. */
+  /** Normalizes a value from any source: its blanks, its letter case and its unit. */
   meant(value: unknown): unknown;
 }
 

@@ -24,7 +24,7 @@ export interface ConfigSources {
   readonly flags: Readonly<Record<string, string | undefined>>;
 }
 
-/** A configuration, and what should be said about it although it can be used. */
+/** A usable configuration, and the warnings about it. */
 export interface LoadedConfig {
   readonly config: Config;
   readonly warnings: readonly string[];
@@ -83,7 +83,7 @@ function setAt(tree: Tree, path: readonly string[], value: unknown): void {
   for (const name of path.slice(0, -1)) {
     at[name] ??= {};
     const next = at[name];
-    // What is no object there is said by the schema.
+    // If this is not an object, the schema reports it.
     if (typeof next !== "object" || next === null) return;
     at = next as Tree;
   }

@@ -61,12 +61,12 @@ export function readSecretFile(file: string): readonly string[] {
 
 const isBearer = (token: string): boolean => !/\s/.test(token) && token.length >= KEY_LENGTH_MIN;
 
-/** As written, then as meant. */
+/** The text as it was written, followed by the spelling that was probably meant. */
 function spellings(text: string): string[] {
   return [...new Set([text, bare(text)])].filter(Boolean);
 }
 
-/** Those as written come first: the first secret signs new ids, also on nodes that still run. */
+/** The written spellings come first, because running nodes sign new ids with the first secret. */
 function meshSecrets(written: readonly string[], variable = ""): string[] {
   const isQuoted = bare(variable) !== variable.trim();
   // Quotes around a list: version 0.1 read it as one secret, and 0.5 split it with the quotes on.
@@ -102,7 +102,7 @@ function readLines(key: string, file: string): string[] {
   try {
     bytes = readFileSync(file);
   } catch (error) {
-    // Not the path: the secret itself may stand in its place.
+    // The message leaves out the path, because it may be the secret itself.
     const { code = "" } = error as NodeJS.ErrnoException;
     throw configError("SM_CONFIG_SECRET_FILE", { key, problem: `cannot be read (${code})` });
   }

@@ -311,8 +311,8 @@ export function emptyOperations(root: View | undefined): Operation[] {
 }
 
 /**
- * The operations that add to the integer of a string, or of `field`; undefined where the sum would
- * leave what counters add up exactly: then the result has to be set.
+ * The operations that add to the integer in a string, or in `field`. Returns undefined if a counter
+ * cannot hold the sum exactly; the caller then sets the result as a value.
  */
 export function addOperations(
   root: View | undefined,

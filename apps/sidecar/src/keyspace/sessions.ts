@@ -37,7 +37,7 @@ export interface Loaded {
   readonly ttlMs: Millis;
   /** The time that was left before this use. For a replaced id, the rest of its grace period. */
   readonly leftMs: Millis;
-  /** Undefined where the caller has this version. */
+  /** Undefined if the caller already has this version. */
   readonly fields: readonly [name: string, value: Uint8Array][] | undefined;
   /** The user has seen changes that did not arrive in time. */
   readonly isStale: boolean;

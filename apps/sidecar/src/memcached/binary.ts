@@ -18,7 +18,7 @@ import {
 export const REQUEST_MAGIC = 0x80;
 const RESPONSE_MAGIC = 0x81;
 const HEADER_BYTES = 24;
-/** As the expiry of a counter: do not create it. */
+/** An increment with this expiry does not create a missing counter. */
 const MUST_EXIST = 0xffff_ffff;
 const QUIET_SET = 0x11;
 const TEMPORARY_FAILURE = 0x86;

@@ -6,7 +6,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { RedisSettings } from "./redis-settings.js";
 
-/** Whether they may come in; without a configured password the default user may, whatever is said. */
+/** Whether a client may log in. Without a configured password, the default user needs none. */
 export function isAdmitted(settings: RedisSettings, user: Buffer, password: Buffer): boolean {
   const isUser = isSame(settings.user, user);
   if (settings.password === undefined) return isUser;

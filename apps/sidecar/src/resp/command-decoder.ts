@@ -212,7 +212,7 @@ export class CommandDecoder {
     return "bulk";
   }
 
-  /** The number after a type byte, and steps over its line; NaN where there is none. */
+  /** Reads the number after a type byte, and moves past its line. NaN if it is not a number. */
   #readNumber(tooLong: string): number | ProtocolError | undefined {
     const bytes = this.#bytes;
     // Nearly every header is a few digits: read without making a string of them.
@@ -319,7 +319,7 @@ function digitAt(bytes: Buffer, at: number): number {
   return digit <= 9 ? digit : -1;
 }
 
-/** Where the bulk string at `from` ends, its line end included; -1 where it is not whole. */
+/** The end of the bulk string at `from`, including its line end; -1 if it is incomplete. */
 function endOfBulk(bytes: Buffer, from: number): number {
   let at = from + 1;
   let length = digitAt(bytes, at);

@@ -166,7 +166,7 @@ function unknownSubcommand(name: string, sub: Buffer | undefined): Reply {
   return refusal(text, { unknown: `${name}|${shown}` });
 }
 
-/** As C prints a string: up to its first zero byte, at most so many bytes. */
+/** The text up to the first zero byte, as C prints it, cut to the given length. */
 function beginning(bytes: Buffer | undefined, bytesMax: number): string {
   const text = bytes?.toString("latin1", 0, bytesMax) ?? "";
   const end = text.indexOf("\0");

@@ -8,7 +8,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map([
   ["a", "\x07"],
 ]);
 
-/** The arguments of a line, or undefined where quotes are not closed or not followed by a space. */
+/** The arguments of a line, or undefined if quotes are not closed or not followed by a space. */
 export function splitInline(line: Buffer): Buffer[] | undefined {
   const text = line.toString("latin1");
   const args: Buffer[] = [];

@@ -19,8 +19,8 @@ const LIST_TYPES = { array: 42, map: 37, set: 126, push: 62 };
 type List = Extract<Reply, { items: unknown }>;
 
 /**
- * Gathers encoded replies. `take` empties it; what it gave out is never written to again, so a socket
- * may keep it as long as it likes.
+ * Gathers encoded replies. `take` empties it. The bytes that it returned are never written to
+ * again, so a socket may keep them.
  */
 export class ReplyEncoder {
   #slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
@@ -161,7 +161,7 @@ export class ReplyEncoder {
     this.#raw(`${type}${text}\r\n`);
   }
 
-  /** Text of bytes: what came from a client in an error goes back as it was. */
+  /** Writes text as bytes, so that a client's input in an error message returns unchanged. */
   #raw(text: string): void {
     if (text.length > COPIED_BYTES_MAX) {
       this.#cut();

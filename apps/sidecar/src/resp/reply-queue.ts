@@ -51,7 +51,10 @@ export class ReplyQueue {
     return this.#bytes;
   }
 
-  /** Takes what a command gave. Says whether its effect is still to come, so that the next one waits. */
+  /**
+   * Queues a command's outcome. Returns whether its effect is pending, so that the next command
+   * waits.
+   */
   take(outcome: Outcome, protocol: Protocol, commandName: string): boolean {
     if (outcome instanceof Promise) {
       const place = this.#reserve(protocol, commandName);
@@ -77,7 +80,7 @@ export class ReplyQueue {
     }
   }
 
-  /** Gives the encoder what is ready and waits for nothing before it. */
+  /** Passes the replies to the encoder that are ready and have no waiting reply before them. */
   release(): void {
     for (;;) {
       const place = this.#places[this.#first];

@@ -24,7 +24,7 @@ const TOO_MANY_KEYS = refusal(
   "ERR the keys that the script has used take more than 64 MiB; use fewer keys in one script",
 );
 
-/** All that the commands of a script use of a connection. A forwarded command has no more. */
+/** The parts of a connection that a script's commands use. A forwarded command has only these. */
 type Caller = CommandContext & Pick<Connection, "door" | "noteRefusal">;
 
 export interface ScriptInput extends Input {

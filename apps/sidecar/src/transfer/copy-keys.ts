@@ -169,7 +169,7 @@ const READS: Readonly<Record<string, string>> = { string: "GET", hash: "HGETALL"
 
 interface Value {
   readonly type: string;
-  /** Of a hash, fields and values in turn. */
+  /** For a hash, its fields and values alternate. */
   readonly value: Buffer | Buffer[];
   readonly lifeMs: number | undefined;
 }

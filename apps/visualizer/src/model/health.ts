@@ -3,7 +3,7 @@ import type { MemberState, Millis, ReplicaStatus } from "@session-mesh/core";
 
 /** The first message of an event stream. */
 export interface NodeStatus extends ReplicaStatus {
-  /** A fingerprint of each session; undefined where there are too many to show. */
+  /** A fingerprint of each session; undefined if there are too many to show. */
   readonly held?: readonly (readonly [session: string, a: number, b: number])[];
   readonly isRevealing?: boolean;
   /** The version of session-mesh. Older nodes omit it. */

@@ -114,7 +114,7 @@ export class History {
     this.#standAfter(this.#findBefore(this.#findBefore(this.#next)));
   }
 
-  /** To the next or the previous landmark; false where there is none. */
+  /** Moves to the next or previous landmark. Returns false if there is none. */
   jump(to: Landmark, direction: 1 | -1 = 1): boolean {
     const { nowMs } = this;
     const [fromMs] = this.span;

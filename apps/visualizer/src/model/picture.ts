@@ -92,7 +92,7 @@ export interface Series {
   readonly atMs: readonly Millis[];
   readonly diverged: readonly number[];
   readonly bytes: readonly number[];
-  /** From a write until others show it; null where nothing arrived. */
+  /** The time from a write until other nodes show it; null if nothing arrived. */
   readonly lagP50Ms: readonly (number | null)[];
   readonly lagP99Ms: readonly (number | null)[];
 }

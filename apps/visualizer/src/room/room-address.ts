@@ -14,7 +14,7 @@ import type { Room } from "./pass.js";
 const NAME_LENGTH_MAX = 64;
 const KEY = /^[\w-]{22,64}$/;
 
-/** The room that the address names; undefined where it names none. */
+/** The room that the address names; undefined if it names none. */
 export function roomIn({ href }: { readonly href: string }): Room | undefined {
   const page = new URL(href);
   const name = page.searchParams.get("room")?.slice(0, NAME_LENGTH_MAX);

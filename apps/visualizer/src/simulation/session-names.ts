@@ -26,7 +26,7 @@ export class SessionNames {
     this.#news[hash] = name;
   }
 
-  /** The names given since the last call; undefined where there are none. */
+  /** The names given since the last call; undefined if there are none. */
   takeNews(): Record<string, string> | undefined {
     const news = this.#news;
     this.#news = {};

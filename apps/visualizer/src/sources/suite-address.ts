@@ -24,7 +24,7 @@ export function suiteAddress({ seed, override, atMs, build }: SuiteRun): string 
   return `?suite=${seed}${at}${isDrawn ? "" : `&override=${text}`}${from}`;
 }
 
-/** The run of the suite that an address asks for; undefined where it asks for none. */
+/** The run of the suite that an address asks for; undefined if it asks for none. */
 export function suiteRunIn(search: string): SuiteRun | undefined {
   const asked = new URLSearchParams(search);
   const seed = asked.get("suite") ?? "";

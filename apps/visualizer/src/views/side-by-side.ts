@@ -3,7 +3,6 @@ import { failureSite } from "../model/failure-site.js";
 import type { Mark, Picture } from "../model/picture.js";
 import { sidesOf } from "./chapter.js";
 
-/** So many columns fit. */
 const COLUMNS_MAX = 3;
 
 /**

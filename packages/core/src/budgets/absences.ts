@@ -70,7 +70,7 @@ export class Absences {
       if (state === "gone" || state === "left") continue;
       if (!audits.inStep.hasCompared(node)) absences.push(this.#absenceOf(member, nowMs));
       if (member.link === undefined) continue;
-      // A link can be dead for a while before that shows.
+      // A link can be dead for seconds before this node notices, so even a linked member may lag.
       const behindMs = membership.silenceMs(node) + pusher.lagMs(node) + TICK_MS;
       const lacksFromMs = nowMs - Math.min(behindMs, goneAfterMs);
       absences.push({ holdsUntilMs: nowMs, lacksFromMs, untilMs: nowMs });
@@ -78,7 +78,7 @@ export class Absences {
     return absences.filter(({ untilMs }) => untilMs >= nowMs);
   }
 
-  /** A member that is away, or back and not compared yet. */
+  /** The absence of a member that is away, or has returned and has not been audited yet. */
   #absenceOf({ fact, sinceMs }: Member, nowMs: Millis): Absence {
     const { membership, history, pusher } = this.#parts;
     const { elapsedMs, limits } = this.#context;

@@ -19,20 +19,20 @@ import { expiresAtMs, lifetimeAt } from "../session/expiry.js";
 import { isDeleted } from "../session/generations.js";
 import type { Session } from "../session/session.js";
 
-/** How far beyond a limit the users that are logged in can go on, as a share of the limit. */
+/** Existing sessions may grow beyond a limit by this share of it. */
 const RESERVE = 1 / 8;
 
 /** The budget of deleted sessions, as a share of `sessionsBytesMax`. */
 const DELETED_SHARE = 1 / 8;
 
-/** Each tick lets so many deleted sessions expire, and one more for each 4 KiB above the budget. */
+/** Each tick lets this many deleted sessions expire, and one more for each 4 KiB above the budget. */
 const RELEASES_PER_TICK = 250;
 const EXCESS_BYTES_PER_RELEASE = 4_096;
 
-/** While all deleted sessions are owed, a second passes between two searches of 20,000. */
+/** If a search finds only deletions that are owed to a member, the next one waits: 1 s for 20,000. */
 const OWED_CHECKS_PER_MS = 20;
 
-/** A few milliseconds of searching for expired sessions. */
+/** One search for expired sessions checks this many, which takes a few milliseconds. */
 const CHECKS_PER_CALL = 20_000;
 /** A full node spends about a twentieth of its time on that search, and pauses at least this long. */
 const CHECKS_PER_MS = 200;
@@ -114,8 +114,9 @@ export class Capacity {
   }
 
   /**
-   * Drops those that have expired, and picks the older half of the others. They expire by a commit,
-   * because audits would bring back what only this node has dropped.
+   * Drops the deleted sessions that have expired, and picks the older half of the others. The
+   * caller expires those by a commit, because an audit would bring back a session that only this
+   * node had dropped.
    */
   #thinDeleted(): SessionId[] {
     const { table } = this.#sessions;
@@ -142,7 +143,7 @@ export class Capacity {
       kept.sort((a, b) => a.hlcMax - b.hlcMax);
       for (const { id } of kept.slice(0, Math.ceil(kept.length / 2))) picked.push(id);
     }
-    // The search would find the same owed ones again.
+    // The next search would only find the same owed deletions, so it waits.
     if (picked.length === 0)
       this.#thinAtMs = this.#context.elapsedMs() + owedCount / OWED_CHECKS_PER_MS;
     return picked;

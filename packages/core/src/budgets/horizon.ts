@@ -40,7 +40,10 @@ import { isPinned, TOMBSTONE_BYTES } from "../session/tombstones.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { MEMBERS_RECORD } from "../disk/stored-records.js";
 
-/** A step frees this much beyond the excess. An audit's cells can still name so many differences. */
+/**
+ * Raising the horizon frees up to this many more tombstones than necessary, so that it is raised
+ * rarely. An audit can still find so many differences cheaply.
+ */
 const STEP_COUNT_MAX = 1_000;
 const STEP_SHARE = 1 / 16;
 
@@ -70,7 +73,7 @@ interface Peer {
   sharedMs: Millis;
   /** They were compared, and nothing has come between them since. */
   isInStep: boolean;
-  /** This node's question whether the peer has offered everything, and the answer. */
+  /** Whether this node has asked the peer to offer all its sessions, and whether the peer has. */
   theirOffer: "unasked" | "asked" | "made";
   /** When this node began to offer its sessions. A complete audit since then finishes the offer. */
   offerSinceMs: Millis | undefined;
@@ -137,7 +140,8 @@ export class Horizon {
   isForgottenBy(from: NodeId, session: SessionId, envelope: Envelope): boolean {
     const peer = this.#peers.get(from);
     if (!peer || peer.isInStep) return false;
-    // The peer reports what lives on, when the session arrives there.
+    // Only an end is reported here. The peer reports an unproven one when the session arrives
+    // there.
     return this.#infer(envelope, from, peer, "there") === "ended" && this.#report(session, "ended");
   }
 
@@ -284,7 +288,7 @@ export class Horizon {
       if (heardAtMs < givenUpMs) this.#unfinished.delete(node);
     }
     this.#raiseOwn({ horizonMs: 0, deletionHorizonMs: this.#history.releasedMs });
-    // What a clock said while it was ahead must not outlast its correction.
+    // A clock that was ahead has left times in the future. They are dropped once it is corrected.
     const latestMs = membership.clock.latest(sessions.nowMs()) + this.#context.limits.clockMarginMs;
     contacts.forgetAfter(latestMs);
     this.#history.began(latestMs);

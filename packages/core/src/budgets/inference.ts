@@ -22,7 +22,7 @@ export type Inference = "ended" | "unproven" | "lives";
 export interface Party {
   readonly writer: WriterId;
   readonly horizons: Horizons;
-  /** When it, or the oldest node that it was ever in step with, first started. */
+  /** When this node first started, or the oldest node that it was ever in step with, if earlier. */
   readonly beganAtMs: Millis;
   readonly doubts: number;
   /** When it was last in step with a process; 0 for never. */

@@ -44,7 +44,7 @@ export interface Restored {
   readonly tombstones: number;
   /** Torn, altered, or of another cluster: skipped. */
   readonly damaged: number;
-  /** Of a newer version: skipped, and left on the disk. */
+  /** Records that a newer version wrote. They are skipped, and stay on the disk. */
   readonly newer: number;
   /** The journal ended in a write that was interrupted, and so never acknowledged. */
   readonly isTorn?: boolean;

@@ -389,7 +389,7 @@ export class LocalSessions {
     return { status: "committed", seq, rev: 0 };
   }
 
-  /** A link can be dead for a while before that shows, so the latest logouts are owed too. */
+  /** A link can be dead for seconds before it closes, so the peer is owed the latest logouts too. */
   peerDown(peer: NodeId): void {
     const { table } = this.#sessions;
     const destroyedAtMs = this.#dateOfTombstone(0);
@@ -426,7 +426,7 @@ export class LocalSessions {
     }
   }
 
-  /** Writes again what a clock stamped after `limit`, while it was wrong. */
+  /** Writes the changes again whose stamps are after `limit`, because the clock was ahead. */
   restamp(session: Session, limit: Hlc): void {
     const { table } = this.#sessions;
     // Stand-ins and generations are named after their clocks. They give way to the peers' copies.

@@ -4,7 +4,9 @@ import type { Context } from "../context.js";
 import type { Millis } from "../ids.js";
 import type { Membership } from "./membership.js";
 
-/** An acknowledgement takes two if the peer must first fetch the session. A third is the margin. */
+/**
+ * An acknowledgement takes two round trips if the peer must fetch the session. A third is a margin.
+ */
 const ROUND_TRIPS = 3;
 
 /** No deadline grows beyond this. */

@@ -8,7 +8,7 @@ const FIRST_DELAY_MS = 100;
 /** An absent member is dialled at least this often, since it may return without any seeds. */
 const MEMBER_PERIOD_MS = 1_000;
 
-/** How long an address is left alone at which this node met itself: others may be behind it too. */
+/** If this node reached itself at an address, it retries this rarely: other nodes may share it. */
 const OWN_DELAY_MS = 60_000;
 
 /** What this node knows of a seed other than itself. */
@@ -21,7 +21,7 @@ export interface SeedStatus {
 }
 
 interface Attempt {
-  /** A seed is dialled as long as it is one, an address of a member as long as the member is. */
+  /** A seed is dialled until it is removed; another address only while it belongs to a member. */
   isSeed: boolean;
   /** The member at this address. */
   node: NodeId | undefined;
@@ -74,7 +74,9 @@ export class Dialer {
     return this.#attempts.get(address)?.isSilent === true;
   }
 
-  /** Replaces the seeds; returns those that are seeds no more. Members there are dialled as ever. */
+  /**
+   * Replaces the seeds, and returns the removed ones. Members at those addresses are still dialled.
+   */
   setSeeds(seeds: readonly string[]): string[] {
     const removed: string[] = [];
     for (const [address, attempt] of this.#attempts) {
@@ -159,7 +161,8 @@ export class Dialer {
   #dialWhenDue(address: string, attempt: Attempt, roster: Roster): void {
     const nowMs = this.#context.elapsedMs();
     const isMember = attempt.node !== undefined;
-    // Where a machine is silent, an attempt may hang for longer than it takes the member to be back.
+    // An attempt at a silent machine can hang until after the member is back, so members are
+    // redialled.
     if ((attempt.isDialing && !isMember) || attempt.nextAtMs > nowMs) return;
     attempt.isSilent ||= attempt.isDialing;
     attempt.isDialing = true;

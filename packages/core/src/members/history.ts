@@ -17,7 +17,7 @@ export const NO_HORIZONS: Horizons = { horizonMs: 0, deletionHorizonMs: 0 };
 
 export class History {
   horizons: Horizons = NO_HORIZONS;
-  /** When the latest deletion was made whose proof this node has let expire early. */
+  /** The time of the latest deletion whose proof this node has let expire early. */
   releasedMs: Millis = 0;
   /** Since when this node, its disk and the nodes that filled it have had their sessions. */
   beganAtMs: Millis;
@@ -37,14 +37,16 @@ export class History {
     return { ...horizons, beganAtMs, contacts: contacts.list(), vanished: vanished.list() };
   }
 
-  /** This node has the sessions of one that began at this time. */
+  /** Records that this node has received the sessions of a node that began at this time. */
   began(atMs: Millis): void {
     if (atMs >= this.beganAtMs) return;
     this.beganAtMs = atMs;
     this.#diskQueue.changed(MEMBERS_RECORD);
   }
 
-  /** This node has lost sessions, as to a damaged disk, so what it lacks proves nothing. */
+  /**
+   * This node has lost sessions, for example to a damaged disk, so their absence proves no logout.
+   */
   distrust(): void {
     this.horizons = NO_HORIZONS;
     this.contacts.forgetAfter(0);
@@ -108,7 +110,7 @@ class Contacts {
     this.#atMs = new Map(latestFirst.slice(0, limits.membersMax));
   }
 
-  /** A contact from a clock that was ahead says nothing. */
+  /** Forgets contacts that are dated in the future, because a clock was ahead. */
   forgetAfter(latestMs: Millis): void {
     for (const [writer, atMs] of this.#atMs) if (atMs > latestMs) this.#atMs.delete(writer);
   }
@@ -159,7 +161,7 @@ class VanishedMembers {
     for (const { sinceMs, goneAtMs, hasLeft } of this.#members.values()) {
       const mayHold = createdAtMs <= goneAtMs + clockMarginMs;
       const changedMs = hlcToMillis(hasLeft ? shortenedHlc : hlcMax);
-      // The idle time that a session was created with has shortened nothing.
+      // The idle time that was set at creation cannot have shortened the life of the member's copy.
       const isBirth = hasLeft && changedMs <= createdAtMs;
       if (mayHold && !isBirth && changedMs >= sinceMs - clockMarginMs) return true;
     }
@@ -197,7 +199,7 @@ class VanishedMembers {
     }
   }
 
-  /** This member is in step. If it has the name or address of a vanished one, it has its place. */
+  /** A member is in step. It replaces any vanished member with the same name or address. */
   returned(fact: MemberFact): void {
     this.#forget((member) => isAt(member, fact));
   }

@@ -132,7 +132,7 @@ export class Membership {
   /** Until when links that closed during a stall are expected back. */
   #relinkedByMs: Millis = Number.NEGATIVE_INFINITY;
   #hasSeeds: boolean;
-  /** They come from a DNS answer that is older than this node, so better ones may follow. */
+  /** The seeds come from a DNS answer that is older than this node, so better ones may follow. */
   #maySeedsBeOutdated = false;
   #wasClockSafe = true;
   #roundTripMsMax: Millis | undefined;
@@ -272,8 +272,8 @@ export class Membership {
   }
 
   /**
-   * How long it may still take until members that knew this address dial it, or a seed answers. That
-   * is waited for after a start, and after a stall in which all peers closed their links.
+   * How long this node still waits for members to dial it, or for a seed to answer. It waits after
+   * a start, and after a stall in which all peers closed their links.
    */
   get callersLeftMs(): Millis {
     const relinkMs = this.#relinkedByMs - this.#context.elapsedMs();
@@ -428,7 +428,7 @@ export class Membership {
     });
   }
 
-  /** Returns the peer if this link leads to it from now on. `admits` has the last word. */
+  /** Returns the peer if the hello is accepted. `admits` is asked last, and can still refuse it. */
   onHello(id: LinkId, hello: HelloMessage, admits: () => boolean): Greeted | undefined {
     const link = this.#links.get(id);
     if (!link || link.peer !== undefined) return undefined;
@@ -759,7 +759,7 @@ export class Membership {
   }
 }
 
-/** Of two links, both ends keep the one that the lower name dialled. Otherwise the newer one. */
+/** If two nodes have two links, both keep the one that the lower name dialled, or else the newer. */
 function keepsOlderLink(older: Link, newer: Link, isLowerName: boolean): boolean {
   const isOlderOurs = older.dialled !== undefined;
   return isOlderOurs !== (newer.dialled !== undefined) && isOlderOurs === isLowerName;
@@ -805,7 +805,7 @@ const GAIN_MEAN = 1 / 8;
 const GAIN_DEVIATION = 1 / 4;
 const DEVIATIONS = 4;
 
-/** No bound grows beyond this many floors, so that an irregular peer is noticed all the same. */
+/** The allowed silence is at most this many times the floor, however irregular a peer is. */
 const FLOORS_MAX = 4;
 
 /** For how long at most a link may be dead before it is closed. */
@@ -825,7 +825,10 @@ export class SilenceMeter {
   #deviationMs: Millis = 0;
   #heardAtMs: Millis;
 
-  /** `floorMs`: silence beyond an expected gap that is always forgiven; `intervalMs`: that gap. */
+  /**
+   * `intervalMs` is the expected gap between frames. A further `floorMs` of silence is always
+   * allowed.
+   */
   constructor(nowMs: Millis, bounds: { floorMs: Millis; intervalMs: Millis }) {
     this.#floorMs = bounds.floorMs;
     this.#intervalMs = bounds.intervalMs;

@@ -47,10 +47,16 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
   left: 4,
 };
 
-/** How far hearsay may raise an incarnation. At the largest number, a member could not refute. */
+/**
+ * How far hearsay may raise an incarnation. At the largest safe integer, a member could not refute
+ * it.
+ */
 const LEAP_MAX = 2 ** 20;
 
-/** Leaves space to outbid it. Peers reject every roster that holds a number above 2^53 - 1. */
+/**
+ * The highest incarnation that a hello may claim. It leaves numbers to outbid it, because peers
+ * reject a roster that holds a number above 2^53 - 1.
+ */
 const HELLO_INCARNATION_MAX = 2 ** 52;
 
 export function supersedes(fact: MemberFact, known: MemberFact): boolean {
@@ -602,7 +608,9 @@ function isSame(a: MemberFact, b: MemberFact): boolean {
 /** The most parts that a roster is divided into. Their number is always a power of two. */
 export const PARTS_MAX = 128;
 
-/** The target, until there are {@link PARTS_MAX} parts. */
+/**
+ * A roster is divided so that each part has about this many members, up to {@link PARTS_MAX} parts.
+ */
 const MEMBERS_PER_PART = 8;
 
 /**

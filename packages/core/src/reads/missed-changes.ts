@@ -148,7 +148,7 @@ export class MissedChanges {
   tick(): void {
     this.#noteStall();
     if (!this.#membership.canVouch) this.#seekVoucher();
-    // An audit that the peer started proves nothing here, so this node starts one when that is over.
+    // A read is waiting for the peers and no running audit is delivering, so this node starts one.
     if (this.#wasAsked && !this.#hasProgressed) this.#requestAudits();
     this.#hasProgressed = false;
     if (!this.isBehind) this.#current.clear();

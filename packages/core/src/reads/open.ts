@@ -167,7 +167,8 @@ export class Opener {
     const thorough = reader.hasSeenMore === true || this.#holdsEndedKey(question);
     const options = { thorough, isBehind: epoch !== undefined, bornAtMs: reader.bornAtMs };
     this.#pulls.pull(session, options, ({ outcome, answered }: PullEnd) => {
-      // The first live copy ends a pull, but another member may have the key in it alive.
+      // The first live session ends a pull. If the key in it has ended, another member may have
+      // renewed it.
       const hasEnded = this.#holdsEndedKey(question);
       if (hasEnded && !thorough) return this.#pull(question, next);
       answers.isAbsent = hasEnded ? outcome.isCertain : outcome.status === "absent";

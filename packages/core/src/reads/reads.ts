@@ -233,7 +233,7 @@ export class Pulls {
     return isOver ? { searchEnd: this.#finish(request) } : {};
   }
 
-  /** Whether the answers that are still due can be done without. */
+  /** Whether the pull can end without waiting for the remaining answers. */
   #isDecided({ session, answered, waitingFor, options }: Pull, hasCopy: boolean): boolean {
     if (options.thorough) return false;
     if (!options.isBehind) {
@@ -603,7 +603,10 @@ export class Freshness {
 interface Unreached {
   /** Up to this revision. */
   readonly rev: number;
-  /** Up to this one every member that is neither left nor gone lacked it; 0 for none. */
+  /**
+   * No member has the revisions up to this one, apart from members that left or are gone; 0 for
+   * none.
+   */
   readonly lostRev: number;
   /** How many links had come up when it was last waited for. */
   readonly linkCount: number;
@@ -628,7 +631,7 @@ export class UnreachedRevisions {
       const key = keyOf(session, missing[i] as WriterId);
       const knownLostRev = this.#byWriter.get(key)?.lostRev ?? 0;
       const rev = missing[i + 1] as number;
-      // That an earlier one is lost says nothing about this one.
+      // A later revision can still exist although an earlier one is lost.
       const lostRev = isLost ? Math.max(rev, knownLostRev) : knownLostRev;
       setNewest(this.#byWriter, key, { rev, lostRev, linkCount: this.#linkCount }, this.#max);
     }

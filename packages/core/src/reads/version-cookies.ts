@@ -136,7 +136,7 @@ export class VersionCookies {
   }
 
   #newsOf(id: string, { revisions }: Unshared): VersionVector {
-    // Where no cookie claims to tell any of it, none need be genuine.
+    // If no cookie claims any of these revisions, no signature has to be verified.
     const isClaimed = this.#brought.some(
       (cookie) => beyond(revisions, cookie.revisions).length < revisions.length,
     );
@@ -193,7 +193,7 @@ function parts(revisions: VersionVector, own: number): VersionVector[] {
 /** How many cookies one process may have with one client. */
 const SLOTS = 4;
 
-/** A request that brings as many cookies as this gets no further name. */
+/** A request that brings this many version cookies gets no new one. */
 export const VERSION_COOKIES_MAX = 8;
 
 /** A response that went out longer ago than this is not expected to arrive any more. */
@@ -221,7 +221,7 @@ export interface VersionCookie {
   readonly value: string;
 }
 
-/** Whether a cookie's name is one for the cookies of the session cookie `sessionCookie`. */
+/** Whether this is the name of a version cookie that belongs to the cookie `sessionCookie`. */
 export function isVersionCookieName(name: string, sessionCookie: string): boolean {
   return name.startsWith(sessionCookie) && TAG.test(name.slice(sessionCookie.length));
 }
@@ -235,11 +235,10 @@ export interface SlotOptions {
 }
 
 /**
- * Chooses the cookie name of each cookie, so that no response undoes another.
- *
- * Responses can overtake each other, and the last cookie of a name wins. A name therefore belongs
- * to one process and one session, and is reused only if the request brought its latest value.
- * Overlapping responses get other names, up to `SLOTS`.
+ * Chooses the name of each version cookie, so that no response undoes another. Responses can
+ * overtake each other, and the last cookie of a name wins. A name therefore belongs to one process
+ * and one session, and is reused only if the request brought its latest value. Overlapping
+ * responses get other names, up to `SLOTS`.
  */
 export class CookieSlots {
   /** The cookie of a client that has seen more than its cookies tell. */
@@ -262,9 +261,9 @@ export class CookieSlots {
   }
 
   /**
-   * A cookie for a cookie of session `id`, for the response to a request that brought the cookies
-   * `came`; undefined when there is no safe name. `make` makes the value, and is told the one that it
-   * will replace, which it has to include; undefined where it cannot.
+   * Chooses a name for a new version cookie of session `id`, or returns undefined if none is safe.
+   * `came` holds the cookies of the request. `make` returns the cookie's value, which must include
+   * the value that it replaces, or undefined if that does not fit.
    */
   issue(
     id: string,

@@ -23,7 +23,7 @@ export interface FillingStatus {
   readonly graceLeftMs: Millis;
 }
 
-/** The first audit counts as this share of the way. Those with further peers are the rest. */
+/** The first audit counts as this share of the progress. Audits with further peers are the rest. */
 const JOIN_SHARE = 0.9;
 
 /** Any audit on the current link fills a node. */

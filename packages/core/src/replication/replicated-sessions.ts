@@ -133,7 +133,7 @@ export class ReplicatedSessions {
     }
     if (!this.#acceptClock(peer, item)) return "clock-ahead";
     if (table.tombstone(session)) return "tombstoned";
-    // What had expired by then has expired by every clock within the margin.
+    // A session that expired before this moment has expired even on the slowest allowed clock.
     const deadMs = this.nowMs() - this.#context.limits.clockMarginMs;
     const overMs = this.#membership.clock.earliest(deadMs);
     if (this.#isOver(item, overMs) || this.#isOfFormerSession(item, deadMs)) return "ok";

@@ -809,8 +809,8 @@ interface Tally {
 }
 
 /**
- * Returns undefined while waiting can still help. Peers of other zones count first: one of this zone
- * stands in only for as many as are not there.
+ * Returns undefined while waiting can still help. Peers in other zones count first. Peers in this
+ * zone count only if the other zones have too few.
  */
 function countAcks({ seq, acks }: WantedAcks, ackers: readonly Acker[]): AckOutcome | undefined {
   const all: Tally = { acked: 0, awaited: 0, late: 0 };

@@ -46,7 +46,7 @@ export interface Generation {
 /** What an envelope says about generations. */
 export interface Generations {
   readonly ended: Hlc | undefined;
-  /** Those that have not ended, newest first. None means that the session is deleted. */
+  /** The generations that have not ended, newest first. A deleted session has none. */
   readonly all: readonly Generation[];
   /** The newest, and the earlier ones that had not expired when the next began. */
   readonly shown: readonly Generation[];

@@ -430,7 +430,7 @@ export class Session extends SessionDocument {
   hotBytes: Bytes = 0;
   /** Its share of the table's `bytes`. */
   countedBytes: Bytes = 0;
-  /** Those bytes count as a deletion's. */
+  /** Whether its bytes count against the budget of deleted sessions. */
   isCountedAsDeleted = false;
   /** Its digest, if that was computed since the last change. */
   knownDigest: Digest | undefined;

@@ -289,7 +289,7 @@ export class SessionTable {
 
   // Changes from peers
   //
-  // What had expired by `deadMs` has expired on every clock within the margin.
+  // A session that expired before `deadMs` has expired even on the slowest allowed clock.
 
   mergeDelta(item: DeltaItem, deadMs: Millis): Merged {
     const { session: id, commit } = item;

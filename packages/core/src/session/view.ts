@@ -391,7 +391,7 @@ function layOut(rows: unknown[], view: View, parent: number, name: string | numb
 export function readSnapshot(root: View | undefined): Snapshot {
   const { layout } = root?.fields ?? Fields.EMPTY;
   const value = (root ? root.fields.toObject() : {}) as JsonObject;
-  // Of its exact size, because an array that grows takes space for sixteen more.
+  // The array gets its exact size, because one that grows reserves sixteen more elements.
   const handedOut = new Array<unknown>(layout.length / ROW + 1);
   handedOut[0] = value;
   let wholes: JsonValue[] | undefined;

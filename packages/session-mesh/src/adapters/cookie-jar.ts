@@ -41,7 +41,7 @@ export interface CookieJar {
 /** How often a cookie that only needs a later expiry is set again within its `maxAge`. */
 const RENEWALS_A_LIFE = 20;
 
-/** Of how many sessions the last renewal is remembered: 150 bytes each. */
+/** How many sessions have their last renewal remembered. Each takes 150 bytes. */
 const RENEWED_MAX = 16_384;
 
 /** Serves the handlers of one app that have a jar. */

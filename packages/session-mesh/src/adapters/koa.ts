@@ -77,7 +77,7 @@ export function meshSession(
   };
 }
 
-/** Of all contexts of an app. */
+/** The `session` property, which all contexts of an app share. */
 const ACCESSOR: PropertyDescriptor & ThisType<Holder> = {
   configurable: true,
   get() {

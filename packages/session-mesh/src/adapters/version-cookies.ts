@@ -127,7 +127,7 @@ export function decodeRevisions(value: string): SignedCookie | undefined {
 const SECRETS_MAX = 64;
 const hashes = new RecentMap<string, KeyedHash>(SECRETS_MAX);
 
-/** As latin1 text, because a Buffer for the digest costs an allocation outside the heap. */
+/** Returns the MAC as latin1 text, because a Buffer would cost an allocation outside the heap. */
 function macOf(body: Uint8Array, id: string, secret: string): string {
   let hash = hashes.get(secret);
   if (!hash) hashes.set(secret, (hash = new KeyedHash(Buffer.from(secret))));

@@ -1,13 +1,13 @@
 /**
- * The page's end of a transport that a worker uses: WebRTC is to be had on pages only, and a replica
- * is better off in a worker, where it neither waits for the page nor makes it wait.
+ * The page's end of a transport that a worker uses. WebRTC exists only on pages, but a replica runs
+ * better in a worker, where it and the page do not block each other.
  */
 import type { Bytes, Millis } from "@session-mesh/core";
 import { after } from "../runtime/timers.js";
 import type { Connection, ConnectionListener, Transport } from "../transports/transport.js";
 import { type Order, type Port, say } from "./port-messages.js";
 
-/** How often it is looked whether what waits on a connection has left. */
+/** How often to check whether a connection's queued frames have been sent. */
 const LOOK_MS: Millis = 50;
 
 interface Lent {

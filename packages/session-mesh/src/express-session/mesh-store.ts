@@ -81,7 +81,7 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   #keys!: ReusableKeys;
   #migration: Migration | undefined;
   readonly #staleReads = new WeakSet<SessionHandle>();
-  /** By session object, by the mark of what it is a copy of, or by Koa's context. */
+  /** The key is a session object, the mark that a copy of one inherits, or Koa's context. */
   readonly #sources = new WeakMap<object, Source>();
   readonly #seen = new SeenIds();
   readonly #generated = new GeneratedSessions();
@@ -105,9 +105,9 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   /**
-   * Reads a session: null when there is none. What this node holds is answered at once; else the
-   * peers are asked. When a session is held nowhere that could be asked, but may be elsewhere, it is
-   * answered as an empty one, so that its user keeps the id (P9), and later writes merge.
+   * Reads a session, or gives null if there is none. A session on this node is returned at once;
+   * otherwise the peers are asked. If only an unreachable node may hold it, an empty session is
+   * returned, so that the user keeps the id (P9) and later writes merge.
    */
   override get(sid: string): Promise<T | null>;
   override get(sid: string, callback: (error: unknown, session?: T | null) => void): void;
@@ -382,7 +382,8 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
     const here = this.#sessions.open(rawId);
     const saved = this.#writer.replace(sid, here, data, maxAge);
     if (here.status !== "unknown") return settled(saved);
-    // Stored at once, to be read at once; what peers turn out to hold is replaced when it is here.
+    // The session is stored at once, so that it can be read at once. If the peers turn out to hold
+    // a copy, that copy is replaced when it arrives.
     const replaced = this.#sessions
       .refresh(rawId)
       .then((opened) => settled(this.#writer.replace(sid, opened, data, maxAge)));

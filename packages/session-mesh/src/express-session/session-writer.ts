@@ -1,8 +1,7 @@
 /**
- * What saving a session writes: what a request changed, or a new session, or all there is.
- *
- * A request's changes are taken from its {@link Source}: what was read when express-session made the
- * session object, brought up to date by each save of that object.
+ * Saves a session: the changes of one request, a new session, or a whole value. A request's changes
+ * are found by comparing with its {@link Source}, which is the value that express-session read,
+ * updated by each save of that session object.
  */
 import type { Millis } from "@session-mesh/core";
 import type { SessionData } from "express-session";
@@ -125,8 +124,8 @@ export class SessionWriter {
   }
 
   /**
-   * Says that a session was used, and writes what the request changed of its cookie; of an object that
-   * no request has, how long it says that the session is to live.
+   * Marks a session as used, and writes the request's changes to its cookie. For a session object
+   * that belongs to no request, it writes the lifetime that the object's cookie states.
    */
   touch(handle: SessionHandle, source: Source | undefined, data: SessionData): Saved {
     const cookie = cookieFieldsOf(data.cookie) ?? {};
@@ -145,7 +144,9 @@ export class SessionWriter {
     return { source: source && { ...source, cookie }, acknowledged };
   }
 
-  /** `lifeMs`: the new idle time, null for the fallback, undefined for the one it has. */
+  /**
+   * `lifeMs` is the new idle time. Null selects the fallback, and undefined keeps the current one.
+   */
   #write(handle: SessionHandle, lifeMs: Millis | null | undefined): Written {
     const { counters, acks, ttlMs, rules } = this.#settings;
     for (const path of counters) {
@@ -175,7 +176,7 @@ function changesLifetime(changes: CookieFields): boolean {
   return "originalMaxAge" in changes || "expires" in changes;
 }
 
-/** Null for a session that was stored without a cookie, undefined where that is not known. */
+/** Returns null if the session was stored without a cookie, and undefined if that is unknown. */
 function unknownOrNone(value: Readonly<Record<string, unknown>>): null | undefined {
   return value[COOKIE] === null ? null : undefined;
 }

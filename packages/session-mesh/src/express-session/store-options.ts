@@ -1,4 +1,4 @@
-/** The options of a MeshStore, checked once when it is made; and its one error. */
+/** The options of a MeshStore. They are checked once, when the store is created. */
 import type { MergeRules, Millis } from "@session-mesh/core";
 import { errorText, meshError, RETRY_AFTER } from "../messages/mesh-error.js";
 import { requireOptions } from "../values/required.js";
@@ -9,9 +9,9 @@ import type { KoaStore, OtherStore } from "./old-store.js";
 /** The options of a MeshStore; all may be left out. */
 export interface MeshStoreOptions {
   /**
-   * Attributes that are counters, as `"views"` or `"stats.views"`: what a request changes a number
-   * there by is added, so that increments of overlapping requests all count. Without it the later
-   * value stays, as for every attribute.
+   * Attributes that are counters, such as `"views"` or `"stats.views"`. The difference that a
+   * request makes to such a number is added, so the increments of overlapping requests all count.
+   * For other attributes, the later value wins.
    */
   readonly counters?: readonly string[];
   /** Attributes that overlapping requests never mix, such as `[["cart", "total"]]`; or "all". @default [] */

@@ -28,7 +28,6 @@ export function isOfStore(value: StoredValue, prefix: string): boolean {
   return Object.hasOwn(value, MARK) && value[MARK] === prefix;
 }
 
-/** The stored cookie; undefined where none is. */
 export function storedCookie(value: StoredValue): CookieFields | undefined {
   const cookie = Object.hasOwn(value, COOKIE) ? value[COOKIE] : undefined;
   return typeof cookie === "object" && cookie !== null ? (cookie as CookieFields) : undefined;
@@ -92,7 +91,7 @@ const DRIFT_MS_MIN: Millis = 2;
 const DRIFT_MS_MAX: Millis = 1_000;
 const DRIFTS_PER_AGE = 20;
 
-/** The attributes of a cookie as a session has it; undefined where it has none. */
+/** The attributes of a session's cookie, or undefined if the session has no cookie. */
 export function cookieFieldsOf(cookie: unknown): CookieFields | undefined {
   if (typeof cookie !== "object" || cookie === null) return undefined;
   const { toJSON } = cookie as { toJSON?: unknown };
@@ -112,7 +111,7 @@ export function cookieFieldsOf(cookie: unknown): CookieFields | undefined {
     : { ...fields, expires: new Date(expiresAtMs).toISOString() };
 }
 
-/** The attributes that are others in `after`; those it lacks are undefined. */
+/** The attributes that differ in `after`. A removed attribute has the value undefined. */
 export function changedFields(before: CookieFields, after: CookieFields): CookieFields {
   const changed: Record<string, unknown> = {};
   for (const name of Object.keys({ ...before, ...after })) {
@@ -137,7 +136,7 @@ export function withChanges(stored: CookieFields, changes: CookieFields): Cookie
   return Object.fromEntries(all.filter(([, value]) => value !== undefined));
 }
 
-/** How long a session with this cookie lives when idle; null where the cookie does not say. */
+/** How long a session with this cookie lives when idle; null if the cookie does not say. */
 export function lifetimeMs(fields: CookieFields | undefined): Millis | null {
   const { originalMaxAge, maxAge, expires } = fields ?? {};
   if (typeof originalMaxAge === "number") return originalMaxAge;

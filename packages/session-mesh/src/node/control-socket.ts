@@ -12,7 +12,7 @@ const PATH_BYTES_MAX = 103;
 const CONNECTIONS_MAX = 64;
 const SOCKET_NAME = /^node-(\d+)-[0-9a-f]{8}\.sock$/;
 
-/** That of the sidecar's service, whose /tmp is private. Only its user and root can open it. */
+/** The folder of the sidecar's service, whose /tmp is private. Only its user and root can open it. */
 const SERVICE_FOLDER = "/var/lib/session-mesh/control";
 
 const openPaths = new Set<string>();

@@ -17,7 +17,7 @@ import { checkManifest, type StorageOwner } from "../storage/manifest.js";
 import type { SessionStorage } from "../storage/session-storage.js";
 import { logLine } from "../messages/log-lines.js";
 
-/** Opens the storage of this program; undefined where there is to be none, or none can be had. */
+/** Opens this program's storage. Returns undefined if it is not wanted or cannot be opened. */
 export async function openDevelopmentStorage(
   options: CheckedOptions,
   owner: StorageOwner,

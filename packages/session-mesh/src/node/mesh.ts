@@ -415,7 +415,8 @@ export class Mesh {
     this.#log.hear(body);
     const isKept = !this.#isStarted && this.#beginning.length < BEGINNING_MAX;
     if (!isKept && this.#events.listenerCount("event") === 0) return;
-    // Not a copy: copying would compute `digest`, which few listeners read.
+    // The event is changed in place, because a copy would compute `digest`, which few listeners
+    // read.
     const event = Object.assign(body, { atMs });
     if (isKept) this.#beginning.push(event);
     try {

@@ -109,7 +109,7 @@ function holderOf(port: number, { listen, tls }: CheckedOptions, app: string): P
   const signal = AbortSignal.timeout(ANSWER_DEADLINE_MS);
   const target = { host: localHost(place), port, agent: false, signal };
   return new Promise((resolve) => {
-    // Only a question: what a sibling is worth is proved when it is linked.
+    // This only asks who is there. A sibling proves the secret later, when it is linked.
     const request = place.tls
       ? getByTls({ ...target, ...tls, rejectUnauthorized: false })
       : get(target);

@@ -41,7 +41,9 @@ export interface AdminOptions {
    * whatever the token, and the admin does not listen beyond it. @default false
    */
   readonly reveal?: boolean;
-  /** What may wait for one reader of the event stream before it is cut off. @default 1 MiB */
+  /**
+   * How many bytes may wait for one reader of the event stream before it is cut off. @default 1 MiB
+   */
   readonly streamBytesMax?: Bytes;
 }
 
@@ -72,7 +74,7 @@ const NAMES: readonly (keyof AdminOptions)[] = [
 export function checkAdminOptions(options: AdminOptions): CheckedAdminOptions {
   requireOptions(options, NAMES, "createAdmin");
   const { token, hosts = [], origins = [], streamBytesMax = STREAM_BYTES_MAX } = options;
-  // A variable of the environment that is not set must not open what it was to close.
+  // An environment variable that is not set must not leave the server without a token.
   if ("token" in options && token === undefined) {
     refuse("token", "is undefined; if it comes from an environment variable, check that it is set");
   }

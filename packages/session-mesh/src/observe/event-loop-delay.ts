@@ -13,7 +13,7 @@ const NANOSECONDS = 1e9;
 /** Share of all moments, and the label it is shown under. */
 const QUANTILES: readonly number[] = [0.5, 0.9, 0.99, 1];
 
-/** Registers the metric and begins to measure. Returns what stops it. */
+/** Registers the metric and begins to measure. Returns a function that stops measuring. */
 export function watchEventLoop(registry: Registry): () => void {
   const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
   delay.enable();

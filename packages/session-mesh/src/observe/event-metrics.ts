@@ -20,7 +20,7 @@ const LAWS: readonly Law[] = [
   ...(["M8", "M9", "M10", "M11", "M12", "M13"] as const),
 ];
 
-/** Registers the metrics, and returns what counts an event into them. */
+/** Registers the metrics. Returns a function that counts one event. */
 export function createEventMetrics(registry: Registry, node: string): (event: Event) => void {
   // An addition for each event, and labels only when metrics are read: every commit passes here.
   const tally = new Map<string, number>();

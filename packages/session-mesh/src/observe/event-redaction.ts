@@ -61,7 +61,7 @@ const FIELDS: { readonly [Type in EventBody["type"]]: readonly FieldOf<Type>[] }
   "clock-offset": ["offsetMs", "safe"],
 };
 
-/** The event as JSON on one line, with the fields that may leave; of an unknown type only the name. */
+/** An event as one line of JSON, with only its public fields. An unknown type keeps only its name. */
 export function redactedJson(event: Event): string {
   const allowed: readonly string[] = Object.hasOwn(FIELDS, event.type) ? FIELDS[event.type] : [];
   const given: Readonly<Record<string, unknown>> = { ...event };

@@ -44,7 +44,7 @@ export class EventStreams {
     return this.#droppedCount;
   }
 
-  /** Turns a response, not begun yet, into a stream; false where there are too many already. */
+  /** Turns a response that has not begun into a stream. Returns false if there are too many. */
   open(response: ServerResponse, status: object): boolean {
     if (this.#streams.size >= STREAMS_MAX) return false;
     response.writeHead(200, {

@@ -12,13 +12,13 @@ import type { Mesh } from "../node/mesh.js";
 /** A session's keyed hash, and the two halves of its digest. */
 export type HeldDigest = readonly [session: string, a: number, b: number];
 
-/** As many as a page can show at once; above that it begins with what changes. */
+/** How many sessions a page can show. With more, it shows only those that change. */
 const SESSIONS_MAX = 4_000;
 
 /** The largest size of one entry as JSON. */
 const DIGEST_BYTES: Bytes = 50;
 
-/** Everything held, within `bytesMax`; undefined where it is more than can be shown. */
+/** The digests of all sessions here, or undefined if they exceed `bytesMax` or `SESSIONS_MAX`. */
 export function digestsOf(mesh: Mesh, bytesMax: Bytes): readonly HeldDigest[] | undefined {
   const { hot, cold } = mesh.health().sessions;
   if (hot + cold > Math.min(SESSIONS_MAX, bytesMax / DIGEST_BYTES)) return undefined;
@@ -40,7 +40,7 @@ interface RevealedSession {
   readonly revisions?: readonly number[];
 }
 
-/** The session of that keyed hash; undefined where it is none. */
+/** The session with this keyed hash, or undefined if there is none. */
 export function revealed(mesh: Mesh, session: string): RevealedSession | undefined {
   if (!isSessionId(session)) return undefined;
   const read = toReadResult(mesh.records.get(session, "live"));

@@ -32,9 +32,12 @@ const TOKEN = /^[\x21-\x7e]{16,256}$/;
 
 /** Which observers are allowed, and how they are reached. */
 export interface ObserversOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers"> {
-  /** Each of at least 16 characters without spaces, and none of them the secret or the admin's. */
+  /**
+   * Each token has at least 16 characters and no spaces, and differs from the secret and the admin
+   * token.
+   */
   readonly tokens: readonly string[];
-  /** What may wait for one observer before it is cut off. @default 1 MiB */
+  /** How many bytes may wait for one observer before it is cut off. @default 1 MiB */
   readonly streamBytesMax?: Bytes;
 }
 

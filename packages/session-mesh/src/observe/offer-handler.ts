@@ -1,6 +1,6 @@
 /**
- * The one request of an observer: `POST { node, offer }` with its token, answered with the answer of
- * that node. Pages of any site may ask, since nothing but the token lets them.
+ * Handles an observer's only request: `POST { node, offer }` with its token. The response is that
+ * node's WebRTC answer. Pages of any origin may ask, because only the token grants access.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { errorMessage, SIGNAL_LENGTH_MAX } from "@session-mesh/core";

@@ -32,7 +32,7 @@ export class OfferRelay implements Signalling {
     this.#stop = mesh.listen((from, signal) => this.#receive(from, signal));
   }
 
-  /** Passes an offer on. Resolves with the answer; undefined where none comes. */
+  /** Passes an offer on. Resolves with the answer; undefined if none comes. */
   ask(node: string, offer: string): Promise<string | undefined> {
     const { type, call = "" } = parseSignal(offer) ?? {};
     if (type !== "offer" || this.#waiting.has(call) || this.#waiting.size >= OFFERS_MAX) {

@@ -1,8 +1,7 @@
 /**
- * The visualizer's built page, served as it lies in its directory.
- *
- * The directory is listed once, at the beginning, and nothing but what was found then is ever opened:
- * no path that a reader sends can lead elsewhere. A page built anew is served after a restart.
+ * Serves the visualizer's built page. The directory is listed once at the start, and only those
+ * files are ever opened, so no path in a request can lead elsewhere. A rebuilt page is served after
+ * a restart.
  */
 import { createReadStream, existsSync, readdirSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -58,7 +57,7 @@ export class PageFiles {
     throw meshError("SM_VISUALIZER_NOT_FOUND", { directory, file: INDEX });
   }
 
-  /** Answers with the file of that name, relative to the directory; false where there is none. */
+  /** Answers with the file of that name, relative to the directory; false if there is none. */
   answer(name: string, request: IncomingMessage, response: ServerResponse): boolean {
     const file = this.#files.get(name === "" ? INDEX : name);
     if (file === undefined) return false;

@@ -13,7 +13,10 @@ import { orTerminate } from "../transports/ws-connection.js";
 /** A place is a hash of the room's name and key, which only its visitors have. */
 const PLACE = /^\/rooms\/([0-9a-f]{32})$/;
 
-/** In all rooms: half of what the admin's port takes, so that probes and metrics still get through. */
+/**
+ * Guests in all rooms together: half of the admin port's connections, so that probes still get
+ * through.
+ */
 const GUESTS_MAX = 32;
 
 /** In one room. Each offers a connection to each. */

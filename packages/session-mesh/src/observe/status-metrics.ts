@@ -1,7 +1,4 @@
-/**
- * A node's status as gauges: what it holds and its members at the moment of a scrape, and how full
- * each of its bounds is.
- */
+/** A node's status as gauges: its sessions, its members, and how full each of its limits is. */
 import type { Limits, MemberState, ReplicaHealth } from "@session-mesh/core";
 import { Gauge, type Registry } from "prom-client";
 import type { Mesh } from "../node/mesh.js";
@@ -11,7 +8,7 @@ const STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gon
 
 type Fills = Readonly<Partial<Record<keyof Limits, number>>>;
 
-/** Registers the gauges, and returns what sets them all from one picture of the node. */
+/** Registers the gauges. Returns a function that sets them all from one status of the node. */
 export function createStatusMetrics(registry: Registry, mesh: Mesh): () => void {
   const show = [
     nodeGauges(registry, mesh),

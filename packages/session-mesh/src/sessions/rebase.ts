@@ -37,7 +37,10 @@ class Rebaser {
   readonly identities: Map<unknown, View>;
   readonly #before: Base;
   readonly #handedOut: HandedOut;
-  /** Live objects that already stand for a fresh one: one that stood twice would be changed twice. */
+  /**
+   * The application's objects that are matched already. One that was matched twice would be changed
+   * twice.
+   */
   readonly #settled = new Set<unknown>();
 
   constructor(before: Base, fresh: Base, handedOut: HandedOut) {
@@ -107,7 +110,7 @@ class Rebaser {
   }
 }
 
-/** Which element as the application holds it is which element as the mesh holds it. */
+/** Matches the application's list elements with those that the mesh holds. */
 class Candidates {
   readonly #byKey = new Map<string, unknown>();
   readonly #new: unknown[] = [];

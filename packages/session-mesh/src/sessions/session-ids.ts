@@ -69,8 +69,7 @@ export class RawIds {
   }
 
   /**
-   * When an id was made, whatever a store put before it; undefined for one that this cluster did not
-   * make.
+   * When an id was created, ignoring a store's prefix. Undefined if this cluster did not create it.
    */
   bornAtMs(id: string): Millis | undefined {
     const bytes = Buffer.from(id.slice(-ID_LENGTH), "base64url");

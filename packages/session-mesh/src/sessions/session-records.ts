@@ -191,7 +191,7 @@ export class SessionRecords {
     return status;
   }
 
-  /** Merges what every peer has of a session; whether every member that may hold it has answered. */
+  /** Merges every peer's copy of a session. Resolves with whether all possible holders answered. */
   async pullAll(session: SessionId): Promise<boolean> {
     const { isCertain } = await this.#runtime.ask<PullOutcome>("pull", (replica, ticket) => {
       replica.pull(ticket, session, { thorough: true });
@@ -243,10 +243,10 @@ export class SessionRecords {
   }
 }
 
-/** As many as 16 bits tell apart: 256 KiB, whatever the number of sessions. */
+/** Sessions share these counters by a 16-bit hash, so they always take 256 KiB. */
 const COUNTER_COUNT = 1 << 16;
 
-/** What happens to a session without changing what is read of it. */
+/** The events that do not change what a read of the session returns. */
 const HARMLESS: ReadonlySet<EventBody["type"]> = new Set(["session-evicted", "gap-found"]);
 
 /** Events after which other members may hold or lack a session. */

@@ -368,7 +368,7 @@ export interface CommitOptions {
 
 /** The result of {@link SessionHandle.write}. */
 export interface Written extends Pick<CommitOutcome, "status" | "limit"> {
-  /** The acknowledgements of what was committed; undefined where there are none to wait for. */
+  /** Resolves when the commit is acknowledged. Undefined if there is nothing to wait for. */
   readonly acknowledged: Promise<AckResult> | undefined;
 }
 
@@ -378,7 +378,7 @@ export interface SessionBirth {
   readonly absoluteMs?: Millis;
   /** An unreachable node may hold a session with the same id. */
   readonly isStandIn?: boolean;
-  /** A request has got it in place of that session, whose values it has not seen. */
+  /** A request got this session in place of the original, and has not seen the original's values. */
   readonly isUnseen?: boolean;
   /** It replaces another session, and space was found before that one ended. */
   readonly isAdmitted?: boolean;
@@ -465,9 +465,9 @@ export class SessionHandle<Value extends object = SessionValue> {
   }
 
   /**
-   * Writes what was changed since the read or the last commit, and waits for acknowledgements.
-   * Rejects with UnsupportedValueError, nothing changed, for what a session cannot hold; with a
-   * MeshError when the mesh is closed. May be called again.
+   * Writes the changes since the read or the last commit, and waits for acknowledgements. It may be
+   * called again. If the session holds an unsupported value, it writes nothing and rejects with an
+   * UnsupportedValueError. If the mesh is closed, it rejects with a MeshError.
    */
   commit(options: CommitOptions = {}): Promise<CommitOutcome> {
     try {

@@ -226,7 +226,7 @@ export class UserNames {
   /** The name of a user. */
   nameOf(user: string): UserName {
     const known = this.#known.get(user);
-    // Used again: it goes to the end, and what is first there was not used for longest.
+    // A used entry moves to the end, so the first entry is the least recently used.
     if (known !== undefined) this.#known.delete(user);
     const name = known ?? (this.#hash("user", user) as UserName);
     if (user.length > TEXT_LENGTH_MAX) return name;
@@ -286,7 +286,7 @@ function userAt(value: unknown, path: UserPath): string | undefined {
     }
     return userTextOf(part);
   } catch {
-    // A getter or a proxy threw: it cannot be stored either, and storing it is what says so.
+    // A getter or a proxy threw. The value cannot be stored either, and the commit reports that.
     return undefined;
   }
 }

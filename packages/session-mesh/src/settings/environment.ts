@@ -169,7 +169,7 @@ class Variables {
     try {
       return path && readFileSync(path, "utf8");
     } catch (error) {
-      // Not the path: a secret may stand in its place.
+      // The message leaves out the path, because it may be the secret itself.
       const { code } = error as NodeJS.ErrnoException;
       throw invalid(key, `names a file that cannot be read (${code})`);
     }

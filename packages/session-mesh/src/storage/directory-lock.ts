@@ -59,7 +59,7 @@ function socketPathIn(directory: string): string {
   throw meshError("SM_STORAGE_PATH_TOO_LONG", { place: directory, limit });
 }
 
-/** Undefined where something is at `path` already. */
+/** Resolves with undefined if `path` exists already. */
 async function listen(path: string): Promise<Server | undefined> {
   const server = createServer((socket) => socket.destroy());
   return new Promise((resolve, reject) => {

@@ -26,7 +26,10 @@ export interface FileContent {
   readonly lines: ReadonlyMap<string, string>;
 }
 
-/** Reads a file; undefined where there is none. Rejects where it cannot be read, or is no such file. */
+/**
+ * Resolves with undefined if the file is missing. Rejects if it is unreadable or has another
+ * format.
+ */
 export async function readFileContent(path: string): Promise<FileContent | undefined> {
   const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return undefined;
@@ -59,7 +62,7 @@ export class FileStorage implements OpenStorage {
   readonly #unlock: () => Promise<void>;
   readonly #lines: Map<string, string>;
   #manifest: Uint8Array | undefined;
-  /** Of the lines. */
+  /** The total length of the lines. */
   #length = 0;
   /** Undefined while the file must be written anew before anything is appended. */
   #file: FileHandle | undefined;

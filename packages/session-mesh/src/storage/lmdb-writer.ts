@@ -16,7 +16,7 @@ export const STORE_NAME = "sessions.mdb";
 /** How the store is opened, by readers and writer alike. */
 export interface StorePath {
   readonly path: string;
-  /** Of the files: a directory that was there before may be open to others. */
+  /** The mode of the files, because a directory that existed before may be readable by others. */
   readonly permissionsMode: number;
   readonly noSubdir: true;
   /** A write that was committed and not flushed is no promise. */

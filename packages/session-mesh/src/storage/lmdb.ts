@@ -76,7 +76,7 @@ function warnOfOldLmdb(): void {
   );
 }
 
-/** Of the package that a file belongs to; undefined where it says none. */
+/** The version of the package that contains a file, if the package states one. */
 function versionOf(file: string): number[] | undefined {
   for (let folder = dirname(file); folder !== dirname(folder); folder = dirname(folder)) {
     try {
@@ -357,7 +357,7 @@ class Writer {
     const worker = new Worker(writerProgram(lmdbPath), { eval: true, workerData: this.#file });
     worker.on("message", ({ problem }: Answer) => {
       const asked = this.#asked.shift();
-      // Not while someone waits for its end.
+      // The worker stays referenced while a caller waits for it to end.
       if (this.#asked.length === 0 && this.#worker === worker) worker.unref();
       if (problem === undefined) asked?.resolve();
       else asked?.reject(new Error(problem));

@@ -34,7 +34,7 @@ export interface StoredContent {
 
 /** A storage that a node has opened, with the methods to read and write it. */
 export interface OpenStorage {
-  /** What {@link OpenStorage.setManifest} was given last; undefined where it never was. */
+  /** The bytes of the last call of {@link OpenStorage.setManifest}; undefined before the first. */
   manifest(): Uint8Array | undefined;
   /** Resolves when it is durable. */
   setManifest(manifest: Uint8Array): Promise<void>;

@@ -26,12 +26,12 @@ import { logLine } from "../messages/log-lines.js";
 /** How long closing waits for a disk that writes nothing. */
 const STALL_DEADLINE_MS: Millis = 5_000;
 
-/** So many records take a quarter of a second, and are read before the start. */
+/** A disk with at most this many records is read before the start. That takes a quarter second. */
 const READ_AT_ONCE_MAX = 10_000;
 
 /** What storing needs of its mesh. */
 export interface StoredSessionsParts {
-  /** Undefined where nothing is stored: then nothing here does anything. */
+  /** Without a storage, this class does nothing. */
   readonly storage: SessionStorage | undefined;
   readonly owner: StorageOwner;
   readonly checksumKey: ChecksumKey;

@@ -1,6 +1,4 @@
-/**
- * Bytes as every runtime has them: what a `Buffer` does in Node, for code that browsers run too.
- */
+/** Operations on bytes without Node's `Buffer`, for code that also runs in browsers. */
 
 const encoder = new TextEncoder();
 

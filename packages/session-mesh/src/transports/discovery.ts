@@ -18,7 +18,7 @@ import type { Duration } from "../values/units.js";
 
 /** How DNS names in `seeds` are looked up. */
 export interface DiscoveryOptions {
-  /** DNS servers to ask, as `"10.0.0.10"` or `"10.0.0.10:5353"`. Default: as the machine does. */
+  /** DNS servers to ask, as `"10.0.0.10"` or `"10.0.0.10:5353"`. Default: the machine's own. */
   readonly servers?: readonly string[];
   /** How long between two lookups, give or take a fifth. @default 10_000 */
   readonly intervalMs?: Duration;

@@ -73,8 +73,8 @@ export interface Credentials {
 }
 
 /**
- * Derives what proofs are made with. Without a secret, allowed on loopback only, the key comes from
- * the cluster's name alone: it keeps clusters apart and strangers not.
+ * Derives the keys for the proofs. Without a secret, which is allowed only on loopback, the key
+ * comes from the cluster's name. That keeps clusters apart, but does not keep attackers out.
  */
 export function createCredentials(
   cluster: string,
@@ -199,7 +199,7 @@ export class Handshake {
     return this.#derive(key, "session-mesh link keys v1", KEY_MATERIAL_BYTES);
   }
 
-  /** What only the ends of this exchange can know, and of them only those with the secret. */
+  /** Derives a key that only the two ends of this exchange can know, and only with the secret. */
   #derive(key: Uint8Array, info: string, length: number): Uint8Array {
     const common = this.#common;
     assert(common !== undefined, "shares must be combined before anything is derived");
@@ -246,7 +246,7 @@ function refuse(code: RefusalCode, detail: string): HandshakeStep {
   return { status: "refused", code, byPeer: false, detail, reply };
 }
 
-/** What the peer says is shown in logs, so only printable characters are taken from it. */
+/** A peer's refusal is shown in logs, so only its printable characters are kept. */
 function readRefusal(frame: Uint8Array): HandshakeStep {
   const code = REFUSALS[frame[1] ?? REFUSALS.length];
   if (code === undefined) return malformed("a refusal without a known code");

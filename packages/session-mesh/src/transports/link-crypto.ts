@@ -1,7 +1,7 @@
 /**
- * What the handshake and the seal need of cryptography, so that both run wherever a node does: Node
- * has it built in (node-crypto.ts), a browser's own would answer later and is not to be had on every
- * page, so there it comes from libraries (browser-crypto.ts). Both make the same bytes.
+ * The cryptography that the handshake and the seal need. node-crypto.ts uses Node's own.
+ * browser-crypto.ts uses libraries, because a browser's own is asynchronous and is missing on
+ * insecure pages. Both produce the same bytes.
  */
 
 /** What sealing adds to a frame: the tag of AES-GCM. */
@@ -11,14 +11,17 @@ export const SEAL_BYTES = 16;
 export const SHARE_BYTES = 32;
 
 /**
- * A key made for one connection and forgotten with it (X25519, RFC 7748): what two shares have in
- * common cannot be told from having seen both, so a recorded link stays closed even to an attacker that
- * learns the secret later. A share proves nothing about its sender; the handshake does.
+ * A key for one connection, forgotten when it closes (X25519, RFC 7748). An eavesdropper who sees
+ * both shares cannot compute the shared key, so a recorded link stays secret even if the cluster's
+ * secret leaks later. A share does not authenticate its sender; the handshake does.
  */
 export interface KeyShare {
   /** What the other end is sent. */
   bytes(): Uint8Array;
-  /** What this share and another one have in common; undefined for one that gives nothing away. */
+  /**
+   * The key that this share and the peer's have in common. Undefined if the peer's share is
+   * invalid.
+   */
   combine(other: Uint8Array): Uint8Array | undefined;
 }
 
@@ -40,6 +43,6 @@ export interface LinkCrypto {
   createShare(): KeyShare;
   /** AES-256-GCM without associated data: the ciphertext, then its tag. */
   encrypt(key: Uint8Array, nonce: Uint8Array, frame: Uint8Array): Uint8Array;
-  /** Undefined for what this key and nonce did not encrypt. */
+  /** Returns undefined unless the bytes were encrypted with this key and nonce. */
   decrypt(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Uint8Array | undefined;
 }

@@ -53,7 +53,7 @@ export interface LinksLimits {
   readonly sendBufferBytesMax: number;
 }
 
-/** A proved connection, and what seals its frames: nothing where there is no secret. */
+/** An authenticated connection, and the seal for its frames. Without a secret there is no seal. */
 interface OpenLink {
   readonly connection: Connection;
   readonly seal: Seal | undefined;

@@ -38,7 +38,7 @@ export function deriveNamingKeys(
   };
 }
 
-/** A key as it was meant, if it was copied with a mark, blanks or quotes, or in capitals. */
+/** A key without the accidents of copying: a byte order mark, blanks, quotes or capitals. */
 function plainKey(key: string): string {
   const trimmed = key.replace(/^\uFEFF/, "").trim();
   const unquoted = trimmed.replace(/^(["'])(.*)\1$/s, "$2").trim();

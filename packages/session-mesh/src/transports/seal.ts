@@ -15,7 +15,7 @@ import type { LinkCrypto } from "./link-crypto.js";
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 
-/** Frames under one key: at 16 MiB each they stay far below what GCM may encrypt under one. */
+/** How many frames one key encrypts. Even at 16 MiB each, that is far below GCM's limit. */
 export const FRAMES_PER_KEY = 65_536;
 
 /** One end of a sealed link. */
@@ -40,7 +40,10 @@ export class Seal {
     return this.#crypto.encrypt(key, nonce, frame);
   }
 
-  /** Opens the next frame; undefined for ever once one was not what the other end sealed next. */
+  /**
+   * Decrypts the next frame. After one frame that was forged or out of order, it always returns
+   * undefined.
+   */
   open(sealed: Uint8Array): Uint8Array | undefined {
     if (this.#isBroken) return undefined;
     const { key, nonce } = this.#receiving.next();

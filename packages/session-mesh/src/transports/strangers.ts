@@ -1,6 +1,6 @@
 /**
- * The sockets on the mesh's own port that have not asked for a WebSocket yet. At the brim the one that
- * is there longest goes, so that idle sockets, however many, cannot lock a member out.
+ * The sockets on the mesh's own port that have not asked for a WebSocket yet. At the limit the
+ * oldest is closed, so that idle sockets cannot lock a member out.
  */
 import type { Server, Socket } from "node:net";
 

@@ -1,5 +1,5 @@
 /**
- * WebSockets and WebRTC as one transport: an address says by its scheme which of them leads there.
+ * WebSockets and WebRTC as one transport. The scheme of an address selects which of them dials it.
  */
 import type { Connection, ConnectionListener, Dial, Transport } from "./transport.js";
 

@@ -23,9 +23,9 @@ export function isAloneAt(server: Server): boolean {
 export type TakeUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
 /**
- * Gives the upgrades that `isOurs` to `take`, and shows them to no listener of the app: a `WebSocketServer`
- * of ws ends those on paths that it does not know, and throws when another listener has answered.
- * Returns the undoing.
+ * Passes the upgrades that match `isOurs` to `take`, and hides them from the app's listeners. A
+ * `WebSocketServer` of ws would close those on unknown paths, or throw if another listener has
+ * answered. Returns a function that undoes this.
  */
 export function keepUpgrades(server: Server, isOurs: Decides, take: TakeUpgrade): () => void {
   const before = server.emit as (event: string, ...args: unknown[]) => boolean;
@@ -44,7 +44,10 @@ export function keepUpgrades(server: Server, isOurs: Decides, take: TakeUpgrade)
   };
 }
 
-/** Has `server` accept the upgrades that `isOurs`, and those that the app takes. Returns the undoing. */
+/**
+ * Makes `server` accept only the upgrades that match `isOurs` or that the app takes. Returns a
+ * function that undoes this.
+ */
 export function acceptUpgrades(server: Server & DecidingServer, isOurs: Decides): () => void {
   const before = server.shouldUpgradeCallback;
   if (before === undefined) return () => {};

@@ -22,7 +22,7 @@ const REASON_BYTES_MAX = 123;
  */
 const TURN_BYTES_MAX = 32 * 1024;
 
-/** The small frames of one tick leave in one system call, which costs more than making them. */
+/** The small frames of one tick share one system call, because the call costs more than a frame. */
 const BATCH_BYTES_MAX = 1_024;
 
 /** What is known of a WebSocket when it opens. */
@@ -136,7 +136,7 @@ function turnsOf(socket: WebSocket): (bytes: number) => void {
   };
 }
 
-/** As much of a reason as fits, without half a character at its end: ws throws at one byte more. */
+/** Cuts a reason to the length that ws accepts, without splitting a character. */
 function fitReason(reason: string): string {
   const bytes = Buffer.from(reason).subarray(0, REASON_BYTES_MAX);
   return new TextDecoder().decode(bytes, { stream: true });

@@ -1,8 +1,7 @@
 /**
- * WebSockets: a port of the mesh's own, or the app's HTTP server by upgrade path.
- *
- * What a stranger meets is here: no web page gets in (an upgrade with an `Origin` is refused), frames
- * are bounded, and headers must come in time.
+ * The WebSocket transport, on the mesh's own port or on a path of the app's HTTP server. It guards
+ * against strangers: an upgrade with an `Origin` is refused, so no web page gets in; frames are
+ * bounded; and headers must arrive in time.
  */
 import type { IncomingMessage, Server } from "node:http";
 import type { AddressInfo } from "node:net";

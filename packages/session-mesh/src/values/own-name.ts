@@ -10,7 +10,7 @@ import { dnsNameOf, hostOf, isWildcardHost } from "./addresses.js";
 /** CoreDNS keeps an answer for 30 s. The rest is for the Service's update and the dial. */
 export const DNS_CACHE_GRACE_MS: Millis = 45_000;
 
-/** Those of the canonical `seeds` under which DNS is expected to list this node. */
+/** The canonical `seeds` under which DNS is expected to list this node. */
 export function seedsNamingSelf(seeds: readonly string[], advertise: string | undefined): string[] {
   const isInKubernetes = Boolean(process.env["KUBERNETES_SERVICE_HOST"]);
   const ownName = advertise === undefined ? "" : hostOf(advertise);

@@ -22,7 +22,9 @@ const CANDIDATES_DEADLINE_MS: Millis = 2_000;
 /** Calls under way at once, either way: each holds some sockets, and memory outside the heap. */
 const CALLS_MAX = 64;
 
-/** What the callee says first, since Node's WebRTC loses what reaches a channel too early. */
+/**
+ * The callee sends this first, because Node's WebRTC loses messages that reach a channel too early.
+ */
 const READY = new Uint8Array(1);
 
 /** What calls are made with. */
@@ -32,7 +34,7 @@ export interface CallSettings {
   readonly wrtc: object | undefined;
 }
 
-/** How a call ends: one of the two, never from inside the call that made it. */
+/** Is told how a call ends. Exactly one method is called, and never synchronously. */
 export interface CallObserver {
   connected(peer: SimplePeer): void;
   failed(detail: string): void;
@@ -140,7 +142,8 @@ export class Calls {
       try {
         peer.send(READY);
       } catch (error) {
-        // The channel closed as it opened, of which it tells later than it refuses messages.
+        // The channel closed while it opened. It refuses messages before it reports that it has
+        // closed.
         problem = String(error);
         peer.destroy();
         return;

@@ -78,7 +78,7 @@ export function adoptChannel(
   };
   peer.on("data", ({ buffer, byteOffset, length }) => {
     if (fault !== undefined || peerReason !== undefined) return;
-    // What simple-peer hands over is a Buffer of its own, which not everybody takes for bytes.
+    // simple-peer brings its own Buffer class, which some libraries do not accept as bytes.
     const message = new Uint8Array(buffer, byteOffset, length);
     if (!isTrusted) unprovenBytes += message.length;
     if (!isTrusted && unprovenBytes > UNPROVEN_BYTES_MAX)

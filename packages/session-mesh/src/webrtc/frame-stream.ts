@@ -8,10 +8,12 @@
  */
 import { concatBytes, toBytes } from "../transports/bytes.js";
 
-/** What every browser takes in one message, and no other traffic on the path waits for long. */
+/**
+ * The size of a message that every browser accepts, and that does not delay other traffic for long.
+ */
 const MESSAGE_BYTES_MAX = 16_384;
 
-/** Of what is announced so much is set aside at once; the rest when it comes. */
+/** At most this much is allocated when a frame is announced. The buffer grows as the rest arrives. */
 const SET_ASIDE_BYTES_MAX = 65_536;
 
 const HEADER_BYTES = 4;
@@ -20,7 +22,9 @@ const FAREWELL = 2 ** 31;
 /** What a farewell may say, as in a WebSocket's. */
 const REASON_BYTES_MAX = 123;
 
-/** What was read: a frame, why the other end closes, or that it announced more than it may send. */
+/**
+ * The result of reading: a frame, the other end's reason for closing, or a frame that is too large.
+ */
 export type Read =
   | { readonly kind: "frame" | "farewell"; readonly bytes: Uint8Array }
   | { readonly kind: "too-large" };
@@ -46,9 +50,9 @@ function header(value: number): Uint8Array {
   return bytes;
 }
 
-/** Puts frames together again; holds no more than has arrived of one, or twice that. */
+/** Reassembles frames. It holds at most twice the bytes that have arrived of one frame. */
 export class FrameReader {
-  /** What is being read: a header, or what the last one announced. */
+  /** Whether the next bytes are a header, or the content that the last header announced. */
   #reading: "header" | "frame" | "farewell" = "header";
   #wantedBytes = HEADER_BYTES;
   #heldBytes = 0;
@@ -85,7 +89,7 @@ export class FrameReader {
     this.#heldBytes = 0;
   }
 
-  /** All that is wanted, once it is there: a view where it came in one piece. */
+  /** Returns the wanted bytes once all have arrived. If they came in one piece, it is not copied. */
   #take(piece: Uint8Array): Uint8Array | undefined {
     if (piece.length === this.#wantedBytes) return piece;
     const heldBytes = this.#heldBytes + piece.length;

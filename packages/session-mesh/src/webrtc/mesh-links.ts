@@ -10,8 +10,9 @@ export type WebRtc = (
 ) => Transport;
 
 /**
- * For `createMesh({ webRtc: webRtc({ wrtc }) })`: others reach this node by its name, wherever it is,
- * as long as they have a neighbour in common. `iceServers` tell nodes behind NAT how they are seen.
+ * For `createMesh({ webRtc: webRtc({ wrtc }) })`. Other nodes then reach this node by its name, as
+ * long as they have a peer in common with it. `iceServers` tell nodes behind NAT their public
+ * addresses.
  */
 export function webRtc(options: Pick<WebRtcOptions, "wrtc" | "iceServers">): WebRtc {
   return (signalling, { frameBytesMax }) =>

@@ -5,7 +5,7 @@ import type { Signalling } from "../webrtc/signalling.js";
 
 type Received = (from: string, signal: string) => void;
 
-/** A signal that is not about a link of the mesh begins with a word that says what it is about. */
+/** A signal that does not open a link of the mesh begins with its topic. */
 const TOPIC = /^[a-z]+(?= )/;
 
 /** What the runtime of a node and its transport over WebRTC say to each other. */

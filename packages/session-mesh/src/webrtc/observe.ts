@@ -5,7 +5,7 @@ import { toBytes } from "../transports/bytes.js";
 import type { Signalling } from "./signalling.js";
 import { createWebRtcTransport, type WebRtcOptions } from "./webrtc-transport.js";
 
-/** What a node holds, with its events about it, is no more than this at once. */
+/** The largest frame that a node sends to an observer. */
 const FRAME_BYTES_MAX = 2_097_152;
 
 /** The node to observe, and the observer. */
@@ -19,7 +19,7 @@ export interface ObserveOptions extends Pick<WebRtcOptions, "wrtc" | "iceServers
 
 /** Receives the node's messages. */
 export interface ObserverListener {
-  /** Once, first: what the node holds and its members; then each event, with a number that counts up. */
+  /** Called first with the node's sessions and members, and then with each event. `id` counts up. */
   told(what: { readonly id: number; readonly status?: unknown; readonly event?: unknown }): void;
   /** It is over, or came to nothing; said once. */
   closed(reason: string): void;
@@ -55,7 +55,7 @@ export async function observe(
 /** One request for one offer. */
 class HttpSignalling implements Signalling {
   readonly name = "observer";
-  /** What the member said instead of an answer; `failed` is called when it did. */
+  /** The member's refusal, if it sent one instead of an answer. `failed` is then called. */
   problem: string | undefined;
   failed: () => void = () => {};
   readonly #via: string;

@@ -1,14 +1,13 @@
 /**
- * What waits to be sent on a data channel, so that the channel never holds much.
- *
- * A channel tells how much it holds, in Node only a turn later, and there not when that was sent. So
- * it is given some messages at each turn, and while it is full looked at again and again.
+ * Queues messages for a data channel, so that the channel's own buffer stays small. In Node, a
+ * channel reports its buffered bytes a turn late, and has no event for an emptied buffer. So it
+ * gets a few messages in each turn, and is polled while it is full.
  */
 import type { Millis } from "@session-mesh/core";
 import { after, soon } from "../runtime/timers.js";
 import type { SimplePeer } from "./simple-peer.js";
 
-/** What the channel is given in one turn: eight full messages, or many small ones. */
+/** The bytes that the channel gets in one turn: eight full messages, or many small ones. */
 const TURN_BYTES_MAX = 131_072;
 const TURN_MESSAGES_MAX = 256;
 
@@ -16,8 +15,8 @@ const TURN_MESSAGES_MAX = 256;
 const SENT_MAX = 1_024;
 
 /**
- * What the channel may hold before it is given more: enough for 30 MB/s. With 2 MiB it is slower, since
- * it sends in bursts, of which some is lost.
+ * The bytes that the channel may buffer before it gets more, which is enough for 30 MB/s. With 2
+ * MiB it is slower, because it sends in bursts and loses packets.
  */
 const CHANNEL_BYTES_MAX = 131_072;
 
@@ -31,7 +30,7 @@ const REFUSED_MS: Millis = 1_000;
 export class Outbox {
   readonly #peer: SimplePeer;
   #waiting: Uint8Array[] = [];
-  /** Those before it in `#waiting` are gone. */
+  /** The index of the first entry of `#waiting` that has not been sent. */
   #next = 0;
   #waitingBytes = 0;
   #isFlowing = false;
@@ -40,7 +39,7 @@ export class Outbox {
     this.#peer = peer;
   }
 
-  /** All that was put here and has not left this machine. */
+  /** The bytes that are queued and have not left this machine. */
   get bytes(): number {
     return this.#peer.connected ? this.#waitingBytes + this.#peer.bufferSize : 0;
   }
@@ -63,7 +62,7 @@ export class Outbox {
     const isWaiting = this.#next < this.#waiting.length;
     if (this.#peer.connected && isWaiting && this.#sendSome()) {
       this.#forgetSent();
-      // What is put here in this turn waits for the next, when the channel tells how much it holds.
+      // Messages queued in this turn wait for the next, when the channel has reported its buffer.
       soon(this.#flow);
       return;
     }
@@ -79,7 +78,7 @@ export class Outbox {
     this.#next = 0;
   }
 
-  /** False when the channel closed under it, of which it tells later than it refuses messages. */
+  /** Returns false if the channel has closed. It refuses messages before it reports that. */
   #sendSome(): boolean {
     let bytes = 0;
     for (let count = 0; count < TURN_MESSAGES_MAX && bytes < TURN_BYTES_MAX; count++) {

@@ -1,6 +1,6 @@
 /**
- * How two ends that cannot reach each other yet exchange an offer and an answer: by whatever passes
- * texts between them. A mesh does it over its links; tabs of one browser have their own ways.
+ * How two ends without a connection exchange a WebRTC offer and its answer. Anything that carries
+ * texts will do: a mesh uses its links, and the tabs of one browser have a channel of their own.
  */
 import { SIGNAL_LENGTH_MAX } from "@session-mesh/core";
 import type { Description } from "./simple-peer.js";
@@ -9,9 +9,9 @@ import type { Description } from "./simple-peer.js";
 export interface Signalling {
   /** What others call this end. */
   readonly name: string;
-  /** Sends once and promises nothing; false where it is known not to arrive. */
+  /** Sends once, without a guarantee. Returns false if the signal cannot arrive. */
   send(to: string, signal: string): boolean;
-  /** Begins to hear what others send; what is returned ends it. */
+  /** Listens for signals. Returns a function that stops listening. */
   listen(received: (from: string, signal: string) => void): () => void;
 }
 
@@ -23,7 +23,7 @@ export interface Signal extends Description {
   readonly call: string;
 }
 
-/** What a text from anybody says; undefined where it is no signal. */
+/** Parses an untrusted text. Returns undefined if it is not a signal. */
 export function parseSignal(text: string): Signal | undefined {
   if (text.length > SIGNAL_LENGTH_MAX) return undefined;
   let value: Partial<Record<keyof Signal, unknown>> | null;

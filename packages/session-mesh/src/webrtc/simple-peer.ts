@@ -1,8 +1,6 @@
 /**
- * simple-peer, as far as it is used here: one data channel between two ends, as a stream of bytes.
- *
- * Its build for browsers is loaded everywhere: it runs in Node as well, and its sources need what
- * only Node has.
+ * The part of simple-peer that is used here: one data channel between two ends. Its browser build
+ * is loaded everywhere, because that runs in Node too, while its sources need modules of Node.
  */
 // @ts-expect-error reason: this build has no types, and those of its sources need Node's.
 import constructor from "simple-peer/simplepeer.min.js";

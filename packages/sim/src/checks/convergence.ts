@@ -107,10 +107,9 @@ export interface Difference {
 }
 
 /**
- * Copies of sessions on all nodes, side by side: what is kept incrementally equals what is made afresh,
- * and equal digests mean equal sessions, at whatever time and on whatever node.
- *
- * Looking encodes every session, so a seed says how often it is done.
+ * Compares the copies of sessions on all nodes. Digests that are kept incrementally must equal
+ * recomputed ones, and equal digests must mean equal sessions, on any node and at any time. This
+ * encodes every session, so each seed draws how often it runs.
  */
 export class Copies {
   readonly #simulator: Timeline;

@@ -142,7 +142,7 @@ interface Start {
   readonly serving: readonly NodePort[];
   /** What each of those held. */
   readonly held: Begun;
-  /** Those that it has been linked to without a doubt, up to the last look before it was ready. */
+  /** The nodes that it was linked to and trusted, up to the last check before it became ready. */
   linked: readonly NodePort[];
   /** The nodes that it has lost or suspected. */
   readonly doubted: Set<NodeId>;

@@ -162,7 +162,8 @@ export class DurabilityChecker {
   #everywhere(run: NodePort, record: SessionRecord): void {
     const { session } = record;
     const result = run.input((replica) => replica.read(session));
-    // Of several ends that met, each node may know another one: their digests are equal.
+    // If a session was regenerated twice at once, nodes may know different times. Their digests are
+    // equal.
     const isRegenerated = ({ holders }: Regeneration): boolean =>
       record.endCount === 1 && isHeld(holders);
     this.#checkRegenerations(run, { record, result, isOwed: isRegenerated });
@@ -311,8 +312,8 @@ interface Shown {
 }
 
 /**
- * Those of `writes`, which a node holds, that it need not show. A life may end `slackMs` before its
- * touches say.
+ * The held `writes` that belong to a former life, so that a node need not show them. A life may end
+ * `slackMs` earlier than its touches say.
  */
 function formerWrites(
   { times, standIns }: SessionRecord,
@@ -335,7 +336,7 @@ export function endedBefore(
   return endOf(times, former) <= atMs ? former : [];
 }
 
-/** What the latest life hides: all that is before it and the lives that overlap with it. */
+/** The lives that the latest one hides: the earlier lives, unless they overlap with it. */
 function hiddenBy(
   standIns: readonly StandIn[],
   times: Times,

@@ -68,7 +68,7 @@ export class ExistenceChecker {
   /** What each node thinks of each other one, now and at its last verdict on each session. */
   readonly #opinions = new Map<NodePort, Map<NodeId, Opinion>>();
   readonly #verdicts = new Map<NodePort, Map<SessionId, Verdict>>();
-  /** When each node last asked for each session; undefined where not all have answered. */
+  /** When each node last asked for each session; undefined if not all have answered. */
   readonly #answeredAtMs = new Map<NodePort, Map<SessionId, Millis | undefined>>();
   readonly #startedAtMs = new Map<NodePort, Millis>();
 

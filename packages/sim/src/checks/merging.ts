@@ -39,7 +39,7 @@ export class MergeChecker {
     return this.#modelCount;
   }
 
-  /** A node shows a session; what the model shows of it, if it is modelled. */
+  /** Checks a session that a node shows. Returns the model's view of it, if it is modelled. */
   read(run: NodePort, session: SessionId, found: Found): ModelView | undefined {
     const history = this.#history.of(session);
     if (!history) return undefined;
@@ -74,7 +74,7 @@ export class MergeChecker {
     return history.view(run, revisions, sinceOn(run, session));
   }
 
-  /** Fields of the envelope are what their joins make of the commits that are held. */
+  /** Each field of the envelope must be the join of its values in the commits that the node holds. */
   #checkFields(run: NodePort, session: SessionId, revisions: VersionVector): void {
     const history = this.#history.of(session);
     if (history?.hasFields !== true) return;
@@ -91,7 +91,7 @@ export class MergeChecker {
     }
   }
 
-  /** Of all births that are held, the session has the earliest beginning and the earliest end. */
+  /** A session that was created on several nodes has the earliest beginning and the earliest end. */
   #checkBirth(run: NodePort, session: SessionId, found: Found): void {
     const due = this.#history.of(session)?.birth(found.revisions);
     if (!due) return;

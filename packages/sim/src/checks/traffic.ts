@@ -30,7 +30,7 @@ const COPIES_MAX = 4;
 /** What finding one differing session costs: its name, digest and envelope, several times over. */
 const SESSION_BYTES = 1_000;
 
-/** What an audit round costs that finds nothing: the sums of all partitions. */
+/** The cost of an audit round that finds nothing: the sums of all partitions. */
 const ROUND_BYTES = 8_000;
 
 /** The overhead of a change: its envelope and the list of earlier writers. */
@@ -47,7 +47,7 @@ const SYNC = 13;
 const PULLED = 16;
 const RANGED = 20;
 const CARRIERS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, PULLED, RANGED]);
-/** Of these, those of many sessions: cut off where they are large enough. */
+/** The carriers that hold many sessions, and are cut into chunks of a limited size. */
 const CHUNKS: ReadonlySet<number | undefined> = new Set([PUSH, SYNC, RANGED]);
 
 /** Types of frames by which nodes find and mend differences, or join. */
@@ -64,7 +64,7 @@ interface Repair {
   /** The sessions of nodes that read their disks after the heal, or that sent all they had. */
   restartBytes: number;
   bytes: number;
-  /** Of these, by type of frame. */
+  /** The same count for each type of frame. */
   readonly byType: Map<number, number>;
 }
 

@@ -149,8 +149,8 @@ class SessionHistory {
   }
 
   /**
-   * What shows on a node that holds exactly the commits in `revisions`, of those from a clock on;
-   * undefined for nothing.
+   * The view of a node that holds exactly the commits in `revisions`, counting only those from a
+   * given clock on. Undefined if nothing is visible.
    */
   view(run: NodePort, revisions: VersionVector, since = 0): ModelView | undefined {
     let copy = this.#copies.get(run);

@@ -180,7 +180,7 @@ export class Ledger {
     }
   }
 
-  /** All that `run` holds is on its disk. */
+  /** Records that everything `run` holds is on its disk. */
   stored(run: NodePort): void {
     const { disk } = run;
     if (!disk || this.#lost.has(disk)) return;

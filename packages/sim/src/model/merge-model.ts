@@ -48,7 +48,7 @@ export interface ModelView {
   readonly fields: ReadonlyMap<string, ModelView>;
   readonly items: ReadonlyMap<string, ModelView>;
   readonly counter: ModelCounter | undefined;
-  /** Of the session: the paths whose values assignments overrule. */
+  /** For the whole session: the paths whose values are overruled by assignments. */
   readonly overruled?: readonly Path[];
 }
 

@@ -16,7 +16,10 @@ const NIL = 0xc0;
 const ARRAY_16 = 0xdc;
 const ARRAY_32 = 0xdd;
 
-/** How many bytes follow the first one, by the first byte from 0xc0 on; negative: sized by so many. */
+/**
+ * How many bytes follow each first byte from 0xc0 on. A negative number is the size of a length
+ * field.
+ */
 const TAILS: readonly number[] = [
   ...[0, 0, 0, 0, -1, -2, -4, -1, -2, -4, 4, 8, 1, 2, 4, 8],
   ...[1, 2, 4, 8, 2, 3, 5, 9, 17, -1, -2, -4],

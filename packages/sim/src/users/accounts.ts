@@ -105,7 +105,7 @@ export class Accounts {
     this.#fail(run, `${session} of ${login.account} is readable after its cutoff`);
   }
 
-  /** Looks at what arrived; before anybody reads. */
+  /** Processes the sessions that have arrived. Call it before each read. */
   settle(run: NodePort): void {
     const index = this.#indexOf(run);
     while (index.news.length > 0 && run.isAlive) {

@@ -44,7 +44,7 @@ export interface ClusterOptions {
   readonly seeding?: Seeding;
   /** How many machines a node names as seeds where it names others. */
   readonly seedsMax: number;
-  /** So many consecutive nodes are workers of one computer: they share a zone and its power. @default 1 */
+  /** How many consecutive nodes run on one computer, and share its zone and its power. @default 1 */
   readonly workers?: number;
   /** The user has set the deadlines of requests, so none grows. */
   readonly areDeadlinesFixed?: boolean;
@@ -214,7 +214,7 @@ export class Cluster {
     return this.#machines.has(name);
   }
 
-  /** The version on a machine; undefined where it is this one. */
+  /** The version on a machine; undefined if it is this one. */
   installed(name: string): Dialect | undefined {
     return this.#machine(name).dialect;
   }

@@ -14,7 +14,7 @@ export interface ClockSettings {
   readonly rate: number;
 }
 
-/** A wall clock that is off by so much for one half of every period. */
+/** A wall clock that is off by a fixed amount for one half of every period. */
 export interface Strobe {
   readonly offsetMs: Millis;
   readonly periodMs: Millis;

@@ -19,7 +19,7 @@ export interface PathSpeed {
 const RESEND_MS: Millis = 200;
 const RESENDS_MAX = 6;
 
-/** How much later a frame arrives for what was lost of it, as on TCP. */
+/** The delay of a frame whose lost packets are sent again, as on TCP. */
 export function resendingMs({ lossRate = 0 }: PathSpeed, random: Prng): Millis {
   let delayMs = 0;
   if (lossRate === 0) return delayMs;

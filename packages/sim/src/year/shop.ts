@@ -14,7 +14,7 @@ export const DAY_MS: Millis = 60_000;
 
 export const VISITS_PER_DAY = 20;
 
-/** Of the visitors, so many log out again at once. */
+/** The share of visitors who log out again at once. */
 export const LOGOUT_SHARE = 0.4;
 
 /** Each visit ends an id at its login, and takes and deletes a lock key. */

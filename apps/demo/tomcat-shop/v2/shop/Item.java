@@ -2,9 +2,7 @@ package shop;
 
 import java.io.Serializable;
 
-/**
- * A thing in the cart, as the second version knows it: of what the first one put, there is none.
- */
+/** An item in the cart. Version 2 adds `count`, which is 0 in items that version 1 stored. */
 final class Item implements Serializable {
   private static final long serialVersionUID = 1;
   final String name;

@@ -19,7 +19,7 @@ export type BlobFields = ReadonlyMap<string, Uint8Array>;
 interface Codec {
   /** How it is named in documents. */
   readonly tag: string;
-  /** Undefined where it is not of the format. */
+  /** Returns undefined if the text does not have this format. */
   split(text: string): Map<string, string> | undefined;
   join(fields: ReadonlyMap<string, string>): string;
 }
@@ -34,7 +34,7 @@ const CODECS: Readonly<Record<BlobFormat, Codec>> = {
 const latin1 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 
-/** The fields of `bytes`; undefined for what is to be kept as a whole. */
+/** Splits `bytes` into fields. Returns undefined if the value must be stored whole. */
 export function splitBlob(bytes: Uint8Array, format: BlobFormat): BlobFields | undefined {
   const { split, join } = CODECS[format];
   const text = latin1(bytes);
@@ -56,7 +56,7 @@ export function encodeOrder(names: Iterable<string>, format: BlobFormat): Uint8A
   return new Uint8Array(Buffer.from(text, "latin1"));
 }
 
-/** What {@link encodeOrder} encoded; undefined for what a peer made up. */
+/** The inverse of {@link encodeOrder}. Returns undefined for malformed data from a peer. */
 export function decodeOrder(
   bytes: Uint8Array,
 ): { readonly format: BlobFormat; readonly names: readonly string[] } | undefined {
@@ -88,7 +88,7 @@ export class BlobRules {
     this.#rules = rules.map(({ keys, format }) => ({ pattern: Buffer.from(keys), format }));
   }
 
-  /** The format of the blobs under a key; undefined where they are kept whole. */
+  /** The format of the blobs under a key; undefined if they are kept whole. */
   formatOf(id: KeyId): BlobFormat | undefined {
     if (this.#rules.length === 0) return undefined;
     const name = nameOf(id);

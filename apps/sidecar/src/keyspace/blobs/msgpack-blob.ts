@@ -29,7 +29,10 @@ const WIDTHS: Readonly<Record<number, number>> = {
   0xd8: 17,
 };
 
-/** First bytes of what has a length of so many bytes, and how much is added to it. */
+/**
+ * For each first byte of a value with a length: the bytes of that length, and the bytes added to
+ * it.
+ */
 const SIZED: Readonly<Record<number, readonly [lengthBytes: number, more: number]>> = {
   0xc4: [1, 0],
   0xc5: [2, 0],
@@ -42,7 +45,7 @@ const SIZED: Readonly<Record<number, readonly [lengthBytes: number, more: number
   0xdb: [4, 0],
 };
 
-/** The entries by the bytes of their keys; undefined for what is no map. */
+/** A map's entries by the bytes of their keys. Returns undefined if the text is not a map. */
 export function splitMsgpack(text: string): Map<string, string> | undefined {
   const head = headOf(text, 0);
   if (!head || !isMap(text.charCodeAt(0))) return undefined;
@@ -91,7 +94,7 @@ function numberAt(text: string, at: number, width: number): number {
   return value;
 }
 
-/** Where the value that begins at `at` is over; undefined where it is cut off or too deep. */
+/** The end of the value that begins at `at`. Undefined if it is cut off or nested too deeply. */
 function endOfValue(text: string, at: number, depth: number): number | undefined {
   const end = depth > DEPTH_MAX ? undefined : measured(text, at, depth);
   return end !== undefined && end <= text.length ? end : undefined;

@@ -12,7 +12,7 @@ const DEPTH_MAX = 200;
 const COUNT = /(\d{1,10}):/y;
 const SCALAR = /(?:N|[bi]:-?\d+|d:[-+.\deEINFA]+);/y;
 
-/** The variables by name; undefined for what is not of the format. */
+/** The session's variables by name. Returns undefined if the text is not a PHP session. */
 export function splitPhp(text: string): Map<string, string> | undefined {
   const fields = new Map<string, string>();
   for (let at = 0; at < text.length;) {
@@ -31,7 +31,7 @@ export function joinPhp(fields: ReadonlyMap<string, string>): string {
   return [...fields].map(([name, value]) => `${name}|${value}`).join("");
 }
 
-/** The elements of one array by the text of their keys; undefined for what is not of the format. */
+/** An array's elements by the text of their keys. Returns undefined if the text is not an array. */
 export function splitPhpArray(text: string): Map<string, string> | undefined {
   const open = openingOf(text, "a:", 0);
   if (!open) return undefined;
@@ -74,7 +74,7 @@ function endOfKey(text: string, at: number): number | undefined {
   return text[at] === "i" || text[at] === "s" ? endOfValue(text, at, 0) : undefined;
 }
 
-/** Where the value that begins at `at` is over; undefined where none does that we know. */
+/** The end of the value that begins at `at`. Undefined if its type is unknown or it is malformed. */
 function endOfValue(text: string, at: number, depth: number): number | undefined {
   if (depth > DEPTH_MAX) return undefined;
   switch (text[at]) {

@@ -43,7 +43,7 @@ export class Readings {
     return this.#bytes;
   }
 
-  /** A client has read a blob; undefined: that there is none. */
+  /** Records that a client has read a blob. `fields` is undefined if the key was absent. */
   read(reader: Reader, fields: BlobFields | undefined): void {
     const known = this.#find(reader);
     if (known && fields && isSame(known.fields, fields)) {

@@ -1,9 +1,7 @@
 /**
- * CONFIG: what clients and test suites ask of a server's settings, and may pretend to change.
- *
- * Settings that bound something here are told as they are and cannot be set while running. Settings
- * that tune an implementation that is not there (encodings, persistence, slow log) are remembered and
- * told again, without effect.
+ * CONFIG, for clients and test suites. A setting that is a real limit here is reported truthfully
+ * and cannot be changed at runtime. A setting for something that does not exist here (encodings,
+ * persistence, the slow log) is stored and reported, and has no effect.
  */
 import { type Command, command, type CommandFlag, container } from "../command.js";
 import { matchesGlob } from "../../glob.js";
@@ -21,7 +19,10 @@ export const configCommands: readonly Command<Connection>[] = [
   ]),
 ];
 
-/** Without meaning here, with what Redis 7.0 would say; suites set them to try encodings. */
+/**
+ * Settings without effect here, with the defaults of Redis 7.0. Test suites set them to try
+ * encodings.
+ */
 const TUNING: Readonly<Record<string, string>> = {
   "hash-max-listpack-entries": "512",
   "hash-max-listpack-value": "64",
@@ -51,7 +52,7 @@ const TUNING: Readonly<Record<string, string>> = {
   dbfilename: "dump.rdb",
 };
 
-/** What was set of those, by front door: it goes with the process. */
+/** The values that clients have given to those settings, for each port. They are not stored. */
 const tuned = new WeakMap<RedisServer, Map<string, string>>();
 
 function parameters(door: RedisServer): Map<string, string> {

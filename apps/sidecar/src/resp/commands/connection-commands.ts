@@ -153,7 +153,7 @@ function greeting(context: Connection): Reply {
   return map(Object.entries(fields).flatMap(([name, value]) => [bulk(name), value]));
 }
 
-/** What is said to a name that CLIENT LIST could not show. */
+/** The error for a name that CLIENT LIST could not show. */
 export const BAD_NAME: Reply = error(
   "ERR Client names cannot contain spaces, newlines or special characters.",
 );

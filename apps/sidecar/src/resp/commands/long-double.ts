@@ -32,7 +32,7 @@ export interface LongDouble {
 /** Zero. */
 export const LONG_ZERO: LongDouble = { mantissa: 0n, exponent: 0, isInfinite: false };
 
-/** The number that text spells; undefined where it spells none. */
+/** Returns undefined if the text is not a number. */
 export function parseLongDouble(text: string): LongDouble | undefined {
   const match = FLOAT.exec(text);
   if (!match) return parseHexadecimal(text);
@@ -61,7 +61,7 @@ function parseHexadecimal(text: string): LongDouble | undefined {
   return rounded(sign === "-" ? -mantissa : mantissa, exponent, false);
 }
 
-/** The sum; undefined where it is no number. */
+/** Returns undefined if the sum is not a finite number. */
 export function addLongDoubles(a: LongDouble, b: LongDouble): LongDouble | undefined {
   if (a.isInfinite || b.isInfinite) return undefined;
   const exponent = Math.min(a.exponent, b.exponent);

@@ -40,7 +40,7 @@ import { parseInteger, parseNatural } from "./numbers.js";
 
 const TTL_MS_MAX = 10 ** 13;
 
-/** What follows the fixed arguments, by its word; undefined where it cannot be read. */
+/** The optional sections that follow a command's fixed arguments. */
 interface Sections {
   readonly versionCookies: ReadonlyMap<string, string>;
   readonly fields: ReadonlyMap<string, Uint8Array | undefined>;
@@ -202,7 +202,7 @@ function changes(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   return array([bulk(cursor), versions ? array(versions.map((each) => bulk(each))) : NULL_ARRAY]);
 }
 
-/** What servers make ids with, and the time to put into them. */
+/** The key with which app servers create session ids, and the time to put into those ids. */
 function idKey(_args: readonly Buffer[], { keyspace }: CommandContext): Reply {
   const { ids } = keyspace.mesh.records;
   return array([bulk(Buffer.from(ids.key).toString("base64url")), integer(keyspace.nowMs())]);

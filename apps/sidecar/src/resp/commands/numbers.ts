@@ -5,7 +5,7 @@ const INTEGER_MIN = -(2n ** 63n);
 
 const INTEGER = /^(?:0|-?[1-9][0-9]{0,18})$/;
 
-/** So many digits always fit into a double. */
+/** A double holds every integer with this many digits exactly. */
 const NATURAL_DIGITS_MAX = 15;
 
 /** Reads up to 15 digits without a sign, as nearly all arguments are. Undefined for anything else. */

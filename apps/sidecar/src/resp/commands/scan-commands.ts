@@ -41,7 +41,7 @@ interface ScanOptions {
   readonly type: string | undefined;
 }
 
-/** A cursor; undefined for what is none. Negative ones wrap around, as in C. */
+/** Returns undefined if the argument is not a cursor. A negative cursor wraps around, as in C. */
 function parseCursor(argument: Buffer | undefined): bigint | undefined {
   const text = argument?.toString("latin1") ?? "";
   if (!CURSOR.test(text)) return undefined;

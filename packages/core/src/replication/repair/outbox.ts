@@ -1,6 +1,6 @@
 /**
- * Whole sessions on their way to peers, one chunk in a turn and a few chunks unconfirmed. So a
- * request, an acknowledgement or the answer to a miss never waits behind more than those.
+ * Sends whole sessions to peers: one chunk in each turn, with only a few chunks unconfirmed. So a
+ * request, an acknowledgement or the answer to a miss waits behind a few chunks at most.
  */
 import type { Context } from "../../context.js";
 import { type Bytes, type NodeId, PARTITION_COUNT, type SessionId } from "../../ids.js";
@@ -37,7 +37,6 @@ interface Outbox {
 }
 
 export class Outboxes {
-  /** All that was sent so far. */
   sentBytes: Bytes = 0;
   readonly #context: Context;
   readonly #membership: Membership;
@@ -70,7 +69,7 @@ export class Outboxes {
     this.#continue(peer, outbox);
   }
 
-  /** Runs a search for a round of the peer. Those for its earlier rounds are of no use any more. */
+  /** Runs a search for a peer's round, and discards the searches for its earlier rounds. */
   search(peer: NodeId, round: number, search: Search): void {
     const outbox = this.#outboxOf(peer);
     if (outbox.round !== round) outbox.searches.length = 0;

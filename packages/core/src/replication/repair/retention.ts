@@ -37,7 +37,10 @@ export class Retention {
   readonly #comparisons = new Map<NodeId, { moment: Moment; earlier: Map<number, Moment> }>();
   /** The last comparison by cells with each member. `CELLS_MAX` bounds the sessions in it. */
   readonly #exact = new Map<NodeId, { moment: Moment; differing: Set<SessionId> }>();
-  /** For each member and partition: it had no live copy of a session that had expired here by then. */
+  /**
+   * For each member and partition, a moment at which the member had no live copy of any session
+   * that had expired here.
+   */
   readonly #cleared = new Map<NodeId, Moment[]>();
   /** Expired sessions, and when each member was seen with the same copy or none. */
   readonly #settled = new Map<SessionId, Map<NodeId, Moment>>();
@@ -67,7 +70,7 @@ export class Retention {
     this.#exact.set(peer, { moment: this.#whenSent(), differing: new Set(differing) });
   }
 
-  /** A frame tells what its peer had when it was sent, which is before a stall of this process. */
+  /** When a frame that is read now was sent at the latest. It may have waited during a stall here. */
   #whenSent(): Moment {
     const { earliestMs, elapsedMs } = this.now();
     const { frameAgeMs } = this.#membership;
@@ -86,7 +89,10 @@ export class Retention {
     this.#cleared.set(peer, moments);
   }
 
-  /** At `moment`, `peer` had the same copy of a session or none. Returns whether it had expired. */
+  /**
+   * Records that `peer` had the same copy of a session at `moment`, or none, if the session had
+   * expired by then. Returns whether it had.
+   */
   settleIfExpired(peer: NodeId, { session, expiresAtMs }: AuditElement, moment: Moment): boolean {
     if (expiresAtMs > this.expiredByMs(moment)) return false;
     const moments = this.#settled.get(session) ?? new Map<NodeId, Moment>();

@@ -75,7 +75,7 @@ interface Slice {
   readonly openedAt: Moment;
   /** A copy that had expired by then counts as missing. */
   readonly expiredByMs: Millis;
-  /** Such copies that its list left out. */
+  /** The expired copies that this slice's list left out. */
   readonly unlisted: Set<SessionId>;
 }
 

@@ -53,7 +53,7 @@ final class Exchange implements ActionHook {
     this.request = request;
     this.response = response;
     ActionHook hook = (ActionHook) hookField().get(response.getCoyoteResponse());
-    // Of a client that went away Tomcat may never have said that it is over.
+    // If the last client went away, Tomcat may have left its exchange here as the hook.
     this.next = hook instanceof Exchange ? ((Exchange) hook).next : hook;
     hookField().set(response.getCoyoteResponse(), this);
   }
@@ -177,11 +177,11 @@ final class Exchange implements ActionHook {
   }
 
   /** The session that stands for one of which it is not known whether it exists (P9). */
-  void isUnknown() {
+  void markUnknown() {
     request.setAttribute("session-mesh.unknown", Boolean.TRUE);
   }
 
-  void isStale() {
+  void markStale() {
     isStale = true;
   }
 

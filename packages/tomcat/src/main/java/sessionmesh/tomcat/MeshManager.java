@@ -246,7 +246,7 @@ public final class MeshManager extends ManagerOptions {
     // is.
     if (exchange == null) return null;
     if (verdict == SyncedSession.Verdict.CLOSED) return placeholder(id, exchange);
-    exchange.isUnknown();
+    exchange.markUnknown();
     boolean isForeign = verdict == SyncedSession.Verdict.FOREIGN;
     return MeshSession.standIn(this, id, isForeign ? generateSessionId() : id);
   }
@@ -260,7 +260,7 @@ public final class MeshManager extends ManagerOptions {
   }
 
   private MeshSession placeholder(String id, Exchange exchange) {
-    exchange.isUnknown();
+    exchange.markUnknown();
     return MeshSession.placeholder(this, id);
   }
 

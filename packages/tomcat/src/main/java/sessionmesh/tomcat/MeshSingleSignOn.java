@@ -119,7 +119,7 @@ public final class MeshSingleSignOn extends SingleSignOn {
     boolean isStandIn = session instanceof MeshSession && ((MeshSession) session).isStandIn;
     // A logout here has to end what the unreachable session had joined.
     if (isStandIn && (signOn.isFound() || signOn.isUnknown())) session.setNote(NOTE, signOn.id);
-    if (signOn.isUnknown()) Exchange.begin().isStale();
+    if (signOn.isUnknown()) Exchange.begin().markStale();
     return !signOn.isUnknown();
   }
 

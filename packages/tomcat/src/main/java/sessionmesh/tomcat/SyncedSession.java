@@ -152,7 +152,7 @@ abstract class SyncedSession extends StandardSession {
       MeshClient.Loaded loaded =
           client.load(id, version, versionCookies, isRequest, isRequest ? next : null);
       if (isRequest) usedAtNanos = System.nanoTime();
-      if (loaded.isStale && exchange != null) exchange.isStale();
+      if (loaded.isStale && exchange != null) exchange.markStale();
       boolean isForeign = "foreign".equals(loaded.status);
       boolean isUnknown = isForeign || "unknown".equals(loaded.status);
       if (isUnknown && loaded.leftMs > 0) {
