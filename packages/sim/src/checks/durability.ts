@@ -336,7 +336,7 @@ export function endedBefore(
   return endOf(times, former) <= atMs ? former : [];
 }
 
-/** The lives that the latest one hides: the earlier lives, unless they overlap with it. */
+/** The writes that the latest life hides: those of earlier lives that do not overlap with it. */
 function hiddenBy(
   standIns: readonly StandIn[],
   times: Times,
