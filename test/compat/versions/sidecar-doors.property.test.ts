@@ -7,7 +7,7 @@ import type { Mesh } from "session-mesh";
 import { expect, test as anyTest } from "vitest";
 import { sharedSetup } from "../../kit/shared-setup.js";
 import { keyIdOf, MEMCACHED_DB } from "../../../apps/sidecar/src/keyspace/key.js";
-import type { MeshKey } from "../../../apps/sidecar/src/keyspace/mesh-keys.js";
+import type { MeshKey } from "../../../apps/sidecar/src/keyspace/mesh-key.js";
 import { Keyspace, type KeyspaceOptions } from "../../../apps/sidecar/src/keyspace/keyspace.js";
 import { createCommandTable } from "../../../apps/sidecar/src/resp/commands/table.js";
 import { DEFAULT_REDIS_SETTINGS } from "../../../apps/sidecar/src/resp/redis-settings.js";

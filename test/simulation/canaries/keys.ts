@@ -26,7 +26,7 @@ function canary(name: string, says: string, checkers: string[], edit: Edit): Can
 
 export const KEY_CANARIES: readonly Canary[] = [
   canary("destroying-del", "DEL destroys the session of a key", [LOST, "a key has one record"], {
-    file: `${KEYSPACE}/mesh-keys.ts`,
+    file: `${KEYSPACE}/key-session.ts`,
     find: "this.#endGenerations(window, this.#copyIn(window), isUnsure);",
     replace: "if (this.#copyIn(window) || isUnsure) this.#destroy(window, false);",
   }),

@@ -2,7 +2,7 @@
 import { inSlices, type Steps } from "../slices.js";
 import { keyIdOf, MEMCACHED_DB } from "./key.js";
 import type { Keyspace } from "./keyspace.js";
-import { MeshKey } from "./mesh-keys.js";
+import { MeshKey } from "./mesh-key.js";
 
 type Session = MeshKey["session"];
 

@@ -20,7 +20,8 @@ import { Acknowledgements, type Degradations } from "./acknowledgements.js";
 import type { Copy } from "./expiry.js";
 import { type Expiry, type KeyId, RefusedWrite } from "./key.js";
 import { type LeaseRequest, Leases } from "./leases.js";
-import type { MeshKey, MeshKeys } from "./mesh-keys.js";
+import type { MeshKey } from "./mesh-key.js";
+import type { MeshKeys } from "./mesh-keys.js";
 import { RecentChanges } from "./recent-changes.js";
 
 const COOKIE_PREFIX = "mesh-token";

@@ -3,7 +3,7 @@
  * nothing. Merged changes and expiry show when the key's state is compared.
  */
 import type { Key, KeyId } from "./key.js";
-import { MeshKey } from "./mesh-keys.js";
+import { MeshKey } from "./mesh-key.js";
 import { versionOf } from "./sessions.js";
 
 /** The keys that one client watches. */

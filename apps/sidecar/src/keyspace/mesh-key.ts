@@ -1,0 +1,254 @@
+/** Reads and changes the content of one key. {@link KeySession} finds the session that holds it. */
+import type { Millis } from "session-mesh";
+import { type Operation, sizeOfView } from "session-mesh/records";
+import { splitBlob } from "./blobs/blob.js";
+import type { Reader } from "./blobs/readings.js";
+import {
+  type Expiry,
+  type Field,
+  type Key,
+  type KeyType,
+  NO_VALUE,
+  type Purpose,
+  RefusedWrite,
+} from "./key.js";
+import { type CacheEntry, KeySession, type Mode, type SharedByKeys } from "./key-session.js";
+import {
+  addMemberOperation,
+  addOperations,
+  deleteFieldOperations,
+  emptyOperations,
+  isSame,
+  setBlobOperations,
+  setBytesOperations,
+  setFieldOperations,
+  withTag,
+} from "./layout.js";
+import type { KeyShape } from "./reserve.js";
+
+/** The size of a hash field beside its name and value. */
+const FIELD_BYTES = 8;
+
+/** One key during one command. */
+export class MeshKey extends KeySession implements Key {
+  readonly #clientId: number | undefined;
+  #purpose: Purpose | undefined;
+
+  constructor(keys: SharedByKeys, entry: CacheEntry, mode: Mode, clientId?: number) {
+    super(keys, entry, mode);
+    this.#clientId = clientId;
+  }
+
+  get type(): KeyType {
+    return this.content?.type ?? "none";
+  }
+
+  get expiresAtMs(): Millis | undefined {
+    return this.content && this.copy && this.copy.exactEndMs;
+  }
+
+  get remainingMs(): Millis | undefined {
+    const endMs = this.expiresAtMs;
+    return endMs === undefined ? undefined : Math.min(endMs - this.nowMs, this.copy?.idleMs ?? 0);
+  }
+
+  get bytes(): Uint8Array | undefined {
+    return this.content?.bytes;
+  }
+
+  get tag(): Uint8Array | undefined {
+    return this.content?.tag;
+  }
+
+  get lastWrite(): string {
+    const latest = this.copy?.root?.latest;
+    return latest ? `${latest.hlc} ${latest.writer} ${latest.index}` : "";
+  }
+
+  get fieldCount(): number {
+    return this.content?.fieldCount ?? 0;
+  }
+
+  field(name: string): Uint8Array | undefined {
+    return this.content?.field(name);
+  }
+
+  fields(): Iterable<Field> {
+    return this.content?.fields() ?? [];
+  }
+
+  noteRead(): void {
+    if (this.#reader) this.keys.readings.read(this.#reader, this.content?.blob);
+    const { reserve } = this.keys;
+    if (this.content && reserve.isNear) reserve.noteRead(this.entry.id, this.#shape);
+  }
+
+  notePurpose(purpose: Purpose): void {
+    this.#purpose = purpose;
+  }
+
+  setBytes(bytes: Uint8Array, expiry: Expiry, tag?: Uint8Array): void {
+    if (expiry !== "keep") this.moveToCurrentWindow();
+    this.#refuseAbove(bytes.length);
+    this.#admit(bytes.length, expiry, bytes);
+    const split = this.#blobOperations(bytes);
+    const operations =
+      split ??
+      setBytesOperations(
+        this.hidesExpired ? undefined : this.copy?.root,
+        new Uint8Array(bytes),
+        tag ? undefined : this.content?.bytes,
+      );
+    const tagged = withTag(operations, tag, split !== undefined);
+    const isShrinking = bytes.length <= (this.content?.bytes?.length ?? -1);
+    const stated = expiry === "never" ? "stated-never" : expiry;
+    this.commit(tagged, expiry === "keep" && !this.content ? "never" : stated, isShrinking);
+  }
+
+  setFields(fields: ReadonlyMap<string, Uint8Array>): number {
+    let newCount = 0;
+    for (const name of fields.keys()) if (this.field(name) === undefined) newCount += 1;
+    this.change(fields, this.content ? "keep" : "never");
+    return newCount;
+  }
+
+  /** A member that exists is written too, so that it outlasts an earlier SREM on another node. */
+  addMembers(names: readonly string[]): number {
+    const added = names.filter((name) => this.field(name) === undefined);
+    if (added.length > 0) this.checkSpace(added.map((name) => [name, NO_VALUE]));
+    this.#admit(Infinity, "never");
+    const operations = [...this.#clearExpired(), ...names.map(addMemberOperation)];
+    this.commit(operations, this.content ? "keep" : "never");
+    return added.length;
+  }
+
+  checkSpace(fields: Iterable<Field>, place: "beside" | "instead" = "beside"): void {
+    const content = place === "beside" ? this.content : undefined;
+    const root = content && this.copy?.root;
+    let growth = 0;
+    for (const [name, bytes] of fields) {
+      growth += bytes.length - (content?.field(name)?.length ?? -name.length - FIELD_BYTES);
+    }
+    if (growth > 0) this.#refuseAbove(growth + (root ? sizeOfView(root) : 0));
+  }
+
+  deleteFields(names: readonly string[]): number {
+    const found = new Map<string, undefined>();
+    for (const name of names) if (this.field(name) !== undefined) found.set(name, undefined);
+    if (found.size > 0) this.change(found, "keep");
+    return found.size;
+  }
+
+  /** Sets and deletes hash fields in one commit. Returns whether any changed. */
+  change(fields: ReadonlyMap<string, Uint8Array | undefined>, expiry: Expiry): boolean {
+    const operations = this.#clearExpired();
+    const root = this.content ? this.copy?.root : undefined;
+    let growth = 0;
+    let isChanged = false;
+    for (const [name, bytes] of fields) {
+      const old = this.content?.field(name);
+      if (old === bytes || (bytes && isSame(old, bytes))) continue;
+      isChanged = true;
+      if (bytes === undefined) {
+        if (root) operations.push(...deleteFieldOperations(root, name));
+        growth -= old?.length ?? 0;
+        continue;
+      }
+      growth += bytes.length - (old?.length ?? -name.length - FIELD_BYTES);
+      operations.push(...setFieldOperations(root, name, new Uint8Array(bytes)));
+    }
+    if (growth > 0) this.#refuseAbove(growth + (root ? sizeOfView(root) : 0));
+    this.#admit(growth, expiry);
+    this.commit(operations, expiry, growth <= 0);
+    return isChanged;
+  }
+
+  add(by: bigint, from: bigint, field?: string): void {
+    const root = this.content ? this.copy?.root : undefined;
+    const added = addOperations(root, by, field);
+    const result = new Uint8Array(Buffer.from((from + by).toString(), "latin1"));
+    const set = (): Operation[] =>
+      field === undefined
+        ? withTag(setBytesOperations(root, result, undefined), this.tag)
+        : setFieldOperations(root, field, result);
+    const operations = [...this.#clearExpired(), ...(added ?? set())];
+    // A counter gets its lifetime from a later command. A hash may be a session.
+    if (field === undefined) this.notePurpose("lock");
+    this.#admit(result.length, "never");
+    this.commit(operations, this.content ? "keep" : "never");
+  }
+
+  expire(expiry: Expiry): void {
+    if (!this.content) return;
+    // A client that only renews the key is done with what it has read.
+    if (this.#reader) this.keys.readings.used(this.#reader);
+    this.commit([], expiry);
+  }
+
+  remove(): boolean {
+    const wasThere = this.content !== undefined;
+    this.#noteDeletion();
+    this.deleteKey();
+    return wasThere;
+  }
+
+  override logOut(how: { regenerated: boolean; isSettled: boolean }): void {
+    if (!how.regenerated) this.#noteDeletion();
+    super.logOut(how);
+  }
+
+  // A full node
+
+  get #shape(): KeyShape {
+    const { bytes, copy } = this;
+    const ttlMs = this.expiresAtMs === undefined ? undefined : copy?.idleMs;
+    return { size: bytes?.length ?? Infinity, ttlMs, bytes };
+  }
+
+  #noteDeletion(): void {
+    const { reserve } = this.keys;
+    // A key that was renamed has its successor already.
+    if (this.#purpose === "successor") return;
+    if (this.isLive && reserve.isNear) reserve.noteDeletion(this.entry.id, this.#shape);
+  }
+
+  #admit(size: number, expiry: Expiry, bytes?: Uint8Array): void {
+    const ttlMs = typeof expiry === "object" ? expiry.ttlMs : undefined;
+    this.isAdmitted =
+      !this.record && this.keys.reserve.admits({ size, ttlMs, bytes }, this.#purpose);
+  }
+
+  // Operations
+
+  #clearExpired(): Operation[] {
+    return this.content || this.hidesExpired ? [] : emptyOperations(this.copy?.root);
+  }
+
+  /** The operations that write a blob field by field. Undefined if it is stored whole. */
+  #blobOperations(bytes: Uint8Array): Operation[] | undefined {
+    const format = this.entry.blobFormat;
+    if (!format) return undefined;
+    const fields = splitBlob(bytes, format);
+    const reader = this.#reader;
+    const base = reader && this.keys.readings.takeBase(reader, this.content?.blob && fields);
+    if (!fields) return undefined;
+    const root = this.content ? this.copy?.root : undefined;
+    return [...this.#clearExpired(), ...setBlobOperations(root, { format, fields, base })];
+  }
+
+  get #reader(): Reader | undefined {
+    const clientId = this.#clientId;
+    if (clientId === undefined || !this.entry.blobFormat) return undefined;
+    return { clientId, id: this.entry.id, session: this.session };
+  }
+
+  #refuseAbove(size: number): void {
+    const { sessionBytesMax } = this.keys.mesh.limits;
+    if (size <= sessionBytesMax) return;
+    this.keys.records.tooLarge(size);
+    throw new RefusedWrite(
+      `TOOLARGE The value would have ${size} bytes, above the limit \`sessionBytesMax\` of ` +
+        `${sessionBytesMax}; store less, or raise it`,
+    );
+  }
+}
