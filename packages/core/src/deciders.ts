@@ -75,7 +75,10 @@ interface Exchange {
   readonly writer: WriterId;
   /** When its last link ended. */
   unlinkedAtMs: Millis;
-  /** Its last change that an earlier decider of this node's keys may have had. */
+  /**
+   * The peer's last change that a former decider of this node's keys may have seen. This node waits
+   * for that change before it decides.
+   */
   inheritedSeq: number;
   /** Sent and not answered, by their rising numbers. */
   readonly forwarded: Map<number, Request>;

@@ -75,7 +75,7 @@ export type EventBody =
       readonly messageType: number;
     }
   | {
-      /** A linked peer takes in nothing of what changed here, or does so again. */
+      /** A linked peer has stopped merging this node's changes, or has resumed. */
       readonly type: "peer-behind";
       readonly peer: NodeId;
       readonly isBehind: boolean;

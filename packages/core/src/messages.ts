@@ -87,7 +87,7 @@ export interface HistoryMessage {
   readonly step: "none" | "ask" | "offered";
 }
 
-/** What a node is not sure of, as bits. Version 0.6 says nothing of it. */
+/** The doubts that a node reports to its peers, as bits. Version 0.6 does not send them. */
 export const DOUBTS = {
   /** It may have missed changes: it is not yet up to date after its start or its last stall. */
   missed: 1,

@@ -14,9 +14,9 @@ export interface Spread {
   readonly allMs: Millis | undefined;
   /** Through how many links it came at most: 1 is first hand. */
   readonly hopsMax: number;
-  /** How many frames a node received that said it, on average. */
+  /** How many frames with the news a node received, on average. */
   readonly receipts: number;
-  /** Frames that all nodes sent on account of it, and their bytes, those of the news among them. */
+  /** All frames that the news has caused, including those that carried it, and their bytes. */
   readonly frames: number;
   readonly bytes: Bytes;
 }

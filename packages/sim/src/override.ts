@@ -1,4 +1,6 @@
-/** A change of what a seed draws, as data: for `--nodes`, and for smaller runs that still fail. */
+/**
+ * Replaces parts of the run that a seed generates. Used by `--nodes`, and to shrink a failing run.
+ */
 
 /** Parts of `T` in place of those drawn; null takes a part away. */
 export type Override<T> = {

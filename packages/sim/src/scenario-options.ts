@@ -48,7 +48,7 @@ export interface ScenarioOptions {
   readonly log?: TraceLog | undefined;
   /** Receives every event. */
   readonly record?: Recorder | undefined;
-  /** Gives every machine a disk; without, nothing survives a crash. */
+  /** Gives every machine a disk. Without disks, nothing survives a crash. */
   readonly disks?: Partial<DiskOptions> & { readonly durability?: Durability };
 }
 

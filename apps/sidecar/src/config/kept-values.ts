@@ -15,7 +15,7 @@ export const KEPT_AS_WRITTEN: readonly string[] = [
   "storage.dataDir",
 ];
 
-/** What a shell or a template should have replaced, and a comment at the end of the line. */
+/** Matches a placeholder that was never expanded, or a comment at the end of the line. */
 const UNEXPANDED = /^~|\$[{(A-Z]|\{\{|\s#/;
 
 /** Warns of doubtful values, and chooses the data directory. */
@@ -45,7 +45,7 @@ function holdsData(directory: string): boolean {
   try {
     return readdirSync(directory).length > 0;
   } catch (error) {
-    // One that cannot be read may hold data, and opening it gives the better message.
+    // An unreadable directory may hold data. Opening it later gives a better error than this check.
     return (error as NodeJS.ErrnoException).code !== "ENOENT";
   }
 }

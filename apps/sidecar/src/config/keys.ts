@@ -39,7 +39,6 @@ function walk(schema: z.core.$ZodType, path: readonly string[]): ConfigKey[] {
   if (inner instanceof z.ZodObject) {
     return Object.entries(inner.shape).flatMap(([key, child]) => walk(child, [...path, key]));
   }
-  // What has a place and no meaning yet.
   if (inner instanceof z.ZodUndefined) return [];
   const noted = z.globalRegistry.get(schema) as Partial<KeyNotes> | undefined;
   const { description = "", isSecret = false } = noted ?? {};
@@ -76,7 +75,10 @@ function upperSnake(name: string): string {
   return name.replace(/([a-z0-9])([A-Z])/g, "$1_$2").toUpperCase();
 }
 
-/** Text where text is wanted; else JSON, or a list with commas, or the text after all. */
+/**
+ * Parses a flag or a variable. Text and words stay as they are. Other values are tried as JSON, and
+ * then as a list with commas.
+ */
 function valueOf(text: string, schema: z.core.$ZodType, isSecret: boolean): unknown {
   const isWord = schema instanceof z.ZodEnum || schema instanceof z.ZodBoolean;
   if (isWord || schema instanceof z.ZodString) return text;
@@ -86,7 +88,7 @@ function valueOf(text: string, schema: z.core.$ZodType, isSecret: boolean): unkn
     // A pattern or a secret may be all digits.
     if ((!isList && !isSecret) || typeof value === "object") return value;
   } catch {
-    // It is no JSON, then.
+    // Not JSON, so it is a list or plain text.
   }
   return isList || text.includes(",") ? text.split(",") : text;
 }

@@ -64,7 +64,7 @@ export interface CacheEntry {
   asking: Promise<boolean> | undefined;
 }
 
-/** What was read of a key stays true until `untilMs`, unless one of these sessions changes. */
+/** A read of a key may be cached until `untilMs`, unless one of these sessions changes. */
 export interface Validity {
   readonly sessions: readonly [SessionId, SessionId];
   readonly untilMs: Millis;
@@ -177,7 +177,7 @@ export class KeySession {
     return latestMs;
   }
 
-  /** How long what was just read stays true. Undefined if it must not be cached. */
+  /** How long the last read may be cached. Undefined if it must not be cached. */
   get validity(): Validity | undefined {
     const { lifetimeMs, mesh } = this.keys;
     const { copy, nowMs } = this;
@@ -189,7 +189,7 @@ export class KeySession {
     const untilMs = Math.min(endMs, (window + 1) * lifetimeMs - mesh.limits.clockMarginMs);
     // Every read of a split blob has to be recorded.
     if (untilMs <= nowMs || this.entry.blobFormat || this.keys.isBehind) return undefined;
-    // So has every read on a full node, where it lets a successor in.
+    // A nearly full node records every read too, to choose the keys that may use its reserve.
     if (this.#mode === "key" && this.keys.reserve.isNear) return undefined;
     const newer = this.entry.instances.last(window).session;
     // A live instance hides the window before it.
@@ -401,7 +401,10 @@ export class KeySession {
     if (result.status === "committed") this.keys.seq = result.seq;
   }
 
-  /** Deletes the key, and selects where it begins again. `isUnsure`: a member may have more. */
+  /**
+   * Deletes the key, and selects the session for its next write. With `isUnsure`, a member may hold
+   * a copy that this node lacks, so the deletion is recorded in every window.
+   */
   #startOver(isUnsure: boolean): void {
     for (const window of this.keys.windowsAt(this.nowMs)) {
       this.#endGenerations(window, this.#copyIn(window), isUnsure);
@@ -411,7 +414,10 @@ export class KeySession {
     this.#isOutdated = true;
   }
 
-  /** The proof stays for as long as any copy can live. An old one may have an earlier expiry. */
+  /**
+   * Deletes the key in one window. The deletion is kept for as long as any copy of the key can
+   * live.
+   */
   #endGenerations(window: number, record: Copy | undefined, isUnsure: boolean): void {
     // A key that seems to have expired is deleted too, since the clock may be wrong.
     const isHere = record !== undefined && !record.isDeleted;

@@ -204,7 +204,10 @@ export class Keyspace {
     return this.#run(run, key);
   }
 
-  /** How long the key stays as it is on which `one` has just run a command without waiting. */
+  /**
+   * How long the key of the last call of `one` stays unchanged. Only valid if that call did not
+   * wait.
+   */
   get lastValidity(): Validity | undefined {
     return this.#lastKey instanceof MeshKey ? this.#lastKey.validity : undefined;
   }
@@ -291,7 +294,10 @@ export class Keyspace {
     return inSlices(this.#exclusively(clientId, ids, this.#isolated(work), scope));
   }
 
-  /** Fetches further keys for the client's open work, and reserves them, and returns those that are new. */
+  /**
+   * Fetches and reserves further keys for the client's running work. Returns the newly reserved
+   * keys.
+   */
   *alsoReserve({ clientId }: Client, wanted: readonly KeyId[]): Steps<Iterable<KeyId>> {
     const added = wanted.filter((id) => this.#reservations.of(id)?.clientId !== clientId);
     if (added.length === 0) return added;
@@ -416,7 +422,7 @@ export class Keyspace {
     return this.mesh.records.held(0).length * PARTITION_COUNT + this.#local.size <= FEW_KEYS_MAX;
   }
 
-  /** Yields undefined for what it passes over, so that the caller can pause there too. */
+  /** Yields undefined for each skipped key, so that the caller can pause there too. */
   *#candidates(db: number | undefined, step: number): Iterable<KeyId | undefined> {
     if (step < PARTITION_COUNT) {
       for (const session of this.mesh.records.held(step)) yield this.#keys.keyIn(session, db);

@@ -1,5 +1,6 @@
 /**
- * Which new keys may use the reserve of a full node (P14): those of users who have a session.
+ * Decides which new keys may use the reserve of a full node (P14). The reserve is for users who
+ * already have a session.
  *
  * The Redis protocol does not say whom a key serves, and PHP even connects again to change an id. So
  * this goes by what the whole node has just seen. A wrong guess only lets a new visitor in.

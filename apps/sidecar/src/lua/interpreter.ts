@@ -123,8 +123,8 @@ export class Interpreter {
   }
 
   /**
-   * Returns an error if the script has to stop. Node 20 cannot tell the processor time of a thread.
-   * What the process uses while its main thread is blocked stands in for it.
+   * Returns an error if the script has to stop. Node 20 cannot tell the processor time of a thread,
+   * so this counts the time that the whole process uses while its main thread is blocked.
    */
   *#awaitReport(thread: Thread, budget: Budget): Steps<Kind | Reply> {
     while (!this.#isKilled) {

@@ -34,7 +34,7 @@ export type Request =
       refused?: { name: string; reason?: string };
     };
 
-/** Adds what a request does to its item, and the bytes from which a decider can decode it. */
+/** Attaches a request's effect and its original bytes, so that it can be forwarded to a decider. */
 export function sentAs(request: Request, effect: Effect, bytes: () => readonly Buffer[]): Request {
   if (request.kind === "item") request.sent = { effect, bytes };
   return request;

@@ -1,7 +1,7 @@
 /**
  * Whether a user and a password are those of the configuration, in a time that tells nothing.
  *
- * Clients send bytes, and the configuration holds text: what is compared is its UTF-8.
+ * Clients send bytes, so the configured text is encoded as UTF-8 for the comparison.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { RedisSettings } from "./redis-settings.js";

@@ -22,7 +22,7 @@ export interface Call {
   readonly run: (args: Args) => Outcome;
 }
 
-/** A connection, or what stands for that of another sidecar. */
+/** A client's connection, or a substitute for it if the client is on another sidecar. */
 export interface Caller extends CommandContext {
   readonly door: Door;
   readonly description: string;

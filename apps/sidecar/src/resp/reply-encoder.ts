@@ -76,7 +76,7 @@ export class ReplyEncoder {
     }
   }
 
-  /** Appends what was encoded before, a unit for each byte. */
+  /** Appends a reply that was encoded before. `text` has one character for each byte. */
   repeat(text: string): void {
     this.#raw(text);
   }

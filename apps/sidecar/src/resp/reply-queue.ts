@@ -17,17 +17,17 @@ interface Place {
 
 export interface ReplyQueueOptions {
   readonly encoder: ReplyEncoder;
-  /** A reply that was waited for is there: `release` soon. */
+  /** A pending reply is ready. The owner should call `release` soon. */
   onReady(): void;
-  /** The effect of a command that was to come has happened: the next one may start. */
+  /** A pending command has taken effect, so the next command may start. */
   onEffect(): void;
-  /** A reply was an error. The name is empty if it is to the command that has just started. */
+  /** A reply was an error. `commandName` is empty if the command has only just started. */
   onError(reply: Reply, commandName: string): void;
-  /** What a command threw or rejected with becomes a reply. */
+  /** Turns a command's exception or rejection into a reply. */
   onFailure(failure: unknown, commandName: string): Reply;
 }
 
-/** Places for replies. What is ready at the front goes to the encoder. */
+/** Keeps a place for each reply, and passes the ready replies at its front to the encoder. */
 export class ReplyQueue {
   readonly #options: ReplyQueueOptions;
   #places: Place[] = [];
@@ -41,12 +41,12 @@ export class ReplyQueue {
     this.#options = options;
   }
 
-  /** How many replies wait: for themselves or for one before them. */
+  /** How many replies are pending, or are queued behind a pending reply. */
   get length(): number {
     return this.#places.length - this.#first;
   }
 
-  /** About how many bytes those hold that are ready and wait for one before them. */
+  /** The estimated size of the ready replies that are queued behind a pending reply. */
   get heldBytes(): number {
     return this.#bytes;
   }
@@ -80,7 +80,7 @@ export class ReplyQueue {
     }
   }
 
-  /** Passes the replies to the encoder that are ready and have no waiting reply before them. */
+  /** Passes replies to the encoder, up to the first pending one. */
   release(): void {
     for (;;) {
       const place = this.#places[this.#first];

@@ -147,7 +147,10 @@ export class Transaction {
     return outcome;
   }
 
-  /** This node also notices what leaves no trace at the decider, such as a SET of the same bytes. */
+  /**
+   * Also checks the local watches, which notice writes that the decider cannot see, such as a SET
+   * of the same bytes.
+   */
   #hasChanged(id: KeyId): boolean {
     const watch = this.#watch;
     return watch.states.has(id) && watch.hasChanged(id, this.#connection.keyspace.key(id));

@@ -1,4 +1,6 @@
-/** The sidecar's part of `doctor`: it meets what the service would meet, as the service's user. */
+/**
+ * The sidecar's part of `doctor`. It runs its checks as the service's user, with the same rights.
+ */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Check, Patient } from "session-mesh/command";

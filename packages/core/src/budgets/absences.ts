@@ -1,9 +1,9 @@
 /**
- * Which proofs of an end are owed to a member that has not seen them (P3).
+ * Decides which logouts and deletions must be kept for a member that has not seen them (P3).
  *
- * A tombstone or a deleted key is owed if the member may hold the session and may lack its end.
- * For at most `goneAfterMs`, no budget takes such a proof away. The sessions that existed when the
- * member was lost bound their number.
+ * A tombstone or a deleted key is *owed* to a member that may still hold the live session. No
+ * budget removes it for up to `goneAfterMs`. Only sessions that existed when the member was lost
+ * can be owed, which bounds their number.
  */
 import type { Context } from "../context.js";
 import type { History } from "../members/history.js";

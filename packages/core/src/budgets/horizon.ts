@@ -65,13 +65,13 @@ export interface HistoryStatus {
 interface Peer {
   readonly writer: WriterId;
   horizons: Horizons;
-  /** Since when it has had the sessions of its cluster. */
+  /** When the peer first had the sessions of its cluster. */
   beganAtMs: Millis;
   /** Its contacts, until this node takes them over. */
   contacts: readonly Contact[];
   /** When the two were last in step, by those contacts. */
   sharedMs: Millis;
-  /** They were compared, and nothing has come between them since. */
+  /** The two nodes have compared their sessions, and the link has been sound ever since. */
   isInStep: boolean;
   /** Whether this node has asked the peer to offer all its sessions, and whether the peer has. */
   theirOffer: "unasked" | "asked" | "made";
@@ -96,7 +96,10 @@ export class Horizon {
   readonly #parts: HorizonParts;
   readonly #history: History;
   readonly #peers = new Map<NodeId, Peer>();
-  /** Peers that have sent a part of what they hold: when they were last in step, and last sent. */
+  /**
+   * Peers whose transfer of sessions is unfinished. `sharedMs` is when the peer was last in step
+   * with this node, and `heardAtMs` is when its last item arrived.
+   */
   readonly #unfinished = new Map<
     NodeId,
     { readonly sharedMs: Millis; readonly heardAtMs: Millis }
@@ -140,8 +143,8 @@ export class Horizon {
   isForgottenBy(from: NodeId, session: SessionId, envelope: Envelope): boolean {
     const peer = this.#peers.get(from);
     if (!peer || peer.isInStep) return false;
-    // Only an end is reported here. The peer reports an unproven one when the session arrives
-    // there.
+    // An unproven end is not reported here, because the peer reports it when it receives the
+    // session.
     return this.#infer(envelope, from, peer, "there") === "ended" && this.#report(session, "ended");
   }
 
@@ -173,8 +176,8 @@ export class Horizon {
   }
 
   /**
-   * The item to merge, if any. A tombstone from before the horizon counts only if it destroys a
-   * session. It is then news to others too, and is dated anew.
+   * Returns the item to merge, if any. A tombstone from before the horizon is ignored, unless it
+   * destroys a session here. Other nodes may then need it too, so it gets a new date.
    */
   admit(from: NodeId, item: Item): Item | undefined {
     const peer = this.#peers.get(from);

@@ -260,7 +260,7 @@ export interface LocalCommit {
   readonly birth?: Birth | undefined;
   /** The change adds no data, so it is accepted at `sessionsBytesMax` (P14). */
   readonly isShrinking?: boolean;
-  /** A session that it creates serves a user who has one, and may use the reserve (P14). */
+  /** The new session is for a user who already has one, so it may use the reserve (P14). */
   readonly usesReserve?: boolean;
   /** The change is accepted at every limit. */
   readonly isVital?: boolean;
@@ -474,7 +474,8 @@ export class LocalSessions {
     if (change.isVital === true || kind === "delete") return undefined;
     if (!known && change.birth?.isAdmitted) return undefined;
     if (!known) return this.capacity.refusal(change.usesReserve ? "replacement" : "session", id);
-    // Users who are logged in take and release their locks.
+    // A deleted key that is set again is usually the lock of a user who is logged in, so it may use
+    // the reserve.
     if (kind === "begin" && isDeleted(known.named)) return this.capacity.refusal("replacement", id);
     const isGrowth = change.operations.length > 0 && change.isShrinking !== true;
     return isGrowth ? this.capacity.refusal("growth", id) : undefined;

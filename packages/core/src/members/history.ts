@@ -19,7 +19,9 @@ export class History {
   horizons: Horizons = NO_HORIZONS;
   /** The time of the latest deletion whose proof this node has let expire early. */
   releasedMs: Millis = 0;
-  /** Since when this node, its disk and the nodes that filled it have had their sessions. */
+  /**
+   * The earliest start among this node, the former users of its disk, and the nodes that filled it.
+   */
   beganAtMs: Millis;
   readonly contacts: Contacts;
   readonly vanished: VanishedMembers;

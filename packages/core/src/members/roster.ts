@@ -48,8 +48,8 @@ const GRAVITY: Readonly<Record<MemberState, number>> = {
 };
 
 /**
- * How far hearsay may raise an incarnation. At the largest safe integer, a member could not refute
- * it.
+ * How far a report from another node may raise a member's incarnation. Without a bound, a report
+ * could use the largest safe integer, and the member could never refute it.
  */
 const LEAP_MAX = 2 ** 20;
 

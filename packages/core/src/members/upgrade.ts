@@ -10,7 +10,7 @@ import type { LinkId, Millis } from "../ids.js";
 import type { Membership } from "./membership.js";
 import type { HelloMessage, UpgradeFacts } from "../messages.js";
 
-/** For the hello and the disk. Version 0.6 takes a node without facts for 0.5. */
+/** Sent in the hello and stored on the disk. Version 0.6 mistakes a node without them for 0.5. */
 export const NEUTRAL: UpgradeFacts = {
   sinceMs: 0,
   foundedAtMs: 0,

@@ -46,7 +46,9 @@ export class WallClock {
     return this.#start?.wallMs ?? 0;
   }
 
-  /** What it would show without its leap. Undefined unless that is in doubt. */
+  /**
+   * The time that the clock would show if it had not leapt. Undefined unless the leap is in doubt.
+   */
   get formerMs(): Millis | undefined {
     this.#observe();
     return this.#leap && Math.floor(this.#context.elapsedMs() + this.#leap.formerLeadMs);

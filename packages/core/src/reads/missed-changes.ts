@@ -11,8 +11,8 @@
  * it vouches for nothing: two such nodes may have missed the same logout. After a stall, the members
  * that were out of reach before it do not count.
  *
- * Losing a peer is not among these: the peer cannot be asked, and this node missed nothing of the
- * others. Nor is the start of another node, which has nothing new.
+ * A node that loses a peer is not behind: it cannot ask that peer, and it missed nothing from the
+ * others. Another node's start does not put it behind either, because a new node has no changes.
  */
 import type { Context } from "../context.js";
 import type { Millis, NodeId, SessionId } from "../ids.js";
@@ -37,7 +37,7 @@ export class MissedChanges {
   #epoch = 0;
   /** When the last stall was noticed. */
   #stalledAtMs: Millis = Number.NEGATIVE_INFINITY;
-  /** The cluster went on without this node, and it is not up to date yet. */
+  /** The cluster kept running without this node, and this node is not up to date yet. */
   #wasAway: boolean;
   /** The members that were out of reach when this node, up to date till then, stalled. */
   #lostEarlier: readonly NodeId[] = [];
@@ -82,7 +82,7 @@ export class MissedChanges {
     return this.isBehind && !this.#current.has(session);
   }
 
-  /** Whether a question has a chance of an answer. */
+  /** Whether asking the peers can bring an answer. */
   get canAsk(): boolean {
     const membership = this.#membership;
     if (this.#isInStall || membership.callersLeftMs > 0) return true;
@@ -157,8 +157,8 @@ export class MissedChanges {
   }
 
   /**
-   * Members may have been given up, or have become up to date, since this node compared with its
-   * peers.
+   * Looks for a way to become up to date. Since the last comparison, missing members may have been
+   * given up, or a peer may have become up to date.
    */
   #seekVoucher(): void {
     const membership = this.#membership;

@@ -50,7 +50,8 @@ export function existenceOf(evidence: Evidence): Existence {
   if (copy === "live") return "found";
   if (copy === "destroyed" || copy === "over") return "absent";
   if (!missing) return "unknown";
-  // A member hands its sessions over when it leaves, but not those that it creates on its return.
+  // A member that left has handed its sessions over. But it may be back behind a cut, and may have
+  // created this session since.
   const isNewer = bornAtMs !== undefined && bornAtMs + marginMs > (leftAtMs ?? Infinity);
   if (isNewer && copy === undefined) return "unknown";
   if (missing.length === 0) return "absent";

@@ -52,7 +52,7 @@ export interface IssuedCookies {
 /** Whether a response sets cookies, would rather wait for the peers, or can set no cookie at all. */
 export type CookieUse = "set" | "avoided" | "none";
 
-/** What a response does so that its user sees the same on the next node. */
+/** The steps that a response takes so that its user sees the same data on the next node. */
 export interface Handover {
   readonly cookies: readonly VersionCookie[];
   /**
@@ -95,7 +95,7 @@ export class VersionCookies {
     return this.#slots.more;
   }
 
-  /** What the user has seen of session `id` beyond what is `held`. */
+  /** The revisions of session `id` that the user has seen and that `held` lacks. */
   seenBeyond(id: string, held: VersionVector): VersionVector {
     // A cookie that claims nothing new needs no verification.
     const isMore = this.#brought.some((cookie) => beyond(cookie.revisions, held).length > 0);

@@ -137,7 +137,7 @@ export class Pusher {
     return seq;
   }
 
-  /** No member asks for them again, and a new node is better served with whole sessions. */
+  /** Drops the deltas that every member has. A new node is better served with whole sessions. */
   #dropAcknowledgedDeltas(): void {
     let seq = this.log.headSeq - RECENT_CHANGES;
     for (const member of this.#membership.roster.expectedNodes()) {
@@ -225,7 +225,7 @@ export class Pusher {
     this.#pending.delete(peer);
   }
 
-  /** Only noted here: the update is linear in members, and is made when a response waits. */
+  /** Only sets a flag. The update visits every member, so it is deferred until a response waits. */
   trustChanged(): void {
     this.#isPendingStale = true;
   }

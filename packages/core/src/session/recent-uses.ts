@@ -16,8 +16,9 @@ export class RecentUses {
   }
 
   /**
-   * Notes a use, and returns whether it is the second within the window. The first session keeps a
-   * slot until then, so two that share one cannot keep each other out for ever.
+   * Notes a use, and returns whether it is the second within the window. If two sessions share a
+   * slot, the first keeps it for the whole window. Otherwise they could displace each other for
+   * ever.
    */
   isSecondUse(session: SessionId, nowMs: Millis): boolean {
     const slots = (this.#slots ??= new Uint32Array(2 * SLOTS));

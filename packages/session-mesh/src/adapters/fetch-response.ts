@@ -48,7 +48,10 @@ function canCarryCookies(request: SessionRequest, { status }: Response): boolean
 const NEXT_REDIRECT = /^NEXT_REDIRECT;\w+;(.*);(3\d\d);$/s;
 const NEXT_STATUS = /^NEXT_HTTP_ERROR_FALLBACK;(4\d\d)$/;
 
-/** The response that Next or SvelteKit would make of what was thrown, if it stands for one. */
+/**
+ * Converts a redirect or an HTTP error that Next or SvelteKit has thrown into its response.
+ * Undefined for any other thrown value.
+ */
 export function responseFor(thrown: unknown): Response | undefined {
   const { digest, status, location } = (thrown ?? {}) as Record<string, unknown>;
   if (typeof digest === "string") {

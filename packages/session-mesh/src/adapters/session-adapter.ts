@@ -74,8 +74,8 @@ export interface SessionOptions<Incoming = IncomingMessage> {
   /** Believes `X-Forwarded-Proto`. Under Express leave it out and set `trust proxy`. @default false */
   readonly proxy?: boolean;
   /**
-   * Told of every failure to write a session. What it returns is the answer; without it, and when it
-   * returns nothing, the client gets a plain one, and all failures but `degraded` go to `console.error`.
+   * Called whenever a session cannot be written, and may return the response to send. By default
+   * the client gets a plain response, and all failures except `degraded` go to `console.error`.
    */
   readonly onFailure?: (failure: SessionFailure, req: Incoming) => SubstituteAnswer | void;
 }

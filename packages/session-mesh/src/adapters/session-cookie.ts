@@ -35,7 +35,7 @@ export const DEFAULT_COOKIE: CookieAttributes = {
 
 const MILLIS_PER_SECOND = 1_000;
 
-/** A century: a longer life is cut, since dates have an end. */
+/** A longer lifetime is shortened to a century, so that its end is a valid date. */
 const MAX_AGE_MS_MAX = 36_500 * 86_400_000;
 
 /** The formatted attributes of version cookies, which are the same for most responses. */
@@ -141,7 +141,7 @@ export class SessionCookie {
     this.#expires = lifeMs === null ? null : new Date(Date.now() + lifeMs);
   }
 
-  /** Whether it was told to end at once, and the session with it. */
+  /** Whether the app has set the cookie to expire at once, which also ends the session. */
   get isOver(): boolean {
     return this.#attributes.maxAge !== null && this.#attributes.maxAge <= 0;
   }
@@ -275,7 +275,9 @@ function isOfStore(stored: unknown): stored is StoredCookie {
 const HOST = /^\.?[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)*$/i;
 const PATH = /^[\x20-\x3a\x3d-\x7e]*$/;
 
-/** A domain as it is meant: people copy it from an address, with its port, and cookies have none. */
+/**
+ * Normalizes a domain. People copy it from a URL with its port, but a cookie's domain has no port.
+ */
 function hostOf(domain: unknown): unknown {
   return typeof domain === "string" ? domain.trim().replace(/:\d*$/, "") : domain;
 }
@@ -283,7 +285,7 @@ function hostOf(domain: unknown): unknown {
 const isText = (form: RegExp) => (value: unknown) => typeof value === "string" && form.test(value);
 const isBoolean = (value: unknown): boolean => typeof value === "boolean";
 
-/** Whether a value can be an attribute's. */
+/** Whether a value is valid for an attribute of the cookie. */
 export const IS_VALID: Readonly<Record<keyof CookieAttributes, (value: unknown) => boolean>> = {
   maxAge: (value) => value === null || Number.isFinite(value),
   path: isText(PATH),

@@ -1,8 +1,8 @@
 /**
  * The two questions of load balancers and orchestrators, as request handlers.
  *
- * Ready: may have traffic. Alive: must not be restarted; peers have no say in that, for a restart
- * does not bring them back.
+ * A node is *ready* if it can take traffic, and *alive* unless it needs a restart. Liveness ignores
+ * the peers, because a restart does not bring them back.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Mesh } from "../node/mesh.js";

@@ -3,9 +3,9 @@
  *
  *   app.use(session({ store: new MeshStore(meshFromEnv()), secret }));
  *
- * What a request read is remembered with the session object that express-session made of it, so that
- * saving writes what the request changed and no more: overlapping requests keep one another's writes
- * (M1–M8), and one that was under way when its user logged out saves nothing (M9).
+ * The store remembers which version each session object was read from, and saves only the request's
+ * changes. So overlapping requests keep one another's writes (M1–M8), and a request that was
+ * running when its user logged out saves nothing (M9).
  *
  * express-session sends a response's headers, and all of its body but the last byte, before its store
  * has answered. So P1 covers the end of the body: a client that has all of it holds what was

@@ -49,13 +49,13 @@ export interface Saved {
 
 const NOTHING: Saved = {};
 
-/** The source of a session object that was made of what `handle` read. */
+/** Records that express-session has built `session` from the value of `handle`. */
 export function sourceOf(sid: string, handle: SessionHandle, session: SessionData): Source {
   const cookie = cookieFieldsOf(session.cookie) ?? {};
   return { sid, handle, cookie, unseen: unseenNames(handle.value, session) };
 }
 
-/** The source of a copy that another library made of what `handle` read. */
+/** Like {@link sourceOf}, for a copy of the value that another library has made. */
 export function sourceOfCopy(sid: string, handle: SessionHandle): Source {
   const { value } = handle;
   const cookie = value[COOKIE] === null ? {} : (storedCookie(value) ?? DEFAULT_COOKIE_FIELDS);

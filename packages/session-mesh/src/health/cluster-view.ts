@@ -39,7 +39,7 @@ const CONDITIONS: Readonly<Partial<Record<Problem["id"], string>>> = {
   "limit-reached": "at a limit",
 };
 
-/** Adds what no single node has as a problem: machines that restart, and members that are silent. */
+/** Adds the problems that only the whole cluster shows: restarting machines and silent members. */
 export function judgeCluster(evidence: Evidence, nowMs: Millis): ClusterReport {
   const { node: self, vanished = [] } = evidence;
   const members = evidence.members.filter(({ node }) => !vanished.some((it) => it.node === node));

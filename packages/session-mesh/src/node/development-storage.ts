@@ -64,7 +64,10 @@ export async function openDevelopmentStorage(
   return { place, open: () => Promise.resolve(opened) };
 }
 
-/** `node --watch` starts its program so. With --watch-path it has no channel, and may watch the cache too. */
+/**
+ * Detects `node --watch`. With `--watch-path` there is no IPC channel, and Node may watch the cache
+ * too.
+ */
 function isDevelopment(): boolean {
   const { NODE_ENV: environment, WATCH_REPORT_DEPENDENCIES: watched } = process.env;
   return watched === undefined ? environment === "development" : process.send !== undefined;

@@ -1,4 +1,4 @@
-/** The one node of a process, placed by its environment. */
+/** The one node of a process, configured by environment variables. */
 import { networkInterfaces } from "node:os";
 import { inspect } from "node:util";
 import { logLine } from "../messages/log-lines.js";

@@ -22,7 +22,10 @@ export async function awaitSiblings(mesh: Mesh): Promise<void> {
   while (!mesh.readiness().ready && performance.now() < endsAtMs) await sleep(POLL_MS);
 }
 
-/** Keeps a worker that alone holds sessions until `isThere`. Next listens before it starts its node. */
+/**
+ * Keeps a worker that alone holds sessions running until `isThere` reports its successor. The wait
+ * is needed because Next.js listens before it starts its node.
+ */
 export async function awaitSuccessor(
   mesh: Mesh,
   isThere: () => boolean,

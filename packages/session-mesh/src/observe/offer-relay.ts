@@ -1,6 +1,6 @@
 /**
- * Where offers of observers come in by HTTP and go on to the node that they are for, and where its
- * answers come back.
+ * Receives an observer's WebRTC offer by HTTP, forwards it to the node that is to be watched, and
+ * returns that node's answer.
  *
  *   observer ──POST offer──▶ a node that can be reached ──signal──▶ the node to be watched
  *            ◀─────answer───                            ◀─signal───

@@ -42,8 +42,8 @@ export class ServerCloser {
   }
 
   /**
-   * Stops accepting, and resolves when every request is answered; at the deadline what is left is
-   * cut. Sockets that were upgraded are none of its business.
+   * Stops accepting, and resolves when every request is answered. At the deadline it closes the
+   * remaining connections. It does not close upgraded sockets.
    */
   async close(deadlineMs: Millis): Promise<void> {
     this.announce();

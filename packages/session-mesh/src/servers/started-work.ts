@@ -29,7 +29,8 @@ export class StartedWork {
       this.#stop ??= this.#watch();
       return this.#context.run(true, begin);
     }
-    // Bun has no async hooks. Work that is not returned may last until the process has no more.
+    // Bun has no async hooks. There, work whose promise was not returned counts as running until
+    // the process has nothing left to do.
     const result = begin();
     if (!(result instanceof Promise)) this.#isUnseen = true;
     return result;

@@ -38,8 +38,8 @@ class Rebaser {
   readonly #before: Base;
   readonly #handedOut: HandedOut;
   /**
-   * The application's objects that are matched already. One that was matched twice would be changed
-   * twice.
+   * The application's objects that are matched already. An object that was matched twice would be
+   * changed twice.
    */
   readonly #settled = new Set<unknown>();
 

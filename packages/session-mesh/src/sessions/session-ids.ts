@@ -24,7 +24,9 @@ const IDS_PER_DRAW = 128;
 
 const MILLIS_PER_SECOND = 1_000;
 
-/** The keys of a cluster's ids: the first makes them, each is recognized. */
+/**
+ * The keys for session ids. The first key signs new ids, and ids signed by any key are accepted.
+ */
 export function rawIdKeys(idKey: Uint8Array, secrets: readonly string[]): Uint8Array[] {
   const each = secrets.length > 0 ? secrets : [""];
   return each.map((secret) => {

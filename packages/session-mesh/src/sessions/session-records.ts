@@ -180,9 +180,9 @@ export class SessionRecords {
   }
 
   /**
-   * Asks the peers for a session that is not held here or seems expired. `absent`: no member has it.
-   * `unknown`: a member that could not be asked may hold it (P9). What was found is held here then.
-   * `bornAtMs`: when its id was made, where that is known.
+   * Asks the peers for a session that is not held here or seems expired, and merges the copies that
+   * they send. `absent` means that no member has it, and `unknown` that a member which could not be
+   * asked may hold it (P9). `bornAtMs` is when its id was made, if that is known.
    */
   async pull(session: SessionId, bornAtMs?: Millis): Promise<"found" | "absent" | "unknown"> {
     const { status } = await this.#runtime.ask<PullOutcome>("pull", (replica, ticket) => {

@@ -14,7 +14,7 @@ export interface CheckpointOutcome {
   readonly damaged: number;
 }
 
-/** Is one transaction: if it rejects, the storage is as it was. */
+/** Runs as one transaction. If it rejects, the storage is unchanged. */
 export async function checkpoint(storage: SessionStorage): Promise<CheckpointOutcome> {
   const open = await storage.open();
   try {

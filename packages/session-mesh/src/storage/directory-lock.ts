@@ -1,8 +1,8 @@
 /**
- * Sees to it that one process at a time uses a directory: a socket in it, which the system closes with
- * its process however that ends. Nothing is ever sent over it.
+ * Lets only one process at a time use a directory. The lock is a socket in the directory, which the
+ * system closes however its process ends. Nothing is ever sent over it.
  *
- * Not for directories that machines share over a network; no store of ours may be there anyway.
+ * The lock does not work on a network file system, where the storage must not be anyway.
  */
 import cluster from "node:cluster";
 import { createHash } from "node:crypto";
@@ -13,10 +13,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { logLine } from "../messages/log-lines.js";
 import { meshError, MeshError } from "../messages/mesh-error.js";
 
-/** The longest path of a socket on the systems that have the shortest. */
+/** The longest socket path that every supported system accepts. */
 const SOCKET_PATH_BYTES_MAX = 103;
 
-/** Two that find the same stale socket may both replace it: the later one stays. */
+/**
+ * Two processes that find the same stale socket may both replace it. The later one keeps the lock.
+ */
 const SETTLE_MS = 50;
 
 /** How long a worker waits for the one that it replaces: more than a shutdown may take. */
@@ -39,7 +41,7 @@ export async function lockDirectory(directory: string): Promise<() => Promise<vo
   }
 }
 
-/** Takes the lock, and resolves with what gives it back. Undefined if another process has it. */
+/** Takes the lock, and resolves with a function that releases it. Undefined if it is taken. */
 export async function tryLock(directory: string): Promise<(() => Promise<void>) | undefined> {
   const path = socketPathIn(directory);
   const server = (await listen(path)) ?? (await replaceStale(path));

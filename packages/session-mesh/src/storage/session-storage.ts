@@ -1,9 +1,9 @@
 /**
  * What a node needs of a place to store sessions: a map from names to bytes that survives the process.
  *
- * What it is trusted with: that a batch it has said to be stored is there after a power cut, and that
- * each record is then the old or the new one. What it is not trusted with: the bytes, which carry a
- * checksum and are validated like a peer's.
+ * A batch that the storage has confirmed must survive a power cut. After a cut during a write, each
+ * record must be either the old or the new one. The storage need not detect damaged bytes: they
+ * carry a checksum, and are validated like a peer's.
  */
 import type { StorageBatch, StoredRecord } from "@session-mesh/core";
 

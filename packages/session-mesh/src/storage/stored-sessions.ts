@@ -79,7 +79,7 @@ export class StoredSessions {
   #needsManifest = false;
   /** The manifest says that there is a journal. */
   #isJournalled = false;
-  /** What a crash has left, until the replica has it. */
+  /** The journal that a crash has left, until it is passed to the replica. */
   #leftJournal: Uint8Array | undefined;
   #isGradual = false;
   #writtenAtMs: Millis = 0;
@@ -249,8 +249,8 @@ export class StoredSessions {
   }
 
   /**
-   * Has the disk take what it does not have yet, unless it fails, or writes nothing for long. Whether
-   * it has everything then.
+   * Writes all pending changes, and returns whether they were stored. Gives up if the disk fails or
+   * makes no progress for long.
    */
   async finish(): Promise<boolean> {
     if (!this.#open) return false;

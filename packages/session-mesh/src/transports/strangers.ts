@@ -4,14 +4,16 @@
  */
 import type { Server, Socket } from "node:net";
 
-/** Sockets that may be about to say what they want. */
+/** How many sockets may be open without having sent their request. */
 const STRANGERS_MAX = 1_024;
 
 type FarEnd = Pick<Socket, "remoteAddress" | "remotePort">;
 
 /** The strangers at one server. */
 export class Strangers {
-  /** The oldest first. By their far ends, since TLS wraps a socket in another. */
+  /**
+   * The oldest first. The key is the remote address, because TLS wraps a socket in another object.
+   */
   readonly #sockets = new Map<string, Socket>();
 
   /** Watches what `server` accepts. */
@@ -19,7 +21,7 @@ export class Strangers {
     server.on("connection", (socket) => this.#admit(socket));
   }
 
-  /** It asked for a WebSocket: others look after it from now on. */
+  /** Stops watching a socket that has asked for a WebSocket. */
   leave(farEnd: FarEnd): void {
     this.#sockets.delete(keyOf(farEnd));
   }

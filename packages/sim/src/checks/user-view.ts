@@ -347,7 +347,10 @@ export class UserView {
     return mayLag && this.#revokes.some(isNear);
   }
 
-  /** Whether the uses that surely counted have left a gap of the idle time. */
+  /**
+   * Whether the session was idle for longer than its idle time, counting only the requests that
+   * certainly touched it.
+   */
   #mayHaveExpired({ login, exchanges }: History, read: Exchange): boolean {
     const { idleMs } = this.#terms;
     if (read.answeredAtMs - login.sentAtMs < idleMs) return false;

@@ -26,7 +26,7 @@ interface Skipped {
 
 const PUSH_CODE = 7;
 
-/** Longer ones carry something. */
+/** A push that is longer than this has at least one item. */
 const EMPTY_PUSH_BYTES_MAX = 40;
 
 export class Ledger {
@@ -200,8 +200,8 @@ export class Ledger {
   }
 
   /**
-   * Whether `acker` got nothing for this change of `origin`: it has it from a later one, or it is left
-   * to an audit, and then no word of the acker confirms it.
+   * Whether `origin` never pushed this change to `acker`, because a later push includes it or an
+   * audit has to bring it. In the second case, no acknowledgement confirms the change.
    */
   wasSkipped(origin: NodePort, acker: NodePort, seq: number): boolean {
     const skipped = this.#skipped.get(origin)?.get(acker) ?? [];

@@ -1,6 +1,6 @@
 /**
- * A frame as the tree of its arrays, whose leaves stay the bytes that they are: enough to put more
- * into a message than this version knows, and nothing of what it knows is changed on the way.
+ * Parses a frame into the tree of its arrays, and keeps the leaves as bytes. A simulated later
+ * version can so add fields to a message without changing the known ones.
  *
  * The format: https://github.com/msgpack/msgpack/blob/master/spec.md.
  */

@@ -50,7 +50,7 @@ export interface ClusterOptions {
   readonly areDeadlinesFixed?: boolean;
   /** Requests reach every process that runs, ready or not: no balancer asks. */
   readonly isReadinessIgnored?: boolean;
-  /** How disks behave, and what an acknowledgement says of them; without, nothing is stored. */
+  /** How disks behave, and whether acknowledgements wait for them. By default nothing is stored. */
   readonly disks?: DiskOptions & { readonly durability: Durability };
 }
 

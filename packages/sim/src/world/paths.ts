@@ -15,7 +15,7 @@ export interface PathSpeed {
   readonly lossRate?: number;
 }
 
-/** After how long what was lost is sent again at first; twice as long each further time. */
+/** The delay before a lost packet is sent again. It doubles with each further loss. */
 const RESEND_MS: Millis = 200;
 const RESENDS_MAX = 6;
 

@@ -1,5 +1,6 @@
 /**
- * The entries of a msgpack map, as text with a unit for each byte. Keys and values are only measured.
+ * Splits a msgpack map into its entries, as text with one character for each byte. Keys and values
+ * are measured, but not decoded.
  *
  * https://github.com/msgpack/msgpack/blob/master/spec.md
  */
@@ -7,7 +8,7 @@
 /** No value is nested deeper. */
 const DEPTH_MAX = 200;
 
-/** The bytes that follow a first byte from 0xc0 on; those with a length of their own are measured. */
+/** How many bytes follow the first byte of a value of fixed size, for the codes from 0xc0 on. */
 const WIDTHS: Readonly<Record<number, number>> = {
   0xc0: 0,
   0xc2: 0,

@@ -71,7 +71,7 @@ export class Readings {
     return fields;
   }
 
-  /** A client is done with what it has read last, whether it changed anything or not. */
+  /** Ends a client's latest read of a blob, whether or not the client has changed the blob. */
   used(reader: Reader): void {
     const reading = this.#find(reader);
     if (reading && (reading.count -= 1) === 0) this.#forget(reader);

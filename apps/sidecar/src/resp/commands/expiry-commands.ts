@@ -49,7 +49,7 @@ function isAllowed(flags: ReadonlySet<Flag>, key: Key, atMs: bigint): boolean {
   return !(flags.has("LT") && now !== undefined && atMs >= BigInt(now));
 }
 
-/** Lets a key end as its arguments say: when, on which conditions. */
+/** Sets a key's expiry, if the conditions among the arguments allow it. */
 function expireKey(
   key: Key,
   { ms, unit, flags }: { ms: bigint; unit: TimeUnit; flags: ReadonlySet<Flag> },

@@ -17,7 +17,10 @@ import type { SessionSummary } from "../../session/table.js";
 const SWEPT_MAX = 10_000;
 
 export interface Moment {
-  /** By the slowest clock of a live member. The median could be wrong, and a drop is final. */
+  /**
+   * The time on the slowest clock of a live member. The median could be wrong, and dropping a
+   * session is final.
+   */
   readonly earliestMs: Millis;
   /** By the monotonic clock, on which changes of sessions are noted. */
   readonly elapsedMs: Millis;
@@ -100,12 +103,12 @@ export class Retention {
     return true;
   }
 
-  /** A session that ends before the result has expired on every clock within the margin. */
+  /** A time that, at this moment, had passed on every clock within `clockMarginMs`. */
   expiredByMs({ earliestMs }: Moment): Millis {
     return Math.max(0, earliestMs - this.#context.limits.clockMarginMs);
   }
 
-  /** Now, but by a peer's clock if its {@link expiredByMs} is the earlier one. */
+  /** The current moment. Uses the peer's clock instead of this node's if the peer's is behind. */
   momentOf(expiredByMs: Millis): Moment {
     const { earliestMs, elapsedMs } = this.now();
     const theirsMs = expiredByMs + this.#context.limits.clockMarginMs;
