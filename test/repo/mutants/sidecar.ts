@@ -173,7 +173,7 @@ export const SIDECAR_MUTANTS: readonly Mutant[] = [
   {
     name: "a release overtakes what the holder wrote through another node",
     file: "apps/sidecar/src/exclusive/exclusive-commands.ts",
-    find: "this.catchUp(ids)?.then(release) ?? release()",
+    find: "this.syncWithDeciders(ids)?.then(release) ?? release()",
     replace: "release()",
     tests: ["test/sidecar/lock-hand-over.test.ts"],
   },

@@ -138,8 +138,8 @@ export class ExclusiveCommands {
    * Resolves when this node and the deciders of these keys have all that the other has now, or a
    * decider is silent. Undefined if there is nothing to wait for.
    */
-  catchUp(ids: readonly KeyId[]): Promise<unknown> | undefined {
-    if (ids.length > AT_ONCE_MAX) return this.#catchUpInParts(ids);
+  syncWithDeciders(ids: readonly KeyId[]): Promise<unknown> | undefined {
+    if (ids.length > AT_ONCE_MAX) return this.#syncInParts(ids);
     const { decisions } = this.#mesh.records;
     const asked = ids.flatMap((id) => {
       const key = this.#keyOf(id);
@@ -151,9 +151,9 @@ export class ExclusiveCommands {
     return asked.length > 0 ? Promise.all(asked) : undefined;
   }
 
-  async #catchUpInParts(ids: readonly KeyId[]): Promise<void> {
+  async #syncInParts(ids: readonly KeyId[]): Promise<void> {
     for (let at = 0; at < ids.length; at += AT_ONCE_MAX) {
-      await this.catchUp(ids.slice(at, at + AT_ONCE_MAX));
+      await this.syncWithDeciders(ids.slice(at, at + AT_ONCE_MAX));
     }
   }
 
@@ -164,7 +164,7 @@ export class ExclusiveCommands {
    */
   releasing<R extends AnyReply>(ids: readonly KeyId[], run: () => Outcome<R>): Outcome<R> {
     const announce = (done: Done<R>): Done<R> => {
-      const told = this.catchUp(ids);
+      const told = this.syncWithDeciders(ids);
       if (!told) return done;
       return {
         kind: "deferred",
@@ -175,7 +175,7 @@ export class ExclusiveCommands {
       const outcome = run();
       return outcome instanceof Promise ? outcome.then(announce) : announce(outcome);
     };
-    return this.catchUp(ids)?.then(release) ?? release();
+    return this.syncWithDeciders(ids)?.then(release) ?? release();
   }
 
   #keyOf(id: KeyId): SessionId {

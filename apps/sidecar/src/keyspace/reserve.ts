@@ -12,7 +12,7 @@ import type { KeyId, Purpose } from "./key.js";
 /** Below this share of its limits, a node remembers nothing. */
 const FILL_MIN = 0.95;
 
-/** A key within both bounds is a lock or a counter, and soon gives its room back. */
+/** A key within both bounds is a lock or a counter, and soon frees its space. */
 const BRIEF_BYTES_MAX: Bytes = 256;
 const BRIEF_MS_MAX: Millis = 300_000;
 

@@ -86,7 +86,7 @@ function runDecided(connection: Caller, call: Call, { ids, effect }: Route): Out
   const hasSeveral = command.lastKey < 0 && args.length > 2;
   if (hasSeveral && effect === "deletes") return deleteEach(connection, call, new Set(ids));
   if (hasSeveral && effect === "reads") {
-    return connection.keyspace.exclusive.catchUp(ids)?.then(runHere) ?? runHere();
+    return connection.keyspace.exclusive.syncWithDeciders(ids)?.then(runHere) ?? runHere();
   }
   return forward(connection, { id, effect }, call);
 }

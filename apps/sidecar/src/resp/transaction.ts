@@ -93,7 +93,7 @@ export class Transaction {
     const decided = added.filter((id) => keyspace.exclusive.isDecided(id, effect));
     const start = (): Outcome =>
       keyspace.exclusively(this.#connection, added, this.#watchAll(added));
-    return keyspace.exclusive.catchUp(decided)?.then(start) ?? start();
+    return keyspace.exclusive.syncWithDeciders(decided)?.then(start) ?? start();
   }
 
   *#watchAll(ids: readonly KeyId[]): Steps<Reply> {

@@ -95,9 +95,9 @@ export class DiskQueue {
   }
 
   #keep(name: SessionId, change: Change | undefined): void {
-    const hasRoom =
+    const hasSpace =
       this.#changeBytes < CHANGE_BATCHES_MAX * this.#context.limits.persistBatchBytesMax;
-    if (!change || !hasRoom) return void this.takeChanges(name);
+    if (!change || !hasSpace) return void this.takeChanges(name);
     const earlier = this.#changes.get(name);
     if (earlier) earlier.push(change);
     else if (this.has(name)) return;

@@ -64,7 +64,7 @@ export class RoomRelay {
     this.#nowMs = nowMs;
   }
 
-  /** Admits a client if there is room. Access has already been checked. */
+  /** Admits a client unless the relay is full. Access has already been checked. */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const place = PLACE.exec(request.url ?? "")?.[1];
     if (place === undefined) return refuseUpgrade(socket, "404 Not Found");
