@@ -1,9 +1,9 @@
 /**
  * The verbs of the binary `session-mesh`, and how it ends.
  *
- * commander, because it prints a verb's help from what it parses and has no dependencies.
- * Exit codes: of `serve` 0 and 1 as P7 says (session-mesh's drain-on-signal); 78 where the
- * configuration is wrong or the storage damaged, which no restart mends; 1 for everything else.
+ * It uses commander, which derives a verb's help from its flags and has no dependencies. `serve`
+ * exits with 0 or 1 as P7 describes. Exit code 78 means a wrong configuration or damaged storage,
+ * which no restart mends. Every other failure is 1.
  */
 import { existsSync } from "node:fs";
 import { TomcatJarError } from "@session-mesh/tomcat";
@@ -34,7 +34,7 @@ const log = (line: string): void => {
   process.stderr.write(`${line}\n`);
 };
 
-// A full disk beneath the log, or a reader that has gone, costs lines and not the process.
+// If the log's disk is full or its reader has gone, lines are lost, but the process goes on.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
 
 const program = new Command("session-mesh").description(

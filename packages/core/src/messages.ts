@@ -21,7 +21,7 @@ export interface MemberFact {
   readonly address: string;
 }
 
-/** A session and its digest in two 32-bit lanes; both 0 where it was changed a moment ago. */
+/** A session and its digest in two 32-bit lanes. Both are 0 if the session has just changed. */
 export interface DigestEntry {
   readonly session: SessionId;
   readonly a: number;
@@ -30,9 +30,9 @@ export interface DigestEntry {
 
 /** The switch of version 0.6 for behaviour that 0.5 would misread (upgrade.ts). */
 export interface UpgradeFacts {
-  /** When the rollback window began, or 0; the maximum where nodes differ. */
+  /** When the rollback window began, or 0. If nodes differ, the latest time wins. */
   readonly sinceMs: Millis;
-  /** When nodes found that their cluster is new, or 0; the earliest where they differ. */
+  /** When nodes found that their cluster is new, or 0. If nodes differ, the earliest time wins. */
   readonly foundedAtMs: Millis;
   /** A node or a disk of version 0.5 was part of the cluster. */
   readonly hasSeenOld: boolean;
@@ -114,8 +114,7 @@ export interface HelloMessage {
   /** The URL of the sender's admin server, if it announces one. */
   readonly adminUrl?: string | undefined;
   /**
-   * For how long the sender has held what the others held when it came; 0 while it does not yet.
-   * Undefined from versions that do not say.
+   * For how long the sender has been filled, or 0 if it is not filled yet. Older versions omit it.
    */
   readonly filledForMs?: Millis | undefined;
   /** Hashes of the key with which the sender hashes session ids. Older versions omit them. */
@@ -132,7 +131,7 @@ export interface HelloMessage {
   readonly doubts?: number;
 }
 
-/** Says how far the receiver of the link has followed the other's changes; the stream begins there. */
+/** Tells a peer how many of its changes the sender has. The peer's pushes continue from there. */
 export interface ResumeMessage {
   readonly type: "resume";
   readonly haveSeq: number;
@@ -144,12 +143,12 @@ export interface MembersMessage {
   readonly members: readonly MemberFact[];
 }
 
-/** A sign of life on a link that had nothing else to say; repeats the last acknowledgement. */
+/** A sign of life on an idle link. It repeats the last acknowledgement. */
 export interface HeartbeatMessage {
   readonly type: "heartbeat";
   readonly wallMs: Millis;
   readonly haveSeq: number;
-  /** Said once on each link, when it has become so. */
+  /** Sent once on each link, when the sender has become filled. */
   readonly isFilled?: boolean;
   /** The sender's {@link DOUBTS}, if it has any. */
   readonly doubts?: number;
@@ -182,7 +181,9 @@ export interface AckMessage {
   readonly seq: number;
 }
 
-/** Everything up to `seq` is integrated, and not promised: the sender's disk does not keep up. */
+/**
+ * All changes up to `seq` are merged, but not acknowledged, because the sender's disk is behind.
+ */
 export interface IntegratedMessage {
   readonly type: "integrated";
   readonly seq: number;
@@ -191,7 +192,7 @@ export interface IntegratedMessage {
 /** How many bytes a coded cell takes. */
 export const CELL_BYTES: Bytes = 24;
 
-/** How many coded cells a node keeps and sends at most: they tell of some 1,500 changed sessions. */
+/** The most coded cells that a node keeps and sends. They can identify about 1,500 differences. */
 export const CELLS_MAX = 4_096;
 
 /** Compares the sender's sum over everything, at the beginning of an audit round and within it. */
@@ -201,7 +202,9 @@ export interface AuditMessage {
   readonly a: number;
   readonly b: number;
   readonly count: number;
-  /** How many of its cells the receiver is to answer with where the sums differ; 0: its sums by partition. */
+  /**
+   * How many cells the receiver sends if the sums differ. With 0, it sends its sums by partition.
+   */
   readonly cells: number;
 }
 
@@ -232,7 +235,7 @@ export interface CompareMessage {
   readonly a: number;
   readonly b: number;
   readonly count: number;
-  /** How many cells the receiver is to answer with at least where the sums differ. */
+  /** The least number of cells that the receiver sends if the sums differ. */
   readonly cells: number;
 }
 
@@ -246,11 +249,11 @@ export interface ComparedMessage {
   readonly cells: Uint8Array;
 }
 
-/** What the sender holds in some partitions: asks for what differs and is answered with `listed`. */
+/** Lists the sender's sessions in some partitions. The receiver answers with `listed`. */
 export interface ListMessage {
   readonly type: "list";
   readonly round: number;
-  /** Compare what was changed a moment ago too. */
+  /** Also compare the sessions that have just changed. */
   readonly isThorough: boolean;
   readonly partitions: readonly number[];
   readonly entries: readonly DigestEntry[];
@@ -262,7 +265,7 @@ export interface ListMessage {
   readonly expiredByMs?: Millis | undefined;
 }
 
-/** The list was compared, and what the lister lacks was sent as `sync`. */
+/** The answer to `list`. The sessions that the list lacked have been sent in `sync` messages. */
 export interface ListedMessage {
   readonly type: "listed";
   readonly round: number;
@@ -308,7 +311,7 @@ export interface PullsMessage {
   readonly pulls: readonly PullMessage[];
 }
 
-/** Answers to some or all of them. The others come as `pulled`. */
+/** Answers to some or all pulls of a `pulls` message. The other answers come as `pulled`. */
 export interface PullsAnsweredMessage {
   readonly type: "pulls-answered";
   readonly answers: readonly PulledMessage[];
@@ -422,7 +425,7 @@ export type Message =
 /** The number of commits of each writer, as `[writer, count, writer, count, …]`, by writer. */
 export type VersionVector = readonly number[];
 
-/** How a field that this version does not know joins: it is kept, merged and passed on all the same. */
+/** How two values of a named field are merged, so that a version can merge fields unknown to it. */
 export type Join = "max" | "min" | "or" | "last";
 
 /** A field of a newer version, or the shell's. `stamp` decides `last` and is zero for the other joins. */
@@ -432,10 +435,12 @@ export interface NamedField {
   readonly stamp: Stamp;
 }
 
-/** Fields that the shell writes with a commit, by name: core stamps and joins them, and no more. */
+/**
+ * Fields that the shell writes with a commit, by name. Core stamps and merges them.
+ */
 export type ShellFields = ReadonlyMap<string, Pick<NamedField, "join" | "value">>;
 
-/** The lattice beside a session's document. */
+/** A session's lifetimes, revisions and named fields. Each field has its own rule for merging. */
 export interface Envelope {
   /** Immutable; the minimum where copies differ. */
   readonly createdAtMs: Millis;
@@ -455,8 +460,8 @@ export interface Envelope {
 /** Proof that a session was destroyed. */
 export interface Tombstone {
   /**
-   * When every copy of the session is dead anyway. The maximum where copies differ, for a node that
-   * destroys what it does not hold can only guess.
+   * When every copy of the session has expired anyway. If copies differ, the latest time wins,
+   * because a node that destroys a session without holding it can only guess this time.
    */
   readonly absoluteExpiresAtMs: Millis;
   /**
@@ -535,7 +540,7 @@ export type ReadableItem = DeltaItem | StateItem | TombstoneItem;
 /** A piece of news about one session. */
 export type Item = ReadableItem | UnreadableItem;
 
-/** An item that stands for itself, whatever the receiver holds. */
+/** An item that can be merged without any earlier change. */
 export type WholeItem = StateItem | TombstoneItem | UnreadableItem;
 
 /** What an item takes on the wire beside its update and the shell's texts. Measured. */

@@ -1,7 +1,7 @@
 /**
  * The configuration from its three sources: a file, variables over it, flags over both.
  *
- * Every problem says which key, where it was given, and the remedy; all of them at once.
+ * All problems are reported at once. Each names its key, where the key was set, and the remedy.
  */
 import type { z } from "zod";
 import { errorMessage, logLine, quantityOf } from "session-mesh/records";
@@ -129,7 +129,7 @@ function describeUnknown(path: readonly string[], { file }: ConfigSources): stri
   return errorMessage("SM_CONFIG_UNKNOWN_KEY", { key: path.join("."), where, valid });
 }
 
-/** A variable that is misspelt would else be found out the hard way. */
+/** Finds misspelt variables, which would otherwise be ignored silently. */
 function unknownVariables(environment: ConfigSources["environment"]): string[] {
   const known = new Set(CONFIG_KEYS.map(({ variable }) => variable));
   return Object.keys(environment)

@@ -1,4 +1,4 @@
-/** Whether a node may stand where its configuration puts it: closed to strangers, each door. */
+/** Refuses a configuration that would leave a port open to strangers. */
 import { errorMessage } from "session-mesh/records";
 import type { DoorAddress } from "../door.js";
 import { isLoopbackAddress, isLoopbackHost } from "../loopback.js";
@@ -17,8 +17,8 @@ export function checkPlacement(config: Config): void {
 }
 
 /**
- * Clients choose the names of keys, so an eavesdropper could guess one from its hash, were the hash not
- * keyed by something that only nodes know.
+ * Clients choose the names of keys. Without a secret key for the hash, an eavesdropper could guess
+ * a name from its hash.
  */
 function idKeyProblems({ idKey, listen, advertise, seeds }: Config): string[] {
   if (idKey !== undefined) return [];

@@ -13,8 +13,8 @@ import { bare, decodeText } from "./written-text.js";
 const KEY_LENGTH_MIN = 16;
 
 /**
- * Puts what the `…File` keys name into the keys they stand for. `variable` is the text of
- * SESSION_MESH_SECRET. Throws a ConfigError.
+ * Reads the files that the `…File` keys name, and sets the matching keys to their content.
+ * `variable` is the text of SESSION_MESH_SECRET. Throws a ConfigError.
  */
 export function readSecrets(
   config: Config,

@@ -67,7 +67,10 @@ export interface Key {
   setFields(fields: ReadonlyMap<string, Uint8Array>): number;
   /** Adds distinct members to a set, and returns how many are new. */
   addMembers(names: readonly string[]): number;
-  /** Refuses fields that would not fit beside, or instead of, its own. It changes nothing. */
+  /**
+   * Refuses fields that would not fit if they were added to the key or replaced its content.
+   * Changes nothing.
+   */
   checkSpace(fields: Iterable<Field>, place?: "beside" | "instead"): void;
   /** Deletes fields or members, and returns how many existed. Without any, the key does not exist. */
   deleteFields(names: readonly string[]): number;

@@ -330,7 +330,7 @@ export function addOperations(
   return [{ kind: "increment", key: fieldKey(parent, base), by: Number(by) }];
 }
 
-/** Deletes what is seen at and beneath a path, counters by raising their floors. */
+/** Deletes the visible values at and beneath a path. A counter is deleted by raising its floor. */
 function clear(view: View, operations: Operation[]): void {
   if (view.own) operations.push({ kind: "clear", key: view.key });
   for (const field of view.fields.values()) clear(field, operations);

@@ -1,5 +1,5 @@
 /**
- * Whether a user and a password are those of the configuration, in a time that tells nothing.
+ * Compares a user and a password with the configured ones, in constant time.
  *
  * Clients send bytes, so the configured text is encoded as UTF-8 for the comparison.
  */

@@ -11,7 +11,7 @@ export interface Unit {
   readonly user: string;
   readonly environment: Readonly<Record<string, string>>;
   readonly isActive: boolean;
-  /** Its last words, if it has failed or restarts in a loop. */
+  /** Its last log lines, if it has failed or restarts in a loop. */
   readonly failure: string | undefined;
   /** The setting of its sandbox that keeps it from a path, if one does. */
   obstacle(path: string, access: "read" | "write"): string | undefined;

@@ -430,9 +430,9 @@ class Differ {
   }
 
   /**
-   * Clears what earlier assignments hide at and beneath `key`, when the entry there is replaced. A
-   * change in place must not do this: it would delete these names from a value that a concurrent
-   * request assigns.
+   * When the entry at `key` is replaced, this clears the entries that earlier assignments have
+   * hidden at and beneath it. A change in place must not do this: it would delete these names from
+   * a value that a concurrent request assigns.
    */
   #clearHidden(key: string): void {
     if (!this.#hidden) return;
@@ -582,7 +582,8 @@ class Differ {
   }
 
   #move(item: View, position: string): void {
-    // The new marker no longer hides what an assignment of the element has hidden.
+    // An earlier assignment of the element has hidden some entries. They would show again under the
+    // new marker.
     this.#clearHidden(item.key);
     const content = item.own ?? { kind: item.shown === "list" ? "list" : "object" };
     this.operations.push({ kind: "move", key: item.key, position, content });

@@ -36,7 +36,7 @@ export function overlay(below: Fields | undefined, above: Fields | undefined): F
 /** The join, the stamp and a short value of a named field in a record. */
 const FIELD_BYTES = 28;
 
-/** About what the named fields take in a record. */
+/** The estimated size of the named fields in a record. */
 export function sizeOfFields(fields: Fields): number {
   if (fields === NO_FIELDS) return 0;
   let size = 0;

@@ -21,7 +21,9 @@ import type { RecordView } from "./bytes.js";
 /** A slot contains an address plus one, or 0 if it is empty. */
 interface Partition {
   slots: Uint32Array;
-  /** For each slot, the hash of its id. It spares probing a look at the records that it passes. */
+  /**
+   * For each slot, the hash of its id, so that probing need not read the records that it passes.
+   */
   hashes: Uint32Array;
   /** For each slot, the second in which its record falls due. */
   dues: Uint32Array;
@@ -263,8 +265,9 @@ function addressIn({ slots }: Partition, slot: number): Address {
 }
 
 /**
- * The remainder gives each size of table another order. With one order for all, a node that gets the
- * sessions in the order of a peer's table would put them all into one cluster of its smaller one.
+ * Taking the remainder orders the slots differently in tables of different sizes. Otherwise a node
+ * that receives sessions in the order of a peer's large table would put them all into one run of
+ * slots in its own small table.
  */
 function firstSlot(slots: Uint32Array, hash: number): number {
   return hash % slots.length;

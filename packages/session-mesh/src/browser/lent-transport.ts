@@ -89,7 +89,7 @@ class Lender {
     if (!lent.isLookedAt) this.#look(id, lent);
   }
 
-  /** A connection does not say when what waits has left. */
+  /** Polls, because a connection has no event for an emptied send queue. */
   #look(id: number, lent: Lent): void {
     const { bufferedBytes } = lent.connection;
     say(this.#port, { report: "left", id, bytes: lent.sentBytes - bufferedBytes });

@@ -6,7 +6,7 @@
 import type { SessionData } from "express-session";
 import { RecentMap } from "../sessions/recent-map.js";
 
-/** How many are remembered, to be found as long as their requests last: 200 bytes each. */
+/** How many generated sessions are remembered for their running requests. Each takes 200 bytes. */
 const GENERATED_MAX = 16_384;
 
 /** The part of a request that is needed. */
@@ -21,7 +21,7 @@ interface SessionRequest {
 export type Generate = (req: SessionRequest) => void;
 
 interface Generated {
-  /** The id for which this session was generated in exchange. */
+  /** The id that this session has replaced. */
   readonly cameWith: string | undefined;
   isStored: boolean;
   /** Space was found for it before the session that it replaces ended. */
@@ -43,7 +43,7 @@ export class GeneratedSessions {
     this.#generate = original && ((req) => this.#note(req, original));
   }
 
-  /** A session was written: it may be anywhere. */
+  /** Notes that a session was written, so any node may hold it now. */
   stored(sid: string): void {
     const generated = this.#latest.get(sid);
     if (generated) generated.isStored = true;

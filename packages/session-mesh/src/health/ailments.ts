@@ -10,14 +10,17 @@ const SAMPLE_MS: Millis = 250;
 const LATE_MS: Millis = 100;
 const WINDOW_MS: Millis = 10_000;
 
-/** A node is starved from the first share of the window on, and until it is below the second. */
+/**
+ * A node is starved once it has waited for the first share of the window. It has recovered when its
+ * waits fall below the second share.
+ */
 const STARVED_SHARE = 1 / 3;
 const RELIEVED_SHARE = 1 / 6;
 
 /** One long pause is a suspended machine or a debugger, and is over when it is noticed. */
 const PAUSES_MIN = 2;
 
-/** A disk hangs if it has been writing for this long, and no write has been as quick as the second. */
+/** A disk hangs if it has been writing for this long, and no write has been quick meanwhile. */
 const HANG_MS: Millis = 5_000;
 const QUICK_WRITE_MS: Millis = 1_000;
 

@@ -6,8 +6,8 @@
  *   Origin   none, the same as Host, in `origins`, or another member's admin
  *   token    where one is set; else only from loopback, and not through a proxy
  *
- * The visualizer's own files need no token, since a browser that opens a page cannot send one, and
- * there is nothing in them. What the page then fetches does.
+ * The visualizer's own files need no token, because a browser that opens a page cannot send one,
+ * and the files hold no data. The requests that the page then makes do need the token.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
@@ -17,7 +17,7 @@ import { isLoopbackHost } from "../values/addresses.js";
 
 /** What is allowed beside loopback. */
 export interface AccessRules {
-  /** Any of them is good; none: only loopback. */
+  /** The accepted tokens. Without any, only requests from loopback are allowed. */
   readonly tokens: readonly string[];
   /** Host names, without a port. */
   readonly hosts: readonly string[];

@@ -1,4 +1,4 @@
-/** The admin's own port: few connections, short deadlines, and no reason for a process to stay. */
+/** The admin's own port. It has few connections and short deadlines, and keeps no process alive. */
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -36,7 +36,7 @@ export function openServer(
 async function listen(server: Server, place: Required<AdminPlace>): Promise<string> {
   server.listen(place);
   await once(server, "listening");
-  // Out of descriptors, say: the reader will try again.
+  // For example, the process is out of descriptors. The client will try again.
   server.on("error", () => {});
   server.unref();
   const { address, family, port } = server.address() as AddressInfo;

@@ -1,8 +1,8 @@
 /**
  * Cryptography for a node that runs on a web page or in a worker: the audited libraries of noble.
  *
- * `crypto.subtle` would be faster, but answers later, when the frame after may have come, and not at
- * all on a page that was loaded without TLS.
+ * `crypto.subtle` would be faster. But it is asynchronous, so the next frame could arrive before
+ * its result, and it is missing on pages that were loaded without TLS.
  */
 import { gcm } from "@noble/ciphers/aes.js";
 import { equalBytes } from "@noble/ciphers/utils.js";

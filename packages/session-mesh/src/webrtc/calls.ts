@@ -19,7 +19,9 @@ const CALL_DEADLINE_MS: Millis = 10_000;
 /** How long an end looks for candidates once it has one; a STUN server may never answer. */
 const CANDIDATES_DEADLINE_MS: Millis = 2_000;
 
-/** Calls under way at once, either way: each holds some sockets, and memory outside the heap. */
+/**
+ * The most unfinished calls, in both directions. Each holds sockets, and memory outside the heap.
+ */
 const CALLS_MAX = 64;
 
 /**
@@ -45,7 +47,7 @@ export class Calls {
   readonly #settings: CallSettings;
   /** By the other end's name and the call's. */
   readonly #underWay = new Map<string, SimplePeer>();
-  /** Calls that were answered: what passes signals on may do so twice. */
+  /** Calls that were answered. Signalling may deliver an offer twice. */
   readonly #answered = new WeakSet<SimplePeer>();
   #accept: ((from: string, peer: SimplePeer) => void) | undefined;
   #stopListening: (() => void) | undefined;
@@ -133,8 +135,8 @@ export class Calls {
       if (end()) observer.connected(peer);
     };
     peer.on("connect", () => {
-      // Earlier data waits in the stream until a listener is added. To listen earlier would be to
-      // connect earlier, when simple-peer does not send yet.
+      // Earlier data waits in the stream until a listener is added. Adding it sooner would report
+      // the connection before simple-peer can send.
       if (isCaller) {
         peer.once("data", connected);
         return;

@@ -11,7 +11,9 @@ import type { SimplePeer } from "./simple-peer.js";
 const TURN_BYTES_MAX = 131_072;
 const TURN_MESSAGES_MAX = 256;
 
-/** How many messages that are gone are kept, since to drop each by itself would take longer. */
+/**
+ * Sent messages are removed from the queue this many at a time, which is faster than one by one.
+ */
 const SENT_MAX = 1_024;
 
 /**
@@ -23,7 +25,7 @@ const CHANNEL_BYTES_MAX = 131_072;
 /** How long a full channel is left alone; timers of browsers take no less. */
 const FULL_MS: Millis = 4;
 
-/** How long a channel that took no message may take to say that it is closed. */
+/** How long a channel that has refused a message may take to report that it is closed. */
 const REFUSED_MS: Millis = 1_000;
 
 /** The messages on their way out of one end. */

@@ -1,9 +1,9 @@
 /**
- * PHP's session formats, as text with a unit for each byte: the variables of `php`, `name|value…`, and
- * the elements of the array that `php_serialize` writes.
+ * Parses PHP's session formats, as text with one character for each byte: the variables of `php`
+ * (`name|value…`), and the elements of the array that `php_serialize` writes.
  *
- * Values that refer to each other (`R:`, `r:`) count across the whole blob, and what a class wrote for
- * itself (`C:`) may: such blobs are not taken apart.
+ * References (`R:`, `r:`) number the values of the whole blob, and a class's own format (`C:`) may
+ * contain references. Blobs with either are not split.
  */
 
 /** No value is nested deeper. */
@@ -26,7 +26,7 @@ export function splitPhp(text: string): Map<string, string> | undefined {
   return text === "" ? undefined : fields;
 }
 
-/** The blob that variables make. */
+/** Joins variables into a blob. */
 export function joinPhp(fields: ReadonlyMap<string, string>): string {
   return [...fields].map(([name, value]) => `${name}|${value}`).join("");
 }
@@ -47,7 +47,7 @@ export function splitPhpArray(text: string): Map<string, string> | undefined {
   return text[at] === "}" && at + 1 === text.length ? fields : undefined;
 }
 
-/** The array that elements make. */
+/** Joins elements into a serialized array. */
 export function joinPhpArray(fields: ReadonlyMap<string, string>): string {
   return `a:${fields.size}:{${[...fields].map(([key, value]) => key + value).join("")}}`;
 }

@@ -72,7 +72,7 @@ export function parseValueOptions(
   };
 }
 
-/** The end that a time above zero means, or the error for it. */
+/** Converts a positive time to an expiry, or returns the error for an invalid time. */
 export function parseEnd(
   argument: Buffer | undefined,
   unit: TimeUnit,

@@ -1,8 +1,8 @@
 /**
  * Commands that count, in strings and in hash fields.
  *
- * Integers add up when several nodes count at once (M8), as long as they can be counted exactly; what
- * is counted in fractions is written as a whole (M2).
+ * Concurrent increments of an integer add up (M8), as long as the sum is exact. An increment by a
+ * fraction overwrites the value instead (M2).
  */
 import type { Key } from "../../keyspace/key.js";
 import { type Command, command, type CommandContext } from "../command.js";

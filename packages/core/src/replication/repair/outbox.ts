@@ -11,7 +11,7 @@ import type { ReplicatedSessions } from "../replicated-sessions.js";
 /** Unconfirmed `sync` messages to one peer. */
 const CHUNKS_IN_FLIGHT_MAX = 4;
 
-/** The bytes of a chunk for each session of a slice: 4,096 sessions with the default limits. */
+/** `rangeChunkBytesMax` divided by this is the size of a slice: 4,096 sessions by default. */
 const CHUNK_BYTES_PER_SLICE_SESSION: Bytes = 16;
 
 /** How many sessions a slice of repair covers, unless a single partition has more. */
@@ -56,7 +56,7 @@ export class Outboxes {
     return !outbox || (outbox.queue.size === 0 && outbox.inFlight.size === 0);
   }
 
-  /** Whether less than a slice waits, so that the next one should be looked for. */
+  /** Whether less than a slice is queued, so that the search for the next slice should start. */
   hasSpace(peer: NodeId): boolean {
     return (this.#outboxes.get(peer)?.queue.size ?? 0) < sliceSizeOf(this.#context);
   }
