@@ -104,7 +104,7 @@ export class MachinesFile {
   }
 }
 
-/** The addresses at which a retired machine was, and no other is now. */
+/** The addresses of retired machines, unless another machine uses them now. */
 export function retiredAddresses(machines: readonly Machine[]): string[] {
   const isInUse = (address: string): boolean =>
     machines.some((each) => each.address === address && each.state !== "retired");

@@ -65,7 +65,7 @@ export function endChange(copy: Copy | undefined, wish: EndWish): EndChange | un
   return isSaid ? undefined : endAt(atMs + stepMs, ttlMs);
 }
 
-/** No end, stated so that it prevails over an earlier time to live that another node has. */
+/** An explicit "never expires", which wins over an earlier time to live on another node. */
 export function noEnd(lifeMs: Millis): EndChange {
   return endAt(0, Math.max(1, lifeMs));
 }

@@ -147,7 +147,9 @@ function createNodeName(): string {
   return `${hostname().slice(0, HOST_NAME_LENGTH_MAX)}-${randomBytes(4).toString("hex")}`;
 }
 
-/** Drawn anew by every process, from all the randomness there is: two equal ones lose data. */
+/**
+ * Every process draws a new writer id at random. Two processes with the same id would lose data.
+ */
 function createWriter(): WriterId {
   const bits = randomBytes(8).readBigUInt64BE() >> 11n;
   return (Number(bits) || 1) as WriterId;

@@ -8,7 +8,7 @@ export function isLinkedPeer({ isSelf, isLinked }: MemberStatus): boolean {
   return !isSelf && isLinked;
 }
 
-/** Whether a member is another one that will go on, reached or not. */
+/** Whether a member is another node that will keep running, whether or not it is reachable. */
 export function isStaying({ isSelf, state, isDraining }: MemberStatus): boolean {
   return !isSelf && !isDraining && state !== "left" && state !== "gone";
 }

@@ -1,6 +1,6 @@
 /**
- * Tells a program that is restarted, by a signal, from one that ends by itself, such as a script or a
- * test suite. The next run of the latter must not find its sessions.
+ * Distinguishes a program that a signal restarts from one that ends by itself, such as a script or
+ * a test suite. After the second kind, the next run must not find the old sessions.
  */
 import { writeFileSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";

@@ -1,8 +1,9 @@
 /**
- * What writes to LMDB and to the journal: synchronous calls in a thread of their own.
+ * Writes to LMDB and to the journal, with synchronous calls in a worker thread.
  *
- * The thread, since flushing blocks. Synchronous, since LMDB's own writing in the background does not
- * survive a full disk: after the error it rejects promises with no handler, and then corrupts the heap.
+ * The thread is needed because flushing blocks. The calls are synchronous because LMDB's own
+ * background writer does not survive a full disk: after the error it rejects promises that have no
+ * handler, and then corrupts the heap.
  */
 import type { StorageBatch } from "@session-mesh/core";
 import type * as Lmdb from "lmdb";
@@ -19,7 +20,7 @@ export interface StorePath {
   /** The mode of the files, because a directory that existed before may be readable by others. */
   readonly permissionsMode: number;
   readonly noSubdir: true;
-  /** A write that was committed and not flushed is no promise. */
+  /** A write that was committed but not flushed would not survive a power cut. */
   readonly overlappingSync: false;
   readonly maxDbs: number;
 }
@@ -51,7 +52,7 @@ interface Writing {
   readonly manifest?: Uint8Array | undefined;
 }
 
-/** Packs a batch: one piece is passed on at no cost, hundreds of small ones are not. */
+/** Packs a batch into one buffer. That is transferred for free, unlike hundreds of small ones. */
 export function packBatch({ puts, removals }: StorageBatch): PackedBatch {
   const lengths = puts.map(({ bytes }) => bytes.length);
   const bytes = new Uint8Array(lengths.reduce((sum, length) => sum + length, 0));
@@ -68,7 +69,7 @@ export interface Answer {
   readonly problem: string | undefined;
 }
 
-/** Under which key the manifest stands among what is not a session. */
+/** The key of the manifest, in the database for everything other than sessions. */
 export const MANIFEST_KEY = "manifest";
 
 /** The names of the two tables. */
@@ -79,7 +80,8 @@ export function writerProgram(lmdbPath: string): string {
   const names = JSON.stringify({ ...TABLES, manifest: MANIFEST_KEY });
   const lmdb = `require(${JSON.stringify(lmdbPath)})`;
   const modules = `{ ...require("node:worker_threads"), fs: require("node:fs") }`;
-  // Some compilers name functions by a helper, which the text of one does not bring along.
+  // Some compilers wrap functions in a naming helper, which a function's source text does not
+  // include.
   return `const __name = (f) => f; (${serve})(${lmdb}, ${modules}, ${names}, ${journalFile});`;
 }
 

@@ -332,7 +332,7 @@ class Writer {
 
   /** Resolves when it is durable. */
   ask(request: Request, handedOver: readonly ArrayBuffer[] = []): Promise<void> {
-    // What throws in here rejects: there may be no space for a thread.
+    // An exception here rejects the promise. For example, the system may refuse another thread.
     return new Promise((resolve, reject) => {
       const worker = (this.#worker ??= this.#start());
       this.#asked.push({ resolve, reject });

@@ -20,7 +20,7 @@ export function fieldNameOf(argument: Buffer | undefined): string {
   return argument?.toString("latin1") ?? "";
 }
 
-/** Lists what `pick` makes of each field, in slices if there are many. */
+/** Maps each field with `pick`, in slices if there are many. */
 export function listFields(
   key: Key,
   pick: (field: Field) => Reply[],

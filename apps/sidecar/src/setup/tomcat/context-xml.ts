@@ -4,7 +4,7 @@ import { type Element, escapeAttribute, parseRoot } from "./xml.js";
 
 const MESH_MANAGER = "sessionmesh.tomcat.MeshManager";
 
-/** A context has one Manager, so another one waits in a comment until `uninstall`. */
+/** A context can have only one Manager, so an existing one is commented out until `uninstall`. */
 const DISABLED = "<!-- disabled by session-mesh: ";
 const DISABLED_MANAGER = new RegExp(`${DISABLED}(.*?) -->`, "gs");
 
