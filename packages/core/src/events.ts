@@ -239,7 +239,7 @@ export type EventBody =
       /** @deprecated It no longer occurs. */
       readonly type: "upgrade-switched";
       readonly isOn: boolean;
-      /** The cluster has run version 0.5, and is not a new one. */
+      /** The cluster was upgraded, and is not a new one. */
       readonly wasOld: boolean;
     }
   | {
