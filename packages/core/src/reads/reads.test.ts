@@ -161,6 +161,18 @@ describe("P9: a pull", () => {
     expect(outcome()).toMatchObject({ status: "found" });
   });
 
+  test("P9: asks again when a member that it had no link to has left meanwhile", () => {
+    const node = trio();
+    node.hear("b", { type: "members", members: [factOf("d")] });
+    const outcome = pull(node);
+    answer(node, "b");
+    node.pass(1);
+    node.hear("b", { type: "members", members: [factOf("d", { state: "left" })] });
+    answer(node, "c");
+    answer(node, "b", copyAt(1));
+    expect(outcome()).toMatchObject({ status: "found" });
+  });
+
   test("ends as absent at once on a node without seeds", () => {
     expect(pull(new TestNode())()).toMatchObject({ status: "absent" });
   });

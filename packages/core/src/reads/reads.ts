@@ -315,10 +315,20 @@ export class Pulls {
     const tookMs = this.#context.elapsedMs() - pull.startedAtMs;
     const asked = answered.size + waitingFor.size;
     this.#context.emit({ type: "pull-finished", session, outcome: status, asked, tookMs });
-    for (const waiter of pull.waiters) waiter({ outcome, answered });
-    if (status === "absent" && lateWaiters.length > 0) this.#pullFor(lateWaiters, session, options);
-    else for (const waiter of lateWaiters) waiter({ outcome, answered });
+    const waiters = [...pull.waiters, ...lateWaiters];
+    let told = waiters.length;
+    if (status === "absent") told = this.#mayBeHandedOver(pull) ? 0 : pull.waiters.length;
+    for (const waiter of waiters.slice(0, told)) waiter({ outcome, answered });
+    if (told < waiters.length) this.#pullFor(waiters.slice(told), session, options);
     return undefined;
+  }
+
+  /** A member that left during a pull may have handed the session to a peer that had answered. */
+  #mayBeHandedOver({ startedAtMs, answered }: Pull): boolean {
+    for (const { fact, sinceMs } of this.#membership.roster.members()) {
+      if (fact.state === "left" && sinceMs > startedAtMs && !answered.has(fact.node)) return true;
+    }
+    return false;
   }
 
   /** Collects the evidence and applies the rule. */
