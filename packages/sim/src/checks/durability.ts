@@ -266,19 +266,26 @@ export class DurabilityChecker {
     // It is over on every node. A late stand-in with this id has a lifetime of its own.
     if (reason === "absolute") {
       for (const { holders } of held) holders.clear();
-    } else if (held.length > 0 && this.#mayLiveOn(run, record)) {
+    } else if (held.length > 0 && this.#mayLiveOn(run, record, reason === "room")) {
       for (const { holders } of held) holders.delete(run);
     }
   }
 
   /** Whether a session that `run` has dropped has a copy that `run` could not compare with. */
-  #mayLiveOn(run: NodePort, { session, writes }: SessionRecord): boolean {
+  #mayLiveOn(run: NodePort, { session, writes }: SessionRecord, isFull: boolean): boolean {
     const { excuses } = this.#ledger;
     const givenUp = givenUpBy(run, this.#cluster);
     const isHeld = givenUp.some(
       (other) => other.isPaused || other.replica.describe(session) !== undefined,
     );
     if (excuses.use("dropped: a node that was given up holds the session", isHeld)) return true;
+    const isUnheard = (other: NodePort): boolean =>
+      other.replica.describe(session) !== undefined &&
+      run.replica
+        .status()
+        .members.some(({ node, state }) => node === other.node && state !== "alive");
+    const isUnasked = isFull && this.#cluster.runs().some(isUnheard);
+    if (excuses.use("dropped: a full node could not reach a holder", isUnasked)) return true;
     const disksInUse = new Set(this.#cluster.runs().map(({ disk }) => disk));
     const isStored = writes.some((write) =>
       [...this.#ledger.disksOf(write)].some((disk) => !disksInUse.has(disk)),

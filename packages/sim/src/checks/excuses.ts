@@ -12,6 +12,7 @@ export const EXCUSES = {
   "absent: the holder had left": "forgotten-leaver",
   "absent: the holder was silent for goneAfterMs": "expired-proof",
   "dropped: a node that was given up holds the session": "hasty-collection",
+  "dropped: a full node could not reach a holder": "hasty-collection",
   "dropped: the write is on the disk of a node that left": "hasty-collection",
   "acknowledged: the session may have ended": "early-ack",
   "older read: no member has the write": "forgotten-readers",
