@@ -140,6 +140,8 @@ export class CheckedWorkload {
     // spread.
     for (const run of this.#cluster.runs()) this.#accounts.checkAll(run);
     this.#bounds.queues();
+    // When the nodes become equal, most disks are still being written.
+    this.#diskCount += checkDisks(this.#simulator, this.#cluster);
     this.#lifetimes.clocks();
   }
 

@@ -55,14 +55,14 @@ export const PROTOCOL_CANARIES: readonly Canary[] = [
   },
   {
     name: "journal-gap",
-    says: "after a failed write, the journal goes on with later changes",
+    says: "a change goes to the journal without the whole record that it builds on",
     checkers: ["P10 disks", "P1", "P10"],
     seedsMax: 60,
     override: { disks: { durability: "disk", latencyMs: 10, jitterMs: 50, failureRate: 0.05 } },
     edits: [
       {
         file: `${CORE}/disk/disk-queue.ts`,
-        find: "for (const name of this.#inFlight.names) this.takeChanges(name);",
+        find: "else if (this.has(name)) return;",
         replace: "",
       },
     ],
