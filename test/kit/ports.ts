@@ -8,11 +8,16 @@ export async function listenOnLoopback(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A port on which nothing listens. */
+/** The system may choose a port again as soon as it is closed. */
+const handedOut = new Set<number>();
+
+/** A port on which nothing listens, and which no earlier call has returned. */
 export async function freePort(): Promise<number> {
   const server = createServer();
   const port = await listenOnLoopback(server);
   await once(server.close(), "close");
+  if (handedOut.has(port)) return freePort();
+  handedOut.add(port);
   return port;
 }
 

@@ -206,10 +206,9 @@ describe.skipIf(!hasChromium)("the visualizer", { timeout: TIMEOUT_MS }, () => {
     await page.setInputFiles('input[type="file"]', file);
     await page.locator(".comparison mark").first().waitFor();
     const [expected, seen] = await page.locator(".comparison figure").allInnerTexts();
-    expect([expected, seen]).toEqual([
-      expect.stringMatching(/^Expected.*\d/s),
-      expect.stringMatching(/^Seen.*\d/s),
-    ]);
+    expect(expected).toMatch(/^Expected\n./);
+    expect(seen).toMatch(/^Seen\n./);
+    expect(seen?.replace("Seen", "Expected")).not.toBe(expected);
     await page.close();
   });
 
