@@ -63,7 +63,7 @@ enum Problem {
       "Cannot share a principal of {type} ({reason}), so other servers get at most its name and roles.",
       "Make its classes Serializable and name them in `allow`, or set allow=\"*\" and `keyFile`."),
   SM_TOMCAT_SESSIONS_MAX(
-      "This server holds more than {max} sessions, so its oldest copies lose their local attributes, and listeners here miss their end.",
+      "This server holds more than {max} sessions, so its oldest copies lose their local attributes, and its listeners are not told when those sessions end.",
       "Raise `localSessionsMax` of the Manager."),
   SM_TOMCAT_LISTENER("A session listener failed.", "Fix the cause that follows in the log."),
   SM_TOMCAT_DRAIN(
