@@ -13,7 +13,7 @@ const HEAD = `# Exports
 
 Every export of the package \`session-mesh\`, by subpath, with its signature. The [API reference](API.md) explains how they work together, and has the defaults of the options.
 
-\`npm run api\` generates this page from the source, so edit the doc comments there. Times are in milliseconds (\`Millis\`), and sizes in bytes (\`Bytes\`). P1 and M1 and the like name [promises and merge rules](PROMISES.md).`;
+\`npm run api\` generates this page from the source, so edit the doc comments there. Times are in milliseconds (\`Millis\`), and sizes in bytes (\`Bytes\`). P1 and M1 and the like name [promises and merge rules](PROMISES.md), and the [glossary](../guides/HOW-IT-WORKS.md#glossary) explains words such as *cut*, *stand-in* and *filled*.`;
 
 /** The words that fit on one line of a member's comment. */
 const COMMENT_LINE = /(.{1,90})(?: |$)/g;
