@@ -150,6 +150,7 @@ export {
   type DecodedCookie,
 } from "./reads/version-cookies.js";
 export { type Checkpoint, checkpointOf } from "./disk/journal-replay.js";
+export { namesIn } from "./session/packed-read.js";
 export { sealRecord } from "./disk/stored-records.js";
 export { decodeFrame, encodeMessage } from "./wire.js";
 export { GROWN_DEADLINE_MS_MAX } from "./members/deadlines.js";

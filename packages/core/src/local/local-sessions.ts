@@ -38,8 +38,9 @@ import {
 } from "../session/generations.js";
 import { hasLifeAfter, hasLives, shownSince } from "../session/lives.js";
 import { NO_FIELDS, NO_STAMP, replaced } from "../session/named-fields.js";
+import { PackedBase, type PackedRead } from "../session/packed-read.js";
 import { type Session, SessionDocument } from "../session/session.js";
-import { readSnapshot, type Snapshot, type View } from "../session/view.js";
+import { type Base, readSnapshot, type Snapshot, type View } from "../session/view.js";
 import type { DiskQueue } from "../disk/disk-queue.js";
 import { IdReuse } from "./id-reuse.js";
 
@@ -90,9 +91,10 @@ export type LookResult =
 
 /**
  * How much of a session to read. Content has to be unpacked, so `live` leaves it out for a session
- * that has expired, and `envelope` always does.
+ * that has expired, and `envelope` always does. `value` is like `live` for a reader that needs only
+ * `snapshot()` and no `root`, so the session can stay packed.
  */
-export type ReadDepth = "envelope" | "live" | "content";
+export type ReadDepth = "envelope" | "value" | "live" | "content";
 
 /** A session at one moment, or the reason why there is none. */
 export type SessionLookup = SessionState | Exclude<LookResult, { status: "held" }>;
@@ -107,6 +109,7 @@ export class SessionState {
   readonly absoluteExpiresAtMs: Millis;
   /** The visible content, if it was read and there is any. Do not change it or its bytes. */
   readonly root: View | undefined;
+  readonly #packed: PackedRead | undefined;
   readonly #session: Session;
   readonly #idleMs: Millis;
   readonly #idleStamp: Envelope["idleStamp"];
@@ -115,13 +118,14 @@ export class SessionState {
   #digest: SessionDigest | undefined;
 
   /** @internal */
-  constructor(session: Session, lifetime: Lifetime, root: View | undefined) {
+  constructor(session: Session, lifetime: Lifetime, root: View | undefined, packed?: PackedRead) {
     this.lifetime = lifetime;
     this.revisions = session.revisions;
     this.fields = session.named;
     this.createdAtMs = session.createdAtMs;
     this.absoluteExpiresAtMs = session.absoluteExpiresAtMs;
     this.root = root;
+    this.#packed = packed;
     this.#session = session;
     this.#idleMs = session.idleMs;
     this.#idleStamp = session.idleStamp;
@@ -141,6 +145,11 @@ export class SessionState {
       revisions: this.revisions,
       named: this.fields,
     };
+  }
+
+  /** The content as fresh plain data, and the base for its diff. */
+  snapshot(): Snapshot {
+    return this.#packed ? this.#packed.snapshot() : readSnapshot(this.root);
   }
 
   get expiresAtMs(): Millis {
@@ -199,7 +208,7 @@ export function toReadResult(state: SessionLookup): ReadResult {
   if (state.status !== "held") return state;
   if (state.lifetime !== "live") return { status: "expired" };
   const { createdAtMs, expiresAtMs, absoluteExpiresAtMs, idleMs, revisions, isStandIn } = state;
-  const { value, base } = readSnapshot(state.root);
+  const { value, base } = state.snapshot();
   return {
     status: "found",
     value,
@@ -251,6 +260,8 @@ export interface LocalDestroy {
 /** A local change. */
 export interface LocalCommit {
   readonly operations: readonly Operation[];
+  /** What the operations were compared with. If that opened the document, it is not opened again. */
+  readonly base?: Base | undefined;
   readonly idleMs?: Millis | undefined;
   /** Named fields of the envelope, which only the shell interprets. */
   readonly fields?: ShellFields | undefined;
@@ -310,8 +321,15 @@ export class LocalSessions {
     const session = table.get(id);
     if (!session) return this.#missing(id);
     const lifetime = lifetimeAt(session, this.#sessions.nowMs());
-    const hasContent = depth === "content" || (depth === "live" && lifetime === "live");
-    return new SessionState(session, lifetime, hasContent ? table.use(session).shown : undefined);
+    const hasContent = depth === "content" || (depth !== "envelope" && lifetime === "live");
+    if (!hasContent) return new SessionState(session, lifetime, undefined);
+    const packed = depth === "value" ? table.readPacked(session) : undefined;
+    return new SessionState(
+      session,
+      lifetime,
+      packed ? undefined : table.use(session).shown,
+      packed,
+    );
   }
 
   /** Stamps the operations, applies them to the table, and pushes the delta. */
@@ -333,6 +351,7 @@ export class LocalSessions {
     if (limit) return { status: "full", limit };
 
     const session = known ?? this.#create(id, birth ?? {});
+    if (change.base instanceof PackedBase) change.base.lendTo(session);
     const plan = this.#reuse.plan(session, wanted, !known, nowMs);
     const item = table.commit(session, {
       operations: plan.operations,

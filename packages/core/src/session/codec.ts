@@ -353,6 +353,13 @@ export function readValue(bytes: Uint8Array): unknown {
 /** Arrays nested deeper are malformed. The deepest value that can be shown has 131 levels. */
 const NESTING_MAX = 1_000;
 
+/**
+ * An app's sessions have the same keys, which are then neither decoded nor hashed again. That saves
+ * a tenth of a packed read (bench: headline).
+ */
+const KEY_SLOTS = 4_096;
+const knownKeys = new Array<string>(KEY_SLOTS).fill("");
+
 function check(isValid: boolean): asserts isValid {
   if (!isValid) throw new RangeError("malformed update");
 }
@@ -424,7 +431,7 @@ class UpdateReader {
         if (this.#isScan) {
           check(this.#skipEntry() <= this.#hlcMax);
         } else {
-          const raw = this.#value(0);
+          const raw = this.#entry();
           check(rawClock(raw) <= this.#hlcMax);
           entries.push({ writer, index, raw });
         }
@@ -453,6 +460,36 @@ class UpdateReader {
       this.#uint();
       for (let numbers = 2 * this.#uint(); numbers > 0; numbers--) this.#uint();
     }
+  }
+
+  /** Like `#value`, and quicker for an entry with a short key. */
+  #entry(): unknown {
+    const { arr, pos } = this;
+    const arity = arr[pos + 1];
+    const isUsual = arr[pos] === ARRAY && (arity === 3 || arity === 4) && arr[pos + 2] === TEXT;
+    if (!isUsual || !((arr[pos + 3] as number) < 0x80)) return this.#value(0);
+    this.pos += 3;
+    const key = this.#key();
+    if (arity === 3) return [key, this.#value(1), this.#value(1)];
+    return [key, this.#value(1), this.#value(1), this.#value(1)];
+  }
+
+  #key(): string {
+    const { arr } = this;
+    const from = this.#skip(this.#byte());
+    const length = this.pos - from;
+    let hash = length;
+    for (let i = 0; i < length; i++) hash = (Math.imul(hash, 31) + (arr[from + i] as number)) | 0;
+    const slot = (hash ^ (hash >>> 15)) & (KEY_SLOTS - 1);
+    const known = knownKeys[slot] as string;
+    let at = 0;
+    if (known.length === length)
+      while (at < length && known.charCodeAt(at) === arr[from + at]) at++;
+    if (at === length && known.length === length) return known;
+    const key = textDecoder.decode(arr.subarray(from, this.pos));
+    // Only for ASCII are the characters the bytes.
+    if (key.length === length) knownKeys[slot] = key;
+    return key;
   }
 
   /** Reads a value that shares no memory with the update. */

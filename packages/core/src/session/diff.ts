@@ -111,6 +111,7 @@ export interface Difference {
 export function differenceOf(base: Base, value: unknown, limits: DiffLimits): Difference {
   const depthMax = limits.depthMax ?? DEPTH_MAX;
   assert(depthMax <= DEPTH_MAX, "depthMax is above what documents hold", depthMax);
+  if (base.isUntouched?.(value)) return { operations: [], touched: undefined, isGrowth: false };
   const difference = overwritesOf(base, value, limits) ?? changesOf(base, value, limits);
   const { rules } = limits;
   const hasGroups = rules !== undefined && (rules.groups === "all" || rules.groups.length > 0);

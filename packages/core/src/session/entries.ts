@@ -617,7 +617,7 @@ const nameIn = ({ name }: Attribute): string => name;
 const rankIn = ({ rank }: View): string => rank as string;
 
 /** Sorts in place. For a few parts, the set-up of `sort` costs more than the sorting (bench: scale). */
-function sortBy<T>(parts: T[], textOf: (part: T) => string): T[] {
+export function sortBy<T>(parts: T[], textOf: (part: T) => string): T[] {
   if (parts.length > SHORT_LIST_MAX) return parts.sort((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
   for (let next = 1; next < parts.length; next++) {
     const part = parts[next] as T;
@@ -642,7 +642,7 @@ export function counterWriterOf(entry: StoredEntry): WriterId | undefined {
 }
 
 /** The path of an untrusted entry, or undefined if this version does not understand the entry. */
-function pathOf({ raw, writer }: StoredEntry): Path | undefined {
+export function pathOf({ raw, writer }: StoredEntry): Path | undefined {
   if (!Array.isArray(raw)) return undefined;
   const key: unknown = raw[0];
   const hlc: unknown = raw[1];
@@ -694,8 +694,15 @@ function markFieldStale(object: Branch, attribute: Attribute): void {
 
 // Counters
 
+/** The entries of a counter. */
+export interface CounterParts {
+  start: Entry | undefined;
+  cells: Map<WriterId, Entry> | undefined;
+  floors: Map<WriterId, readonly Entry[]> | undefined;
+}
+
 /** The counter, if it has a start value or a cell above its floor. */
-function counterView(branch: Branch): CounterView | undefined {
+export function counterView(branch: CounterParts): CounterView | undefined {
   const isStarted = branch.start?.leaf.kind === "scalar";
   if (!isStarted && !branch.cells) return undefined;
   const cells: CellView[] = [];
@@ -713,7 +720,7 @@ function counterView(branch: Branch): CounterView | undefined {
   return { start: isStarted ? branch.start : undefined, cells, value: finite(value) };
 }
 
-function startOf(branch: Branch): number {
+function startOf(branch: CounterParts): number {
   return branch.start?.leaf.kind === "scalar" ? (branch.start.leaf.value as number) : 0;
 }
 
@@ -722,7 +729,7 @@ function finite(value: number): number {
   return Math.min(Math.max(value, -Number.MAX_VALUE), Number.MAX_VALUE) + 0;
 }
 
-function floorOf(branch: Branch, writer: WriterId): { plus: number; minus: number } {
+function floorOf(branch: CounterParts, writer: WriterId): { plus: number; minus: number } {
   let plus = 0;
   let minus = 0;
   for (const { leaf } of branch.floors?.get(writer) ?? []) {

@@ -32,6 +32,7 @@ import {
   documentOfFirstCommit,
   HAS_ORIGIN,
   HLC_LIMIT,
+  type UpdateFormat,
 } from "./codec.js";
 
 const CLOCK_BYTES = 8;
@@ -143,6 +144,14 @@ export class PackedDocument {
     if (!this.isWhole) return undefined;
     const { base, deltas } = this.unpack();
     return base ?? documentOfFirstCommit(deltas[0] as Uint8Array);
+  }
+
+  /** Its only update, if it is whole. */
+  sole(): { readonly update: Uint8Array; readonly format: UpdateFormat } | undefined {
+    if (!this.isWhole) return undefined;
+    const { base, deltas } = this.unpack();
+    if (base) return { update: base, format: 2 };
+    return deltas.length === 1 ? { update: deltas[0] as Uint8Array, format: 1 } : undefined;
   }
 
   unpack(): { base: Uint8Array | undefined; deltas: Uint8Array[] } {

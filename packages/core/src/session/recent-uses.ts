@@ -31,3 +31,32 @@ export class RecentUses {
     return isTaken;
   }
 }
+
+const READ_SLOTS = 4_096;
+
+/** Counts how often each session was read within the current window. It misses some of the reads. */
+export class RecentReads {
+  /** For each slot, the hash of an id and its count. */
+  readonly #slots = new Uint32Array(2 * READ_SLOTS);
+  readonly #windowMs: Millis;
+  #sinceMs: Millis = 0;
+
+  constructor(windowMs: Millis) {
+    this.#windowMs = windowMs;
+  }
+
+  /** Notes a read, and returns the count with it. */
+  count(session: SessionId, nowMs: Millis): number {
+    const slots = this.#slots;
+    if (nowMs - this.#sinceMs >= this.#windowMs) {
+      slots.fill(0);
+      this.#sinceMs = nowMs;
+    }
+    const hash = hashOf(session) >>> 0;
+    const at = 2 * (hash % READ_SLOTS);
+    const count = slots[at] === hash ? (slots[at + 1] as number) + 1 : 1;
+    slots[at] = hash;
+    slots[at + 1] = count;
+    return count;
+  }
+}

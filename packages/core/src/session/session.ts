@@ -61,11 +61,12 @@ import {
   slotKey,
   startKey,
 } from "./keys.js";
-import { isCountedSince, shownSince } from "./lives.js";
+import { hasLives, isCountedSince, shownSince } from "./lives.js";
 import { NO_FIELDS, NO_STAMP, overlay, replaced, sizeOfFields } from "./named-fields.js";
 import {
   type Content,
   contentPayload,
+  equalScalars,
   leafPayload,
   rangesPayload,
   slotPayload,
@@ -137,6 +138,13 @@ export class SessionDocument {
     if (base) this.apply(base, 2);
     for (const delta of deltas) this.apply(delta, 1);
     return this;
+  }
+
+  /** Takes the entries of an equal document, which is unloaded. */
+  protected takeOver(other: SessionDocument): void {
+    this.#entries = other.#entries;
+    this.#root = other.#root;
+    other.unload();
   }
 
   /** Releases the entries and the value. The vector and the clock stay. */
@@ -747,6 +755,18 @@ export class Session extends SessionDocument {
       this.isRecorded = false;
     }
     return this;
+  }
+
+  /** Its one packed update, unless lives or generations decide which entries show. */
+  get soleUpdate(): ReturnType<PackedDocument["sole"]> {
+    const isPlain = !this.isHot && !hasLives(this.named) && !generationsIn(this.named);
+    return isPlain ? this.packed?.sole() : undefined;
+  }
+
+  /** Opens it with a document that was loaded from `update`, if that is still what it holds. */
+  openAs(document: SessionDocument, update: Uint8Array): void {
+    const own = this.soleUpdate;
+    if (own && equalScalars(own.update, update)) this.takeOver(document);
   }
 
   /** Packs the document if it is open. */

@@ -57,7 +57,8 @@ import {
 import { isDeleted } from "./generations.js";
 import { isSurelyOf } from "./lives.js";
 import { replaced } from "./named-fields.js";
-import { RecentUses } from "./recent-uses.js";
+import { PackedRead } from "./packed-read.js";
+import { RecentReads, RecentUses } from "./recent-uses.js";
 import { isPlaceholder, PLACEHOLDER, RecordMap, sessionOf } from "./records.js";
 import { type Applied, type LocalChange, OUTCOMES, Session, SessionDocument } from "./session.js";
 import { Tombstones } from "./tombstones.js";
@@ -89,6 +90,9 @@ const NEWCOMERS_MAX = 256;
 const UNPROVEN_MAX = 32;
 /** Packing several in a row is cheaper, because the code is then in the processor's cache. */
 const UNPROVEN_BATCH = 8;
+
+/** A session that is read more often within `IDLE_MS` is opened, which then costs less. */
+const PACKED_READS_MAX = 6;
 
 /** How many dropped sessions are remembered as written here. About 100 bytes each. */
 const DROPPED_SESSIONS_MAX = 16_384;
@@ -150,6 +154,7 @@ export class SessionTable {
   /** The latest sessions that were created or unpacked for a single use, oldest first. */
   readonly #unproven: Session[] = [];
   readonly #recentUses = new RecentUses(IDLE_MS);
+  #recentReads: RecentReads | undefined;
   /** When the latest idle sessions ended that this node had written to and has dropped. */
   readonly #dropped = new Map<SessionId, Millis>();
   #hotCount = 0;
@@ -708,6 +713,16 @@ export class SessionTable {
   }
 
   // Hot sessions
+
+  /** Reads a session and leaves it packed. Undefined if the caller should `use` it instead. */
+  readPacked(session: Session): PackedRead | undefined {
+    const hasSpace = this.#hotBytes <= this.#context.limits.hotBytesMax * IDLE_SHARE;
+    if (session.isHot || hasSpace) return undefined;
+    const reads = (this.#recentReads ??= new RecentReads(IDLE_MS));
+    const count = reads.count(session.id, this.#context.elapsedMs());
+    const sole = count > PACKED_READS_MAX ? undefined : session.soleUpdate;
+    return sole && PackedRead.of(sole.update, sole.format);
+  }
 
   /** Makes a session hot and marks it as the most recently used. */
   use(session: Session): Session {

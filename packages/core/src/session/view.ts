@@ -340,6 +340,8 @@ export interface Base {
   readonly handedOut: readonly unknown[];
   /** The counters that the request declared or reset. */
   intents: CounterIntents | undefined;
+  /** Only where `root` is costly: whether `value` is certainly what was read. */
+  isUntouched?(value: unknown): boolean;
 }
 
 /** One reading of a session. */
@@ -433,10 +435,18 @@ function copyWhole({ shown, own }: View): JsonValue {
 }
 
 /** Records the objects and lists of an atomic value. */
-function noteParts(value: JsonValue, handedOut: unknown[]): void {
+export function noteParts(value: JsonValue, handedOut: unknown[]): void {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
   handedOut.push(value);
   for (const part of Object.values(value)) noteParts(part as JsonValue, handedOut);
+}
+
+/** Leads to the views of copies that were made in the order of `readSnapshot`. */
+export function identitiesOf(
+  root: View | undefined,
+  copies: readonly unknown[],
+): Base["identities"] {
+  return new Copies((root?.fields ?? Fields.EMPTY).layout, copies);
 }
 
 /** Up to this many copies are searched, which is quicker than building a map. */

@@ -32,6 +32,7 @@ import { KOA_GRACE_MS } from "./old-store.js";
 import { ReusableKeys } from "./reusable-keys.js";
 import { type RefusedRequest, refuseResponse } from "./refuse-response.js";
 import {
+  keepsCookie,
   type Saved,
   SessionWriter,
   type Source,
@@ -407,12 +408,16 @@ export class MeshStore<T extends SessionData = SessionData> extends session.Stor
   }
 
   #touch(sid: string, data: SessionData): void | Promise<void> {
+    checkCookieLife(this.#mesh, data.cookie?.originalMaxAge);
+    const source = this.#sourceOf(sid, data);
+    // Most requests end here, without decoding a packed session a second time.
+    if (source && keepsCookie(source, data) && this.#sessions.isLive(source.handle.id))
+      return source.handle.touch();
     const rawId = this.#rawIdOf(sid);
     const opened = rawId === undefined ? undefined : this.#sessions.open(rawId);
-    checkCookieLife(this.#mesh, data.cookie?.originalMaxAge);
     if (opened?.status !== "found")
       return this.#keys.includes(sid) ? this.#keys.touch(sid) : undefined;
-    return this.#note(data, this.#writer.touch(opened.session, this.#sourceOf(sid, data), data));
+    return this.#note(data, this.#writer.touch(opened.session, source, data));
   }
 
   /** The read that `data` came from, or undefined if it was not read as `sid`. */

@@ -62,6 +62,12 @@ export function sourceOfCopy(sid: string, handle: SessionHandle): Source {
   return { sid, handle, cookie, unseen: [] };
 }
 
+/** Whether a request has left the cookie of a stored session as it was. */
+export function keepsCookie({ handle, cookie }: Source, data: SessionData): boolean {
+  const changes = changedFields(cookie, cookieFieldsOf(data.cookie) ?? {});
+  return !handle.isNew && Object.keys(changes).length === 0;
+}
+
 /** Turns `set` and `touch` into commits. */
 export class SessionWriter {
   readonly #sessions: Sessions;

@@ -3,7 +3,14 @@
  * neither replace them nor mix with them (M15). Each group is therefore stored as a draft: one atomic
  * value under a hidden name, which shows only while the session has no attribute of that group.
  */
-import { atomic, type Base, fieldKey, type MergeRules, type Operation } from "@session-mesh/core";
+import {
+  atomic,
+  type Base,
+  fieldKey,
+  type MergeRules,
+  namesIn,
+  type Operation,
+} from "@session-mesh/core";
 import { isExempt } from "./together.js";
 
 type Attributes = Record<string, unknown>;
@@ -26,10 +33,10 @@ export function groupsOf(rules: MergeRules | "fields" | undefined): readonly Gro
 }
 
 /** Puts the attributes of each draft that shows in its place, and returns their groups. */
-export function showDrafts(value: Attributes, root: Base["root"]): Group[] | undefined {
+export function showDrafts(value: Attributes, base: Base): Group[] | undefined {
   let shown: Group[] | undefined;
   // The names are sorted, so hidden ones come first.
-  for (const name of root?.fields.names ?? []) {
+  for (const name of namesIn(base)) {
     if (name >= "\x01") break;
     if (!name.startsWith(PREFIX)) continue;
     const group = JSON.parse(name.slice(PREFIX.length)) as Group;

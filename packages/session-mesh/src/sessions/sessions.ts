@@ -24,6 +24,7 @@ import {
   type Millis,
   type Opened,
   type ReadDepth,
+  type Reader,
   type ReadResult,
   readSnapshot,
   type SessionId,
@@ -216,6 +217,12 @@ export class Sessions {
     return isRawId(id) && get(this.#context, this.nameOf(id), "envelope").status !== "absent";
   }
 
+  /** @internal Whether this node holds a live copy of a session. This reads no attributes. */
+  isLive(id: string): boolean {
+    const copy = get(this.#context, this.nameOf(id), "envelope");
+    return copy.status === "held" && copy.lifetime === "live";
+  }
+
   /** Whether this cluster made an id. */
   isOwnId(id: string): boolean {
     return this.#context.ids.isOwn(id);
@@ -233,7 +240,7 @@ export class Sessions {
   open<Value extends object = SessionValue>(id: string): LoadResult<Value> {
     if (!isRawId(id)) return { status: "absent" };
     const name = this.nameOf(id);
-    const opened = this.#runtime.run((replica) => replica.open(name, NOT_SEEN), "read");
+    const opened = this.#runtime.run((replica) => replica.open(name, VALUE), "read");
     return withHandle(admit(this.#context, id, name, opened));
   }
 
@@ -280,10 +287,10 @@ export class Sessions {
 
   /** Reads a live session on this node by name. The result cannot be committed. */
   peek(name: SessionId): Extract<ReadResult, { status: "found" }> | undefined {
-    const copy = get(this.#context, name, "live");
+    const copy = get(this.#context, name, "value");
     const result = toReadResult(copy);
-    if (result.status !== "found" || copy.status !== "held") return undefined;
-    showDrafts(result.value, copy.root);
+    if (result.status !== "found") return undefined;
+    showDrafts(result.value, result.base);
     return result;
   }
 
@@ -560,6 +567,11 @@ export type Reading = (
 
 const UNKNOWN = { status: "unknown" } as const;
 const NOT_SEEN: Seen = {};
+const VALUE: Reader = { depth: "value" };
+
+function readerOf({ seen, hasSeenMore }: Seen, bornAtMs?: Millis): Reader {
+  return { seen, hasSeenMore, bornAtMs, depth: "value" };
+}
 
 function get({ runtime }: SessionContext, name: SessionId, depth: ReadDepth): SessionLookup {
   return runtime.run((replica) => replica.get(name, depth), "read");
@@ -573,7 +585,7 @@ export function open(
 ): { readonly reading: Reading; readonly mustAsk: boolean } {
   if (!isRawId(id)) return { reading: { status: "absent" }, mustAsk: false };
   const name = context.nameOf(id);
-  const opened = context.runtime.run((replica) => replica.open(name, seen), "read");
+  const opened = context.runtime.run((replica) => replica.open(name, readerOf(seen)), "read");
   return { reading: admit(context, id, name, opened), mustAsk: opened.mustAsk };
 }
 
@@ -582,9 +594,9 @@ export async function load(context: SessionContext, id: string, seen: Seen): Pro
   if (!isRawId(id)) return { status: "absent" };
   const { runtime, ids } = context;
   const name = context.nameOf(id);
-  const here = runtime.run((replica) => replica.open(name, seen), "read");
+  const here = runtime.run((replica) => replica.open(name, readerOf(seen)), "read");
   if (!here.mustAsk) return admit(context, id, name, here);
-  const reader = { seen: seen.seen, hasSeenMore: seen.hasSeenMore, bornAtMs: ids.bornAtMs(id) };
+  const reader = readerOf(seen, ids.bornAtMs(id));
   const answers = await runtime.ask<Answers>("answers", (replica, ticket) =>
     replica.ask(ticket, name, reader),
   );
@@ -614,9 +626,9 @@ function readCopy(
   if (copy.status !== "held") return copy;
   if (copy.lifetime !== "live") return { status: "expired" };
   const { runtime, users } = context;
-  const snapshot = readSnapshot(copy.root);
+  const snapshot = copy.snapshot();
   const { value } = snapshot;
-  const drafts = showDrafts(value, copy.root);
+  const drafts = showDrafts(value, snapshot.base);
   if (users?.isCutOff(name, value, copy.createdAtMs) === true) {
     runtime.run((replica) => replica.destroy(name));
     return { status: "destroyed", regeneratedAtMs: 0 };
@@ -694,6 +706,7 @@ export function commit(
   const isRewritten = users?.isRewrittenBy(operations, options.rules) === true;
   const change = {
     operations,
+    base: baseline.base,
     isShrinking: !difference.isGrowth,
     idleMs,
     fields: users?.fieldsFor(name, baseline.user, { value, createdAtMs, fields, isRewritten }),
@@ -722,7 +735,7 @@ export function commit(
   if (!base) {
     const handedOut = (baseline.handedOut ??= new Set(baseline.base.handedOut));
     const read = readSnapshot(fresh.root);
-    baseline.drafts = showDrafts(read.value, fresh.root);
+    baseline.drafts = showDrafts(read.value, read.base);
     snapshot = rebase({ snapshot: snapshotOf(baseline, value), handedOut }, read);
     shown = snapshot.value;
   }
