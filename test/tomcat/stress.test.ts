@@ -18,7 +18,7 @@ const START_DEADLINE_MS = 600_000;
 const HANG_MS = 45_000;
 const USERS = 4;
 const BURST = 6;
-const KINDS = ["vector", "synchronized", "concurrent", "plain", "guarded", "copied"];
+const KINDS = ["vector", "synchronized", "concurrent", "plain", "guarded", "copied", "nested"];
 const OPTIONS = ["set", "flush", "async", "slow"];
 
 /** The servlet specification prescribes it, so it does not matter whether the control met it. */

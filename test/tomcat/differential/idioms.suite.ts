@@ -35,6 +35,27 @@ const LOCKS: readonly Scenario[] = [
       },
     },
   ]),
+  ...Object.entries({ vector: "[]", lists: "{inner=[]}" }).map(([kind, empty]): Scenario => ({
+    name: `a flush under the request's own monitors (${kind}) shows on the other Tomcat at once`,
+    seen: ["ok", empty.replace("[]", "[a, b]")],
+    difference: { seen: ["ok", empty], row: "a response is flushed" },
+    async run([first, second], user) {
+      await user.get(first, `/set?name=x&value=${kind}`);
+      let there = "";
+      const during = async () => (there = await text(user, second, "/get?name=x"));
+      return [await whileHeld(user, first, "x", during, "flush-and-hold"), there];
+    },
+  })),
+  {
+    name: "a request flushes under the monitor of a list whose item needs the lock of a waiting thread",
+    seen: ["ok", "[priced]"],
+    isFlushed: true,
+    async run([first, second], user) {
+      await user.get(first, "/set?name=x&value=vector");
+      const flushed = await text(user, first, "/flush-while-repriced?name=x");
+      return [flushed, await text(user, second, "/get?name=x")];
+    },
+  },
   {
     name: "a request flushes under the monitor of a list in a synchronized map",
     seen: ["[held]", "{inner=[held]}"],
@@ -101,6 +122,14 @@ const LOCKS: readonly Scenario[] = [
         later = await text(user, first, "/get?name=x");
       };
       return [await whileHeld(user, first, "x", during, "get-twice"), later];
+    },
+  },
+  {
+    name: "a long poll gets an attribute that another Tomcat adds meanwhile",
+    seen: "news",
+    async run([first, second], user) {
+      await user.get(first, "/set?name=other&value=1");
+      return whileHeld(user, first, "x", () => user.get(second, "/set?name=x&value=news"), "poll");
     },
   },
 ];

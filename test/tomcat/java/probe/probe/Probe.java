@@ -85,6 +85,12 @@ public final class Probe extends HttpServlet {
         return lockInBackground(session.getAttribute(name));
       case "lock-outer":
         return lockOuter(session, name, response);
+      case "flush-while-repriced":
+        return flushWhileRepriced(session, name, response);
+      case "flush-and-hold":
+        return flushAndHold(session, name, response);
+      case "poll":
+        return poll(session, name);
       case "jmx":
         ObjectName manager = new ObjectName("Catalina:type=Manager,host=main,context=" + value);
         return ManagementFactory.getPlatformMBeanServer().getAttribute(manager, name);
@@ -237,6 +243,59 @@ public final class Probe extends HttpServlet {
       released.release();
     }
     return "ok";
+  }
+
+  /** Flushes under the monitor of a list, for which a thread waits that has locked the catalog. */
+  private String flushWhileRepriced(HttpSession session, String name, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    List<Object> list = (List<Object>) session.getAttribute(name);
+    Runnable reprice =
+        () -> {
+          synchronized (Values.Priced.CATALOG) {
+            holding.release();
+            synchronized (list) {
+              list.size();
+            }
+          }
+        };
+    synchronized (list) {
+      list.add(new Values.Priced());
+      session.setAttribute(name, list);
+      new Thread(reprice).start();
+      holding.acquire();
+      response.flushBuffer();
+    }
+    return "ok";
+  }
+
+  /**
+   * Changes a list, or the list in a map, and flushes. It keeps both locked until it is released.
+   */
+  private String flushAndHold(HttpSession session, String name, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    Object outer = session.getAttribute(name);
+    List<String> list =
+        (List<String>) (outer instanceof Map ? ((Map<?, ?>) outer).get("inner") : outer);
+    synchronized (outer) {
+      synchronized (list) {
+        for (String item : List.of("a", "b")) {
+          list.add(item);
+          session.setAttribute(name, outer);
+          response.flushBuffer();
+        }
+        hold(null);
+      }
+    }
+    return "ok";
+  }
+
+  /** A long poll, which ends when the attribute appears. */
+  private Object poll(HttpSession session, String name) throws InterruptedException {
+    hold(null);
+    for (int tries = 0; tries < 300 && session.getAttribute(name) == null; tries++) {
+      Thread.sleep(100);
+    }
+    return session.getAttribute(name);
   }
 
   /** Uses an attribute without changing it, until it is released. */

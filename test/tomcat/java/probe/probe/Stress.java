@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Vector;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
@@ -100,10 +102,23 @@ public final class Stress extends HttpServlet {
         return use(order, (Collection<String>) session.getAttribute(order.name));
       }
     }
+    if (order.name.startsWith("nested")) return useNested(order);
     Collection<String> items = (Collection<String>) session.getAttribute(order.name);
     if (order.name.startsWith("concurrent")) return use(order, items);
     synchronized (items) {
       return use(order, items);
+    }
+  }
+
+  /** Takes the lock of a list, and then the lock of the map that contains it. */
+  private static String useNested(Order order) throws IOException {
+    Map<String, List<String>> lists =
+        (Map<String, List<String>>) order.session.getAttribute(order.name);
+    List<String> items = lists.get("inner");
+    synchronized (items) {
+      String answer = use(order, items);
+      lists.put("inner", items);
+      return answer;
     }
   }
 
@@ -113,7 +128,9 @@ public final class Stress extends HttpServlet {
     Collection<String> changed = isCopied ? new ArrayList<>(items) : items;
     changed.add(order.item);
     if (order.options.contains("slow")) LockSupport.parkNanos(20_000_000L);
-    if (isCopied || order.options.contains("set")) order.session.setAttribute(order.name, changed);
+    // DeltaManager would deadlock if the map around a list were set.
+    boolean isSet = order.options.contains("set") && !order.name.startsWith("nested");
+    if (isCopied || isSet) order.session.setAttribute(order.name, changed);
     if (order.options.contains("flush")) order.response.flushBuffer();
     return "ok";
   }
@@ -124,6 +141,9 @@ public final class Stress extends HttpServlet {
       session.setAttribute("vector" + digit, new Vector<>());
       session.setAttribute("synchronized" + digit, Collections.synchronizedSet(new HashSet<>()));
       session.setAttribute("concurrent" + digit, ConcurrentHashMap.newKeySet());
+      session.setAttribute(
+          "nested" + digit,
+          Collections.synchronizedMap(new HashMap<>(Map.of("inner", new Vector<>()))));
       session.setAttribute("plain" + digit, new HashSet<>());
       session.setAttribute("guarded" + digit, new ArrayList<>());
       session.setAttribute("copied" + digit, new ArrayList<>());

@@ -109,6 +109,22 @@ final class Values {
     }
   }
 
+  /** Needs the lock of the catalog to be written. */
+  static final class Priced implements Serializable {
+    static final Object CATALOG = new Object();
+
+    private void writeObject(ObjectOutputStream out) throws IOException {
+      synchronized (CATALOG) {
+        out.defaultWriteObject();
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "priced";
+    }
+  }
+
   interface Service {}
 
   static final class Handler implements InvocationHandler, Serializable {

@@ -1,5 +1,8 @@
 package sessionmesh.tomcat;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
 /**
  * One object under one name of a session. Setting another object makes another Attribute. The
  * monitor of the session's content guards what is not final or volatile.
@@ -39,8 +42,8 @@ final class Attribute {
   /** The length at which the sidecar refused it. */
   volatile int refusedBytes = Integer.MAX_VALUE;
 
-  /** The last attempt to encode it, if that was left waiting for a lock. */
-  volatile Errands.Errand<?> stuck;
+  /** The attempts to encode it that were left waiting for a lock. */
+  final Queue<Errands.Errand<?>> stuck = new ConcurrentLinkedQueue<>();
 
   /** While this runs, no request is given the object. */
   volatile Errands.Errand<?> exclusive;

@@ -27,7 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -137,8 +137,8 @@ final class AttributeCodec {
     return snapshot(value, before, isShared, null);
   }
 
-  /** `guard`, unless it is null, sees each object before that is written. */
-  byte[] snapshot(Object value, Digest before, boolean isShared, Consumer<Object> guard)
+  /** `guard`, unless it is null, says what to write for each object. */
+  byte[] snapshot(Object value, Digest before, boolean isShared, UnaryOperator<Object> guard)
       throws IOException {
     Exception cause = null;
     byte[] previous = null;
@@ -246,7 +246,7 @@ final class AttributeCodec {
     return stream(value, null);
   }
 
-  private byte[] stream(Object value, Consumer<Object> guard) throws IOException {
+  private byte[] stream(Object value, UnaryOperator<Object> guard) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     bytes.write('j');
     ClassLoader outer = Application.useLoader(loader);
@@ -293,9 +293,9 @@ final class AttributeCodec {
     /** The stream then writes the exception itself, whose class must not replace the culprit's. */
     private boolean hasRefused;
 
-    private final Consumer<Object> guard;
+    private final UnaryOperator<Object> guard;
 
-    AllowedOutput(OutputStream out, Consumer<Object> guard) throws IOException {
+    AllowedOutput(OutputStream out, UnaryOperator<Object> guard) throws IOException {
       super(out);
       this.guard = guard;
       enableReplaceObject(guard != null);
@@ -304,8 +304,7 @@ final class AttributeCodec {
     @Override
     protected Object replaceObject(Object value) {
       // A writeReplace may have returned null.
-      if (value != null) guard.accept(value);
-      return value;
+      return value == null ? null : guard.apply(value);
     }
 
     @Override

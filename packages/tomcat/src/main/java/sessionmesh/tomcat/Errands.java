@@ -1,8 +1,8 @@
 package sessionmesh.tomcat;
 
+import java.lang.management.LockInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
-import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +13,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Runs the application's code on other threads, so that a save can stop waiting for it. Serializing
@@ -35,23 +36,21 @@ final class Errands {
 
   private static final ThreadLocal<Boolean> INSIDE = new ThreadLocal<>();
 
-  /** How a wait ended. */
-  enum Outcome {
-    DONE,
-    /** The errand needs a lock that the waiting thread holds. */
-    OWN_LOCK,
-    /** It needs a lock that another thread holds for too long, or cannot release. */
-    LOCKED
-  }
-
   /** A call of the application's code that other threads can wait for. */
   static final class Errand<T> extends FutureTask<T> {
+    private final Supplier<Object> wanted;
     private volatile Thread thread;
     private long owner = Long.MIN_VALUE;
     private long ownerSinceNanos;
 
     Errand(Callable<T> call) {
+      this(call, () -> null);
+    }
+
+    /** `wanted` gives the object whose monitor the call may be waiting for, or null. */
+    Errand(Callable<T> call, Supplier<Object> wanted) {
       super(call);
+      this.wanted = wanted;
     }
 
     @Override
@@ -66,9 +65,12 @@ final class Errands {
       }
     }
 
-    /** Waits for as long as it works, but at most `patienceMs` for locks. */
-    Outcome await(long patienceMs) {
-      if (thread == Thread.currentThread()) return Outcome.DONE;
+    /**
+     * Waits for as long as it works, but at most `patienceMs` for locks, and not for those that
+     * cannot be released before this thread goes on. Returns whether it has finished.
+     */
+    boolean await(long patienceMs) {
+      if (thread == Thread.currentThread()) return true;
       long self = Thread.currentThread().getId();
       long lockedMs = 0;
       try {
@@ -81,19 +83,25 @@ final class Errands {
           long holder = awaitedBy(runner.getId());
           // The thread may have gone on to another errand.
           if (isDone()) break;
-          if (holder == self) {
-            // The waiting thread would need the runner's monitors to do the errand itself.
-            boolean isBare = LockGuard.monitorsOf(Collections.singletonList(runner)).isEmpty();
-            return isBare ? Outcome.OWN_LOCK : Outcome.LOCKED;
-          }
           lockedMs += pollMs;
           boolean isTooLong = Math.max(lockedMs, heldMs(holder)) > patienceMs;
-          if (isTooLong || leadsTo(self, holder)) return Outcome.LOCKED;
+          if (isTooLong || leadsTo(self, holder) || ownLock() != null) return false;
         }
-        return Outcome.DONE;
+        return true;
       } finally {
         WAITING.remove(self);
       }
+    }
+
+    /** The object for which it waits, if the calling thread has locked that; else null. */
+    Object ownLock() {
+      Object object = wanted.get();
+      if (object == null || !Thread.holdsLock(object)) return null;
+      ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+      LockInfo lock = info == null ? null : info.getLockInfo();
+      boolean isAwaited =
+          lock != null && lock.getIdentityHashCode() == System.identityHashCode(object);
+      return isAwaited ? object : null;
     }
 
     /** Returns or throws what the finished call did. */

@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import org.apache.juli.logging.Log;
 import org.apache.juli.logging.LogFactory;
 import sessionmesh.tomcat.Errands.Errand;
-import sessionmesh.tomcat.Errands.Outcome;
 
 /**
  * Turns the objects of one session into bytes, and back. That runs the application's code, so no
@@ -212,7 +211,7 @@ final class Serializer {
   }
 
   private static void awaitOrThrow(Errand<?> errand, long patienceMs) throws IOException {
-    if (errand.await(patienceMs) != Outcome.DONE) throw AttributeCodec.BusyException.locked();
+    if (!errand.await(patienceMs)) throw AttributeCodec.BusyException.locked();
   }
 
   /** Encodes a listener between its two calls, as Tomcat does when it stores a session. */
@@ -233,48 +232,39 @@ final class Serializer {
     }
   }
 
-  /** Encodes on another thread, and gives up if the object stays locked. */
+  /**
+   * Encodes on another thread, and gives up if the object stays locked. This thread never encodes
+   * it, not even under its own lock: it could not stop waiting for a second one.
+   */
   private byte[] bounded(Attribute attribute, Visit visit, Moment moment, long patienceMs)
       throws IOException {
     AttributeCodec codec = owner.codec();
     Object value = attribute.value;
     boolean isShared = session.content.isUsedByOthers(attribute, visit);
-    // An object that stays locked takes one thread, not one for each save.
-    Errand<?> earlier = attribute.stuck;
-    Outcome outcome = Thread.holdsLock(value) ? Outcome.OWN_LOCK : Outcome.DONE;
-    if (outcome == Outcome.DONE && earlier != null) outcome = earlier.await(patienceMs);
-    if (outcome == Outcome.DONE) {
-      LockGuard guard = new LockGuard(threadsInApplication(moment));
-      Callable<byte[]> call = () -> codec.snapshot(value, attribute.active, isShared, guard::check);
-      Errand<byte[]> errand = new Errand<>(() -> guard.run(call));
-      if (!owner.errands().start(errand)) throw AttributeCodec.BusyException.locked();
-      outcome = errand.await(patienceMs);
-      guard.abandon();
-      attribute.stuck = outcome == Outcome.DONE ? null : errand;
-      if (outcome == Outcome.DONE) return errand.result();
+    List<Object> mayBeOwn = new ArrayList<>(Collections.singleton(value));
+    // A lock that stays held takes one thread, not one for each save.
+    for (Errand<?> earlier : attribute.stuck) {
+      if (earlier.await(patienceMs)) attribute.stuck.remove(earlier);
+      else mayBeOwn.add(ownContainer(earlier));
     }
-    if (outcome != Outcome.OWN_LOCK) throw AttributeCodec.BusyException.locked();
-    return underOwnLock(attribute, visit, isShared);
+    while (true) {
+      LockGuard guard = new LockGuard(threadsInApplication(moment), mayBeOwn);
+      Callable<byte[]> call =
+          () -> codec.snapshot(value, attribute.active, isShared, guard::replace);
+      Errand<byte[]> errand = new Errand<>(() -> guard.run(call), guard::wanted);
+      if (!owner.errands().start(errand)) throw AttributeCodec.BusyException.locked();
+      if (errand.await(patienceMs)) return errand.result();
+      guard.abandon();
+      attribute.stuck.add(errand);
+      mayBeOwn.add(ownContainer(errand));
+    }
   }
 
-  /**
-   * Only this thread can pass its own lock. It cannot stop waiting for a second one, so it gives up
-   * if another request has the object, or any thread holds a lock within it.
-   */
-  private byte[] underOwnLock(Attribute attribute, Visit visit, boolean isShared)
-      throws IOException {
-    AttributeCodec codec = owner.codec();
-    LockGuard guard = LockGuard.withoutWaiting();
-    Callable<byte[]> call =
-        () -> codec.snapshot(attribute.value, attribute.active, isShared, guard::check);
-    Errand<byte[]> here = new Errand<>(() -> guard.run(call));
-    if (!session.content.claim(attribute, visit, here)) throw AttributeCodec.BusyException.locked();
-    try {
-      here.run();
-    } finally {
-      attribute.exclusive = null;
-    }
-    return here.result();
+  /** What an errand waits for. Throws unless this thread has locked that, and it has a twin. */
+  private static Object ownContainer(Errand<?> errand) throws IOException {
+    Object locked = errand.ownLock();
+    if (locked == null || Twins.of(locked) == null) throw AttributeCodec.BusyException.locked();
+    return locked;
   }
 
   private List<Thread> threadsInApplication(Moment moment) {

@@ -205,8 +205,8 @@ final class SessionWatcher {
     while (entries.hasNext() && System.nanoTime() - endsAt < 0 && stopping.getCount() > 0) {
       Map.Entry<MeshSession, String> entry = entries.next();
       MeshSession session = entry.getKey();
-      // A running request continues with its session, unless the user logs out.
-      if (queue != ended && session.running.get() > 0) continue;
+      // A session does not expire under a running request.
+      if (queue == due && session.running.get() > 0) continue;
       boolean isHeld = owner.held().get(session.getIdInternal()) == session;
       if (isHeld && !entry.getValue().equals(session.version)) check(session);
       entries.remove();

@@ -1,7 +1,7 @@
 package sessionmesh.tomcat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sessionmesh.tomcat.Errands.Errand;
-import sessionmesh.tomcat.Errands.Outcome;
 
 @Timeout(60)
 class ErrandsTest {
@@ -40,7 +39,7 @@ class ErrandsTest {
               return "done";
             });
     errands.start(errand);
-    assertEquals(Outcome.DONE, errand.await(0));
+    assertTrue(errand.await(0));
     assertEquals("done", errand.result());
   }
 
@@ -48,7 +47,9 @@ class ErrandsTest {
   void aLockOfTheWaitingThreadIsRecognized() {
     Object lock = new Object();
     synchronized (lock) {
-      assertEquals(Outcome.OWN_LOCK, needing(lock).await(FOREVER_MS));
+      Errand<Object> errand = needing(lock);
+      assertFalse(errand.await(FOREVER_MS));
+      assertEquals(lock, errand.ownLock());
     }
   }
 
@@ -56,7 +57,7 @@ class ErrandsTest {
   void aLockOfAnotherThreadIsAwaitedOnlyForAWhile() throws Exception {
     Object lock = new Object();
     synchronized (lock) {
-      assertEquals(Outcome.LOCKED, others.submit(() -> needing(lock).await(50)).get());
+      assertFalse(others.submit(() -> needing(lock).await(50)).get());
     }
   }
 
@@ -65,28 +66,9 @@ class ErrandsTest {
     Object one = new Object();
     Object two = new Object();
     CyclicBarrier both = new CyclicBarrier(2);
-    Future<Outcome> other = others.submit(() -> cross(one, two, both));
-    List<Outcome> outcomes = Arrays.asList(cross(two, one, both), other.get());
-    assertTrue(outcomes.contains(Outcome.LOCKED));
-  }
-
-  @Test
-  void theWaitingThreadCannotTakeOverFromAHelperThatHoldsAMonitor() {
-    Object outer = new Object();
-    Object inner = new Object();
-    Errand<Object> errand =
-        new Errand<>(
-            () -> {
-              synchronized (outer) {
-                synchronized (inner) {
-                  return inner;
-                }
-              }
-            });
-    synchronized (inner) {
-      errands.start(errand);
-      assertEquals(Outcome.LOCKED, errand.await(FOREVER_MS));
-    }
+    Future<Boolean> other = others.submit(() -> cross(one, two, both));
+    List<Boolean> outcomes = Arrays.asList(cross(two, one, both), other.get());
+    assertTrue(outcomes.contains(false));
   }
 
   @Test
@@ -101,14 +83,15 @@ class ErrandsTest {
 
   @Test
   void anInterruptNeitherEndsTheWaitNorIsLost() {
-    Errand<Object> errand = needing(new Object());
+    Object lock = new Object();
+    Errand<Object> errand = needing(lock);
     Thread.currentThread().interrupt();
-    assertEquals(Outcome.DONE, errand.await(FOREVER_MS));
-    assertNotNull(errand.result());
+    assertTrue(errand.await(FOREVER_MS));
+    assertEquals(lock, errand.result());
     assertTrue(Thread.interrupted());
   }
 
-  private Outcome cross(Object held, Object needed, CyclicBarrier both) throws Exception {
+  private boolean cross(Object held, Object needed, CyclicBarrier both) throws Exception {
     synchronized (held) {
       both.await();
       return needing(needed).await(FOREVER_MS);
@@ -122,7 +105,8 @@ class ErrandsTest {
               synchronized (lock) {
                 return lock;
               }
-            });
+            },
+            () -> lock);
     assertTrue(errands.start(errand));
     return errand;
   }
